@@ -37,7 +37,6 @@ ENV CARGO_PROFILE_RELEASE_DEBUG=false \
 # download rustfmt and clippy needlessly. The test crates are copied only because Cargo reads the
 # manifest of every workspace member.
 COPY Cargo.toml Cargo.lock ./
-COPY .cargo/config.toml .cargo/
 COPY proto proto
 COPY tests tests
 COPY services services

@@ -119,8 +119,9 @@ fn dependencies_point_one_way() -> Result<()> {
         ("ops", &[]),
         ("tls", &[]),
         ("bucket", &[]),
-        ("wal", &["paxos"]),
-        ("machine", &["paxos", "proto"]),
+        ("sqlite", &[]),
+        ("wal", &["paxos", "sqlite"]),
+        ("machine", &["paxos", "proto", "sqlite"]),
         ("files", &["machine"]),
         ("archive", &["paxos", "wal", "machine", "files", "proto"]),
         (

@@ -48,6 +48,8 @@ mod storage;
 pub mod search;
 pub mod snapshot;
 
+use sqlite as _;
+
 pub use applied::{Applied, AppliedEntry, ChunkHash, FileChange};
 pub use apply::{encode_batch, encode_batch_for, is_released, understands};
 pub use commands::cluster_events::command as cluster_event_command;

@@ -73,24 +73,7 @@ pub(crate) fn open(dir: &Path) -> Result<Connection, Error> {
     File::open(dir)
         .and_then(|file| file.sync_all())
         .map_err(io("sync", dir))?;
-    warn_about_shared_cache(&connection)
-        .map_err(|source| Error::sqlite("read the options of", &path, source))?;
     Ok(connection)
-}
-
-/// Warns if this program was built without the workspace's `.cargo/config.toml`, as
-/// `cargo install --git` does: then all connections share a page cache and its lock.
-fn warn_about_shared_cache(connection: &Connection) -> rusqlite::Result<()> {
-    let shared = connection
-        .prepare("SELECT 1 FROM pragma_compile_options WHERE compile_options = ?1")?
-        .exists(["ENABLE_MEMORY_MANAGEMENT"])?;
-    if shared {
-        tracing::warn!(
-            "this replica is slower under load than it could be: build it from a checkout, or with \
-             the variable LIBSQLITE3_FLAGS of its .cargo/config.toml"
-        );
-    }
-    Ok(())
 }
 
 /// Creates the log under a temporary name and renames it. So a log.db without an identity is always

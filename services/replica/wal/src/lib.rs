@@ -52,6 +52,8 @@ mod writer;
 mod lock;
 mod space;
 
+use sqlite as _;
+
 pub use crate::error::Error;
 pub use crate::identity::{Genesis, Identity};
 pub use crate::lock::DirectoryLock;

@@ -1,4 +1,4 @@
-//! How SQLite syncs, which `.cargo/config.toml` decides.
+//! How SQLite syncs, which the crate `sqlite` decides.
 
 use rusqlite::Connection;
 use storage::{Disk, Event, files_synced};

@@ -9,7 +9,7 @@ fn isolates_connections() {
     let found = statement.query_map([], |row| row.get(0)).unwrap();
     let options: Vec<String> = found.map(Result::unwrap).collect();
     let has = |option: &str| options.iter().any(|found| found == option);
-    let hint = ".cargo/config.toml of this workspace was not used";
+    let hint = "the build of the crate `sqlite` is not the one that was linked";
     assert!(!has("ENABLE_MEMORY_MANAGEMENT"), "{hint}: {options:?}");
     assert!(has("DEFAULT_MEMSTATUS=0"), "{hint}: {options:?}");
     assert!(has("OMIT_SHARED_CACHE"), "{hint}: {options:?}");
