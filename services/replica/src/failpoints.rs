@@ -21,6 +21,8 @@ pub(crate) const AFTER_PERSIST: &str = "after_persist";
 pub(crate) const BEFORE_APPLY: &str = "before_apply";
 /// Commands have been applied, and no result has been sent.
 pub(crate) const AFTER_APPLY_BEFORE_ACK: &str = "after_apply_before_ack";
+/// The state is committed, and is about to be made durable.
+pub(crate) const BEFORE_STATE_SYNC: &str = "before_state_sync";
 
 /// A chunk of a snapshot has been written to its file.
 pub(crate) const AFTER_SNAPSHOT_CHUNK: &str = "after_snapshot_chunk";

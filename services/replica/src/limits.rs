@@ -125,11 +125,14 @@ pub const APPLY_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// `state.db` is synced after this many slots, …
 pub const SYNC_SLOTS_MAX: usize = 4096;
 /// … after this many bytes, which a disk writes without a noticeable delay, …
-pub const SYNC_BYTES_MAX: usize = 8 * 1024 * 1024;
+pub const SYNC_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// … after this time, …
 pub const SYNC_INTERVAL: Duration = Duration::from_secs(1);
 /// … or when nothing was applied for this time.
 pub const SYNC_IDLE_DELAY: Duration = Duration::from_millis(200);
+/// Applied entries that are not durable in `state.db`. The log cannot drop their rows, so beyond this
+/// the state machine waits for the disk.
+pub const UNSYNCED_BYTES_MAX: usize = 3 * SYNC_BYTES_MAX;
 
 // What the log keeps for replicas that are behind.
 

@@ -26,8 +26,8 @@ pub const APPLY_LAG_SLOTS_MAX: u64 = 2048;
 pub const CACHE_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// Chains of decided slots that stay in memory, to compare with those that peers report.
 pub const CHAINS_MAX: usize = 1024;
-/// The same as `APPLY_LAG_SLOTS_MAX`, in bytes.
-pub const APPLY_LAG_BYTES_MAX: usize = 4 * WINDOW_BYTES_MAX;
+/// The same as `APPLY_LAG_SLOTS_MAX`, in bytes. These rows stay in memory and in the log.
+pub const APPLY_LAG_BYTES_MAX: usize = 2 * WINDOW_BYTES_MAX;
 /// How far above its own commit index an acceptor accepts rows. Twice the leader's window, because
 /// the acceptor learns the leader's commit index with a delay.
 pub const ACCEPT_AHEAD_SLOTS_MAX: u64 = 2 * WINDOW_SLOTS_MAX;
@@ -155,7 +155,7 @@ mod tests {
         assert_eq!((WINDOW_SLOTS_MAX, WINDOW_BYTES_MAX), (1024, 8 * MIB));
         assert_eq!((BATCH_COMMANDS_MAX, BATCH_BYTES_MAX), (1024, MIB / 4));
         assert_eq!((PAGE_BYTES, CACHE_BYTES_MAX), (MIB, 8 * MIB));
-        assert_eq!(APPLY_LAG_BYTES_MAX, 32 * MIB);
+        assert_eq!(APPLY_LAG_BYTES_MAX, 16 * MIB);
         assert_eq!(
             (ACCEPT_AHEAD_SLOTS_MAX, ACCEPT_AHEAD_BYTES_MAX),
             (2048, 32 * MIB)

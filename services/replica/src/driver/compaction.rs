@@ -16,6 +16,9 @@ use crate::limits::{COMPACT_STEP_BYTES, COMPACT_STEP_SLOTS, KEEP_SLOTS_MAX, SLOW
 
 /// The distance between two marks in slots. Limits their number to 4096.
 const MARK_SLOTS: u64 = KEEP_SLOTS_MAX / 4096;
+/// Large slots get marks sooner: this many within the size that is kept. Otherwise the rows above the
+/// last mark could exceed that size, and no mark would be a place to cut the log.
+const MARKS_WITHIN_LIMIT: u64 = 16;
 
 /// Knows roughly how many bytes the newest slots have.
 #[derive(Debug)]
@@ -64,7 +67,10 @@ impl CompactionPolicy {
     pub(super) fn note_applied(&mut self, entries: &[Entry]) {
         for entry in entries {
             self.total_bytes = self.total_bytes.saturating_add(entry.weight_bytes() as u64);
-            let is_due = |(slot, _): &(Slot, u64)| entry.slot.distance_above(*slot) >= MARK_SLOTS;
+            let is_due = |(slot, bytes): &(Slot, u64)| {
+                entry.slot.distance_above(*slot) >= MARK_SLOTS
+                    || self.total_bytes - bytes >= self.keep_bytes / MARKS_WITHIN_LIMIT
+            };
             if self.marks.back().is_none_or(is_due) {
                 self.marks.push_back((entry.slot, self.total_bytes));
             }
@@ -243,21 +249,34 @@ mod tests {
         }
     }
 
+    fn apply(policy: &mut CompactionPolicy, slot: u64, bytes: usize) {
+        policy.note_applied(&[Entry::new(
+            Chain::GENESIS,
+            Slot(slot),
+            Ballot::ZERO,
+            EntryKind::Batch,
+            Timestamp(1),
+            Bytes::from(vec![0; bytes]),
+        )]);
+    }
+
+    #[test]
+    fn finds_a_place_to_cut_after_each_large_row() {
+        let mut policy = CompactionPolicy::new(1_000_000);
+        for count in 0..40 {
+            let slot = Slot::FIRST.0 + count;
+            apply(&mut policy, slot, 240_000);
+            if count > 4 {
+                assert_eq!(policy.first_slot_within(1_000_000), Slot(slot - 4));
+            }
+        }
+    }
+
     #[test]
     fn knows_the_size_of_the_newest_rows_within_one_mark() {
         let mut policy = CompactionPolicy::new(100_000);
-        let mut chain = Chain::GENESIS;
-        for slot in 0..10_000 {
-            let entry = Entry::new(
-                chain,
-                Slot(Slot::FIRST.0 + slot),
-                Ballot::ZERO,
-                EntryKind::Batch,
-                Timestamp(1),
-                Bytes::from(vec![0; 1000]),
-            );
-            chain = entry.chain;
-            policy.note_applied(std::slice::from_ref(&entry));
+        for count in 0..10_000 {
+            apply(&mut policy, Slot::FIRST.0 + count, 1000);
         }
         let last = Slot::FIRST.0 + 9_999;
         let first = policy.first_slot_within(100_000);

@@ -37,7 +37,7 @@ use crate::files::Files;
 use crate::lifecycle::fatal;
 use crate::limits::{
     APPLY_BYTES_MAX, APPLY_QUEUE_MAX, APPLY_SLOTS_MAX, COMMIT_INTERVAL, SYNC_BYTES_MAX,
-    SYNC_IDLE_DELAY, SYNC_INTERVAL, SYNC_SLOTS_MAX,
+    SYNC_IDLE_DELAY, SYNC_INTERVAL, SYNC_SLOTS_MAX, UNSYNCED_BYTES_MAX,
 };
 use crate::metrics::{METRICS, Step};
 use crate::peers::directory::Directory;
@@ -206,6 +206,11 @@ impl Applier {
     }
 
     fn take(&mut self, mut entries: Vec<Entry>) {
+        let unsynced_bytes = self.syncer.pending_bytes() + self.unsynced.bytes;
+        if unsynced_bytes + size_bytes(&entries) > UNSYNCED_BYTES_MAX {
+            self.sync();
+            self.syncer.wait_until_durable();
+        }
         let rest = self.listeners.pinned_states.split(&mut entries);
         self.advance(&entries);
         if !rest.is_empty() {
@@ -269,8 +274,8 @@ impl Applier {
 
     fn sync(&mut self) {
         self.commit();
-        self.syncer.sync(self.machine.applied().slot);
-        self.unsynced = Unsynced::default();
+        let Unsynced { bytes, .. } = std::mem::take(&mut self.unsynced);
+        self.syncer.sync(self.machine.applied().slot, bytes);
     }
 }
 

@@ -8,17 +8,29 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, mpsc};
 use std::thread::JoinHandle;
 
-use machine::{Error, Flusher};
+use machine::Flusher;
 use paxos::ids::Slot;
 
 use crate::driver::signals::Signals;
+use crate::failpoints;
 use crate::lifecycle::fatal;
+
+#[derive(Debug)]
+struct Request {
+    committed: Slot,
+    /// The size of the entries since the request before.
+    bytes: usize,
+}
 
 /// The apply thread's handle of the sync thread. Dropping it waits until that thread has ended.
 #[derive(Debug)]
 pub(super) struct Syncer {
     /// `None` only while this is being dropped.
-    committed: Option<mpsc::Sender<Slot>>,
+    requests: Option<mpsc::Sender<Request>>,
+    /// The bytes that each sync has made durable.
+    synced: mpsc::Receiver<usize>,
+    /// The bytes of all requests, less those received from `synced`.
+    pending_bytes: usize,
     /// Whether the write-ahead log of `state.db` is copied except for the latest commits. Set by
     /// the sync thread, and cleared by the apply thread when it copies the rest.
     almost_copied: Arc<AtomicBool>,
@@ -28,16 +40,19 @@ pub(super) struct Syncer {
 impl Syncer {
     pub(super) fn start(flusher: Flusher, signals: Arc<Signals>) -> std::io::Result<Self> {
         let (sender, receiver) = mpsc::channel();
+        let (report, synced) = mpsc::channel();
         let almost_copied = Arc::new(AtomicBool::new(false));
         let done = Arc::clone(&almost_copied);
         let thread = std::thread::Builder::new()
             .name("state-sync".to_owned())
             .spawn(move || {
                 let _abort = fatal::AbortOnPanic("state-sync");
-                run(&flusher, &signals, &done, &receiver);
+                run(&flusher, &signals, &done, &receiver, &report);
             })?;
         Ok(Self {
-            committed: Some(sender),
+            requests: Some(sender),
+            synced,
+            pending_bytes: 0,
             almost_copied,
             thread: Some(thread),
         })
@@ -46,10 +61,26 @@ impl Syncer {
     /// Requests a sync of everything up to `committed`. The caller limits how often: see
     /// [`crate::limits::SYNC_INTERVAL`] and the two limits beside it. Requests that accumulate
     /// while the disk is slow are served together.
-    pub(super) fn sync(&self, committed: Slot) {
-        if let Some(sender) = &self.committed {
+    pub(super) fn sync(&mut self, committed: Slot, bytes: usize) {
+        self.pending_bytes += bytes;
+        if let Some(sender) = &self.requests {
             // This cannot fail: the thread never ends alone, it ends the process.
-            let _ = sender.send(committed);
+            let _ = sender.send(Request { committed, bytes });
+        }
+    }
+
+    /// The size of the entries whose sync was requested and has not finished.
+    pub(super) fn pending_bytes(&mut self) -> usize {
+        self.pending_bytes -= self.synced.try_iter().sum::<usize>();
+        self.pending_bytes
+    }
+
+    /// Blocks until all requested syncs have finished.
+    pub(super) fn wait_until_durable(&mut self) {
+        while self.pending_bytes > 0
+            && let Ok(bytes) = self.synced.recv()
+        {
+            self.pending_bytes -= bytes;
         }
     }
 
@@ -63,7 +94,7 @@ impl Syncer {
 
 impl Drop for Syncer {
     fn drop(&mut self) {
-        self.committed = None;
+        self.requests = None;
         if let Some(thread) = self.thread.take() {
             // A thread that panicked has aborted the process.
             let _ = thread.join();
@@ -75,11 +106,22 @@ fn run(
     flusher: &Flusher,
     signals: &Signals,
     almost_copied: &AtomicBool,
-    committed: &mpsc::Receiver<Slot>,
+    requests: &mpsc::Receiver<Request>,
+    synced: &mpsc::Sender<usize>,
 ) {
-    while let Ok(first) = committed.recv() {
-        let slot = committed.try_iter().last().unwrap_or(first);
-        match sync(flusher, signals, slot) {
+    while let Ok(mut request) = requests.recv() {
+        for later in requests.try_iter() {
+            request.committed = later.committed;
+            request.bytes += later.bytes;
+        }
+        failpoints::pass(failpoints::BEFORE_STATE_SYNC);
+        let checkpointed = flusher.sync().and_then(|()| {
+            signals.note_state_durable(request.committed);
+            // This cannot fail: the receiver is dropped after this thread has ended.
+            let _ = synced.send(request.bytes);
+            flusher.checkpoint()
+        });
+        match checkpointed {
             Ok(is_almost_copied) => almost_copied.store(is_almost_copied, Ordering::Relaxed),
             Err(error) => {
                 // Until the process has ended, the apply thread must not finish this checkpoint: a
@@ -89,10 +131,4 @@ fn run(
             }
         }
     }
-}
-
-fn sync(flusher: &Flusher, signals: &Signals, slot: Slot) -> Result<bool, Error> {
-    flusher.sync()?;
-    signals.note_state_durable(slot);
-    flusher.checkpoint()
 }

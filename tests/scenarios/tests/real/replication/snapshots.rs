@@ -57,17 +57,34 @@ async fn a_lagging_replica_recovers_from_a_snapshot() -> Result<()> {
     cluster.equal_chains(&cluster.all(), TIMEOUT).await?;
     let output = cluster.replicas[victim].process.output();
     ensure!(output.contains("snapshot installed"), "{output}");
+    require_bounded_logs(&cluster).await?;
+    ensure!(alice.whole_history(GENERAL).await?.len() > 86 * MIB / 8192);
+    Ok(())
+}
+
+/// The log cannot drop rows that are not durable in the state, so writers have to wait for its disk.
+#[tokio::test(flavor = "multi_thread")]
+async fn slow_syncs_of_the_state_do_not_let_the_log_grow() -> Result<()> {
+    let env = [
+        ("CHATTERBOX_REPLICA_KEEP_LOG_MIB", "1".to_owned()),
+        ("FAILPOINTS", "before_state_sync=1*sleep(12000)".to_owned()),
+    ];
+    let cluster = Cluster::start_with(1, &env).await?;
+    let alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
+    bulk_load(&alice, 64).run(&cluster, TIMEOUT).await?;
+    require_bounded_logs(&cluster).await
+}
+
+/// The file never shrinks, so its size is the most that it has held. In MiB: 8 undecided, 16 not
+/// applied, 12 not durable in the state, 4 written before older rows are deleted, 8 of write-ahead log.
+async fn require_bounded_logs(cluster: &Cluster) -> Result<()> {
     for index in cluster.all() {
-        let status = cluster.status(index).await?;
-        let bytes = status.log_bytes;
-        // 86 MiB were written. The limit covers the rows kept for a lagging replica, those that are
-        // not durable in the state, the write-ahead log, and free pages.
+        let bytes = cluster.status(index).await?.log_bytes;
         ensure!(
             bytes < 48 * MIB as u64,
             "replica {index}: a log of {bytes} bytes"
         );
     }
-    ensure!(alice.whole_history(GENERAL).await?.len() > 86 * MIB / 8192);
     Ok(())
 }
 
