@@ -27,8 +27,8 @@ use crate::files::preview::Previews;
 use crate::frames::ErrorCode;
 use crate::ids::FileId;
 use crate::limits::{
-    DOWNLOADS_MAX, FILE_CHUNK_TIMEOUT, FILE_STORE_REST_TIMEOUT, FILE_STORE_RETRY,
-    FILE_STORE_TIMEOUT, UPLOAD_CHUNKS_MAX,
+    DOWNLOADS_MAX, FILE_CHUNK_TIMEOUT, FILE_READ_TIMEOUT, FILE_RETRY_DELAY,
+    FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT, UPLOAD_CHUNKS_MAX,
 };
 use crate::replicas::channels::Channels;
 use crate::replicas::cluster::{Cluster, SHARD, View};
@@ -81,7 +81,7 @@ impl Files {
                 }
                 Err(_) => {
                     self.cluster.poll_now();
-                    sleep(FILE_STORE_RETRY).await;
+                    sleep(FILE_RETRY_DELAY).await;
                 }
             }
         }
@@ -147,29 +147,60 @@ impl Files {
         Err(Error::no_quorum())
     }
 
-    /// Reads a chunk from any replica that has it.
+    /// Reads a chunk from any replica that has it. Tries again while one that may have it does not
+    /// answer: the response has begun, so an error would leave the client with half a file.
     async fn read(&self, file: FileId, sha256: &[u8]) -> Result<Bytes, Error> {
+        let request = GetChunkRequest {
+            file: file.0,
+            sha256: sha256.to_vec(),
+        };
+        let until = Instant::now() + FILE_READ_TIMEOUT;
+        loop {
+            match self.read_once(&request).await {
+                Ok(data) => return Ok(data),
+                Err(Missing::ForNow) if Instant::now() < until => {
+                    self.cluster.poll_now();
+                    sleep(FILE_RETRY_DELAY).await;
+                }
+                Err(_) => {
+                    tracing::warn!(%file, "no reachable replica has a part of this file");
+                    return Err(Error::internal("no reachable replica has this file"));
+                }
+            }
+        }
+    }
+
+    async fn read_once(&self, request: &GetChunkRequest) -> Result<Bytes, Missing> {
         let view = self.cluster.view();
         let mut nodes: Vec<_> = view.nodes.iter().filter(|node| node.serves()).collect();
         // Downloads share the replicas, and the leader has enough to do.
         let leader = view.leader().map(|node| node.id);
         nodes.sort_by_cached_key(|node| (Some(node.id) == leader, rand::random::<u8>()));
+        let mut lacking = 0;
         for node in nodes {
             let Some(channels) = self.channels.get(&node.address) else {
                 continue;
             };
-            let request = GetChunkRequest {
-                file: file.0,
-                sha256: sha256.to_vec(),
-            };
             let mut client = FilesClient::new(channels.files);
-            if let Ok(Ok(answer)) = timeout(FILE_CHUNK_TIMEOUT, client.get_chunk(request)).await {
-                return Ok(answer.into_inner().data);
+            match timeout(FILE_CHUNK_TIMEOUT, client.get_chunk(request.clone())).await {
+                Ok(Ok(answer)) => return Ok(answer.into_inner().data),
+                Ok(Err(status)) if status.code() == Code::NotFound => lacking += 1,
+                Ok(Err(_)) | Err(_) => {}
             }
         }
-        tracing::warn!(%file, "no reachable replica has a part of this file");
-        Err(Error::internal("no reachable replica has this file"))
+        match lacking == view.nodes.len() {
+            true => Err(Missing::Everywhere),
+            false => Err(Missing::ForNow),
+        }
     }
+}
+
+/// Why a chunk was not read.
+enum Missing {
+    /// Each replica has answered that it lacks the chunk.
+    Everywhere,
+    /// A replica that did not answer may have it.
+    ForNow,
 }
 
 async fn put(channel: Channel, request: PutChunkRequest) -> Result<PutChunkResponse, Status> {

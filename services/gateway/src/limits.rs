@@ -140,7 +140,9 @@ pub(crate) const UPLOAD_STALL_TIMEOUT: Duration = Duration::from_secs(60);
 pub(crate) const FILE_CHUNK_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a chunk is offered again while no majority takes it: an election, or a restart.
 pub(crate) const FILE_STORE_TIMEOUT: Duration = Duration::from_secs(30);
-pub(crate) const FILE_STORE_RETRY: Duration = Duration::from_millis(250);
+/// How long a download waits for a replica that may have the next chunk.
+pub(crate) const FILE_READ_TIMEOUT: Duration = Duration::from_secs(15);
+pub(crate) const FILE_RETRY_DELAY: Duration = Duration::from_millis(250);
 /// How long the other replicas may take to store a chunk that a majority has. Later they fetch it.
 pub(crate) const FILE_STORE_REST_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long an upload waits for its message, as in `machine::limits`.

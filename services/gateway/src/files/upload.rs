@@ -21,7 +21,7 @@ use crate::frames::ErrorCode;
 use crate::http::accepted;
 use crate::ids::{Cid, FileId, UserId};
 use crate::limits::{
-    FILE_CHUNK_BYTES, FILE_STORE_RETRY, FILE_STORE_TIMEOUT, UPLOAD_STALL_TIMEOUT, UPLOAD_WINDOW,
+    FILE_CHUNK_BYTES, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT, UPLOAD_STALL_TIMEOUT, UPLOAD_WINDOW,
 };
 
 /// Where the content belongs.
@@ -147,7 +147,7 @@ impl Upload {
             match outcome.and_then(accepted) {
                 Ok(_) => break,
                 Err(error) if error.is_temporary() && Instant::now() < until => {
-                    sleep(FILE_STORE_RETRY).await;
+                    sleep(FILE_RETRY_DELAY).await;
                 }
                 Err(error) if error.code == ErrorCode::NotFound => return Err(no_such_file()),
                 Err(error) => return Err(error),

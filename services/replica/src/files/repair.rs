@@ -31,6 +31,7 @@ pub(crate) async fn run(member: &Member) {
         member,
         wanted: BTreeSet::new(),
         unavailable: BTreeSet::new(),
+        has_missed_changes: false,
         peers: BTreeMap::new(),
         log_throttle: LogThrottle::default(),
     };
@@ -38,15 +39,14 @@ pub(crate) async fn run(member: &Member) {
     let mut next_retry = Instant::now();
     let mut verify = false;
     loop {
-        let changes = member.files.take_changes();
-        if changes.overflow || Instant::now() >= next_check {
-            repair.compare(verify && !changes.overflow).await;
+        if repair.has_missed_changes || Instant::now() >= next_check {
+            let is_urgent = std::mem::take(&mut repair.has_missed_changes);
+            repair.compare(verify && !is_urgent).await;
             // The first comparison only looks for names, so that a start costs little.
             verify = true;
             next_check = Instant::now() + FILE_CHECK_INTERVAL;
         }
-        repair.apply(changes.list).await;
-        repair.fetch_wanted().await;
+        repair.follow_changes().await;
         if Instant::now() >= next_retry {
             repair.wanted.append(&mut repair.unavailable);
             next_retry = Instant::now() + FILE_RETRY_DELAY;
@@ -62,14 +62,18 @@ struct Repair<'a> {
     wanted: BTreeSet<ChunkKey>,
     /// Those that no reachable replica has. They do not delay a standby: all others lack them, too.
     unavailable: BTreeSet<ChunkKey>,
+    /// More changes were made than could wait, so only a comparison finds them.
+    has_missed_changes: bool,
     /// Connections for files only. Those of the protocol must not wait behind a film.
     peers: BTreeMap<NodeId, FilesClient<Channel>>,
     log_throttle: LogThrottle,
 }
 
 impl Repair<'_> {
-    async fn apply(&mut self, changes: Vec<FileChange>) {
-        for change in changes {
+    async fn follow_changes(&mut self) {
+        let changes = self.member.files.take_changes();
+        self.has_missed_changes |= changes.overflow;
+        for change in changes.list {
             match change {
                 FileChange::Added(file, hash) => {
                     if !self.storage().has(file, hash).await.unwrap_or_default() {
@@ -79,6 +83,7 @@ impl Repair<'_> {
                 FileChange::Deleted(file) => self.delete(file).await,
             }
         }
+        self.fetch_wanted().await;
     }
 
     async fn delete(&mut self, file: FileId) {
@@ -134,8 +139,9 @@ impl Repair<'_> {
                     self.wanted.insert((file, hash));
                 }
             }
-            if self.wanted.len() > FILE_CHANGES_MAX {
-                self.fetch_wanted().await;
+            // To verify 100,000 chunks takes more than an hour. Repairs and deletions must not wait so long.
+            if verify || self.wanted.len() > FILE_CHANGES_MAX {
+                self.follow_changes().await;
             }
         }
         if in_bucket.is_some() {

@@ -142,10 +142,7 @@ async fn completes_an_upload_while_replicas_die() -> Result<()> {
     killed?;
     let seq = upload.send().await?;
     let file = upload.id().to_owned();
-    ensure!(
-        alice.file(&file).await? == Ok(content),
-        "the file has changed"
-    );
+    require_content(&alice, &file, &content).await?;
 
     // 8 before the interruption, and at least 14 after it.
     let disks: Vec<_> = cluster
@@ -165,6 +162,41 @@ async fn completes_an_upload_while_replicas_die() -> Result<()> {
             .all(|data| !data.join("files").join(&file).exists())
     };
     until("no replica has the deleted file", is_gone).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_download_waits_for_the_replica_that_has_the_file() -> Result<()> {
+    let mut cluster = Cluster::start(3).await?;
+    let gateway = cluster.gateway_urls[0].clone();
+    let mut alice = Client::sign_up(&gateway, "alice").await?;
+    alice.connect().await?;
+    let content = content(1000);
+    let mut upload = Uploader::begin(&gateway, &mut alice, content.len()).await?;
+    upload.finish(&content).await?;
+    upload.send().await?;
+    let file = upload.id().to_owned();
+    let is_stored = || (cluster.replicas.iter()).all(|replica| chunks(&replica.data, &file) == 1);
+    until("every replica has the file", is_stored).await?;
+
+    let holder = cluster.others(cluster.leader(TIMEOUT).await?)[0];
+    cluster.replicas[holder].process.kill();
+    for other in cluster.others(holder) {
+        std::fs::remove_dir_all(cluster.replicas[other].data.join("files").join(&file))?;
+    }
+    let restarting = async {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        cluster.replicas[holder].process.restart()
+    };
+    tokio::try_join!(require_content(&alice, &file, &content), restarting)?;
+    Ok(())
+}
+
+async fn require_content(client: &Client, file: &str, content: &[u8]) -> Result<()> {
+    match client.file(file).await.context("download the file")? {
+        Ok(found) => ensure!(found == content, "the file has changed"),
+        Err(status) => anyhow::bail!("the download was refused with {status}"),
+    }
+    Ok(())
 }
 
 async fn until(what: &str, holds: impl Fn() -> bool) -> Result<()> {
