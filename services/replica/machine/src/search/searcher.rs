@@ -201,10 +201,10 @@ fn statement(
         "SELECT t.rowid, e.room, r.name, e.seq, e.ts, e.author, a.name
          FROM texts t
          CROSS JOIN state.events e ON e.eid = t.rowid
+         CROSS JOIN state.members m ON m.room = e.room AND m.user = ?3
          CROSS JOIN state.rooms r ON r.id = e.room
          CROSS JOIN state.accounts a ON a.id = e.author
          WHERE texts MATCH ?1 AND t.rowid < ?2 AND e.deleted = 0
-           AND EXISTS (SELECT 1 FROM state.members m WHERE m.room = e.room AND m.user = ?3)
            {conditions}
          ORDER BY t.rowid DESC LIMIT ?4"
     );

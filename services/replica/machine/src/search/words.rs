@@ -20,6 +20,18 @@ pub(super) struct Word {
 
 pub(super) fn words(text: &str) -> Vec<Word> {
     let mut words = Vec::new();
+    split(text, |range| {
+        let folded = fold_for_search(text.get(range.clone()).unwrap_or_default());
+        // A mark alone leaves nothing.
+        if !folded.is_empty() {
+            words.push(Word { range, folded });
+        }
+    });
+    words
+}
+
+/// Reports the place of each word, in bytes.
+fn split(text: &str, mut found: impl FnMut(Range<usize>)) {
     let mut chars = text.char_indices().peekable();
     let mut word: Option<(usize, char)> = None;
     while let Some((at, c)) = chars.next() {
@@ -41,34 +53,42 @@ pub(super) fn words(text: &str) -> Vec<Word> {
             continue;
         }
         word = None;
-        push(&mut words, text, start..end);
+        found(start..end);
         let rest = text.get(end..).unwrap_or_default();
         let after_signs = rest.trim_start_matches(SIGNS);
         if after_signs.len() < rest.len() && !after_signs.starts_with(is_letter) {
-            push(&mut words, text, end..text.len() - after_signs.len());
+            found(end..text.len() - after_signs.len());
         }
     }
-    words
 }
 
 fn continues_word(last: char, next: char) -> bool {
+    if last.is_ascii() && next.is_ascii() {
+        return next.is_ascii_alphanumeric();
+    }
     is_mark(next)
         || is_invisible(next)
         || is_letter(next) && !is_unspaced(last) && !is_unspaced(next)
 }
 
-fn push(words: &mut Vec<Word>, text: &str, range: Range<usize>) {
-    let folded = fold_for_search(text.get(range.clone()).unwrap_or_default());
-    // A mark alone leaves nothing.
-    if !folded.is_empty() {
-        words.push(Word { range, folded });
-    }
-}
-
-/// The words of a text as the index stores them.
+/// The words of a text as the index stores them. Every replica does this for every message, so a word in
+/// ASCII allocates nothing.
 pub(super) fn indexed(text: &str) -> String {
-    let words: Vec<String> = words(text).into_iter().map(|word| word.folded).collect();
-    words.join(" ")
+    let mut all = String::with_capacity(text.len() + 1);
+    split(text, |range| {
+        let (word, before) = (text.get(range).unwrap_or_default(), all.len());
+        if word.is_ascii() {
+            all.push_str(word);
+        } else {
+            all.push_str(&fold_for_search(word));
+        }
+        if all.len() > before {
+            all.push(' ');
+        }
+    });
+    all.pop();
+    all.make_ascii_lowercase();
+    all
 }
 
 #[cfg(test)]
@@ -91,6 +111,14 @@ mod tests {
             ("\u{301} !? \u{ad}", ""),
         ] {
             assert_eq!(indexed(text), wanted, "{text}");
+        }
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn indexes_the_words_that_searches_look_for(text in "([\\x00-\\x7f]{0,6}\\PC?){0,12}") {
+            let searched: Vec<String> = words(&text).into_iter().map(|word| word.folded).collect();
+            assert_eq!(indexed(&text), searched.join(" "));
         }
     }
 
