@@ -17,12 +17,12 @@ use proto::v1::SubmitResponse;
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::submit_response::Kind;
 use tokio::sync::mpsc;
-use tokio::time::{Instant, MissedTickBehavior, interval};
+use tokio::time::Instant;
 
 use crate::driver::batcher;
 use crate::driver::pending_requests::{Key, ReplyStream, Submission};
 use crate::lifecycle::stage::Member;
-use crate::limits::{CLUSTER_EVENT_TIMEOUT, CLUSTER_EVENTS_INTERVAL};
+use crate::limits::CLUSTER_EVENT_TIMEOUT;
 use observer::Observer;
 
 /// The voters as the room shows them. A slot is that of the event that reported the voter as
@@ -61,12 +61,9 @@ struct Pending {
 /// Posts one event at a time. Runs until it is dropped.
 pub(crate) async fn post(member: &Member) {
     let mut observer = Observer::default();
-    let mut polls = interval(CLUSTER_EVENTS_INTERVAL);
-    polls.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut pending: Option<Pending> = None;
     loop {
-        polls.tick().await;
-        let status = member.driver.status();
+        let status = member.driver.next_status().await;
         observer.observe(member.now(), &status);
         if let Some(posted) = &mut pending {
             match is_applied(posted) {

@@ -23,7 +23,7 @@ ops::settings! {
         /// Directory of ca.crt, tls.crt and tls.key for mutual TLS with the other services; plain
         /// text when empty.
         pub tls: PathBuf = PathBuf::new(),
-        /// Threads of the runtime; 0 means one per core, but 2 to 4.
+        /// Threads of the runtime; 0 means one per two cores, but 1 to 4.
         #[range(0..=64)]
         pub worker_threads: usize = 0,
         /// Connections that read the state; searches have two of their own.
@@ -49,14 +49,12 @@ impl Settings for Options {
     const PREFIX: &'static str = "CHATTERBOX_REPLICA_";
     const ABOUT: &'static str = "One replica of the replicated log and of the state behind it.";
 
-    /// At least two threads, so that a blocked one (by a failpoint or a slow system call) does not
-    /// stop the others. At most four by default, because the driver, the log writer and the state
-    /// machine have threads of their own.
+    /// The log writer and the state machine have threads of their own, and need the other cores. Each
+    /// further worker is woken for work that the first one would have done a moment later.
     fn worker_threads(&self) -> Option<usize> {
         Some(match self.worker_threads {
             0 => std::thread::available_parallelism()
-                .map_or(2, usize::from)
-                .clamp(2, 4),
+                .map_or(1, |cores| (cores.get() / 2).clamp(1, 4)),
             threads => threads,
         })
     }

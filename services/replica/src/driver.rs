@@ -1,7 +1,8 @@
 //! The loop that owns the protocol core: it passes inputs to the core and executes the core's
 //! outputs.
 //!
-//! The driver has a thread of its own, so that no other work delays a heartbeat. In each turn it
+//! The driver is a task beside those of the streams, so a message reaches it without waking another
+//! thread (docs/adr/0016-the-driver-runs-beside-its-streams.md). In each turn it
 //! gives the core all inputs that are ready, up to a limit, and then executes the outputs in order.
 //! It never waits for a disk, a peer or the state machine: their results come back through
 //! [`Signals`] and bounded channels.
@@ -28,6 +29,7 @@ mod quorum;
 mod space;
 pub(crate) mod traces;
 
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -41,12 +43,13 @@ use paxos::message::Message;
 use paxos::output::{HaltReason, Output};
 use paxos::status::{RoleName, Status};
 use tokio::sync::{mpsc, watch};
-use tokio::time::sleep_until;
+use tokio::time::{Sleep, sleep_until};
 
 use crate::driver::pending_requests::{PendingRequests, Submission};
 use crate::driver::signals::Signals;
 use crate::driver::traces::Traces;
 use crate::fault_injection::FaultInjector;
+use crate::lifecycle::fatal;
 use crate::limits::{
     CONTROL_REQUESTS_MAX, PEER_FRAMES_IN_MAX, STATUS_INTERVAL, SUBMISSIONS_QUEUE_MAX,
     TURN_INPUTS_MAX,
@@ -112,6 +115,17 @@ impl Handle {
         self.status.borrow().clone()
     }
 
+    /// Waits until the driver publishes its status again, or for ever if it has ended. Unlike a timer,
+    /// this wakes no thread that is not awake anyway.
+    pub(crate) async fn next_status(&self) -> Status {
+        let mut status = self.status.clone();
+        status.mark_unchanged();
+        if status.changed().await.is_err() {
+            std::future::pending::<()>().await;
+        }
+        self.status()
+    }
+
     pub(crate) fn watch_stop_reason(&self) -> watch::Receiver<Option<StopReason>> {
         self.stop_reason.clone()
     }
@@ -144,7 +158,7 @@ pub(crate) struct Parts {
 
 /// The state of the loop.
 pub(crate) struct Driver {
-    /// The protocol. Only this thread may call it.
+    /// The protocol. Only this task may call it.
     core: Core,
     /// What other tasks send through a [`Handle`].
     inputs: Inputs,
@@ -272,18 +286,29 @@ impl Driver {
 
     /// Runs until `stop` is cancelled, then rejects all pending requests.
     pub(crate) async fn run(mut self, stop: Token) {
+        let mut timer = pin!(sleep_until(self.next_tick.into()));
         loop {
             self.faults.wait_while_paused().await;
-            let wakeup = self.wait(&stop).await;
+            let wakeup = self.wait(&stop, timer.as_mut()).await;
             if matches!(wakeup, Wakeup::Stop) {
                 break;
             }
+            let _abort = fatal::AbortOnPanic("driver");
             self.turn(wakeup);
         }
         self.pending_requests.close();
     }
 
-    async fn wait(&mut self, stop: &Token) -> Wakeup {
+    async fn wait(&mut self, stop: &Token, mut timer: Pin<&mut Sleep>) -> Wakeup {
+        // To set a timer may cost a system call, so one that is early stays: that costs an empty turn.
+        let due = self
+            .proposals
+            .delayed_until()
+            .map_or(self.next_tick, |due| due.min(self.next_tick))
+            .into();
+        if timer.is_elapsed() || due < timer.deadline() {
+            timer.as_mut().reset(due);
+        }
         tokio::select! {
             biased;
             () = stop.cancelled() => Wakeup::Stop,
@@ -292,7 +317,7 @@ impl Driver {
             group = self.inputs.submissions.recv() => {
                 group.map_or(Wakeup::Stop, Wakeup::Submissions)
             }
-            () = sleep_until(self.next_tick.into()) => Wakeup::Tick,
+            () = timer => Wakeup::Tick,
             request = self.inputs.control_requests.recv() => {
                 request.map_or(Wakeup::Stop, Wakeup::ControlRequest)
             }

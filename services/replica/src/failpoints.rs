@@ -38,15 +38,21 @@ pub(crate) const AFTER_SNAPSHOT_INSTALLED: &str = "after_snapshot_installed";
 /// Stops here if a test has set this failpoint.
 #[cfg(feature = "failpoints")]
 pub(crate) fn pass(name: &'static str) {
-    fail::fail_point!(name, |_| abort(name));
+    pass_after(name, || {});
 }
 
 /// Like [`pass`], but does something else before it aborts.
 #[cfg(feature = "failpoints")]
 pub(crate) fn pass_after(name: &'static str, first: impl FnOnce()) {
-    fail::fail_point!(name, |_| {
-        first();
-        abort(name)
+    if !fail::list().iter().any(|(set, _)| set == name) {
+        return;
+    }
+    // While the driver is held here, its streams and the services have to go on.
+    tokio::task::block_in_place(|| {
+        fail::fail_point!(name, |_| {
+            first();
+            abort(name)
+        });
     });
 }
 

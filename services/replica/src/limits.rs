@@ -39,6 +39,9 @@ pub const PEER_FRAME_MESSAGES_MAX: usize = 1024;
 /// Frames that are ready for the transport. Further messages wait in the queue, where they share
 /// frames.
 pub const PEER_FRAMES_READY_MAX: usize = 1;
+/// How long a new commit index waits for other messages to share its frame. Meanwhile the leader answers
+/// its clients.
+pub const COMMIT_INDEX_DELAY: Duration = Duration::from_millis(1);
 /// Received frames that wait for the driver. When the channel is full, the streams are not read;
 /// other connections go on.
 pub const PEER_FRAMES_IN_MAX: usize = 32;
@@ -104,8 +107,10 @@ pub const PENDING_REQUESTS_MAX: usize = 65_536;
 pub const BATCHER_BYTES_MAX: usize = 2 * paxos::limits::WINDOW_BYTES_MAX;
 /// How long a gateway should wait before it repeats a rejected command.
 pub const RETRY_DELAY_MS: u32 = 50;
-/// With fewer undecided slots a new batch is proposed at once. With more, commands wait for a full
-/// batch: the disk is busy anyway, and one row for many commands costs less than many rows.
+/// Commands wait this long for the decision of the slot before theirs. One row for many commands costs
+/// less than many rows; but with distant peers or slow disks, a whole round trip would be noticed.
+pub const BATCH_DELAY: Duration = Duration::from_millis(4);
+/// With so many undecided slots, commands wait for a full batch: the disk is busy anyway.
 pub const PIPELINE_SLOTS: u64 = 4;
 /// Frames of peers that the driver takes in before it executes the core's outputs.
 pub const TURN_INPUTS_MAX: usize = 256;
@@ -210,11 +215,14 @@ pub const LOG_PAGE_BYTES: usize = paxos::limits::PAGE_BYTES;
 
 // The search index.
 
-/// How often the search thread checks for applied entries while it has nothing to do.
-pub(crate) const SEARCH_POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// How long new messages accumulate after the index has caught up. A message can be found at most
-/// this much later than it is shown. The first one after a quiet time is found sooner, within
-/// [`SEARCH_POLL_INTERVAL`].
+/// Above this load an index that is not searched rests. People do not write so much; imports do.
+pub(crate) const SEARCH_BUSY_COMMANDS_PER_SECOND: f64 = 2000.0;
+/// The load is measured over at least this time.
+pub(crate) const SEARCH_LOAD_INTERVAL: Duration = Duration::from_millis(200);
+/// After a search the index works for this time under any load.
+pub(crate) const SEARCH_WANTED_FOR: Duration = Duration::from_secs(60);
+/// How long new messages accumulate after the index has caught up. A message can be found this much
+/// later than it is shown; the first one after a quiet time does not wait.
 pub(crate) const SEARCH_BATCH_INTERVAL: Duration = Duration::from_millis(500);
 /// The pause between two batches while the index is behind. It leaves the disk to commits.
 pub(crate) const SEARCH_BATCH_PAUSE: Duration = Duration::from_millis(5);
@@ -223,9 +231,9 @@ pub(crate) const SEARCH_RETRY_DELAY: Duration = Duration::from_secs(5);
 
 // Status, health and traces.
 
-/// How often the driver publishes its status.
+/// How often a busy driver publishes its status. An idle one does it with each heartbeat.
 pub const STATUS_INTERVAL: Duration = Duration::from_millis(20);
-/// How often the health service is updated.
+/// How often the health service is updated while no driver reports its status.
 pub const HEALTH_INTERVAL: Duration = Duration::from_millis(100);
 /// A replica that is more slots behind does not serve clients.
 pub const HEALTH_LAG_SLOTS_MAX: u64 = 4096;
@@ -238,8 +246,6 @@ pub const TRACES_FRAME_MAX: usize = 256;
 
 // Cluster events, which a leader posts into the room `#cluster`.
 
-/// How often the leader checks for a new event.
-pub const CLUSTER_EVENTS_INTERVAL: Duration = Duration::from_millis(50);
 /// A voter is reported as silent when the leader has not reached it for this time. That is much
 /// longer than an election, so a short interruption is not reported.
 pub const SILENT_VOTER_THRESHOLD: Duration = Duration::from_secs(2);
@@ -281,8 +287,6 @@ pub const SCRUB_PAUSE: Duration = Duration::from_mins(1);
 pub const SCRUB_EVENTS: u32 = 2048;
 /// … and the pause between two checks. A million messages take about 80 minutes.
 pub const SCRUB_EVENTS_PAUSE: Duration = Duration::from_secs(10);
-/// How often a replica checks whether it was removed from the voters.
-pub const REMOVAL_CHECK_INTERVAL: Duration = Duration::from_millis(200);
 /// How often unused streams, requests and snapshots are removed.
 pub const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 

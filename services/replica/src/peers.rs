@@ -93,7 +93,7 @@ struct Inner {
     directory: Arc<Directory>,
     /// Cancelling it ends all streams.
     stop: Token,
-    /// Runs the tasks of the streams. The driver's thread has no runtime for them.
+    /// Runs the tasks of the streams. The log writer sends rows, too, and its thread has no runtime.
     runtime: Handle,
     state: Mutex<State>,
 }

@@ -16,6 +16,7 @@ pub fn main(args: impl IntoIterator<Item = OsString>) -> ExitCode {
     ops::process::run(args, async |options: Options, shutdown| {
         let listener = ops::net::bind(&options.listen, "CHATTERBOX_REPLICA_LISTEN").await?;
         tracing::info!(address = options.listen, "listening");
-        Ok(crate::run(options, listener, shutdown).await?)
+        // On the main thread, each of its timers would wake a worker and then that thread.
+        Ok(tokio::spawn(crate::run(options, listener, shutdown)).await??)
     })
 }

@@ -10,7 +10,7 @@ use prost::Message as _;
 use proto::v1::Command;
 
 use crate::driver::pending_requests::{Key, NewCommand};
-use crate::limits::{BATCHER_BYTES_MAX, PIPELINE_SLOTS};
+use crate::limits::{BATCH_DELAY, BATCHER_BYTES_MAX, PIPELINE_SLOTS};
 
 /// The tag and length of a command within a batch, at most.
 const COMMAND_FRAME_BYTES: usize = 1 + 5;
@@ -37,6 +37,8 @@ pub(crate) struct Batcher {
     bytes: usize,
     /// A batch that the core rejected because its window was full. It is proposed first.
     returned: Option<Batch>,
+    /// Set while commands wait only for [`BATCH_DELAY`] to pass.
+    delayed_until: Option<Instant>,
 }
 
 /// The size of a command within a batch.
@@ -61,13 +63,12 @@ impl Batcher {
         None
     }
 
-    /// Returns the next batch when it is time to propose one: at once while the pipeline has free
-    /// slots, and otherwise when a batch is full. So no timer is needed: an idle replica proposes
-    /// at once, and a busy one fills its batches while it waits for the disks.
+    /// Returns the next batch when it is time to propose one: at once if all slots are decided or the
+    /// batch is full, and otherwise after [`BATCH_DELAY`] if the pipeline has a free slot.
     ///
     /// `current` chooses the version of the batch, see [`machine::encode_batch_for`].
     pub(crate) fn next_batch(&mut self, undecided_slots: u64, current: bool) -> Option<Batch> {
-        if undecided_slots >= PIPELINE_SLOTS && !self.is_full() {
+        if !self.is_due(undecided_slots, Instant::now()) {
             return None;
         }
         if let Some(batch) = self.returned.take() {
@@ -101,6 +102,27 @@ impl Batcher {
             since,
             traces,
         })
+    }
+
+    fn is_due(&mut self, undecided_slots: u64, now: Instant) -> bool {
+        self.delayed_until = None;
+        if undecided_slots == 0 || self.is_full() {
+            return true;
+        }
+        if undecided_slots >= PIPELINE_SLOTS {
+            return false;
+        }
+        let due = self
+            .commands
+            .front()
+            .map(|(_, arrived)| *arrived + BATCH_DELAY);
+        self.delayed_until = due.filter(|due| *due > now);
+        self.delayed_until.is_none()
+    }
+
+    /// When [`Self::next_batch`] has to be called again, even if nothing else happens.
+    pub(crate) const fn delayed_until(&self) -> Option<Instant> {
+        self.delayed_until
     }
 
     /// Takes back a batch for which the core's window had no space.
@@ -171,6 +193,18 @@ mod tests {
         assert!(batcher.next_batch(0, true).is_none());
         assert!(batcher.push(message(1, 10)).is_none());
         assert_eq!(commands(&batcher.next_batch(0, true).expect("at once")), 1);
+    }
+
+    #[test]
+    fn waits_only_briefly_for_an_undecided_slot() {
+        let (mut batcher, before) = (Batcher::default(), Instant::now());
+        assert!(batcher.push(message(1, 10)).is_none());
+        assert!(!batcher.is_due(1, before));
+        let due = batcher.delayed_until().expect("the driver sets a timer");
+        assert!(due <= Instant::now() + BATCH_DELAY);
+        assert!(batcher.is_due(0, before) && batcher.is_due(1, due));
+        assert!(!batcher.is_due(PIPELINE_SLOTS, due));
+        assert_eq!(batcher.delayed_until(), None, "only a decision helps");
     }
 
     #[test]

@@ -78,6 +78,11 @@ impl Proposals {
         (self.in_flight.len() + self.offered.len()) as u64
     }
 
+    /// When waiting commands get a slot although the one before is undecided.
+    pub(super) const fn delayed_until(&self) -> Option<Instant> {
+        self.batcher.delayed_until()
+    }
+
     /// Removes the batch that was proposed under this token.
     fn take_offered(&mut self, token: ProposalToken) -> Option<Batch> {
         self.offered

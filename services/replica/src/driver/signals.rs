@@ -47,8 +47,18 @@ pub(crate) struct Signals {
     waiting_readers: AtomicUsize,
     /// Makes the apply thread commit for them. Set by that thread when it starts.
     commit_request: OnceLock<CommitRequest>,
+    /// The counters of [`Activity`].
+    commands: AtomicU64,
+    searches: AtomicU64,
     /// Wakes the driver.
     wake: Notify,
+}
+
+/// What this member has done since its start.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Activity {
+    pub(crate) commands: u64,
+    pub(crate) searches: u64,
 }
 
 impl Signals {
@@ -70,6 +80,8 @@ impl Signals {
             acknowledged: AtomicU64::new(applied.0),
             waiting_readers: AtomicUsize::new(0),
             commit_request: OnceLock::new(),
+            commands: AtomicU64::new(0),
+            searches: AtomicU64::new(0),
             wake: Notify::new(),
         })
     }
@@ -167,6 +179,21 @@ impl Signals {
         Slot(self.state_durable.load(Ordering::Acquire))
     }
 
+    pub(crate) fn note_commands(&self, count: usize) {
+        self.commands.fetch_add(count as u64, Ordering::Relaxed);
+    }
+
+    pub(crate) fn note_search(&self) {
+        self.searches.fetch_add(1, Ordering::Relaxed);
+    }
+
+    pub(crate) fn activity(&self) -> Activity {
+        Activity {
+            commands: self.commands.load(Ordering::Relaxed),
+            searches: self.searches.load(Ordering::Relaxed),
+        }
+    }
+
     pub(crate) fn note_newest_rules(&self, has_newest: bool) {
         self.newest_rules.store(has_newest, Ordering::Relaxed);
     }
@@ -213,8 +240,9 @@ impl Signals {
     }
 
     pub(crate) fn note_space_low(&self, low: bool) {
-        self.space_low.store(low, Ordering::Relaxed);
-        self.wake.notify_one();
+        if self.space_low.swap(low, Ordering::Relaxed) != low {
+            self.wake.notify_one();
+        }
     }
 
     pub(crate) fn is_space_low(&self) -> bool {

@@ -23,9 +23,7 @@ use crate::lifecycle::shutdown::shut_down;
 use crate::lifecycle::stage::{
     Bootstrapping, Member, Recovered, RecoveryOutcome, Shared, Stage, cluster_of, state_file,
 };
-use crate::limits::{
-    DISK_SPACE_INTERVAL, REMOVAL_CHECK_INTERVAL, STOP_STREAMS_TIMEOUT, SWEEP_INTERVAL,
-};
+use crate::limits::{DISK_SPACE_INTERVAL, STOP_STREAMS_TIMEOUT, SWEEP_INTERVAL};
 use crate::membership::Membership;
 use crate::metrics;
 use crate::peers::LocalNode;
@@ -411,8 +409,7 @@ async fn mark_state_damaged(data: &Path, found: &str) -> Result<(), Error> {
 /// latter holds once the `Ready` of the new epoch is decided.
 async fn wait_for_removal(member: &Member, shared: &Shared) -> Epoch {
     loop {
-        tokio::time::sleep(REMOVAL_CHECK_INTERVAL).await;
-        let status = member.driver.status();
+        let status = member.driver.next_status().await;
         if status.is_voter {
             shared.set_voted(true);
         } else if shared.has_voted() && status.active && status.ready {

@@ -7,10 +7,11 @@ use ops::traces::Context;
 use paxos::ids::Slot;
 use paxos::message::Message;
 use tokio::sync::Notify;
+use tokio::time::timeout;
 
 use crate::limits::{
-    PEER_FRAME_BYTES, PEER_FRAME_MESSAGES_MAX, PEER_QUEUE_BYTES_MAX, PEER_QUEUE_MESSAGES_MAX,
-    TRACES_FRAME_MAX,
+    COMMIT_INDEX_DELAY, PEER_FRAME_BYTES, PEER_FRAME_MESSAGES_MAX, PEER_QUEUE_BYTES_MAX,
+    PEER_QUEUE_MESSAGES_MAX, TRACES_FRAME_MAX,
 };
 use crate::wire;
 
@@ -65,10 +66,18 @@ impl Outbox {
     /// Waits for the first message, and returns as many as fit into a frame.
     pub(crate) async fn next_frame(&self) -> Outgoing {
         loop {
+            self.wait_for(|_| true).await;
+            // If nothing else comes in time, the commit index leaves alone.
+            let _ = timeout(COMMIT_INDEX_DELAY, self.wait_for(is_urgent)).await;
             let frame = self.take_frame();
             if !frame.messages.is_empty() {
                 return frame;
             }
+        }
+    }
+
+    async fn wait_for(&self, is_wanted: fn(&Message) -> bool) {
+        while !self.lock().messages.iter().any(is_wanted) {
             self.filled.notified().await;
         }
     }
@@ -120,12 +129,17 @@ impl Outbox {
     }
 }
 
+/// An `Accept` without rows only announces the commit index, for which no client waits.
+fn is_urgent(message: &Message) -> bool {
+    !matches!(message, Message::Accept(accept) if accept.entries.is_empty())
+}
+
 #[cfg(test)]
 mod tests {
     use super::Outbox;
     use crate::limits::{PEER_FRAME_MESSAGES_MAX, PEER_QUEUE_MESSAGES_MAX};
-    use paxos::ids::{Epoch, Slot};
-    use paxos::message::{Message, Ping};
+    use paxos::ids::{Ballot, Epoch, Slot};
+    use paxos::message::{Accept, Message, Ping};
 
     fn ping(round: u64) -> Message {
         Message::Ping(Ping {
@@ -145,6 +159,27 @@ mod tests {
             outbox.next_frame().await.messages,
             [ping(0), ping(1), ping(2)]
         );
+    }
+
+    #[tokio::test]
+    async fn sends_a_commit_index_with_the_next_message_or_soon_alone() {
+        let commit_index = || {
+            Message::Accept(Accept {
+                ballot: Ballot::ZERO,
+                base: Slot::FIRST,
+                first: Slot::FIRST.next(),
+                entries: Vec::new(),
+                decided: Slot::FIRST,
+            })
+        };
+        let outbox = Outbox::default();
+        outbox.set_open(true);
+        outbox.push(commit_index(), Vec::new());
+        let next = async { outbox.push(ping(1), Vec::new()) };
+        let (frame, ()) = tokio::join!(biased; outbox.next_frame(), next);
+        assert_eq!(frame.messages, [commit_index(), ping(1)]);
+        outbox.push(commit_index(), Vec::new());
+        assert_eq!(outbox.next_frame().await.messages, [commit_index()]);
     }
 
     #[tokio::test]

@@ -193,6 +193,7 @@ impl chat_server::Chat for Chat {
         let member = self.0.serving(request.shard)?;
         let (user, min_slot) = (UserId(request.user), request.min_slot);
         let (query, limit) = search::from_wire(request)?;
+        member.signals.note_search();
         let hits = member
             .reads
             .search(min_slot, move |reader| reader.search(user, &query, limit))

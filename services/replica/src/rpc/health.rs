@@ -54,12 +54,24 @@ async fn watch(shared: Arc<Shared>, reporter: HealthReporter) {
             publish(&reporter, now).await;
         }
         tokio::select! {
-            () = tokio::time::sleep(HEALTH_INTERVAL) => {}
+            () = possible_change(&shared) => {}
             () = shared.stopping.cancelled() => {
                 publish(&reporter, NOT_SERVING).await;
                 return;
             }
         }
+    }
+}
+
+async fn possible_change(shared: &Shared) {
+    match shared.member() {
+        Ok(member) if !member.stop.is_cancelled() => {
+            member
+                .stop
+                .run_until_cancelled(member.driver.next_status())
+                .await;
+        }
+        _ => tokio::time::sleep(HEALTH_INTERVAL).await,
     }
 }
 

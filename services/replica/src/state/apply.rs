@@ -381,6 +381,7 @@ impl Listeners {
             failpoints::pass(failpoints::AFTER_APPLY_BEFORE_ACK);
         }
         METRICS.applied(&outcomes);
+        self.signals.note_commands(outcomes.len());
         self.pending_requests.resolve(outcomes);
     }
 

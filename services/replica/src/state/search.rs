@@ -6,50 +6,62 @@
 //! depends on its size (docs/adr/0013-the-index-works-in-large-batches.md). A damaged index is
 //! deleted and rebuilt. Tests: queries/search.rs of `machine`, tests/browser/search.test.mjs.
 
+mod schedule;
+
 use std::path::{Path, PathBuf};
-use std::thread::{JoinHandle, sleep};
-use std::time::Duration;
+use std::sync::Arc;
+use std::thread::JoinHandle;
+use std::time::Instant;
 
 use machine::search::Index;
 use ops::background::lower_priority;
 use ops::shutdown::Token;
 use paxos::ids::Slot;
-use tokio::sync::watch;
+use tokio::runtime::Builder;
+use tokio::time::sleep;
 
+use self::schedule::Schedule;
+use crate::driver::signals::Signals;
 use crate::limits::{
-    SEARCH_BATCH_INTERVAL, SEARCH_BATCH_PAUSE, SEARCH_POLL_INTERVAL, SEARCH_RETRY_DELAY,
+    SEARCH_BATCH_INTERVAL, SEARCH_BATCH_PAUSE, SEARCH_LOAD_INTERVAL, SEARCH_RETRY_DELAY,
 };
 
-/// Starts the thread. It ends soon after `stop` is cancelled.
+/// Starts the thread. When `stop` is cancelled, it ends after its present batch.
 pub(crate) fn start(
     state: PathBuf,
-    applied: watch::Receiver<Slot>,
+    signals: Arc<Signals>,
     stop: Token,
 ) -> std::io::Result<JoinHandle<()>> {
+    // A runtime for this one task, which may therefore block.
+    let runtime = Builder::new_current_thread().enable_time().build()?;
     std::thread::Builder::new()
         .name("search".to_owned())
         .spawn(move || {
             lower_priority();
-            while !stop.is_cancelled() {
-                if let Err(error) = follow(&state, &applied, &stop) {
+            let following = async {
+                while let Err(error) = follow(&state, &signals).await {
                     tracing::warn!(%error, "updating the search index failed; trying again");
-                    pause(SEARCH_RETRY_DELAY, &stop);
+                    sleep(SEARCH_RETRY_DELAY).await;
                 }
-            }
+            };
+            runtime.block_on(async {
+                tokio::select! {
+                    biased;
+                    () = stop.cancelled() => {}
+                    () = following => {}
+                }
+            });
         })
 }
 
-fn follow(
-    state: &Path,
-    applied: &watch::Receiver<Slot>,
-    stop: &Token,
-) -> Result<(), machine::Error> {
+async fn follow(state: &Path, signals: &Signals) -> Result<(), machine::Error> {
     let mut index = Index::open(state)?;
+    let mut schedule = Schedule::new(Instant::now(), signals.activity());
+    let mut applied = signals.watch_applied();
     let mut indexed = Slot::GENESIS;
-    while !stop.is_cancelled() {
-        if indexed >= *applied.borrow() {
-            sleep(SEARCH_POLL_INTERVAL);
-            continue;
+    while applied.wait_for(|applied| *applied > indexed).await.is_ok() {
+        while !schedule.may_work(Instant::now(), signals.activity()) {
+            sleep(SEARCH_LOAD_INTERVAL).await;
         }
         let caught_up = index.catch_up().inspect_err(|_| {
             // Opening the index does not find all damage. It will be rebuilt.
@@ -59,20 +71,10 @@ fn follow(
         indexed = progress.indexed;
         if progress.is_complete() {
             // Lets new messages accumulate.
-            pause(SEARCH_BATCH_INTERVAL, stop);
+            sleep(SEARCH_BATCH_INTERVAL).await;
         } else {
-            sleep(SEARCH_BATCH_PAUSE);
+            sleep(SEARCH_BATCH_PAUSE).await;
         }
     }
     Ok(())
-}
-
-/// Sleeps, but returns early when the thread has to stop.
-fn pause(lasting: Duration, stop: &Token) {
-    let polls = lasting.as_millis() / SEARCH_POLL_INTERVAL.as_millis().max(1);
-    for _ in 0..polls {
-        if !stop.is_cancelled() {
-            sleep(SEARCH_POLL_INTERVAL);
-        }
-    }
 }

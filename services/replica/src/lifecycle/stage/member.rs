@@ -77,10 +77,10 @@ pub(crate) struct Member {
     pub(crate) stop: Token,
 }
 
-/// The threads of a member. `None` after they have ended.
+/// The driver and the threads of a member. `None` after they have ended.
 #[derive(Debug)]
 pub(crate) struct Running {
-    driver: Option<JoinHandle<()>>,
+    driver: Option<tokio::task::JoinHandle<()>>,
     apply: Option<JoinHandle<()>>,
     search: Option<JoinHandle<()>>,
     writer: Option<Writer>,
@@ -168,7 +168,7 @@ impl Member {
         });
         let log = writer.handle();
         let running = Running {
-            driver: Some(start_driver(driver, stop.clone())?),
+            driver: Some(tokio::spawn(driver.run(stop.clone()))),
             apply: Some(apply),
             search: Some(start_search(shared, &signals, &stop)?),
             reads: reads.clone(),
@@ -297,26 +297,13 @@ fn completion_handler(
     })
 }
 
-fn start_driver(driver: Driver, stop: Token) -> Result<JoinHandle<()>, Error> {
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_time()
-        .build()
-        .map_err(|source| Error::System {
-            doing: "start the driver's timer",
-            source,
-        })?;
-    std::thread::Builder::new()
-        .name("driver".to_owned())
-        .spawn(move || {
-            let _abort = fatal::AbortOnPanic("driver");
-            runtime.block_on(driver.run(stop));
-        })
-        .map_err(no_thread)
-}
-
-fn start_search(shared: &Shared, signals: &Signals, stop: &Token) -> Result<JoinHandle<()>, Error> {
+fn start_search(
+    shared: &Shared,
+    signals: &Arc<Signals>,
+    stop: &Token,
+) -> Result<JoinHandle<()>, Error> {
     let state = recover::state_file(shared.data());
-    search::start(state, signals.watch_applied(), stop.clone()).map_err(no_thread)
+    search::start(state, Arc::clone(signals), stop.clone()).map_err(no_thread)
 }
 
 fn start_apply(
@@ -347,7 +334,11 @@ impl Running {
 
     /// Waits until all threads have ended. Afterwards no file is open.
     pub(crate) async fn end(mut self) {
-        for thread in [self.driver.take(), self.apply.take(), self.search.take()]
+        if let Some(driver) = self.driver.take() {
+            // A driver that panicked has aborted the process.
+            let _ = driver.await;
+        }
+        for thread in [self.apply.take(), self.search.take()]
             .into_iter()
             .flatten()
         {
