@@ -206,6 +206,8 @@ pub(crate) const TAIL_STALL_TIMEOUT: Duration = Duration::from_millis(1000);
 /// The gateway switches to a new leader after this time. Leaders apply first, but the first seconds
 /// after an election may bring another one.
 pub(crate) const TAIL_LEADER_SETTLED: Duration = Duration::from_secs(5);
+/// How long a starting gateway waits for an election before it follows another replica.
+pub(crate) const TAIL_FIRST_LEADER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Between two attempts to follow a log.
 pub(crate) const TAIL_BACKOFF: Duration = Duration::from_millis(50);
 

@@ -14,8 +14,8 @@ use tonic::{Code, Status, Streaming};
 
 use crate::ids::{NodeId, Slot};
 use crate::limits::{
-    CONNECT_TIMEOUT, REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_LEADER_SETTLED,
-    TAIL_STALL_TIMEOUT,
+    CONNECT_TIMEOUT, REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_FIRST_LEADER_TIMEOUT,
+    TAIL_LEADER_SETTLED, TAIL_STALL_TIMEOUT,
 };
 use crate::replicas::channels::Channels;
 use crate::replicas::cluster::{Cluster, Node, SHARD, View};
@@ -57,6 +57,7 @@ impl Tail {
 
     /// Follows one replica after the other. It never returns.
     pub(crate) async fn run(mut self) {
+        self.wait_for_first_leader().await;
         loop {
             let view = self.cluster.view();
             let Some(node) = self.choose(&view).cloned() else {
@@ -80,6 +81,21 @@ impl Tail {
             self.avoid = Some(node.id);
             sleep(TAIL_BACKOFF).await;
         }
+    }
+
+    /// The first replica that answers is usually a follower, whose events come later. Without a majority
+    /// there is no leader, and the history can be read all the same.
+    async fn wait_for_first_leader(&self) {
+        let mut view = self.cluster.watch();
+        // Both fail only when the gateway stops.
+        let _ = view
+            .wait_for(|view| view.nodes.iter().any(Node::serves))
+            .await;
+        let _ = timeout(
+            TAIL_FIRST_LEADER_TIMEOUT,
+            view.wait_for(|view| view.quorum()),
+        )
+        .await;
     }
 
     /// The leader, because it applies first; otherwise the replica that has applied most. The one
