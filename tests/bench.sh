@@ -53,7 +53,7 @@ peers
 # Ten thousand connections need ten thousand open files, here and in the server.
 ulimit -n "$(ulimit -H -n)" || print "the limit of open files stays at $(ulimit -n)"
 
-cargo build --release --locked -p replica -p gateway -p membership -p chatterctl
+${MAKE:-make} --no-print-directory programs
 # The tests of the tool run here, where its release build is needed anyway. A build for them alone
 # would be the slowest step of `make test`.
 # shellcheck disable=SC2086

@@ -3,22 +3,20 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::Result;
 use scenarios::bulk_load::BulkLoad;
-use serde_json::Value;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use wire::Account;
 
 use crate::client::Client;
 use crate::closed;
-use crate::limits::{POLL_INTERVAL, START_TIMEOUT};
-use crate::record::{Cell, Latencies, Record, latencies};
+use crate::limits::START_TIMEOUT;
+use crate::probes::{self, Disk};
+use crate::record::{Cell, Record};
 use crate::system::Running;
 
 /// The length of the messages in the room.
 const BYTES: usize = 128;
-/// The number of requests of each kind.
-const READS: usize = 100;
 /// The number of messages per bulk load, which keeps them in memory.
 const PART: usize = 100_000;
 
@@ -54,24 +52,23 @@ impl Growth {
         self.fill(added).await?;
         record.set("filled_per_s", added as f64 / began.elapsed().as_secs_f64());
         self.sends(&mut record).await?;
-        let newest = format!("/api/v1/rooms/{}/events?limit=50", self.room);
-        let first = format!("/api/v1/rooms/{}/events?after=0&limit=50", self.room);
-        record.set_latencies("newest_page_", &self.reads(&newest, |_| true).await?);
-        record.set_latencies("first_page_", &self.reads(&first, |_| true).await?);
-        self.indexed(&mut record).await?;
+        let (gateway, account) = (self.running.chatterbox()?.gateway(), &self.account);
+        for (prefix, range) in [("newest_page_", ""), ("first_page_", "after=0&")] {
+            let url = format!(
+                "{gateway}/api/v1/rooms/{}/events?{range}limit=50",
+                self.room
+            );
+            record.set_latencies(prefix, &probes::reads(account, &url, "events").await?);
+        }
+        record.set_ms("index_lag_ms", probes::index_lag(gateway, account).await?);
         // The numbers in the texts start from 0 in each bulk load.
-        let number = goal.min(PART) / 2;
-        let search = format!("/api/v1/search?q={number}");
-        let found = |answer: &Value| {
-            answer["hits"]
-                .as_array()
-                .is_some_and(|hits| !hits.is_empty())
-        };
-        record.set_latencies("search_", &self.reads(&search, found).await?);
+        let search = format!("{gateway}/api/v1/search?q={}", goal.min(PART) / 2);
+        record.set_latencies("search_", &probes::reads(account, &search, "hits").await?);
         self.disk(&mut record).await?;
-        self.restart(&mut record).await?;
+        let cluster = &mut self.running.chatterbox_mut()?.cluster;
+        record.set_ms("restart_ms", probes::restart(cluster, Disk::Kept).await?);
         if wipe {
-            self.wipe(&mut record).await?;
+            record.set_ms("catch_up_ms", probes::restart(cluster, Disk::Empty).await?);
         }
         Ok(record)
     }
@@ -101,40 +98,6 @@ impl Growth {
         Ok(())
     }
 
-    async fn reads(&self, path: &str, fine: impl Fn(&Value) -> bool) -> Result<Latencies> {
-        let http = reqwest::Client::new();
-        let url = format!("{}{path}", self.running.chatterbox()?.gateway());
-        let mut all = latencies()?;
-        for _ in 0..READS {
-            let started = Instant::now();
-            let answer = self.account.get(&http, &url).await?;
-            all.saturating_record(u64::try_from(started.elapsed().as_micros())?);
-            ensure!(
-                fine(&serde_json::from_slice(&answer)?),
-                "{url}: nothing found"
-            );
-        }
-        Ok(all)
-    }
-
-    /// Waits until the search index is complete, and records how long that takes after the load.
-    async fn indexed(&self, record: &mut Record) -> Result<()> {
-        let began = Instant::now();
-        let http = reqwest::Client::new();
-        let url = format!("{}/api/v1/search?q=0", self.running.chatterbox()?.gateway());
-        loop {
-            let answer = self.account.get(&http, &url).await?;
-            let answer: Value = serde_json::from_slice(&answer)?;
-            if answer["lags"] == false {
-                break;
-            }
-            ensure!(began.elapsed() < START_TIMEOUT, "the search index lags");
-            sleep(POLL_INTERVAL).await;
-        }
-        record.set("index_lag_ms", began.elapsed().as_secs_f64() * 1e3);
-        Ok(())
-    }
-
     async fn disk(&self, record: &mut Record) -> Result<()> {
         let cluster = &self.running.chatterbox()?.cluster;
         let status = cluster.status(0).await?;
@@ -143,38 +106,6 @@ impl Growth {
         let each = status.state_bytes as f64 / messages;
         record.set("state_bytes_per_message", each);
         record.set("log_bytes", status.log_bytes as f64);
-        Ok(())
-    }
-
-    /// Kills a follower and measures the time until it has applied everything again.
-    async fn restart(&mut self, record: &mut Record) -> Result<()> {
-        let cluster = &mut self.running.chatterbox_mut()?.cluster;
-        let leader = cluster.leader(START_TIMEOUT).await?;
-        let victim = cluster.others(leader)[0];
-        let goal = cluster.status(leader).await?.decided;
-        cluster.replicas[victim].process.kill();
-        let began = Instant::now();
-        cluster.replicas[victim].process.restart()?;
-        cluster
-            .until(victim, START_TIMEOUT, |status| status.applied >= goal)
-            .await?;
-        record.set("restart_ms", began.elapsed().as_secs_f64() * 1e3);
-        Ok(())
-    }
-
-    /// Deletes the data of a follower and measures the time until it has applied everything again.
-    async fn wipe(&mut self, record: &mut Record) -> Result<()> {
-        let cluster = &mut self.running.chatterbox_mut()?.cluster;
-        let leader = cluster.leader(START_TIMEOUT).await?;
-        let victim = *cluster.others(leader).last().context("a follower")?;
-        let goal = cluster.status(leader).await?.decided;
-        cluster.wipe(victim)?;
-        let began = Instant::now();
-        cluster.replicas[victim].process.restart()?;
-        cluster
-            .until(victim, START_TIMEOUT, |status| status.applied >= goal)
-            .await?;
-        record.set("catch_up_ms", began.elapsed().as_secs_f64() * 1e3);
         Ok(())
     }
 }

@@ -18,10 +18,13 @@ pub mod board;
 pub mod closed;
 pub mod failover;
 pub mod fanout;
+pub mod files;
 pub mod growth;
 pub mod memory;
 pub mod open;
+pub mod probes;
 pub mod proc;
+pub mod team;
 
 // The run and its report.
 pub mod chart;

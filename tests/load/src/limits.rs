@@ -23,6 +23,14 @@ pub const OPENING_AT_ONCE: usize = 64;
 pub const SETUP_AT_ONCE: usize = 16;
 /// In the series over WebSocket.
 pub const USERS_PER_ROOM: usize = 4;
+/// In a cluster that is measured without load: some background work grows with the history.
+pub const IDLE_MESSAGES: u64 = 25_000;
+/// The accounts of a small team and of a large one.
+pub const TEAM_SIZES: [u64; 2] = [10, 10_000];
+/// Many times what a service may keep of a file in memory.
+pub const LARGE_FILE_BYTES: u64 = 100_000_000;
+/// Where only the number of files counts.
+pub const SMALL_FILE_BYTES: usize = 1000;
 
 /// For one commit, including an election and a reconnect.
 pub const COMMIT_TIMEOUT: Duration = Duration::from_secs(20);
@@ -30,8 +38,12 @@ pub const COMMIT_TIMEOUT: Duration = Duration::from_secs(20);
 pub const START_TIMEOUT: Duration = Duration::from_secs(120);
 /// Between two checks of a condition that a measurement waits for.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// A system that does little for this long has no work left. A search index pauses for 500 ms.
+pub const IDLE_WINDOW: Duration = Duration::from_millis(600);
 /// Before a refused command is repeated.
 pub const RETRY: Duration = Duration::from_millis(20);
+/// Before a refused socket connects again.
+pub const RECONNECT_DELAY: Duration = Duration::from_secs(1);
 /// The interval that the client protocol requires on idle sockets.
 pub const PING_EVERY: Duration = Duration::from_secs(15);
 /// Higher latencies are recorded as this value.

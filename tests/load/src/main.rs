@@ -5,7 +5,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
-use clap::{Parser, Subcommand};
+use clap::{Parser, Subcommand, ValueEnum as _};
 use load::plan::Plan;
 use load::record::{Record, Results};
 use load::report;
@@ -53,17 +53,6 @@ enum Command {
     },
 }
 
-const SERIES: [Series; 9] = [
-    Series::Commit,
-    Series::Open,
-    Series::Larger,
-    Series::Web,
-    Series::Fanout,
-    Series::Connections,
-    Series::Growth,
-    Series::Memory,
-    Series::Failover,
-];
 const SYSTEMS: [System; 5] = [
     System::Chatterbox,
     System::Etcd,
@@ -86,7 +75,7 @@ async fn main() -> Result<()> {
             let mut plan = if quick { Plan::quick() } else { Plan::full() };
             plan.rounds = rounds.unwrap_or(plan.rounds);
             let series = if series.is_empty() {
-                SERIES.to_vec()
+                Series::value_variants().to_vec()
             } else {
                 series
             };

@@ -1,13 +1,13 @@
 //! Checks that memory is released: measures each service after as many sign-ins, reconnects,
 //! searches and backups as in an hour.
 
-use anyhow::{Result, ensure};
+use anyhow::Result;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use scenarios::Client;
-use tempfile::TempDir;
 use wire::Account;
 
 use crate::limits::{SETUP_AT_ONCE, START_TIMEOUT};
+use crate::probes;
 use crate::proc::usage;
 use crate::record::{Cell, Record};
 use crate::system::{Chatterbox, Running};
@@ -70,14 +70,8 @@ pub async fn measure(running: &Running, cell: Cell) -> Result<Record> {
     .await?;
     record_memory(&mut record, chatterbox, "searches", reads);
 
-    let folder = TempDir::new()?;
-    for number in 0..BACKUPS {
-        let target = folder.path().join(number.to_string());
-        let (output, succeeded) = chatterbox
-            .cluster
-            .ctl(&["backup", &target.to_string_lossy()])
-            .await?;
-        ensure!(succeeded, "backup: {output}");
+    for _ in 0..BACKUPS {
+        probes::backup(&chatterbox.cluster).await?;
     }
     record_memory(&mut record, chatterbox, "backups", BACKUPS);
     Ok(record)
@@ -94,12 +88,10 @@ async fn repeat<F: Future<Output = Result<()>>>(count: u64, work: impl Fn() -> F
 fn record_memory(record: &mut Record, chatterbox: &Chatterbox, stage: &str, count: u64) {
     record.set(&format!("{stage}_count"), count as f64);
     let cluster = &chatterbox.cluster;
-    let replicas = cluster.replicas.iter().map(|replica| &replica.process);
-    let replicas: Vec<u32> = replicas.filter_map(|process| process.id()).collect();
     let membership: Vec<u32> = cluster.membership.id().into_iter().collect();
     for (service, pids) in [
         ("gateway", chatterbox.gateway_pids()),
-        ("replicas", replicas),
+        ("replicas", chatterbox.replica_pids()),
         ("membership", membership),
     ] {
         let mib = usage(&pids).rss_kib as f64 / 1024.0;

@@ -25,6 +25,8 @@ pub struct Plan {
     pub idle_connections: u64,
     /// Numbers of messages in the growing room.
     pub growth: Vec<u64>,
+    /// Numbers of small files in a cluster.
+    pub files: Vec<u64>,
     /// Sign-ins in the series `memory`.
     pub sign_ins: u64,
     /// Leaders to kill, per system.
@@ -49,9 +51,10 @@ impl Plan {
             readers: vec![100, 1_000, 5_000],
             idle_connections: 10_000,
             growth: vec![1_000, 100_000],
+            files: vec![1_000, 10_000],
             sign_ins: 100,
             kills: 3,
-            idle_lasting: Duration::from_secs(4),
+            idle_lasting: Duration::from_secs(8),
         }
     }
 
@@ -65,6 +68,7 @@ impl Plan {
             rates: vec![500, 2_000, 8_000, 20_000],
             open_lasting: Duration::from_secs(15),
             growth: vec![1_000, 100_000, 10_000_000],
+            files: vec![10_000, 100_000],
             sign_ins: 2_000,
             kills: 30,
             idle_lasting: Duration::from_secs(30),

@@ -1,9 +1,13 @@
 //! CPU time, memory and written bytes of processes, from `/proc`.
 
 use std::path::Path;
+use std::time::Duration;
 
 use anyhow::{Context, Result};
 use serde::{Deserialize, Serialize};
+use tokio::time::{Instant, sleep};
+
+use crate::limits::{IDLE_WINDOW, START_TIMEOUT};
 
 /// The unit of `/proc/PID/stat`, which is fixed on Linux.
 const TICKS_PER_SECOND: u64 = 100;
@@ -41,6 +45,19 @@ pub fn usage(pids: &[u32]) -> Usage {
         sum.written_bytes += one.written_bytes;
     }
     sum
+}
+
+/// Waits until the processes use less than a fifth of a core, and returns what they have used meanwhile.
+pub async fn wait_until_idle(pids: &[u32]) -> Usage {
+    let (began, first) = (Instant::now(), usage(pids));
+    loop {
+        let before = usage(pids);
+        sleep(IDLE_WINDOW).await;
+        let used = Duration::from_micros(usage(pids).since(before).cpu_us);
+        if used < IDLE_WINDOW / 5 || began.elapsed() > START_TIMEOUT {
+            return usage(pids).since(first);
+        }
+    }
 }
 
 /// The resources that this process has used.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::time::Duration;
 
 use anyhow::{Context, Result};
 use hdrhistogram::Histogram;
@@ -33,6 +34,26 @@ pub struct Cell {
     pub level: u64,
 }
 
+impl Cell {
+    #[must_use]
+    pub fn new(series: &str, system: &str, replicas: usize, bytes: usize, level: u64) -> Self {
+        Self {
+            series: series.to_owned(),
+            system: system.to_owned(),
+            replicas,
+            bytes,
+            level,
+        }
+    }
+}
+
+/// Sorts the values and returns their median.
+pub fn median(values: &mut [f64]) -> Option<f64> {
+    values.sort_by(f64::total_cmp);
+    let upper = *values.get(values.len() / 2)?;
+    Some(f64::midpoint(values[(values.len() - 1) / 2], upper))
+}
+
 /// The figures of one measurement.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Record {
@@ -56,6 +77,10 @@ impl Record {
 
     pub fn set(&mut self, name: &str, value: f64) {
         self.figures.insert(name.to_owned(), value);
+    }
+
+    pub fn set_ms(&mut self, name: &str, time: Duration) {
+        self.set(name, time.as_secs_f64() * 1e3);
     }
 
     /// Adds the usual percentiles and the maximum.
@@ -140,27 +165,25 @@ impl Results {
         self
     }
 
+    /// The values of a figure by round.
+    #[must_use]
+    pub fn rounds(&self, cell: &Cell, figure: &str) -> BTreeMap<usize, f64> {
+        let of_cell = self.records.iter().filter(|record| record.cell == *cell);
+        of_cell
+            .filter_map(|record| Some((record.round, *record.figures.get(figure)?)))
+            .collect()
+    }
+
     /// The median of a figure over all rounds.
     #[must_use]
     pub fn median(&self, cell: &Cell, figure: &str) -> Option<f64> {
-        let of_cell = self.records.iter().filter(|record| record.cell == *cell);
-        let mut values: Vec<f64> = of_cell
-            .filter_map(|record| record.figures.get(figure).copied())
-            .collect();
-        values.sort_by(f64::total_cmp);
-        let middle = values.len() / 2;
-        let upper = *values.get(middle)?;
-        if values.len() % 2 == 1 {
-            return Some(upper);
-        }
-        Some(f64::midpoint(*values.get(middle - 1)?, upper))
+        median(&mut Vec::from_iter(self.rounds(cell, figure).into_values()))
     }
 
     /// The lowest and the highest value of a figure over all rounds.
     #[must_use]
     pub fn spread(&self, cell: &Cell, figure: &str) -> Option<(f64, f64)> {
-        let of_cell = self.records.iter().filter(|record| record.cell == *cell);
-        let values = of_cell.filter_map(|record| record.figures.get(figure).copied());
+        let values = self.rounds(cell, figure).into_values();
         values.fold(None, |spread, value| match spread {
             None => Some((value, value)),
             Some((low, high)) => Some((value.min(low), value.max(high))),

@@ -6,6 +6,8 @@ use crate::chart::short;
 use crate::memory::STAGES;
 use crate::record::Results;
 
+mod goals;
+mod sizes;
 mod table;
 
 use table::{CHATTERBOX, Table, count, grouped, ms, rounded};
@@ -136,12 +138,13 @@ fn comparison(out: &mut String, results: &Results) {
 pub fn markdown(results: &Results, images: &str) -> String {
     let mut out = String::new();
     machine(&mut out, results);
+    goals::table(&mut out, results);
     commits(&mut out, results, images);
     open(&mut out, results);
     web(&mut out, results);
     fanout(&mut out, results, images);
     idle(&mut out, results);
-    growth(&mut out, results);
+    sizes::tables(&mut out, results);
     memory(&mut out, results);
     failover(&mut out, results);
     out
@@ -209,6 +212,10 @@ fn commits(out: &mut String, results: &Results, images: &str) {
                 Some(format!("{} + {}", short(servers), short(own)))
             }));
         }
+        out.push_str("Cores that servers and generator keep busy:\n\n");
+        out.push_str(&table.rows("in flight", |system, level| {
+            table.figure(system, level, "busy_cores").map(rounded)
+        }));
         out.push_str("Lowest and highest round, per second:\n\n");
         out.push_str(&table.rows("in flight", |system, level| {
             let (low, high) = results.spread(&table.cell(system, level), "per_s")?;
@@ -345,55 +352,6 @@ fn idle(out: &mut String, results: &Results) {
         let rss = table.figure(&system, 0, "rss_mib").unwrap_or_default();
         let cpu = table.figure(&system, 0, "cpu_percent").unwrap_or_default();
         let _ = writeln!(out, "| {system} | {rss:.0} | {cpu:.1} |");
-    }
-    out.push('\n');
-}
-
-fn growth(out: &mut String, results: &Results) {
-    out.push_str("## A long room\n\nChatterbox, 128 bytes each, by messages in the room:\n\n");
-    let table = Table {
-        results,
-        series: "growth",
-        replicas: 3,
-        bytes: 128,
-    };
-    let levels = table.levels();
-    out.push_str("| |");
-    for level in &levels {
-        let _ = write!(out, " {} |", grouped(*level));
-    }
-    let _ = writeln!(out, "\n|---|{}", "---|".repeat(levels.len()));
-    for (label, figure, unit) in [
-        ("send, p50 ms", "send_p50_us", 1e-3),
-        ("send, p99 ms", "send_p99_us", 1e-3),
-        ("newest page, p50 ms", "newest_page_p50_us", 1e-3),
-        ("newest page, p99 ms", "newest_page_p99_us", 1e-3),
-        ("first page, p50 ms", "first_page_p50_us", 1e-3),
-        ("search for a number, p50 ms", "search_p50_us", 1e-3),
-        ("search for a number, p99 ms", "search_p99_us", 1e-3),
-        (
-            "search index complete after the load, ms",
-            "index_lag_ms",
-            1.0,
-        ),
-        (
-            "bytes of state per message and replica",
-            "state_bytes_per_message",
-            1.0,
-        ),
-        ("restart after `kill -9`, ms", "restart_ms", 1.0),
-        ("recovery from an empty disk, ms", "catch_up_ms", 1.0),
-        ("bulk load, messages per second", "filled_per_s", 1.0),
-    ] {
-        let _ = write!(out, "| {label} |");
-        for level in &levels {
-            let value = table
-                .figure(CHATTERBOX, *level, figure)
-                .map(|value| value * unit);
-            let field = value.map_or_else(|| "–".to_owned(), short);
-            let _ = write!(out, " {field} |");
-        }
-        out.push('\n');
     }
     out.push('\n');
 }

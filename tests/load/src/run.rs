@@ -1,20 +1,21 @@
 //! A complete run. In each round every system is started, measured and stopped, one after the
 //! other, so that other load on the machine affects all of them.
 
-use std::time::Duration;
-
 use anyhow::Result;
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use tokio::time::sleep;
 
 use crate::client::Client;
 use crate::fanout::Stage;
 use crate::growth::Growth;
-use crate::limits::CONNECTIONS_MAX;
+use crate::limits::{
+    CONNECTIONS_MAX, IDLE_MESSAGES, LARGE_FILE_BYTES, SMALL_FILE_BYTES, TEAM_SIZES,
+};
 use crate::plan::Plan;
-use crate::proc::{own, usage};
+use crate::proc::{own, usage, wait_until_idle};
 use crate::record::{Cell, Record, Results};
 use crate::system::{FANOUT, REPLICATED, Running, System};
-use crate::{closed, failover, memory, open};
+use crate::{closed, failover, files, memory, open, team};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Series {
@@ -31,6 +32,12 @@ pub enum Series {
     Connections,
     /// A growing room.
     Growth,
+    /// A large team beside a small one.
+    Team,
+    /// Large files up and down, and messages beside them.
+    Transfers,
+    /// Many small files.
+    Files,
     /// The memory of the services after an hour of requests.
     Memory,
     /// The pause after the death of a leader.
@@ -44,16 +51,6 @@ pub struct Run {
     pub results: Results,
     /// Called with each new record.
     pub on_record: fn(&Record),
-}
-
-fn cell(series: &str, system: &str, replicas: usize, bytes: usize, level: u64) -> Cell {
-    Cell {
-        series: series.to_owned(),
-        system: system.to_owned(),
-        replicas,
-        bytes,
-        level,
-    }
 }
 
 impl Run {
@@ -72,6 +69,9 @@ impl Run {
                 Series::Fanout => self.rounds("fanout", &FANOUT, 3).await,
                 Series::Connections => self.once("connections", &FANOUT).await,
                 Series::Growth => self.once("growth", &[System::Chatterbox]).await,
+                Series::Team => self.rounds("team", &[System::Chatterbox], 3).await,
+                Series::Transfers => self.rounds("transfers", &[System::Chatterbox], 3).await,
+                Series::Files => self.once("files", &[System::Chatterbox]).await,
                 Series::Memory => self.once("memory", &[System::Chatterbox]).await,
                 Series::Failover => {
                     let two = [System::Chatterbox, System::Etcd];
@@ -107,6 +107,9 @@ impl Run {
             "fanout" => self.fanout(system, round).await,
             "connections" => self.connections(system).await,
             "growth" => self.growth().await,
+            "team" => self.team(system, round).await,
+            "transfers" => self.transfers(system, round).await,
+            "files" => self.files(system).await,
             "memory" => self.memory(system).await,
             _ => self.failover(system).await,
         };
@@ -118,7 +121,7 @@ impl Run {
 
     async fn memory(&mut self, system: System) -> Result<()> {
         let running = Running::start(system, 3).await?;
-        let at = cell("memory", system.name(), 3, 0, self.plan.sign_ins);
+        let at = Cell::new("memory", system.name(), 3, 0, self.plan.sign_ins);
         let record = memory::measure(&running, at).await?;
         self.keep(record);
         Ok(())
@@ -132,12 +135,17 @@ impl Run {
     async fn commit(&mut self, system: System, round: usize) -> Result<()> {
         let running = Running::start(system, 3).await?;
         let client = running.client(CONNECTIONS_MAX, "sender").await?;
+        stream::iter(0..usize::try_from(IDLE_MESSAGES)?)
+            .map(|lane| client.commit(lane, 128))
+            .buffer_unordered(256)
+            .try_collect::<()>()
+            .await?;
         self.idle(&running, system, round).await?;
         let plan = self.plan.clone();
         for bytes in &plan.bytes {
             for in_flight in &plan.in_flight {
                 let level = u64::try_from(*in_flight)?;
-                let at = cell("commit", system.name(), 3, *bytes, level);
+                let at = Cell::new("commit", system.name(), 3, *bytes, level);
                 self.closed(&running, &client, at, round).await?;
             }
         }
@@ -148,7 +156,7 @@ impl Run {
         let running = Running::start(system, 3).await?;
         let client = running.client(CONNECTIONS_MAX, "sender").await?;
         for rate in self.plan.rates.clone() {
-            let at = cell("open", system.name(), 3, 128, rate);
+            let at = Cell::new("open", system.name(), 3, 128, rate);
             self.open(&running, &client, at, round, CONNECTIONS_MAX)
                 .await?;
         }
@@ -160,7 +168,7 @@ impl Run {
         let client = running.client(CONNECTIONS_MAX, "sender").await?;
         for in_flight in self.plan.in_flight.clone() {
             let level = u64::try_from(in_flight)?;
-            let at = cell("commit", system.name(), replicas, 128, level);
+            let at = Cell::new("commit", system.name(), replicas, 128, level);
             self.closed(&running, &client, at, round).await?;
         }
         Ok(())
@@ -174,13 +182,13 @@ impl Run {
                 let prefix = format!("w{bytes}x{in_flight}x");
                 let client = running.web_client(*in_flight, &prefix).await?;
                 let level = u64::try_from(*in_flight)?;
-                let at = cell("web", System::Chatterbox.name(), 3, *bytes, level);
+                let at = Cell::new("web", System::Chatterbox.name(), 3, *bytes, level);
                 self.closed(&running, &client, at, round).await?;
             }
         }
         let client = running.web_client(64, "paced").await?;
         for rate in &plan.rates {
-            let at = cell("open-web", System::Chatterbox.name(), 3, 128, *rate);
+            let at = Cell::new("open-web", System::Chatterbox.name(), 3, 128, *rate);
             self.open(&running, &client, at, round, 64).await?;
         }
         Ok(())
@@ -203,8 +211,13 @@ impl Run {
             Ok(())
         };
         let closed = closed::run(client, lanes, at.bytes, times, begun).await?;
-        let (servers, generator) = (usage(&pids).since(before.0), own()?.since(before.1));
+        let (mut servers, generator) = (usage(&pids).since(before.0), own()?.since(before.1));
         let mut record = Record::new(at, round);
+        let cpu_us = (servers.cpu_us + generator.cpu_us) as f64;
+        record.set("busy_cores", cpu_us / closed.took.as_micros() as f64);
+        // Work that a system has put off counts too, except for the share of the warm-up.
+        let share = times.1.div_duration_f64(times.0 + times.1);
+        servers.cpu_us += (wait_until_idle(&pids).await.cpu_us as f64 * share) as u64;
         record.set("per_s", closed.count as f64 / closed.took.as_secs_f64());
         record.set_latencies("", &closed.latencies);
         record.set_usage(servers, generator, closed.count);
@@ -212,8 +225,6 @@ impl Run {
             record.set_latencies("last_", &last);
         }
         self.keep(record);
-        // Lets remaining deliveries and deferred work of the system finish.
-        sleep(Duration::from_millis(300)).await;
         Ok(())
     }
 
@@ -245,11 +256,11 @@ impl Run {
     /// Measures the processes without load.
     async fn idle(&mut self, running: &Running, system: System, round: usize) -> Result<()> {
         let lasting = self.plan.idle_lasting;
-        sleep(lasting / 4).await;
+        wait_until_idle(&running.pids()).await;
         let before = usage(&running.pids());
         sleep(lasting).await;
         let used = usage(&running.pids()).since(before);
-        let mut record = Record::new(cell("idle", system.name(), 3, 0, 0), round);
+        let mut record = Record::new(Cell::new("idle", system.name(), 3, 0, 0), round);
         record.set("rss_mib", used.rss_kib as f64 / 1024.0);
         let share = used.cpu_us as f64 / lasting.as_micros() as f64;
         record.set("cpu_percent", share * 100.0);
@@ -260,7 +271,7 @@ impl Run {
     async fn fanout(&mut self, system: System, round: usize) -> Result<()> {
         let stage = Stage::start(system).await?;
         for readers in self.plan.readers.clone() {
-            let at = cell("fanout", system.name(), 1, 128, readers);
+            let at = Cell::new("fanout", system.name(), 1, 128, readers);
             let record = stage.measure(at, round, self.plan.open_lasting).await?;
             self.keep(record);
         }
@@ -269,7 +280,7 @@ impl Run {
 
     async fn connections(&mut self, system: System) -> Result<()> {
         let stage = Stage::start(system).await?;
-        let at = cell(
+        let at = Cell::new(
             "connections",
             system.name(),
             1,
@@ -286,15 +297,40 @@ impl Run {
         let mut growth = Growth::start(running).await?;
         let sizes = self.plan.growth.clone();
         for (number, size) in (1..).zip(&sizes) {
-            let at = cell("growth", System::Chatterbox.name(), 3, 128, *size);
+            let at = Cell::new("growth", System::Chatterbox.name(), 3, 128, *size);
             let record = growth.measure(at, number == sizes.len()).await?;
             self.keep(record);
         }
         Ok(())
     }
 
+    async fn team(&mut self, system: System, round: usize) -> Result<()> {
+        for accounts in TEAM_SIZES {
+            let mut running = Running::start(system, 3).await?;
+            let at = Cell::new("team", system.name(), 3, 0, accounts);
+            self.keep(team::measure(running.chatterbox_mut()?, at, round).await?);
+        }
+        Ok(())
+    }
+
+    async fn transfers(&mut self, system: System, round: usize) -> Result<()> {
+        let running = Running::start(system, 3).await?;
+        let at = Cell::new("transfers", system.name(), 3, 0, LARGE_FILE_BYTES);
+        self.keep(files::measure_transfers(&running, at, round).await?);
+        Ok(())
+    }
+
+    async fn files(&mut self, system: System) -> Result<()> {
+        for count in self.plan.files.clone() {
+            let mut running = Running::start(system, 3).await?;
+            let at = Cell::new("files", system.name(), 3, SMALL_FILE_BYTES, count);
+            self.keep(files::measure_many(running.chatterbox_mut()?, at).await?);
+        }
+        Ok(())
+    }
+
     async fn failover(&mut self, system: System) -> Result<()> {
-        let at = cell("failover", system.name(), 3, 128, 0);
+        let at = Cell::new("failover", system.name(), 3, 128, 0);
         let record = failover::measure(system, self.plan.kills, at).await?;
         self.keep(record);
         Ok(())

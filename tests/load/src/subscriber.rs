@@ -127,7 +127,9 @@ struct NatsSocket {
 impl NatsSocket {
     async fn open(port: u16) -> Result<Self> {
         let request = format!("ws://127.0.0.1:{port}/").into_client_request()?;
-        let (stream, _) = tokio_tungstenite::connect_async(request).await?;
+        let config = Some(wire::socket_config());
+        let (stream, _) =
+            tokio_tungstenite::connect_async_with_config(request, config, false).await?;
         let mut socket = Self {
             stream,
             bytes: Vec::new(),

@@ -9,8 +9,9 @@ use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, timeout};
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::http::HeaderValue;
+use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use tokio_tungstenite::tungstenite::{Message, Utf8Bytes};
-use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
+use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async_with_config};
 use uuid::Uuid;
 
 /// For the whole answer to a request.
@@ -152,6 +153,13 @@ fn secret() -> String {
     format!("{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple())
 }
 
+/// The read buffer is cleared before each read. At its default of 128 KiB, that is a third of the load
+/// generator's work.
+#[must_use]
+pub fn socket_config() -> WebSocketConfig {
+    WebSocketConfig::default().read_buffer_size(16 * 1024)
+}
+
 #[derive(Debug)]
 pub struct Socket {
     stream: WebSocketStream<MaybeTlsStream<TcpStream>>,
@@ -173,7 +181,7 @@ impl Socket {
             "sec-websocket-protocol",
             HeaderValue::from_static("chatterbox.v1.json"),
         );
-        let (stream, _) = tokio_tungstenite::connect_async(request).await?;
+        let (stream, _) = connect_async_with_config(request, Some(socket_config()), false).await?;
         Ok(Self { stream })
     }
 

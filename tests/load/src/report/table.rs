@@ -46,13 +46,7 @@ impl Table<'_> {
     }
 
     pub(super) fn cell(&self, system: &str, level: u64) -> Cell {
-        Cell {
-            series: self.series.to_owned(),
-            system: system.to_owned(),
-            replicas: self.replicas,
-            bytes: self.bytes,
-            level,
-        }
+        Cell::new(self.series, system, self.replicas, self.bytes, level)
     }
 
     /// The rows; `label` formats a field.

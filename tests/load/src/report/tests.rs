@@ -56,6 +56,25 @@ fn tables_contain_figures_and_ratios() {
     assert!(text.contains("Not measured in this run."), "{text}");
 }
 
+/// A round in which the machine was slow for both systems must not widen the spread.
+#[test]
+fn compares_ratios_of_the_same_round_with_their_goals() {
+    let mut results = results();
+    for (round, ours, theirs) in [(2, 5_000.0, 1_000.0), (3, 45_000.0, 10_000.0)] {
+        for (system, per_s) in [("Chatterbox", ours), ("etcd", theirs)] {
+            let record = record("commit", system, 1000, &[("per_s", per_s)]);
+            results.records.push(Record { round, ..record });
+        }
+    }
+    let text = markdown(&results, "images");
+    for row in [
+        "etcd, 128 bytes, 1,000 in flight | 4.50 | 3.00 – 5.00 | ≥ 4.00 | yes |",
+        "etcd, 128 bytes, 1 in flight | – | – | – | not measured |",
+    ] {
+        assert!(text.contains(row), "{text}");
+    }
+}
+
 #[test]
 fn summarises_a_run_in_one_table() {
     let text = summary(&results(), "images");

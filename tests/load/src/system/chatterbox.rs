@@ -78,6 +78,14 @@ impl Chatterbox {
             .collect()
     }
 
+    #[must_use]
+    pub fn replica_pids(&self) -> Vec<u32> {
+        let replicas = self.cluster.replicas.iter();
+        replicas
+            .filter_map(|replica| replica.process.id())
+            .collect()
+    }
+
     /// The URL of the gateway.
     #[must_use]
     pub fn gateway(&self) -> &str {
