@@ -144,6 +144,37 @@ move_files_to_bucket() {
     [ "$(find "$work/with-files/files" -type f | wc -l)" -gt 1 ] || fail "the backup has no files"
 }
 
+# Installs from a repository without a built page, as its address is all that a user has.
+test_cargo() {
+    if ! git rev-parse --git-dir >/dev/null 2>&1; then
+        print "skipped: these sources are not in a git repository"
+        return 0
+    fi
+    copy_tracked "$work/chatterbox-package-test" .
+    cd "$work"
+    # Cargo keeps a copy of each repository that it has installed from.
+    trap 'rm -rf "${CARGO_HOME:-$HOME/.cargo}"/git/*/chatterbox-package-test-*' EXIT
+    cargo_install() {
+        # Without optimisation, in a fifth of the time.
+        CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_DEBUG=false \
+            cargo install --quiet --locked --git "file://$work/chatterbox-package-test" chatterbox \
+            --root "$work/cargo" --target-dir "$work/cargo-target"
+    }
+    installed=$work/cargo/bin/chatterbox
+    cargo_install
+    grep -q OMIT_SHARED_CACHE "$installed" || fail "SQLite was built without our options"
+    "$installed" up --data installed --port "$PORT"
+    has "$(curl -sf "http://localhost:$PORT/")" '<title>Chatterbox' '/assets/'
+    has "$(chat "$installed" Dora 'from the sources')" 'Dora: from the sources'
+    "$installed" down --data installed
+    cargo uninstall --quiet --root "$work/cargo" chatterbox
+    [ ! -e "$installed" ] || fail "the program is still there"
+    cargo_install
+    "$installed" up --data installed
+    has "$(chat "$installed" Emil 'installed again')" 'Dora: from the sources' 'Emil: installed again'
+    "$installed" down --data installed
+}
+
 # Runs in the view of the machine: installs, upgrades and removes the .deb like an administrator.
 test_machine() {
     dpkg --install "$work"/1.0/*.deb
@@ -201,6 +232,7 @@ test_debian() {
 case $PART in
     archive) test_archive ;;
     debian) test_debian ;;
+    cargo) test_cargo ;;
     machine) test_machine ;;
     all)
         step "packages: a server for S3" python_venv target/s3-venv 'moto[s3]==5.2.7' flask flask-cors
@@ -212,6 +244,7 @@ case $PART in
         step "packages: build the next version" package 1.1
         step "packages: archive" part archive
         step "packages: Debian" part debian
+        step "packages: cargo install" part cargo
         report_steps
         ;;
 esac
