@@ -79,6 +79,7 @@ test("shows the same invitation link when the dialog opens, ready to copy", asyn
   assert.equal(await clicks(nora, "sign-ups", "invitation-copy"), 2);
   await nora.id("invitation-copy").filter({ hasText: "Copied" }).waitFor();
   assert.equal(await clipboard(nora), link);
+  await nora.page.getByRole("dialog").getByText("only works on this computer").waitFor();
   await nora.screenshot("first-invite");
   assert.deepEqual(await findings(nora.page), []);
   await clicks(nora, "invitation-change");

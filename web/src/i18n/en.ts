@@ -104,6 +104,7 @@ export const en = {
       },
       // Beside the link, if it is not what decides.
       linkNotNeeded: "Anyone who can open this page can join, even without the link.",
+      linkLocal: "This link only works on this computer. To invite others, open the chat at an address they can reach.",
       requireLink: "Require the link",
       linkRequired: "Only people with an invitation link can join.",
       allowLink: "Allow people with the link",
@@ -169,7 +170,7 @@ export const en = {
         nothing: "Nothing (mute)",
       },
       mentionsHint: (name: string) => `@${name} and @room`,
-      nothingHint: "The room stays in the list, without a mark",
+      nothingHint: "The room stays in the list, but never shows as unread",
       favourite: "Add to favourites",
     },
     accounts: {
@@ -309,7 +310,7 @@ export const en = {
     invite: "Invite your colleagues",
     room: "Create a room",
     hello: "Say hello",
-    inviteHint: "One link for everyone",
+    inviteHint: "Send them a link",
     roomHint: "For a project or a team",
     helloHint: "Write your first message below",
     create: "Create",
@@ -761,7 +762,7 @@ export const en = {
   notifications: {
     title: "Notifications",
     what: "Mentions, direct messages, replies in your threads, and rooms from which you want all messages.",
-    question: "Know when someone mentions you or writes to you?",
+    question: "Get notified of mentions and direct messages?",
     yes: "Turn on notifications",
     no: "Not now",
     message: "New message",
@@ -772,7 +773,7 @@ export const en = {
       installable: "On an iPhone or iPad, tap Share, then “Add to Home Screen”, and open the chat from there.",
       insecure: "Notifications need an address that begins with https://.",
     },
-    pause: "Pause notifications",
+    pause: "Pause notifications from all rooms",
     pauses: { hour: "For an hour", morning: "Until tomorrow", week: "For a week" },
     pausedUntil: (time: string) => `Paused until ${time}`,
     resume: "Resume",

@@ -67,11 +67,23 @@ export function TeamName() {
   );
 }
 
-/**
- * Beside an invitation link: says so if the link does not decide who can join, and lets the owner
- * change that at once.
- */
+/** Beside an invitation link: what would surprise the person who sends it. */
 export function LinkNote({ workspace }: { workspace: Workspace }) {
+  const is_local = /^((.+\.)?localhost|127[.\d]+|\[::1\])$/.test(location.hostname);
+  return (
+    <>
+      {is_local && (
+        <div class="link-note" data-testid="link-local">
+          <p>{words.value.people.signUps.linkLocal}</p>
+        </div>
+      )}
+      <SignUpModeNote workspace={workspace} />
+    </>
+  );
+}
+
+/** Says so if the link does not decide who can join, and lets the owner change that at once. */
+function SignUpModeNote({ workspace }: { workspace: Workspace }) {
   const text = words.value.people.signUps;
   const { busy, failure, send } = useRequest();
   const mode = settings.value?.sign_up;
