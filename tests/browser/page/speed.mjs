@@ -8,7 +8,7 @@ import { setUp } from "../src/setup.mjs";
 
 const MESSAGES = 320;
 /** The rows that the page keeps: web/src/store/row-window.ts. */
-const ROWS = 150;
+const ROWS = 125;
 const RUNS = 5;
 
 const { browser, cluster, users } = await setUp({ users: ["alice"] });
@@ -59,7 +59,7 @@ async function fillRows() {
   return rows.count();
 }
 
-test("measures rendering and typing with 150 rows", async () => {
+test("measures rendering and typing with 125 rows", async () => {
   const rows = await fillRows();
   assert.ok(rows >= ROWS - 20, `${rows} rows`);
 

@@ -1,4 +1,4 @@
-// The part of a room that is in the document: at most 150 rows. Scrolling adds rows at one end and
+// The part of a room that is in the document: at most 125 rows. Scrolling adds rows at one end and
 // removes them at the other. A virtual list would break find-in-page and screen readers.
 //
 // Tests: test/store/row-window.test.ts
@@ -7,13 +7,14 @@ import { isHidden } from "../sync/current-message.ts";
 import type { MessageEvent, RoomEvent, Seq } from "../sync/event.ts";
 import { perLog } from "../sync/per-log.ts";
 
-export const ROWS_MAX = 150;
+/** The browser paints all of them again when one is added above. */
+export const ROWS_MAX = 125;
 /** Rows of a room that is opened, or scrolled to its end. */
 export const ROWS_FIRST = 100;
 /** Rows on each side of a message that the page jumps to: more than a high screen shows. */
 const ROWS_AROUND = 60;
 /** Rows that are added at once when the user scrolls near an end of the window: all in one frame. */
-export const ROWS_STEP = 15;
+export const ROWS_STEP = 6;
 
 /**
  * A reply within this many events of its message is shown only there, as part of the thread's strip.
@@ -137,12 +138,28 @@ export function bounded(
   scrolled: Direction,
 ): RowWindow {
   const count = within(all, window).length;
-  if (following && window.to === undefined) return count > ROWS_FIRST * 1.5 ? atEnd(all) : window;
+  if (following && window.to === undefined) return count > ROWS_MAX ? atEnd(all) : window;
   if (count <= ROWS_MAX) return window;
   const [first, last] = bounds(all, window);
   return scrolled === "up"
     ? slice(all, first, first + ROWS_MAX - 1)
     : slice(all, last - ROWS_MAX + 1, last);
+}
+
+/**
+ * A page that was loaded into a gap at an end of the window has too many rows for one frame. Takes the
+ * nearest ones; scrolling adds the others. `before`: the rows that the window had with the gap.
+ */
+export function afterLoading(all: readonly Item[], window: RowWindow, before: readonly Item[]): RowWindow {
+  const [top, bottom] = [before[0], before.at(-1)];
+  const from = top?.kind === "gap" ? top.to + 1 : undefined;
+  // A window that follows the end of the room has to go on following it.
+  const to = bottom?.kind === "gap" && window.to !== undefined ? bottom.from - 1 : undefined;
+  // Few rows may not fill the screen, and then the user cannot scroll.
+  if ((from ?? to) === undefined || before.length < ROWS_AROUND) return window;
+  const [first, last] = bounds(all, window);
+  const [known_first, known_last] = bounds(all, { from: from ?? 0, to: to ?? Infinity });
+  return slice(all, Math.max(first, known_first - ROWS_STEP), Math.min(last, known_last + ROWS_STEP));
 }
 
 export function hasEarlier(all: readonly Item[], window: RowWindow): boolean {

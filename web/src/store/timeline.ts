@@ -27,6 +27,8 @@ export interface TimelineQuery {
   read: Seq | undefined;
   /** The day in the time zone of the user. */
   dayOf(ts: number): string;
+  /** Below the faces of a thread, a message without a heading would look like a reply. */
+  hasThread?: (event: MessageEvent) => boolean;
 }
 
 interface Heading {
@@ -36,7 +38,7 @@ interface Heading {
   ts: number;
 }
 
-export function timeline({ items, pending, own_id, read, dayOf }: TimelineQuery): Row[] {
+export function timeline({ items, pending, own_id, read, dayOf, hasThread }: TimelineQuery): Row[] {
   const rows: Row[] = [];
   let day: string | undefined;
   let heading: Heading | undefined;
@@ -87,6 +89,7 @@ export function timeline({ items, pending, own_id, read, dayOf }: TimelineQuery)
     if (event.kind === "message") {
       const grouped = isGrouped(event.author.id, event.ts, event.shown_name);
       rows.push({ kind: "message", key: messageKey(event.author.id, event.cid), event, grouped });
+      if (hasThread?.(event) === true) heading = undefined;
     } else {
       heading = undefined;
       rows.push({ kind: "system-message", key: `system-${event.seq}`, event });

@@ -7,6 +7,7 @@ import test from "node:test";
 import fc from "fast-check";
 
 import {
+  afterLoading,
   atEnd,
   bounded,
   eventsOf,
@@ -18,6 +19,7 @@ import {
   lastSeq,
   ROWS_FIRST,
   ROWS_MAX,
+  ROWS_STEP,
   within,
 } from "../../src/store/row-window.ts";
 import type { RoomEvent } from "../../src/sync/event.ts";
@@ -97,7 +99,7 @@ test("removes rows at the other end while scrolling, and reaches both ends", () 
   let window = atEnd(all);
   while (hasEarlier(all, window)) window = extended(all, window, "up");
   assert.deepEqual(range(within(all, window)), [1, ROWS_MAX], "the limit also holds at the start");
-  for (let n = 0; n < 100 && window.to !== undefined; n += 1) window = extended(all, window, "down");
+  for (let n = 0; n < all.length / ROWS_STEP && window.to !== undefined; n += 1) window = extended(all, window, "down");
   assert.equal(window.to, undefined, "follows the end again");
 });
 
@@ -106,6 +108,18 @@ test("shows a gap as one row if any part of it is in the window", () => {
   const rows = within(all, { from: 500 });
   assert.deepEqual(range(rows), [101, 900]);
   assert.equal(rows.length, 101);
+});
+
+test("shows a loaded page step by step, from the side where the user reads", () => {
+  const before = sequence(900, { from: 101, to: 800 });
+  const after = sequence(900, { from: 201, to: 700 });
+  const shown = (window: { from: number; to?: number }) =>
+    range(within(after, afterLoading(after, window, within(before, window))));
+  assert.deepEqual(shown({ from: 101 }), [801 - ROWS_STEP, 900]);
+  assert.deepEqual(shown({ from: 1, to: 800 }), [1, 100 + ROWS_STEP]);
+  assert.deepEqual(shown({ from: 810 }), [810, 900], "the gap is not in the window");
+  assert.deepEqual(shown({ from: 101, to: 805 }), [101, 805], "too few rows to scroll");
+  assert.deepEqual(afterLoading(before, { from: 1 }, before.slice(0, 101)), { from: 1 }, "still follows");
 });
 
 test("drops old rows while following the end, but not while the user reads them", () => {

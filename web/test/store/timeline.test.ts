@@ -42,6 +42,12 @@ function outline(all: Row[]): string[] {
   return all.map((row) => ("grouped" in row && row.grouped ? `${row.kind}+` : row.kind));
 }
 
+test("names the author again below a thread", () => {
+  const items = [event(1, 2, 0), event(2, 2, 0), event(3, 2, 0)];
+  const found = rows({ items, hasThread: ({ seq }) => seq === 1 });
+  assert.deepEqual(outline(found), ["day", "message", "message", "message+"]);
+});
+
 test("groups consecutive messages of an author within five minutes", () => {
   const items = [
     event(1, 2, 0),

@@ -8,6 +8,7 @@ import { words } from "../../i18n/language.ts";
 import type { OutboxEntry } from "../../outbox/outbox.ts";
 import { openMessage } from "../../store/route.ts";
 import {
+  afterLoading,
   around,
   atEnd,
   bounded,
@@ -77,10 +78,14 @@ export function History({ workspace, room, to_latest, addPeople }: HistoryProps)
 
   const all = items(room.log.pieces);
   const changes = changesOf(room.log.pieces);
+  const rendered = useRef({ all, view: view.current });
+  if (view.current !== undefined && view.current === rendered.current.view && all !== rendered.current.all)
+    view.current = afterLoading(all, view.current, within(rendered.current.all, view.current));
   // Without rows there is no window yet.
   if (all.length === 0) view.current = undefined;
   else view.current = bounded(all, view.current ?? atEnd(all), is_following.current, direction.current);
   const shown = view.current;
+  rendered.current = { all, view: shown };
   const at_end = shown?.to === undefined;
   const reading = useReading({
     workspace,
@@ -99,6 +104,7 @@ export function History({ workspace, room, to_latest, addPeople }: HistoryProps)
           own_id: workspace.user.id,
           read: reading.line,
           dayOf,
+          hasThread: (event) => currentMessage(event, changes).replies > 0,
         }),
         rows_before.current,
       ),

@@ -71,7 +71,9 @@ export function useScroll({ scroller, hasLast, is_following, scrolled }: ScrollO
     const element = scroller.current;
     if (element === null) return;
     const onScroll = () => {
-      acceptPosition(element);
+      // The browser reports the page's own scrolling a frame later, when the rows may have grown again.
+      if (is_following.current && element.scrollTop === top.current) restorePosition(element);
+      else acceptPosition(element);
       latest.current.scrolled();
     };
     // The list shrinks when the composer grows, or when a phone shows its keyboard. Its rows grow
