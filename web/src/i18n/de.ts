@@ -785,6 +785,7 @@ export const de: Words = {
       insecure: "Benachrichtigungen brauchen eine Adresse, die mit https:// beginnt.",
     },
     pause: "Benachrichtigungen aller Räume pausieren",
+    pauseRoom: "Benachrichtigungen dieses Raums pausieren",
     pauses: { hour: "Für eine Stunde", morning: "Bis morgen", week: "Für eine Woche" },
     pausedUntil: (time: string) => `Pausiert bis ${time}`,
     resume: "Fortsetzen",

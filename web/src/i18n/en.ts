@@ -774,6 +774,7 @@ export const en = {
       insecure: "Notifications need an address that begins with https://.",
     },
     pause: "Pause notifications from all rooms",
+    pauseRoom: "Pause notifications from this room",
     pauses: { hour: "For an hour", morning: "Until tomorrow", week: "For a week" },
     pausedUntil: (time: string) => `Paused until ${time}`,
     resume: "Resume",

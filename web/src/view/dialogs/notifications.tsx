@@ -136,6 +136,7 @@ function Preferences({ preferences, save }: PreferencesProps) {
     <form ref={form} class="dialog-part" noValidate onSubmit={submit}>
       <PauseButtons
         until_ms={preferences.paused_until_ms}
+        label={text.pause}
         testid="notifications-pause"
         pause={(paused_until_ms) => save({ ...preferences, paused_until_ms })}
       />

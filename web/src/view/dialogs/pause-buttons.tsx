@@ -9,11 +9,13 @@ const MORNING = 8;
 interface PauseButtonsProps {
   /** Until when they are paused, in milliseconds since 1970. */
   until_ms: number;
+  /** Says whose notifications they pause. */
+  label: string;
   testid: string;
   pause(until_ms: number): void;
 }
 
-export function PauseButtons({ until_ms, testid, pause }: PauseButtonsProps) {
+export function PauseButtons({ until_ms, label, testid, pause }: PauseButtonsProps) {
   const text = words.value.notifications;
   const now = Date.now();
   if (until_ms > now) {
@@ -32,7 +34,7 @@ export function PauseButtons({ until_ms, testid, pause }: PauseButtonsProps) {
   morning.setHours(MORNING, 0, 0, 0);
   return (
     <fieldset class="pause">
-      <legend>{text.pause}</legend>
+      <legend>{label}</legend>
       {(
         [
           ["hour", now + HOUR_MS],

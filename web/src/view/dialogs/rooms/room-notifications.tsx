@@ -54,7 +54,12 @@ export function RoomNotifications({ workspace, room, close }: RoomDialogProps) {
           </label>
         ))}
       </fieldset>
-      <PauseButtons until_ms={muted_until_ms} testid="room-mute" pause={(until) => save(level, favourite, until)} />
+      <PauseButtons
+        until_ms={muted_until_ms}
+        label={words.value.notifications.pauseRoom}
+        testid="room-mute"
+        pause={(until) => save(level, favourite, until)}
+      />
       <label class="choice">
         <input
           type="checkbox"
