@@ -166,28 +166,12 @@ test("collapses a long message, and expands it on demand", async () => {
   assert.ok(folded <= 320 && whole > 1_000, `${folded} px, then ${whole} px`);
 });
 
-test(`renders ${payloads.length} hostile texts and names without any effect`, async () => {
-  assert.ok(payloads.length >= 100);
-  await alice.createRoom("hostile");
-  await bob.joinRoom("hostile");
-  await alice.enter("hostile");
-  const dialogs = [];
-  for (const person of [alice, bob]) {
-    person.page.on("dialog", (dialog) => {
-      dialogs.push(dialog.message());
-      void dialog.dismiss();
-    });
-    await person.page.evaluate(() => {
-      globalThis.violations = [];
-      addEventListener("securitypolicyviolation", (event) =>
-        globalThis.violations.push(`${event.violatedDirective} ${event.blockedURI}`),
-      );
-      globalThis.alert = () => globalThis.violations.push("alert was called");
-    });
-  }
-  const before = bob.page.url();
-  const texts = payloads.filter((text) => text.trim() !== "");
-  await sendAll(alice, "hostile", texts);
+/** Sends the texts into a new room, and checks the links and elements that they become. */
+async function showHarmlessly(room, texts) {
+  await alice.createRoom(room);
+  await bob.joinRoom(room);
+  await alice.enter(room);
+  await sendAll(alice, room, texts);
   await bob.committed(texts.length, 90_000);
   const links = await bob.page.locator(".message-body a").evaluateAll((nodes) =>
     nodes.map((node) => node.href),
@@ -204,6 +188,30 @@ test(`renders ${payloads.length} hostile texts and names without any effect`, as
       ),
     ]);
   assert.deepEqual(elements.filter((name) => !ELEMENTS.has(name)), []);
+}
+
+test(`renders ${payloads.length} hostile texts and names without any effect`, async () => {
+  assert.ok(payloads.length >= 100);
+  const dialogs = [];
+  for (const person of [alice, bob]) {
+    person.page.on("dialog", (dialog) => {
+      dialogs.push(dialog.message());
+      void dialog.dismiss();
+    });
+    await person.page.evaluate(() => {
+      globalThis.violations = [];
+      addEventListener("securitypolicyviolation", (event) =>
+        globalThis.violations.push(`${event.violatedDirective} ${event.blockedURI}`),
+      );
+      globalThis.alert = () => globalThis.violations.push("alert was called");
+    });
+  }
+  const before = bob.page.url();
+  const texts = payloads.filter((text) => text.trim() !== "");
+  // In two rooms, because one does not have so many rows in the document at once.
+  const half = Math.ceil(texts.length / 2);
+  await showHarmlessly("hostile-1", texts.slice(0, half));
+  await showHarmlessly("hostile-2", texts.slice(half));
   for (const person of [alice, bob]) {
     assert.deepEqual(await person.page.evaluate(() => globalThis.violations), []);
   }
