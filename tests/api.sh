@@ -28,10 +28,7 @@ trap 'exit 1' HUP INT TERM
 # In a subshell, because a missing package ends it.
 if ! (PIP_RETRIES=1 PIP_TIMEOUT=10 python_venv "$venv" schemathesis==4.32.5) >"$work/log" 2>&1; then
     tail -n 3 "$work/log"
-    reason="Schemathesis cannot be installed: it needs Python 3.10 with venv, and PyPI or a mirror of it"
-    [ -n "${WHERE_POSSIBLE:-}" ] || fail "$reason"
-    print "skipped: $reason"
-    exit 0
+    impossible "Schemathesis cannot be installed: it needs Python 3.10 with venv, and PyPI or a mirror of it"
 fi
 
 # The limits protect a gateway from what this test does.

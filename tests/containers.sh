@@ -1,7 +1,7 @@
 #!/bin/sh
-# `make test-containers`: builds docker/Dockerfile, checks the image and the packages made of its
-# program, then starts a cluster with `make up`, kills a replica, makes a backup and restores it into
-# another cluster. This is the last step of `make test`.
+# `make test-containers`: builds docker/Dockerfile, checks the image,
+# then starts a cluster with `make up`, kills a replica, makes a backup and restores it into
+# another cluster.
 #
 # Needs a Docker engine; as root on Debian it installs and starts one. Base images that cannot be
 # pulled are replaced by fake images (tests/standins.sh). With WHERE_POSSIBLE=1 it succeeds with a
@@ -53,21 +53,14 @@ container() {
 
 answers() { docker version --format '{{.Server.Version}}' >/dev/null 2>&1; }
 
-# without_engine REASON…
-without_engine() {
-    [ -n "${WHERE_POSSIBLE:-}" ] || fail "$*"
-    print "skipped: $*"
-    exit 0
-}
-
 start_engine() {
     have docker || { have apt-get && [ "$(id -u)" = 0 ]; } ||
-        without_engine "Docker is not installed (https://docs.docker.com/engine/install/)"
+        impossible "Docker is not installed (https://docs.docker.com/engine/install/)"
     need_package docker docker.io iptables
     docker compose version >/dev/null 2>&1 || need_package docker-compose docker-compose
     answers && return 0
     [ "$(id -u)" = 0 ] ||
-        without_engine "no Docker engine answers: start it (systemctl start docker)"
+        impossible "no Docker engine answers: start it (systemctl start docker)"
     dockerd >"$work/dockerd.log" 2>&1 &
     engine=$!
     waited=0
@@ -75,9 +68,9 @@ start_engine() {
         kill -0 "$engine" 2>/dev/null || {
             engine=
             tail "$work/dockerd.log"
-            without_engine "dockerd does not start"
+            impossible "dockerd does not start"
         }
-        [ "$waited" -lt 60 ] || without_engine "dockerd does not answer after $waited s"
+        [ "$waited" -lt 60 ] || impossible "dockerd does not answer after $waited s"
         sleep 1
         waited=$((waited + 1))
     done
@@ -89,7 +82,7 @@ base_images() {
         docker image inspect "$name" >/dev/null 2>&1 && continue
         timeout 300 docker pull --quiet "$name" || { print "$name cannot be pulled: using a fake image"; break; }
     done
-    tests/standins.sh || without_engine "the base images can neither be pulled nor made"
+    tests/standins.sh || impossible "the base images can neither be pulled nor made"
 }
 
 # An engine in a chroot starts containers, but a second process sees the files of the machine. It
@@ -100,7 +93,7 @@ require_exec() {
     can_exec=yes
     docker exec "$probe" true || can_exec=
     docker kill "$probe" >/dev/null
-    [ -n "$can_exec" ] || without_engine "docker exec does not work on this machine"
+    [ -n "$can_exec" ] || impossible "docker exec does not work on this machine"
 }
 
 # Checks size, labels, user, programs, and that there is no shell.
@@ -123,14 +116,6 @@ check_image() {
         ! docker run --rm --entrypoint "$shell" "$IMAGE" -c true 2>/dev/null ||
             fail "the image contains a shell: $shell"
     done
-}
-
-# The program in the image is the one to package, so it is not built twice.
-test_packages() {
-    id=$(docker create "$IMAGE")
-    docker cp "$id:/usr/local/bin/chatterbox" "$work/chatterbox"
-    docker rm "$id" >/dev/null
-    tests/package.sh "$work/chatterbox"
 }
 
 up() {
@@ -195,7 +180,6 @@ step "base images" base_images
 step "processes in containers" require_exec
 step "image: build" docker/cluster.sh images
 step "image: check" check_image
-step "packages" test_packages
 step "cluster: make up" up "$PORT" "$PROJECT"
 step "cluster: restrictions" check_containers
 step "cluster: kill a replica" kill_one

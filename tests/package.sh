@@ -2,9 +2,10 @@
 # Tests the packages as a user would: install, start, send a message, stop, upgrade, start, remove.
 # The data must survive all of it.
 #
-#   package.sh [PROGRAM]     the program to package; by default target/release/chatterbox
+#   package.sh [PROGRAM]     the program to package; by default the one that `cargo install` builds
 #
-# The .deb is installed into a copy-on-write view of this machine, which needs root and Debian.
+# The .deb is installed into a copy-on-write view of this machine, which needs root and Debian. With
+# WHERE_POSSIBLE=1 it succeeds with a message where git or PyPI is missing.
 set -eu
 
 # Each part runs as a process of its own, because `step` would ignore a failed command in a function.
@@ -22,7 +23,7 @@ else
     # shellcheck source=tests/tools.sh
     . "$work/tools.sh"
 fi
-binary=${1:-target/release/chatterbox}
+binary=${1:-target/installed/bin/chatterbox}
 
 # package VERSION: makes the packages in $work/VERSION.
 package() { OUT="$work/$1" VERSION="$1" services/chatterbox/package/build.sh "$binary" >/dev/null; }
@@ -144,35 +145,23 @@ move_files_to_bucket() {
     [ "$(find "$work/with-files/files" -type f | wc -l)" -gt 1 ] || fail "the backup has no files"
 }
 
-# Installs from a repository without a built page, as its address is all that a user has.
 test_cargo() {
-    if ! git rev-parse --git-dir >/dev/null 2>&1; then
-        print "skipped: these sources are not in a git repository"
-        return 0
-    fi
-    copy_tracked "$work/chatterbox-package-test" .
-    cd "$work"
-    # Cargo keeps a copy of each repository that it has installed from.
-    trap 'rm -rf "${CARGO_HOME:-$HOME/.cargo}"/git/*/chatterbox-package-test-*' EXIT
-    cargo_install() {
-        # Without optimisation, in a fifth of the time.
-        CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_DEBUG=false \
-            cargo install --quiet --locked --git "file://$work/chatterbox-package-test" chatterbox \
-            --root "$work/cargo" --target-dir "$work/cargo-target"
-    }
-    installed=$work/cargo/bin/chatterbox
-    cargo_install
+    installed=$PWD/target/installed/bin/chatterbox
+    tests/cargo-install.sh
     grep -q OMIT_SHARED_CACHE "$installed" || fail "SQLite was built without our options"
-    "$installed" up --data installed --port "$PORT"
+    ctl() { in_directory "$work" "$installed" "$@" --data installed; }
+    ctl up --port "$PORT"
     has "$(curl -sf "http://localhost:$PORT/")" '<title>Chatterbox' '/assets/'
     has "$(chat "$installed" Dora 'from the sources')" 'Dora: from the sources'
-    "$installed" down --data installed
-    cargo uninstall --quiet --root "$work/cargo" chatterbox
+    ctl down
+    cargo uninstall --quiet --root target/installed chatterbox
     [ ! -e "$installed" ] || fail "the program is still there"
-    cargo_install
-    "$installed" up --data installed
+    tests/cargo-install.sh
+    ctl up
     has "$(chat "$installed" Emil 'installed again')" 'Dora: from the sources' 'Emil: installed again'
-    "$installed" down --data installed
+    ctl down
+    # Cargo keeps a copy of each commit that it has installed from.
+    rm -rf "${CARGO_HOME:-$HOME/.cargo}"/git/*/chatterbox-package-test-*
 }
 
 # Runs in the view of the machine: installs, upgrades and removes the .deb like an administrator.
@@ -235,16 +224,19 @@ case $PART in
     cargo) test_cargo ;;
     machine) test_machine ;;
     all)
-        step "packages: a server for S3" python_venv target/s3-venv 'moto[s3]==5.2.7' flask flask-cors
+        need_repository
+        (python_venv target/s3-venv 'moto[s3]==5.2.7' flask flask-cors) ||
+            impossible "the server for S3 cannot be installed from PyPI"
+        need_package curl curl
         SERVER=$PWD/target/s3-venv/bin/moto_server
         export SERVER
         # part NAME
         part() { env WORK="$work" PART="$1" sh "$work/package.sh"; }
+        step "packages: cargo install" part cargo
         step "packages: build" package 1.0
         step "packages: build the next version" package 1.1
         step "packages: archive" part archive
         step "packages: Debian" part debian
-        step "packages: cargo install" part cargo
         report_steps
         ;;
 esac

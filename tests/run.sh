@@ -40,8 +40,30 @@ export RUSTC_WORKSPACE_WRAPPER
     step "rust: build and lints" cargo build $FEATURES --all-targets
     step "rust: tests, with real processes" cargo test $FEATURES ${keep_going:+--no-fail-fast}
     step "benchmark: format" cargo fmt --manifest-path tests/load/Cargo.toml --check
-    step "benchmark: build and lints" cargo build $LOAD --all-targets
 }
+
+# The next suites mostly wait, so three more builds use what they leave of the cores.
+logs=$(mktemp -d)
+trap 'cat "$logs"/*.pid 2>/dev/null | xargs kill 2>/dev/null || true; rm -rf "$logs"' EXIT
+
+# in_background NAME COMMAND…
+in_background() {
+    job=$logs/$1
+    shift
+    nice -n 19 "$@" >"$job" 2>&1 &
+    print "$!" >"$job.pid"
+}
+
+# wait_for NAME: prints its output and returns its status.
+wait_for() {
+    result=0
+    wait "$(cat "$logs/$1.pid")" || result=$?
+    rm "$logs/$1.pid"
+    cat "$logs/$1"
+    return "$result"
+}
+
+in_background install env -u RUSTC_WORKSPACE_WRAPPER WHERE_POSSIBLE=1 tests/cargo-install.sh
 
 step "kubernetes: manifests and pods, without a cluster" tests/k8s.sh
 
@@ -54,25 +76,20 @@ step "chaos: faults under load" env MODE=local MINUTES=1.6 SEED=3 CLIENTS=20 \
 
 step "HTTP API: answers as described" env WHERE_POSSIBLE=1 tests/api.sh
 
-# The image builds the program again, which takes minutes. The browser tests mostly wait, so it uses what
-# they leave of the cores.
-containers_log=$(mktemp)
-env -u RUSTC_WORKSPACE_WRAPPER WHERE_POSSIBLE=1 OPT_LEVEL=0 nice -n 19 tests/containers.sh >"$containers_log" 2>&1 &
-containers=$!
-trap 'kill "$containers" 2>/dev/null || true; rm -f "$containers_log"' EXIT
+# Not earlier: the suites above call Cargo, and would wait for its lock.
+# shellcheck disable=SC2086
+in_background benchmark cargo build $LOAD --all-targets
+in_background containers env -u RUSTC_WORKSPACE_WRAPPER WHERE_POSSIBLE=1 OPT_LEVEL=0 tests/containers.sh
 
 step "browser: packages" npm_packages tests/browser
 CHROMIUM=$(find_chromium)
 export CHROMIUM
 step "browser: tests" in_directory tests/browser npm test
 
-wait_for_containers() {
-    result=0
-    wait "$containers" || result=$?
-    cat "$containers_log"
-    return "$result"
-}
-step "containers: image, packages and cluster" wait_for_containers
+step "benchmark: build and lints" wait_for benchmark
+step "containers: image and cluster" wait_for containers
+step "packages: the program" wait_for install
+step "packages: cargo install, archive and .deb" env -u RUSTC_WORKSPACE_WRAPPER WHERE_POSSIBLE=1 tests/package.sh
 
 report_steps
 printf '\nAll tests passed.\n'

@@ -21,6 +21,13 @@ print() { printf '%s\n' "$*"; }
 fail() { printf '\nerror: %s\n' "$*" >&2; exit 1; }
 have() { command -v "$1" >/dev/null 2>&1; }
 
+# impossible REASON…: ends a suite that this machine cannot run; with WHERE_POSSIBLE=1 as a success.
+impossible() {
+    [ -n "${WHERE_POSSIBLE:-}" ] || fail "$*"
+    print "skipped: $*"
+    exit 0
+}
+
 # step NAME COMMAND…: runs the command under a heading and records its duration. With KEEP_GOING=1 a
 # failure is recorded instead of returned, and `report_steps` fails at the end. Scripts that a step
 # starts must not inherit that: their own steps build on each other.
@@ -111,6 +118,10 @@ has_protoc() {
 }
 
 need_protoc() { has_protoc || install_for protoc protobuf-compiler libprotobuf-dev; }
+
+need_repository() {
+    git rev-parse --git-dir >/dev/null 2>&1 || impossible "these sources are not in a git repository"
+}
 
 # copy_tracked COPY PATHSPEC…: copies the files of the work tree that git tracks into a repository
 # of their own, where patches can be applied and reverted.
