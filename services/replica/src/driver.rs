@@ -2,8 +2,9 @@
 //! outputs.
 //!
 //! The driver is a task beside those of the streams, so a message reaches it without waking another
-//! thread (docs/adr/0016-the-driver-runs-beside-its-streams.md). In each turn it
-//! gives the core all inputs that are ready, up to a limit, and then executes the outputs in order.
+//! thread (docs/adr/0016-the-driver-runs-beside-its-streams.md). In each turn it gives the core all
+//! inputs that are ready, up to a limit, and then executes the outputs in order.
+//!
 //! It never waits for a disk, a peer or the state machine: their results come back through
 //! [`Signals`] and bounded channels.
 

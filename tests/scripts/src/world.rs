@@ -167,7 +167,7 @@ impl World {
                 self.trace(Level::Traffic, format!("{id} may apply [{text}]"));
                 let node = self.nodes.get(&id).context("a node that runs")?;
                 self.oracle.check_applicable(&node.disk, &entries)?;
-                self.process(id)?.applying.extend(entries);
+                self.process(id)?.applying.extend(entries.iter().cloned());
             }
             Output::ServeRows {
                 to,

@@ -9,7 +9,8 @@
 
 use std::path::{Path, PathBuf};
 
-use paxos::entry::Entry;
+use paxos::Verified;
+use paxos::entry::{Chain, Entry};
 use paxos::ids::{NodeId, Slot};
 use rusqlite::Connection;
 
@@ -97,6 +98,24 @@ impl Machine {
     /// entries are decided and durable in the log, but no [`Reader`] sees them before
     /// [`Machine::commit`]. If the process ends before that, the log provides the entries again.
     pub fn advance(&mut self, entries: &[Entry]) -> Result<Vec<AppliedEntry>, Error> {
+        self.advance_checking(entries, Entry::follows)
+    }
+
+    /// As [`Machine::advance`], without hashing the entries again. Their CRC, which is many times faster,
+    /// finds memory that has gone bad since they were verified.
+    pub fn advance_verified(&mut self, entries: &Verified) -> Result<Vec<AppliedEntry>, Error> {
+        let mut previous = entries.previous();
+        self.advance_checking(entries, |entry, applied| {
+            std::mem::replace(&mut previous, entry.chain) == applied && entry.is_intact()
+        })
+    }
+
+    /// `follows`: whether an entry continues the log with this chain. Called for each entry in order.
+    fn advance_checking(
+        &mut self,
+        entries: &[Entry],
+        follows: impl FnMut(&Entry, Chain) -> bool,
+    ) -> Result<Vec<AppliedEntry>, Error> {
         if entries.is_empty() {
             return Ok(Vec::new());
         }
@@ -105,7 +124,7 @@ impl Machine {
             self.committed = read_applied(&self.connection, &self.path)?;
             self.applied = self.committed.clone();
         }
-        self.guarded(|machine| machine.apply_all(entries))
+        self.guarded(|machine| machine.apply_all(entries, follows))
     }
 
     /// Commits the open transaction, if there is one, so that readers see everything that is
@@ -210,13 +229,17 @@ impl Machine {
         }
     }
 
-    fn apply_all(&mut self, entries: &[Entry]) -> Result<Vec<AppliedEntry>, StorageError> {
+    fn apply_all(
+        &mut self,
+        entries: &[Entry],
+        mut follows: impl FnMut(&Entry, Chain) -> bool,
+    ) -> Result<Vec<AppliedEntry>, StorageError> {
         if !self.in_transaction {
             self.begin()?;
         }
         let mut results = Vec::with_capacity(entries.len());
         for entry in entries {
-            require_continues(&self.applied, entry)?;
+            require_continues(&self.applied, entry, &mut follows)?;
             let configuration = epochs::after(self.applied.configuration.as_ref(), entry)?;
             results.push(apply_entry(
                 &self.connection,
@@ -252,7 +275,11 @@ impl Machine {
     }
 }
 
-fn require_continues(applied: &Applied, entry: &Entry) -> Result<(), Error> {
+fn require_continues(
+    applied: &Applied,
+    entry: &Entry,
+    follows: impl FnOnce(&Entry, Chain) -> bool,
+) -> Result<(), Error> {
     let slot = entry.slot;
     let expected = applied.slot.next();
     if slot != expected {
@@ -264,7 +291,7 @@ fn require_continues(applied: &Applied, entry: &Entry) -> Result<(), Error> {
     if slot > EventId::SLOT_MAX {
         return Err(Error::Unnumberable { slot });
     }
-    if !entry.follows(applied.chain) {
+    if !follows(entry, applied.chain) {
         return Err(Error::Diverged {
             slot,
             found: entry.chain,

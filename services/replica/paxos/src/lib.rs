@@ -46,6 +46,7 @@ pub mod message;
 pub mod output;
 pub mod restored;
 pub mod status;
+pub mod verified;
 
 // The protocol, in reading order: the state and its inputs first.
 mod core;
@@ -82,3 +83,4 @@ pub use crate::message::Message;
 pub use crate::output::{Event, HaltReason, Output, PersistOp, Rejection};
 pub use crate::restored::{Options, Restored};
 pub use crate::status::{PeerStatus, RoleName, Status};
+pub use crate::verified::Verified;

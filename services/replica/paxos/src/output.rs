@@ -9,6 +9,7 @@ use crate::config::Configuration;
 use crate::entry::{Chain, Entry};
 use crate::ids::{Ballot, DiskSeq, Epoch, NodeId, PersistSeq, ProposalToken, ReadToken, Slot};
 use crate::message::Message;
+use crate::verified::Verified;
 
 /// An action for the driver, or a result for a client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -32,7 +33,7 @@ pub enum Output {
     /// of the previous `Apply` without a gap.
     Apply {
         /// In slot order, never empty.
-        entries: Vec<Entry>,
+        entries: Verified,
     },
     /// Read decided rows that have left memory from the log on disk, and send them as `Rows`: at
     /// most [`crate::limits::PAGE_BYTES`].

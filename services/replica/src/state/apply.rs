@@ -21,6 +21,7 @@ use std::time::{Duration, Instant};
 
 use machine::{AppliedEntry, Flusher, Machine};
 use ops::traces::Context;
+use paxos::Verified;
 use paxos::entry::{Entry, EntryKind};
 use paxos::ids::Slot;
 use prost::Message as _;
@@ -47,7 +48,7 @@ use crate::state::tail::TailHub;
 /// What the apply thread receives.
 #[derive(Debug)]
 enum Work {
-    Entries(Vec<Entry>),
+    Entries(Verified),
     /// A reader waits for the open transaction.
     Commit,
 }
@@ -60,11 +61,11 @@ pub(crate) struct Queue {
     sender: Arc<mpsc::SyncSender<Work>>,
     /// Entries that did not fit. The core limits the number of entries that are not applied yet, so
     /// this stays small.
-    overflow: VecDeque<Vec<Entry>>,
+    overflow: VecDeque<Verified>,
 }
 
 impl Queue {
-    pub(crate) fn push(&mut self, entries: Vec<Entry>) {
+    pub(crate) fn push(&mut self, entries: Verified) {
         self.overflow.push_back(entries);
         self.flush();
     }
@@ -157,7 +158,7 @@ struct Applier {
 
 /// What the thread does next.
 enum Next {
-    Entries(Vec<Entry>),
+    Entries(Verified),
     /// A reader waits, or the transaction has been open long enough.
     Commit,
     /// No entries have arrived for a while, and some are not durable yet.
@@ -205,7 +206,7 @@ impl Applier {
         }
     }
 
-    fn take(&mut self, mut entries: Vec<Entry>) {
+    fn take(&mut self, mut entries: Verified) {
         let unsynced_bytes = self.syncer.pending_bytes() + self.unsynced.bytes;
         if unsynced_bytes + size_bytes(&entries) > UNSYNCED_BYTES_MAX {
             self.sync();
@@ -227,7 +228,7 @@ impl Applier {
     }
 
     /// Applies entries and sends their results and events.
-    fn advance(&mut self, entries: &[Entry]) {
+    fn advance(&mut self, entries: &Verified) {
         let has_commands = entries.iter().any(|entry| entry.kind == EntryKind::Batch);
         if has_commands {
             failpoints::pass(failpoints::BEFORE_APPLY);
@@ -235,7 +236,7 @@ impl Applier {
         let _span = tracing::debug_span!("apply", slots = entries.len()).entered();
         let traced = self.listeners.traces.take(entries);
         let began = Instant::now();
-        match self.machine.advance(entries) {
+        match self.machine.advance_verified(entries) {
             Ok(applied) => {
                 METRICS.step(Step::Apply, began);
                 let traced = self.listeners.traces.record_applied(traced, began);
@@ -333,14 +334,14 @@ impl Unsynced {
 
 /// Adds all entries that are ready, up to a limit. Commit requests are dropped here: `take` checks
 /// for waiting readers after it has applied the entries.
-fn collect_ready(first: Vec<Entry>, queue: &mpsc::Receiver<Work>) -> Vec<Entry> {
+fn collect_ready(first: Verified, queue: &mpsc::Receiver<Work>) -> Verified {
     let mut bytes = size_bytes(&first);
     let mut entries = first;
     while entries.len() < APPLY_SLOTS_MAX && bytes < APPLY_BYTES_MAX {
         match queue.try_recv() {
             Ok(Work::Entries(more)) => {
                 bytes += size_bytes(&more);
-                entries.extend(more);
+                entries.append(more);
             }
             Ok(Work::Commit) => {}
             Err(_) => break,

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use machine::{Applied, Machine, PinnedState, Reader, StateHash};
-use paxos::entry::Entry;
+use paxos::Verified;
 use paxos::ids::Slot;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, TryAcquireError, oneshot};
 use tokio::time::timeout;
@@ -116,10 +116,10 @@ impl PinnedStates {
 
     /// Removes and returns the entries after the requested slot, so that a transaction can end
     /// there.
-    pub(crate) fn split(&self, entries: &mut Vec<Entry>) -> Vec<Entry> {
+    pub(crate) fn split(&self, entries: &mut Verified) -> Verified {
         let slot = Slot(self.0.slot.load(Ordering::Acquire));
         match entries.partition_point(|entry| entry.slot <= slot) {
-            0 => Vec::new(),
+            0 => entries.split_off(entries.len()),
             up_to => entries.split_off(up_to),
         }
     }
@@ -163,7 +163,7 @@ impl Inner {
 mod tests {
     use std::time::Duration;
 
-    use paxos::entry::{Chain, EntryKind};
+    use paxos::entry::{Chain, Entry, EntryKind};
     use paxos::ids::{Ballot, Timestamp};
 
     use super::*;
@@ -182,7 +182,8 @@ mod tests {
     }
 
     /// What the apply thread does with a group of entries.
-    fn apply(pinned_states: &PinnedStates, machine: &mut Machine, mut entries: Vec<Entry>) {
+    fn apply(pinned_states: &PinnedStates, machine: &mut Machine, entries: Vec<Entry>) {
+        let mut entries = Verified::new(machine.applied().chain, entries).expect("a chain");
         let rest = pinned_states.split(&mut entries);
         for part in [entries, rest] {
             if let Some(last) = part.last().map(|entry| entry.slot) {

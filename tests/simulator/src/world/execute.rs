@@ -27,7 +27,7 @@ impl World {
                 }
             }
             Output::Send { to, message } => self.send(node, to, message),
-            Output::Apply { entries } => self.apply(node, entries),
+            Output::Apply { entries } => self.apply(node, entries.to_vec()),
             Output::ServeRows {
                 to, from, up_to, ..
             } => self.serve_rows(node, to, from, up_to),

@@ -13,6 +13,7 @@ use crate::limits::{
     APPLY_LAG_BYTES_MAX, APPLY_LAG_SLOTS_MAX, CACHE_BYTES_MAX, CHAINS_MAX, PAGE_BYTES,
 };
 use crate::restored::Restored;
+use crate::verified::Verified;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Row {
@@ -41,6 +42,8 @@ pub(crate) struct Log {
     durable: Slot,
     /// Everything up to here was passed on to the state machine.
     applying: Slot,
+    /// The chain at `applying`, which may have left `chains`.
+    applying_chain: Chain,
     /// The state machine has applied everything up to here.
     applied: Slot,
     /// The log on disk no longer holds slots up to this one.
@@ -67,6 +70,7 @@ impl Log {
             chains: VecDeque::from([restored.chain]),
             durable: restored.decided,
             applying: restored.decided,
+            applying_chain: restored.chain,
             applied: restored.decided,
             compacted_to: restored.compacted_to,
             undecided_bytes: 0,
@@ -235,7 +239,7 @@ impl Log {
 
     /// Takes the next rows for the state machine: decided, durable (all requests up to `done` are),
     /// and not above `last`.
-    pub(crate) fn take_applicable(&mut self, done: PersistSeq, last: Slot) -> Vec<Entry> {
+    pub(crate) fn take_applicable(&mut self, done: PersistSeq, last: Slot) -> Verified {
         assert!(
             self.applying <= self.durable,
             "only durable rows are passed on"
@@ -270,6 +274,8 @@ impl Log {
             );
             self.applying = last;
         }
+        let entries = Verified::decided(self.applying_chain, entries);
+        self.applying_chain = entries.chain();
         entries
     }
 

@@ -73,8 +73,9 @@ impl Environment {
             stamp,
             Bytes::new(),
         );
-        self.chain = entry.chain;
-        self.queue.push(vec![entry]);
+        let entries = Verified::new(self.chain, vec![entry]).expect("a chain");
+        self.chain = entries.chain();
+        self.queue.push(entries);
         self.slot
     }
 }

@@ -3,6 +3,7 @@
 use crate::support::logs::{any_log, any_ordered_log};
 use crate::support::{Fixture, Log, post};
 use machine::{Error, Machine};
+use paxos::{Chain, Verified};
 use proptest::collection::vec;
 use proptest::prelude::*;
 
@@ -99,4 +100,24 @@ fn commits_before_a_durable_checkpoint() {
     assert_eq!(durable, *fixture.machine.applied());
     let mut reader = fixture.machine.reader().unwrap();
     assert_eq!(reader.applied().unwrap(), durable.slot);
+}
+
+#[test]
+fn refuses_verified_entries_of_another_log_or_with_damage() {
+    let mut fixture = Fixture::with_people(&["Ann"]);
+    let applied = fixture.machine.applied().chain;
+    let entry = fixture.log.batch(vec![post(1, 1, 1, "hi")]);
+    let other = Chain([7; 32]);
+    let foreign = entry.reproposed(other, entry.ballot);
+    let mut damaged = entry.clone();
+    damaged.crc ^= 1;
+    let mut advance = |previous, entry| {
+        let entries = Verified::new(previous, vec![entry]).unwrap();
+        fixture.machine.advance_verified(&entries)
+    };
+    for (previous, entry) in [(other, foreign), (applied, damaged)] {
+        let error = advance(previous, entry).unwrap_err();
+        assert!(matches!(error, Error::Diverged { .. }), "{error}");
+    }
+    assert_eq!(advance(applied, entry).unwrap()[0].effects.len(), 1);
 }
