@@ -180,8 +180,16 @@ impl Context<'_> {
             let refusal = outcome::Result::Refusal(CommandRefusal::CidLength.to_wire());
             return Ok(command_outcome(&cid, author, slot, false, refusal));
         }
-        let first = dedupe::find_answer(self.connection, &mut self.statements, &cid, author)?;
         let position = SequencePosition::of(sender_session, sender_seq);
+        // A command of a producer may be out of order, and then leaves no answer.
+        let expected = match (&body, position) {
+            (command::Body::PostMessage(_), None) => self.expect_message(&cid, author)?,
+            _ => None,
+        };
+        let first = match expected {
+            Some(_) => None,
+            None => dedupe::find_answer(self.connection, &mut self.statements, &cid, author)?,
+        };
         let retention = Retention::of(&body, self.rules);
         if let Some(refusal) =
             self.sequencing_refusal(author, position, first.is_some(), retention)?
@@ -192,7 +200,7 @@ impl Context<'_> {
         let outcome = match first {
             Some(first) => command_outcome(&cid, author, first.slot, true, first.result),
             None => {
-                let result = self.execute_new(index, author, &cid, body, retention)?;
+                let result = self.execute_new(index, author, &cid, body, retention, expected)?;
                 command_outcome(&cid, author, slot, false, result)
             }
         };
@@ -202,7 +210,17 @@ impl Context<'_> {
         Ok(outcome)
     }
 
-    /// Executes a command that has no answer yet, and stores the answer.
+    /// Stores the answer of a new message in advance, and returns the event that it names.
+    fn expect_message(&mut self, cid: &[u8], author: UserId) -> rusqlite::Result<Option<EventId>> {
+        let Ok(event) = self.next_event_id() else {
+            return Ok(None);
+        };
+        let is_new =
+            dedupe::store_expected(self.connection, &mut self.statements, cid, author, event)?;
+        Ok(is_new.then_some(event))
+    }
+
+    /// Executes a command for the first time, and stores the answer unless it is the `expected` one.
     fn execute_new(
         &mut self,
         index: usize,
@@ -210,10 +228,15 @@ impl Context<'_> {
         cid: &[u8],
         body: command::Body,
         retention: Retention,
+        expected: Option<EventId>,
     ) -> Result<outcome::Result, StorageError> {
         let slot = self.slot;
         let effects_before = self.effects.len();
         let result = match self.execute(index, author, cid, body) {
+            Ok(answer) if expected.is_some() => {
+                assert_eq!(answer.event, expected, "a message is the next event");
+                answer.result
+            }
             Ok(answer) => {
                 if retention != Retention::None {
                     dedupe::store_answer(
@@ -233,6 +256,9 @@ impl Context<'_> {
                     effects_before,
                     "a refused command has no effect"
                 );
+                if expected.is_some() {
+                    dedupe::delete_answer(self.connection, cid, author)?;
+                }
                 if retention != Retention::None {
                     dedupe::store_refusal(
                         self.connection,

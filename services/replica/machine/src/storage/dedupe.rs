@@ -160,6 +160,43 @@ pub(crate) fn find_answer<'a>(
     }))
 }
 
+/// Stores that a message was posted as `event`, before it is executed; `false` if it has an answer
+/// already. Nearly all messages are new and succeed, and need one search in the table this way instead
+/// of two. For a refused one, [`delete_answer`] has to follow.
+pub(crate) fn store_expected<'a>(
+    connection: &'a Connection,
+    statements: &mut HotStatements<'a>,
+    cid: &[u8],
+    author: UserId,
+    event: EventId,
+) -> rusqlite::Result<bool> {
+    let stored = statements
+        .store_expected
+        .prepared(
+            connection,
+            "INSERT INTO dedupe (cid, author, kind, place) VALUES (?1, ?2, ?3, ?4)
+             ON CONFLICT DO NOTHING",
+        )?
+        .execute(params![
+            cid,
+            to_sql(author.0),
+            kind::MESSAGE_POSTED,
+            event.to_sql()
+        ])?;
+    Ok(stored > 0)
+}
+
+pub(crate) fn delete_answer(
+    connection: &Connection,
+    cid: &[u8],
+    author: UserId,
+) -> rusqlite::Result<()> {
+    connection
+        .prepare_cached("DELETE FROM dedupe WHERE cid = ?1 AND author = ?2")?
+        .execute(params![cid, to_sql(author.0)])?;
+    Ok(())
+}
+
 pub(crate) fn store_answer<'a>(
     connection: &'a Connection,
     statements: &mut HotStatements<'a>,
@@ -242,9 +279,7 @@ pub(crate) fn evict_older_answers(
         )?
         .collect::<rusqlite::Result<_>>()?;
     for (place, cid) in surplus {
-        connection
-            .prepare_cached("DELETE FROM dedupe WHERE cid = ?1 AND author = ?2")?
-            .execute(params![cid, to_sql(author.0)])?;
+        delete_answer(connection, &cid, author)?;
         connection
             .prepare_cached("DELETE FROM recent_answers WHERE author = ?1 AND place = ?2")?
             .execute(params![to_sql(author.0), place])?;

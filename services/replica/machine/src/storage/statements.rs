@@ -1,7 +1,7 @@
 //! Prepared statements that every message uses.
 //!
 //! `prepare_cached` finds a statement by its text and returns it to the cache afterwards. That
-//! costs about 1,300 instructions, an eighth of applying a message with three of them. So these
+//! costs about 1,300 instructions, an eighth of applying a message. So these
 //! statements are held while an entry is applied.
 
 use rusqlite::{CachedStatement, Connection};
@@ -9,6 +9,7 @@ use rusqlite::{CachedStatement, Connection};
 /// Returned to the connection's cache when the entry is applied.
 #[derive(Default)]
 pub(crate) struct HotStatements<'a> {
+    pub(crate) store_expected: HotStatement<'a>,
     pub(crate) find_answer: HotStatement<'a>,
     pub(crate) store_answer: HotStatement<'a>,
     /// Inserts an event of a room.
