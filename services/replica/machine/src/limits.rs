@@ -72,6 +72,9 @@ pub const SEARCH_BATCH_BYTES: usize = 1024 * 1024;
 pub const SEARCH_CHECKPOINT_PAGES: u32 = 4096;
 /// Page cache of the connection that writes the search index.
 pub const SEARCH_CACHE_KIB: i64 = 4 * 1024;
+/// Rooms that a search names to the index. Each costs a look-up, so with more of them it is cheaper to
+/// check the room of each match.
+pub const SEARCH_ROOMS_MAX: usize = 32;
 /// Messages in one page of search results.
 pub const SEARCH_HITS_MAX: usize = 50;
 /// Characters of the message that are shown around a match: three lines of the search panel.

@@ -18,10 +18,15 @@ use crate::storage::schema;
 use crate::{Error, limits};
 
 /// `PRAGMA user_version` of `search.db`. An index with another version is rebuilt.
-const FORMAT: i32 = 4;
+const FORMAT: i32 = 5;
 
 /// A word that no text contains: the index has letters, digits and a few signs.
 pub(super) const FILE_MARK: &str = "\u{e000}";
+
+/// Such a word for all messages of a room, with which a search skips those of other rooms.
+pub(super) fn room_mark(room: i64) -> String {
+    format!("\u{e001}{room}")
+}
 
 pub(super) fn path_of(state: &Path) -> PathBuf {
     state.with_file_name("search.db")
@@ -193,7 +198,7 @@ impl Index {
                 match row.get(1)? {
                     room_event_kind::MESSAGE => {
                         let (body, files) = text_of(row.get_ref(4)?)?;
-                        set_text(&transaction, last, &body, &files, true)?
+                        set_text(&transaction, row.get(2)?, last, &body, &files, true)?
                     }
                     room_event_kind::EDITED | room_event_kind::DELETED => {
                         let (room, of): (i64, i64) = (row.get(2)?, row.get(3)?);
@@ -202,7 +207,7 @@ impl Index {
                             let (body, _) = text_of(row.get_ref(4)?)?;
                             let body = if deleted { "" } else { &body };
                             let files = file_names(&transaction, room, of)?;
-                            set_text(&transaction, message, body, &files, false)?;
+                            set_text(&transaction, room, message, body, &files, false)?;
                         }
                     }
                     _ => {}
@@ -300,6 +305,7 @@ pub(super) fn file_names(
 /// deleted meanwhile.
 fn set_text(
     connection: &Connection,
+    room: i64,
     message: i64,
     body: &str,
     files: &[String],
@@ -318,6 +324,7 @@ fn set_text(
             format!("{text} {FILE_MARK}")
         }
     };
+    let text = [text, room_mark(room)].join(" ");
     connection
         .prepare_cached("INSERT INTO texts (rowid, body) VALUES (?1, ?2)")?
         .execute(params![message, text])?;

@@ -11,7 +11,7 @@ use crate::fold::fold_for_search;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::queries::interrupt::Interrupter;
 use crate::queries::message_states;
-use crate::search::index::{FILE_MARK, attach, failed, file_names, path_of};
+use crate::search::index::{FILE_MARK, attach, failed, file_names, path_of, room_mark};
 use crate::search::snippet::{Phrase, snippet};
 use crate::search::words::words;
 use crate::storage::schema;
@@ -162,6 +162,11 @@ fn statement(
     let Some(expression) = expression(phrases, &request.without) else {
         return Ok(None);
     };
+    let rooms = match &request.in_room {
+        Some(name) => rooms_named(connection, user, name)?,
+        None => first_rooms(connection, user)?,
+    };
+    let expression = within(expression, &rooms);
     let number = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
     let mut values: Vec<Value> = vec![
         expression.into(),
@@ -184,10 +189,7 @@ fn statement(
         Some(name) => Some(("author", accounts_named(connection, name)?)),
         None => None,
     };
-    let rooms = match &request.in_room {
-        Some(name) => Some(("room", rooms_named(connection, user, name)?)),
-        None => None,
-    };
+    let rooms = request.in_room.is_some().then_some(("room", rooms));
     for (column, ids) in authors.into_iter().chain(rooms) {
         if ids.is_empty() {
             return Ok(None);
@@ -209,6 +211,25 @@ fn statement(
          ORDER BY t.rowid DESC LIMIT ?4"
     );
     Ok(Some((query, values)))
+}
+
+/// The user's rooms, or enough of them to see that they are too many for [`within`].
+fn first_rooms(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<i64>> {
+    connection
+        .prepare_cached("SELECT room FROM state.members WHERE user = ?1")?
+        .query_map([to_sql(user.0)], |row| row.get(0))?
+        .take(limits::SEARCH_ROOMS_MAX + 1)
+        .collect()
+}
+
+/// Lets the index skip the messages of other rooms. This only saves time: the statement checks the
+/// membership.
+fn within(expression: String, rooms: &[i64]) -> String {
+    if !(1..=limits::SEARCH_ROOMS_MAX).contains(&rooms.len()) {
+        return expression;
+    }
+    let marks: Vec<String> = rooms.iter().copied().map(room_mark).collect();
+    format!("({expression}) AND ({})", marks.join(" OR "))
 }
 
 fn hit(connection: &Connection, row: &Row<'_>, phrases: &[Phrase]) -> Result<Hit, StorageError> {

@@ -405,3 +405,23 @@ fn finds_files() {
     let _index = indexed(&fixture);
     assert_eq!(texts(&fixture, &with_files(&[])), [first]);
 }
+
+/// Up to a limit the index selects the rooms, and beyond it the statement alone.
+#[test]
+fn finds_the_same_with_few_and_with_many_rooms() {
+    let mut fixture = fixture();
+    for count in 1..=machine::limits::SEARCH_ROOMS_MAX as u64 + 1 {
+        let room = count + 2;
+        fixture.fresh(|cid| create_room(cid, 2, &format!("room{room}")));
+        fixture.fresh(|cid| post(cid, 2, room, "plan"));
+        fixture.fresh(|cid| post(cid, 1, 2, "plan"));
+        let _index = indexed(&fixture);
+        let rooms = found(&fixture, 2, &words(&["plan"]))
+            .into_iter()
+            .map(|hit| hit.0);
+        assert_eq!(Vec::from_iter(rooms), Vec::from_iter((3..=room).rev()));
+    }
+    for mark in ["3", "\u{e001}3"] {
+        assert_eq!(found(&fixture, 2, &words(&[mark])), []);
+    }
+}
