@@ -91,6 +91,9 @@ pub(crate) const REPLY_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// Commands of all clients without an outcome. The leader's window is full long before, at 60,000
 /// commands per second and a timeout of 5 s.
 pub(crate) const PENDING_MAX: usize = 16 * 1024;
+/// With this many commands in flight, new ones report no progress. Its two frames need a write each, more
+/// than the answer and the event together.
+pub(crate) const PROGRESS_PENDING_MAX: usize = 8;
 /// Commands that wait for the router's task.
 pub(crate) const SUBMIT_QUEUE_MAX: usize = 1024;
 /// Commands that wait for the flow control of the stream to the leader.
@@ -118,8 +121,8 @@ pub(crate) const TOKEN_USES_MAX: usize = 1000;
 /// A part of a file, as replicas accept it.
 pub(crate) const FILE_CHUNK_BYTES: usize = 1024 * 1024;
 /// Chunks of one upload that are on their way to the replicas. One alone would wait for a disk, then
-/// for the log, then for a disk.
-pub(crate) const UPLOAD_WINDOW: usize = 4;
+/// for the log, then for a disk. With more, the syncs of messages wait behind theirs.
+pub(crate) const UPLOAD_WINDOW: usize = 3;
 /// Chunks in memory for all uploads together: 64 MiB.
 pub(crate) const UPLOAD_CHUNKS_MAX: usize = 64;
 /// Chunks that a download has ready. One is being sent, the next one is read.

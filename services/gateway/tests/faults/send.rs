@@ -30,6 +30,26 @@ async fn acknowledges_a_message_and_reports_its_progress() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn reports_no_progress_under_load() {
+    let (cluster, gateway) = start().await;
+    let mut alice = gateway.person("alice").await;
+    cluster.fault(1, |faults| faults.on_submit = OnSubmit::Silent);
+    let ids: Vec<String> = (0..9).map(|_| cid()).collect();
+    for id in &ids {
+        alice.send(GENERAL, id, "hello").await;
+    }
+    // Frames are handled in order, so all messages are in flight after this answer.
+    alice.write(json!({"t": "ping", "n": 1})).await;
+    alice.wait_for(|frame| frame["t"] == "pong").await;
+    cluster.fault(1, |faults| faults.down = true);
+    cluster.set_leader(2);
+    for (id, kind) in [(&ids[7], "state"), (&ids[8], "ack")] {
+        let first = alice.wait_for(|frame| frame["cid"] == *id && frame["t"] != "ev");
+        assert_eq!(first.await["t"], kind);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn answers_a_repeated_message_with_its_first_numbers() {
     let (cluster, gateway) = start().await;
     let mut alice = gateway.person("alice").await;

@@ -14,7 +14,8 @@ use crate::errors::Error;
 use crate::frames::SendState;
 use crate::ids::{Cid, NodeId, Slot, UserId};
 use crate::limits::{
-    LINK_BACKOFF, OVERLOADED_BACKOFF, PENDING_MAX, ROUTER_TICK, ROUTER_TURN_MAX, SUBMIT_SLOW_AFTER,
+    LINK_BACKOFF, OVERLOADED_BACKOFF, PENDING_MAX, PROGRESS_PENDING_MAX, ROUTER_TICK,
+    ROUTER_TURN_MAX, SUBMIT_SLOW_AFTER,
 };
 use crate::replicas::channels::Channels;
 use crate::replicas::cluster::Cluster;
@@ -106,7 +107,7 @@ impl Actor {
         }
     }
 
-    fn add(&mut self, submit: Submission) {
+    fn add(&mut self, mut submit: Submission) {
         if self.pending.len() >= PENDING_MAX {
             let error = Error::overloaded("this gateway has too many commands in flight", 200);
             let _ = submit.replies.try_send(Reply::Final {
@@ -115,6 +116,7 @@ impl Actor {
             });
             return;
         }
+        submit.progress &= self.pending.len() < PROGRESS_PENDING_MAX;
         self.pending.insert(submit, Instant::now());
     }
 
