@@ -287,6 +287,8 @@ pub const SCRUB_PAUSE: Duration = Duration::from_mins(1);
 pub const SCRUB_EVENTS: u32 = 2048;
 /// … and the pause between two checks. A million messages take about 80 minutes.
 pub const SCRUB_EVENTS_PAUSE: Duration = Duration::from_secs(10);
+/// From the beginning of one pass over all events to that of the next, at least.
+pub const SCRUB_EVENTS_INTERVAL: Duration = Duration::from_hours(24);
 /// How often unused streams, requests and snapshots are removed.
 pub const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 

@@ -8,9 +8,12 @@
 use machine::CheckCursor;
 use paxos::ids::Slot;
 use tokio::sync::oneshot;
+use tokio::time::Instant;
 
 use crate::lifecycle::stage::Member;
-use crate::limits::{SCRUB_EVENTS, SCRUB_EVENTS_PAUSE, SCRUB_PAUSE, SCRUB_SLOTS};
+use crate::limits::{
+    SCRUB_EVENTS, SCRUB_EVENTS_INTERVAL, SCRUB_EVENTS_PAUSE, SCRUB_PAUSE, SCRUB_SLOTS,
+};
 
 /// Reads the whole log over and over.
 pub(crate) async fn log(member: &Member) {
@@ -37,15 +40,25 @@ pub(crate) async fn log(member: &Member) {
     }
 }
 
-/// Reads all events of the state over and over. [`Reads`](crate::state::reads::Reads) reports the
-/// damage.
+/// Reads all events of the state, after the start and then daily. [`Reads`](crate::state::reads::Reads)
+/// reports the damage.
 pub(crate) async fn state(member: &Member) {
+    loop {
+        let next_pass = Instant::now() + SCRUB_EVENTS_INTERVAL;
+        check_all_events(member).await;
+        tokio::time::sleep_until(next_pass).await;
+    }
+}
+
+async fn check_all_events(member: &Member) {
     let mut from = CheckCursor::default();
     loop {
         let check = move |reader: &mut machine::Reader| reader.check_events(from, SCRUB_EVENTS);
-        // An error means that there are too many reads at the moment, or that the process ends.
-        if let Ok(next) = member.reads.read_without_deadline(0, check).await {
-            from = next;
+        match member.reads.read_without_deadline(0, check).await {
+            Ok(next) if next == CheckCursor::default() => return,
+            Ok(next) => from = next,
+            // There are too many reads at the moment, or the process ends.
+            Err(_) => {}
         }
         tokio::time::sleep(SCRUB_EVENTS_PAUSE).await;
     }
