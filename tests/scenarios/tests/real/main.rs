@@ -8,6 +8,7 @@ mod replication {
     mod consensus;
     mod failover;
     mod files;
+    mod liveness;
     mod restart;
     mod snapshots;
     pub(crate) mod under_load;
