@@ -12,6 +12,7 @@ use tokio::time::timeout;
 pub use grpc::{Grpc, Stream};
 pub use web::{Connection, Web};
 
+use crate::bare;
 use crate::board::body;
 use crate::limits::COMMIT_TIMEOUT;
 use crate::record::Latencies;
@@ -34,6 +35,8 @@ pub enum Kind {
     Rabbit(Vec<lapin::Channel>),
     /// Acknowledged publishes to one stream.
     Nats(Vec<async_nats::jetstream::Context>),
+    /// Lines for the bare log.
+    Bare(Arc<[bare::Connection]>),
 }
 
 pub const QUEUE: &str = "bench";
@@ -87,6 +90,10 @@ impl Client {
             Kind::Rabbit(channels) => {
                 let channel = &channels[lane % channels.len()];
                 publish(channel, body.as_bytes()).await
+            }
+            Kind::Bare(connections) => {
+                let connection = &connections[lane % connections.len()];
+                Ok(connection.append(body.into()).await?)
             }
             Kind::Nats(contexts) => {
                 let context = &contexts[lane % contexts.len()];

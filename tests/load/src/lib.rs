@@ -9,22 +9,16 @@
 //! never counts for a server; missing or failing systems are reported.
 
 // The compared systems and their clients.
+pub mod bare;
 pub mod client;
 pub mod subscriber;
 pub mod system;
 
 // The measurements.
 pub mod board;
-pub mod closed;
-pub mod failover;
-pub mod fanout;
-pub mod files;
-pub mod growth;
-pub mod memory;
-pub mod open;
-pub mod probes;
+pub mod parts;
 pub mod proc;
-pub mod team;
+pub mod series;
 
 // The run and its report.
 pub mod chart;

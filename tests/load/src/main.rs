@@ -11,6 +11,7 @@ use load::record::{Record, Results};
 use load::report;
 use load::run::{Run, Series};
 use load::system::System;
+use tokio::runtime::{Builder, Runtime};
 
 /// Compares Chatterbox with etcd, RabbitMQ, NATS and mosquitto.
 #[derive(Parser)]
@@ -51,18 +52,16 @@ enum Command {
         #[arg(long, default_value = "docs/benchmarks.md")]
         document: PathBuf,
     },
+    /// Run a node of the bare log.
+    #[command(hide = true)]
+    BareNode {
+        file: PathBuf,
+        index: usize,
+        ports: Vec<u16>,
+    },
 }
 
-const SYSTEMS: [System; 5] = [
-    System::Chatterbox,
-    System::Etcd,
-    System::Rabbitmq,
-    System::Nats,
-    System::Mosquitto,
-];
-
-#[tokio::main]
-async fn main() -> Result<()> {
+fn main() -> Result<()> {
     match Cli::parse().command {
         Command::Run {
             quick,
@@ -84,10 +83,14 @@ async fn main() -> Result<()> {
             } else {
                 Results::default()
             };
-            let now = run(plan, &series, &systems).await?;
+            let now = Runtime::new()?.block_on(run(plan, &series, &systems))?;
             write_out(&before.replaced_by(now), &out)
         }
         Command::Report { from, document } => write_into(&from, &document),
+        Command::BareNode { file, index, ports } => {
+            let runtime = Builder::new_current_thread().enable_all().build()?;
+            runtime.block_on(load::bare::run(&file, index, &ports))
+        }
     }
 }
 
@@ -97,7 +100,7 @@ async fn run(plan: Plan, series: &[Series], wanted: &[System]) -> Result<Results
         ..Results::default()
     };
     let mut systems = Vec::new();
-    for system in SYSTEMS {
+    for &system in System::value_variants() {
         if !wanted.is_empty() && !wanted.contains(&system) {
             continue;
         }

@@ -3,9 +3,10 @@
 use std::fmt::Write as _;
 
 use crate::chart::short;
-use crate::memory::STAGES;
 use crate::record::Results;
+use crate::series::memory::STAGES;
 
+mod costs;
 mod goals;
 mod sizes;
 mod table;
@@ -70,7 +71,7 @@ pub fn charts(results: &Results) -> Vec<(&'static str, String)> {
     drawn.filter_map(|(name, svg)| Some((name, svg?))).collect()
 }
 
-/// The summary for a document: one table and two charts. `images` is the path to the charts,
+/// The summary for a document: the comparison, the goals and the costs. `images` is the path to the charts,
 /// relative to the document.
 #[must_use]
 pub fn summary(results: &Results, images: &str) -> String {
@@ -87,6 +88,8 @@ pub fn summary(results: &Results, images: &str) -> String {
         "\n![Committed messages per second]({images}/commits.svg)\n\n\
          ![Deliveries per second in one room]({images}/fanout.svg)\n\n"
     );
+    goals::table(&mut out, results);
+    costs::table(&mut out, results);
     out
 }
 
@@ -139,6 +142,7 @@ pub fn markdown(results: &Results, images: &str) -> String {
     let mut out = String::new();
     machine(&mut out, results);
     goals::table(&mut out, results);
+    costs::table(&mut out, results);
     commits(&mut out, results, images);
     open(&mut out, results);
     web(&mut out, results);

@@ -6,16 +6,17 @@ use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use tokio::time::sleep;
 
 use crate::client::Client;
-use crate::fanout::Stage;
-use crate::growth::Growth;
 use crate::limits::{
     CONNECTIONS_MAX, IDLE_MESSAGES, LARGE_FILE_BYTES, SMALL_FILE_BYTES, TEAM_SIZES,
 };
+use crate::parts::Threads;
 use crate::plan::Plan;
 use crate::proc::{own, usage, wait_until_idle};
 use crate::record::{Cell, Record, Results};
+use crate::series::fanout::Stage;
+use crate::series::growth::Growth;
+use crate::series::{closed, failover, files, memory, open, team};
 use crate::system::{FANOUT, REPLICATED, Running, System};
-use crate::{closed, failover, files, memory, open, team};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Series {
@@ -203,21 +204,25 @@ impl Run {
     ) -> Result<()> {
         let pids = running.pids();
         let lanes = usize::try_from(at.level)?;
-        let mut before = (usage(&pids), own()?);
+        let threads = || running.chatterbox().map(Threads::of).unwrap_or_default();
+        let mut before = (usage(&pids), own()?, threads());
         let times = (self.plan.warm, self.plan.lasting);
         let begun = || {
-            before = (usage(&pids), own()?);
+            before = (usage(&pids), own()?, threads());
             drop(client.take_last());
             Ok(())
         };
         let closed = closed::run(client, lanes, at.bytes, times, begun).await?;
         let (mut servers, generator) = (usage(&pids).since(before.0), own()?.since(before.1));
         let mut record = Record::new(at, round);
+        let (at_end, count) = (threads(), closed.count.max(1) as f64);
+        at_end.charge(&before.2, 1.0 / count, &mut record);
         let cpu_us = (servers.cpu_us + generator.cpu_us) as f64;
         record.set("busy_cores", cpu_us / closed.took.as_micros() as f64);
         // Work that a system has put off counts too, except for the share of the warm-up.
         let share = times.1.div_duration_f64(times.0 + times.1);
         servers.cpu_us += (wait_until_idle(&pids).await.cpu_us as f64 * share) as u64;
+        threads().charge(&at_end, share / count, &mut record);
         record.set("per_s", closed.count as f64 / closed.took.as_secs_f64());
         record.set_latencies("", &closed.latencies);
         record.set_usage(servers, generator, closed.count);

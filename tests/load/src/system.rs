@@ -1,6 +1,7 @@
 //! The measured systems. Each is started on loopback for a measurement and keeps its data below the
 //! same temporary directory.
 
+mod bare;
 mod chatterbox;
 mod etcd;
 mod mosquitto;
@@ -29,14 +30,17 @@ pub enum System {
     Nats,
     /// A single broker, for the fan-out only.
     Mosquitto,
+    /// Processes that only copy and sync each message.
+    Bare,
 }
 
 /// The systems that replicate messages.
-pub const REPLICATED: [System; 4] = [
+pub const REPLICATED: [System; 5] = [
     System::Chatterbox,
     System::Etcd,
     System::Rabbitmq,
     System::Nats,
+    System::Bare,
 ];
 /// The systems that deliver each message to many clients.
 pub const FANOUT: [System; 3] = [System::Chatterbox, System::Nats, System::Mosquitto];
@@ -50,6 +54,7 @@ impl System {
             Self::Rabbitmq => rabbitmq::subject(),
             Self::Nats => nats::subject(),
             Self::Mosquitto => mosquitto::subject(),
+            Self::Bare => Ok(bare::subject()),
         }
     }
 
@@ -62,6 +67,7 @@ impl System {
             Self::Rabbitmq => "RabbitMQ",
             Self::Nats => "NATS",
             Self::Mosquitto => "mosquitto",
+            Self::Bare => "bare log",
         }
     }
 }
@@ -72,6 +78,7 @@ enum Inner {
     RabbitMq(rabbitmq::RabbitMq),
     Nats(nats::Nats),
     Mosquitto(mosquitto::Mosquitto),
+    Bare(bare::Bare),
 }
 
 /// A running system. Dropping it ends the processes and deletes their data.
@@ -99,6 +106,7 @@ impl Running {
             System::Mosquitto => mosquitto::Mosquitto::start(path)
                 .await
                 .map(Inner::Mosquitto),
+            System::Bare => bare::Bare::start(replicas, path).map(Inner::Bare),
         };
         let inner = started.with_context(|| format!("start {}", system.name()))?;
         Ok(Self { inner, _root: root })
@@ -113,6 +121,7 @@ impl Running {
             Inner::RabbitMq(rabbit) => ids(&rabbit.nodes),
             Inner::Nats(nats) => ids(&nats.nodes),
             Inner::Mosquitto(mosquitto) => vec![mosquitto.node.id()],
+            Inner::Bare(bare) => ids(&bare.nodes),
         }
     }
 
@@ -123,6 +132,7 @@ impl Running {
             Inner::Etcd(etcd) => etcd.client(connections).await?,
             Inner::RabbitMq(rabbit) => rabbit.client(connections).await?,
             Inner::Nats(nats) => nats.client(connections).await?,
+            Inner::Bare(bare) => bare.client(connections).await?,
             Inner::Mosquitto(_) => bail!("mosquitto replicates nothing"),
         };
         commits(kind).await

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use super::table::{CHATTERBOX, grouped, rounded};
 use crate::limits::{IDLE_MESSAGES, TEAM_SIZES};
 use crate::record::{Cell, Results, median};
+use crate::system::System;
 
 #[derive(Clone, Copy)]
 enum Bound {
@@ -103,9 +104,13 @@ fn goals() -> Vec<Goal> {
 }
 
 impl Goal {
-    /// One value per round.
-    fn values(&self, results: &Results) -> Vec<f64> {
-        let own = results.rounds(&self.cell, self.figure);
+    /// One value per round, with this system in the place of Chatterbox.
+    fn values(&self, results: &Results, system: &str) -> Vec<f64> {
+        let cell = Cell {
+            system: system.to_owned(),
+            ..self.cell.clone()
+        };
+        let own = results.rounds(&cell, self.figure);
         let Some(over) = &self.over else {
             return own.into_values().collect();
         };
@@ -117,12 +122,18 @@ impl Goal {
 
 pub(super) fn table(out: &mut String, results: &Results) {
     out.push_str(
-        "## Goals\n\n| | Median | Lowest and highest round | Goal | Met |\n|---|--:|--:|--:|---|\n",
+        "## Goals\n\n| | Median | Lowest and highest round | Goal | Met | Bare log |\n|---|--:|--:|--:|---|--:|\n",
     );
     for goal in goals() {
-        let mut values = goal.values(results);
+        let bare = median(&mut goal.values(results, System::Bare.name()));
+        let bare = bare.map_or_else(|| "–".to_owned(), rounded);
+        let mut values = goal.values(results, CHATTERBOX);
         let Some(median) = median(&mut values) else {
-            let _ = writeln!(out, "| {} | – | – | – | not measured |", goal.label);
+            let _ = writeln!(
+                out,
+                "| {} | – | – | – | not measured | {bare} |",
+                goal.label
+            );
             continue;
         };
         let (bound, is_met) = match goal.bound {
@@ -133,7 +144,7 @@ pub(super) fn table(out: &mut String, results: &Results) {
         let met = if is_met { "yes" } else { "no" };
         let _ = writeln!(
             out,
-            "| {} | {median} | {low} – {high} | {bound} | {met} |",
+            "| {} | {median} | {low} – {high} | {bound} | {met} | {bare} |",
             goal.label
         );
     }

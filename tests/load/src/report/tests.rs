@@ -61,14 +61,18 @@ fn tables_contain_figures_and_ratios() {
 fn compares_ratios_of_the_same_round_with_their_goals() {
     let mut results = results();
     for (round, ours, theirs) in [(2, 5_000.0, 1_000.0), (3, 45_000.0, 10_000.0)] {
-        for (system, per_s) in [("Chatterbox", ours), ("etcd", theirs)] {
+        for (system, per_s) in [
+            ("Chatterbox", ours),
+            ("etcd", theirs),
+            ("bare log", theirs * 9.0),
+        ] {
             let record = record("commit", system, 1000, &[("per_s", per_s)]);
             results.records.push(Record { round, ..record });
         }
     }
     let text = markdown(&results, "images");
     for row in [
-        "etcd, 128 bytes, 1,000 in flight | 4.50 | 3.00 – 5.00 | ≥ 4.00 | yes |",
+        "etcd, 128 bytes, 1,000 in flight | 4.50 | 3.00 – 5.00 | ≥ 4.00 | yes | 9.00 |",
         "etcd, 128 bytes, 1 in flight | – | – | – | not measured |",
     ] {
         assert!(text.contains(row), "{text}");

@@ -63,11 +63,8 @@ impl Chatterbox {
     /// Process ids of replicas, gateways and membership.
     #[must_use]
     pub fn pids(&self) -> Vec<u32> {
-        let replicas = self.cluster.replicas.iter().map(|replica| &replica.process);
-        let all = replicas
-            .chain(&self.cluster.gateways)
-            .chain([&self.cluster.membership]);
-        all.filter_map(scenarios::process::Process::id).collect()
+        let membership = Vec::from_iter(self.cluster.membership.id());
+        [self.replica_pids(), self.gateway_pids(), membership].concat()
     }
 
     #[must_use]

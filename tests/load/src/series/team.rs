@@ -8,8 +8,8 @@ use wire::{Account, Socket};
 
 use crate::client::Stream;
 use crate::limits::{RECONNECT_DELAY, SETUP_AT_ONCE, START_TIMEOUT};
-use crate::probes::{self, Disk, RoomSeqs};
 use crate::record::{Cell, Record};
+use crate::series::probes::{self, RoomSeqs};
 use crate::system::Chatterbox;
 
 const NAME: &str = "colleague";
@@ -63,7 +63,7 @@ pub async fn measure(chatterbox: &mut Chatterbox, cell: Cell, round: usize) -> R
     // Last, because so many new sessions end the one that was used above.
     let sign_in = async || Account::sign_in(&bases, NAME, PASSWORD, START_TIMEOUT).await;
     record.set_latencies("sign_in_", &probes::repeated(sign_in).await?);
-    let restart = probes::restart(&mut chatterbox.cluster, Disk::Kept).await?;
+    let restart = probes::usual_restart(&mut chatterbox.cluster).await?;
     record.set_ms("restart_ms", restart);
     Ok(record)
 }

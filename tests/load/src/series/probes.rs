@@ -115,6 +115,16 @@ pub async fn restart(cluster: &mut Cluster, disk: Disk) -> Result<Duration> {
     Ok(began.elapsed())
 }
 
+/// The median of several restarts: a single one depends on when the next heartbeat comes.
+pub async fn usual_restart(cluster: &mut Cluster) -> Result<Duration> {
+    let mut times = [Duration::ZERO; 5];
+    for time in &mut times {
+        *time = restart(cluster, Disk::Kept).await?;
+    }
+    times.sort();
+    Ok(times[times.len() / 2])
+}
+
 /// Makes a backup into a new folder.
 pub async fn backup(cluster: &Cluster) -> Result<Duration> {
     let (folder, began) = (TempDir::new()?, Instant::now());

@@ -13,9 +13,9 @@ use wire::Account;
 
 use crate::client::{Client, Stream};
 use crate::limits::SETUP_AT_ONCE;
-use crate::probes::{self, Disk, RoomSeqs};
 use crate::proc::usage;
 use crate::record::{Cell, Record};
+use crate::series::probes::{self, Disk, RoomSeqs};
 use crate::system::{Chatterbox, Running};
 
 /// Large files per direction, one after the other.
@@ -117,7 +117,7 @@ pub async fn measure_many(chatterbox: &mut Chatterbox, cell: Cell) -> Result<Rec
     record.set_latencies("list_", &probes::reads(account, &url, "events").await?);
     let cluster = &mut chatterbox.cluster;
     record.set_ms("backup_ms", probes::backup(cluster).await?);
-    record.set_ms("restart_ms", probes::restart(cluster, Disk::Kept).await?);
+    record.set_ms("restart_ms", probes::usual_restart(cluster).await?);
     record.set_ms("catch_up_ms", probes::restart(cluster, Disk::Empty).await?);
     Ok(record)
 }

@@ -9,10 +9,10 @@ use tokio::time::Instant;
 use wire::Account;
 
 use crate::client::Client;
-use crate::closed;
 use crate::limits::START_TIMEOUT;
-use crate::probes::{self, Disk};
 use crate::record::{Cell, Record};
+use crate::series::closed;
+use crate::series::probes::{self, Disk};
 use crate::system::Running;
 
 /// The length of the messages in the room.

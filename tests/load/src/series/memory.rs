@@ -7,9 +7,9 @@ use scenarios::Client;
 use wire::Account;
 
 use crate::limits::{SETUP_AT_ONCE, START_TIMEOUT};
-use crate::probes;
 use crate::proc::usage;
 use crate::record::{Cell, Record};
+use crate::series::probes;
 use crate::system::{Chatterbox, Running};
 
 const NAME: &str = "visitor";

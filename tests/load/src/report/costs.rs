@@ -1,0 +1,32 @@
+//! The table of where the CPU time of a message goes.
+
+use std::fmt::Write as _;
+
+use super::table::{CHATTERBOX, rounded};
+use crate::parts::PARTS;
+use crate::record::{Cell, Results};
+
+pub(super) fn table(out: &mut String, results: &Results) {
+    out.push_str(
+        "## Where the time goes\n\n\
+         | CPU per message, µs | 1 in flight | 16 | 256 | 256 of 1 KiB | 256 between browsers |\n\
+         |---|--:|--:|--:|--:|--:|\n",
+    );
+    let columns = [
+        ("commit", 128, 1),
+        ("commit", 128, 16),
+        ("commit", 128, 256),
+        ("commit", 1024, 256),
+        ("web", 128, 256),
+    ];
+    let generator = ("generator_us_per_message", "load generator");
+    for (figure, label) in PARTS.into_iter().chain([generator]) {
+        let fields = columns.map(|(series, bytes, level)| {
+            let cell = Cell::new(series, CHATTERBOX, 3, bytes, level);
+            let median = results.median(&cell, figure);
+            median.map_or_else(|| "–".to_owned(), rounded)
+        });
+        let _ = writeln!(out, "| {label} | {} |", fields.join(" | "));
+    }
+    out.push('\n');
+}
