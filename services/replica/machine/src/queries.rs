@@ -12,7 +12,6 @@ pub(crate) mod mentions;
 pub(crate) mod message_states;
 pub(crate) mod newest;
 pub(crate) mod notifications;
-pub(crate) mod reminders;
 pub(crate) mod replay;
 pub(crate) mod rooms;
 pub(crate) mod search;
@@ -22,9 +21,8 @@ pub(crate) mod user_state;
 
 pub(crate) mod files;
 pub(crate) mod hash;
-pub(crate) mod hooks;
+pub(crate) mod integrations;
 pub(crate) mod interrupt;
-pub(crate) mod outgoing_hooks;
 pub(crate) mod pinned_state;
 
 #[cfg(test)]

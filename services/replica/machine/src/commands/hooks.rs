@@ -1,5 +1,5 @@
 //! Webhooks: addresses at which programs post messages into a room, each as a bot of its own. Tests:
-//! tests/suite/commands/hooks.rs.
+//! tests/suite/commands/integrations/hooks.rs.
 
 use proto::v1::{
     AccountCreated, AddedEvent, AuditAction, AuditRecord, CreateHook, DeleteHook, SetActive,

@@ -1,5 +1,5 @@
 //! Slash commands and webhooks that send requests to other programs, and which gateway sends them. Tests:
-//! tests/suite/commands/outgoing_hooks.rs.
+//! tests/suite/commands/integrations/outgoing_hooks.rs.
 
 use proto::v1::{
     AccountCreated, AddedEvent, AuditAction, AuditRecord, ClaimDelivery, CreateOutgoingHook,

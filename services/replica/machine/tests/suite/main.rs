@@ -23,14 +23,12 @@ mod commands {
     mod cluster_events;
     mod epochs;
     mod files;
-    mod hooks;
     mod invitations;
     mod limits;
     mod messages;
     mod names;
     mod nodes;
     mod notifications;
-    mod outgoing_hooks;
     mod permissions;
     mod producers;
     mod read_markers;
@@ -38,7 +36,12 @@ mod commands {
     mod rooms;
     mod rules;
     mod settings;
-    mod tokens;
+
+    mod integrations {
+        mod hooks;
+        mod outgoing_hooks;
+        mod tokens;
+    }
 }
 
 mod queries {

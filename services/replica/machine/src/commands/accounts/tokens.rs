@@ -1,6 +1,6 @@
 //! Access tokens of programs: sessions with a scope and an end, for a user or for a bot.
 //!
-//! Must hold: a row in `tokens` has one in `sessions`. Tests: tests/suite/commands/tokens.rs.
+//! Must hold: a row in `tokens` has one in `sessions`. Tests: tests/suite/commands/integrations/tokens.rs.
 
 use proto::v1::{
     AccountCreated, AuditAction, AuditRecord, CreateBot, CreateToken, ReportTokenUse, TokenScope,
