@@ -1,7 +1,6 @@
 #!/bin/sh
-# `make test-containers`: builds docker/Dockerfile, checks the image,
-# then starts a cluster with `make up`, kills a replica, makes a backup and restores it into
-# another cluster.
+# `make test-containers`: builds docker/Dockerfile and checks the image. Then it starts a cluster with
+# `make up`, kills a replica, replaces the image, and restores a backup into another cluster.
 #
 # Needs a Docker engine; as root on Debian it installs and starts one. Base images that cannot be
 # pulled are replaced by fake images (tests/standins.sh). With WHERE_POSSIBLE=1 it succeeds with a
@@ -61,6 +60,8 @@ start_engine() {
     answers && return 0
     [ "$(id -u)" = 0 ] ||
         impossible "no Docker engine answers: start it (systemctl start docker)"
+    # A machine may have the client alone.
+    (need_package dockerd docker.io iptables) || impossible "the Docker engine cannot be installed"
     dockerd >"$work/dockerd.log" 2>&1 &
     engine=$!
     waited=0
@@ -157,6 +158,16 @@ kill_one() {
         'Ana: before the crash' 'Ben: two of three' 'Cem: three again'
 }
 
+# An upgrade and a removal: only the volumes are left of the old cluster.
+replace_image() {
+    MODE=compose PORT=$PORT COMPOSE_PROJECT_NAME=$PROJECT ${MAKE:-make} --no-print-directory down
+    [ -z "$(container "$PROJECT" replica-1)" ] || fail "a container is left after make down"
+    # Refused while another cluster on this machine uses the image.
+    docker rmi "$IMAGE" >/dev/null || true
+    up "$PORT" "$PROJECT"
+    holds "$(chat "$PROJECT" Eve 'a new image')" 'Ana: before the crash' 'Cem: three again' 'Eve: a new image'
+}
+
 # Follows docs/operate/backup.md.
 backup_and_restore() {
     compose "$PROJECT" run --name "$PROJECT-backup" operator backup /data/backup-1
@@ -183,5 +194,6 @@ step "image: check" check_image
 step "cluster: make up" up "$PORT" "$PROJECT"
 step "cluster: restrictions" check_containers
 step "cluster: kill a replica" kill_one
+step "cluster: replace the image" replace_image
 step "cluster: backup and restore" backup_and_restore
 printf '\n%s\nThe image and the containers work.\n' "$TIMES"

@@ -232,7 +232,7 @@ case $PART in
         export SERVER
         # part NAME
         part() { env WORK="$work" PART="$1" sh "$work/package.sh"; }
-        step "packages: cargo install" part cargo
+        [ $# -gt 0 ] || step "packages: cargo install" part cargo
         step "packages: build" package 1.0
         step "packages: build the next version" package 1.1
         step "packages: archive" part archive

@@ -18,31 +18,7 @@ for component in fmt clippy; do
         fail "cargo $component is missing: rustup component add rustfmt clippy"
 done
 
-step "page: packages" npm_packages web
-step "page: types and rules" in_directory web npm run check
-step "page: unit tests" in_directory web npm test
-step "page: build" in_directory web npm run build
-step "page: size" in_directory web npm run budget
-
-# Most tests wait for processes and timers, so the cores serve twice as many.
-RUST_TEST_THREADS=${RUST_TEST_THREADS:-$(($(nproc) * 2))}
-export RUST_TEST_THREADS
-
-# One compilation lints as well: `cargo clippy` would check all dependencies a second time.
-RUSTC_WORKSPACE_WRAPPER=$PWD/tests/clippy-rustc
-export RUSTC_WORKSPACE_WRAPPER
-
-# $FEATURES is several words.
-# shellcheck disable=SC2086
-{
-    step "rust: format" cargo fmt --all --check
-    # Also builds the programs, which the scenarios and the browser tests start from target/debug.
-    step "rust: build and lints" cargo build $FEATURES --all-targets
-    step "rust: tests, with real processes" cargo test $FEATURES ${keep_going:+--no-fail-fast}
-    step "benchmark: format" cargo fmt --manifest-path tests/load/Cargo.toml --check
-}
-
-# The next suites mostly wait, so three more builds use what they leave of the cores.
+# Many suites mostly wait, so three more builds use what they leave of the cores.
 logs=$(mktemp -d)
 trap 'cat "$logs"/*.pid 2>/dev/null | xargs kill 2>/dev/null || true; rm -rf "$logs"' EXIT
 
@@ -63,7 +39,32 @@ wait_for() {
     return "$result"
 }
 
-in_background install env -u RUSTC_WORKSPACE_WRAPPER WHERE_POSSIBLE=1 tests/cargo-install.sh
+step "page: packages" npm_packages web
+step "page: types and rules" in_directory web npm run check
+step "page: unit tests" in_directory web npm test
+step "page: build" in_directory web npm run build
+step "page: size" in_directory web npm run budget
+
+# Most tests wait for processes and timers, so the cores serve twice as many.
+RUST_TEST_THREADS=${RUST_TEST_THREADS:-$(($(nproc) * 2))}
+export RUST_TEST_THREADS
+
+# One compilation lints as well: `cargo clippy` would check all dependencies a second time.
+RUSTC_WORKSPACE_WRAPPER=$PWD/tests/clippy-rustc
+export RUSTC_WORKSPACE_WRAPPER
+
+# $FEATURES is several words.
+# shellcheck disable=SC2086
+{
+    step "rust: format" cargo fmt --all --check
+    # Also builds the programs, which the scenarios and the browser tests start from target/debug.
+    step "rust: build and lints" cargo build $FEATURES --all-targets
+    in_background install env -u RUSTC_WORKSPACE_WRAPPER WHERE_POSSIBLE=1 tests/cargo-install.sh
+    step "rust: tests, with real processes" cargo test $FEATURES ${keep_going:+--no-fail-fast}
+    step "benchmark: format" cargo fmt --manifest-path tests/load/Cargo.toml --check
+}
+
+in_background containers env -u RUSTC_WORKSPACE_WRAPPER WHERE_POSSIBLE=1 OPT_LEVEL=0 tests/containers.sh
 
 step "kubernetes: manifests and pods, without a cluster" tests/k8s.sh
 
@@ -78,15 +79,14 @@ step "HTTP API: answers as described" env WHERE_POSSIBLE=1 tests/api.sh
 
 # Not earlier: the suites above call Cargo, and would wait for its lock.
 # shellcheck disable=SC2086
-in_background benchmark cargo build $LOAD --all-targets
-in_background containers env -u RUSTC_WORKSPACE_WRAPPER WHERE_POSSIBLE=1 OPT_LEVEL=0 tests/containers.sh
+in_background benchmark cargo check $LOAD --all-targets
 
 step "browser: packages" npm_packages tests/browser
 CHROMIUM=$(find_chromium)
 export CHROMIUM
 step "browser: tests" in_directory tests/browser npm test
 
-step "benchmark: build and lints" wait_for benchmark
+step "benchmark: lints" wait_for benchmark
 step "containers: image and cluster" wait_for containers
 step "packages: the program" wait_for install
 step "packages: cargo install, archive and .deb" env -u RUSTC_WORKSPACE_WRAPPER WHERE_POSSIBLE=1 tests/package.sh
