@@ -106,7 +106,7 @@ x-gateway-environment: &gateway-environment
   CHATTERBOX_GATEWAY_TLS: *certificate
   CHATTERBOX_GATEWAY_DEMO: "${CHATTERBOX_DEMO:-false}"
 
-# `depends_on` names only the certificates. Services wait for each other by themselves, as they must
+# `depends_on` names only the certificates. Services wait for each other automatically, as they must
 # whenever one of them restarts.
 services:
   # The local certificate authority. It creates itself and a certificate for each role at the first

@@ -168,7 +168,7 @@ replace_pods() {
                 kube delete pod --wait=false ${action#delete }
                 waited=0
                 ;;
-            # Seldom ends without a change of the image or the settings.
+            # Rarely ends without a change of the image or the settings.
             *Image* | *CrashLoop*) limit=$((READY_SECONDS / 5)) ;;
         esac
         [ "$waited" -lt "$limit" ] || fail "${action#wait } after $waited s, and the pods after it \

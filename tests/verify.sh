@@ -56,7 +56,7 @@ page_advisories() {
     return 1
 }
 
-# Keys and tokens that were committed by mistake; docs/security.md describes what to do with one.
+# Keys and tokens that were committed by mistake. Such a one counts as public: replace it, then remove it.
 secrets() {
     if have gitleaks; then
         gitleaks git --no-banner --redact .

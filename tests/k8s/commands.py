@@ -245,8 +245,8 @@ def main():
         good = overlay.read_text()
         began = len(history)
         overlay.write_text(good.replace("newTag: local", "newTag: missing"))
-        told = cluster.command("up", fails=True, READY_SECONDS="50")
-        assert "membership-0 (ErrImagePull) is not ready" in told, told
+        output = cluster.command("up", fails=True, READY_SECONDS="50")
+        assert "membership-0 (ErrImagePull) is not ready" in output, output
         assert cluster.replicas_down_at_once(began) == 0, "an image that does not exist stopped a replica"
         overlay.write_text(good.replace("newTag: local", "newTag: next"))
         # A setting that only the replicas read stops at the first of them.
@@ -255,8 +255,8 @@ def main():
     behavior: merge
     literals: [CHATTERBOX_REPLICA_LISTEN=nowhere]
 """)
-        told = cluster.command("up", fails=True, READY_SECONDS="50")
-        assert "replica-4 (CrashLoopBackOff) is not ready" in told, told
+        output = cluster.command("up", fails=True, READY_SECONDS="50")
+        assert "replica-4 (CrashLoopBackOff) is not ready" in output, output
         overlay.write_text(changed)
         cluster.command("up")
         replicas = cluster.plane.store.list("pods", lambda pod: pod["metadata"]["name"].startswith("replica-"))
@@ -279,30 +279,30 @@ def main():
         ann = again(cluster, ann)
         ann.send(sent[-1])
 
-        told = cluster.command("up", fails=True, OVERLAY="prod")
-        assert "certificates" in told, told
+        output = cluster.command("up", fails=True, OVERLAY="prod")
+        assert "certificates" in output, output
         authority = str(data / "authority")
         cluster.command("certificates", AUTHORITY=authority)
-        told = cluster.command("up", fails=True, OVERLAY="prod")
-        assert "make k8s-down" in told, told
+        output = cluster.command("up", fails=True, OVERLAY="prod")
+        assert "make k8s-down" in output, output
         cluster.command("down")
         cluster.wait("all pods are gone", lambda: not cluster.plane.store.list("pods"))
         cluster.command("up", OVERLAY="prod")
         assert len(cluster.voters()) == 5, "the voters did not all start again"
         # The policy guards the manifests that are applied without the command.
         path = cluster.kustomization("prod").parent
-        told = cluster.kubectl("apply", f"--kustomize={path}", fails=True)
-        assert "keep-voters" in told and cluster.voters_are_first(5), told
+        output = cluster.kubectl("apply", f"--kustomize={path}", fails=True)
+        assert "keep-voters" in output and cluster.voters_are_first(5), output
         ann = again(cluster, ann)
         assert ann.texts() == sent, f"the trial had {sent}, and its successor has {ann.texts()}"
 
         for number in range(5):
             machine = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": f"machine-{number}"}}
             cluster.kubectl("apply", "--filename=-", text=json.dumps(machine))
-        told = cluster.command("scale", fails=True, REPLICAS="7")
-        assert "7 replicas need 7 machines, and this cluster has 5" in told, told
-        told = cluster.command("status")
-        assert "5 of 5 replicas" in told, told
+        output = cluster.command("scale", fails=True, REPLICAS="7")
+        assert "7 replicas need 7 machines, and this cluster has 5" in output, output
+        output = cluster.command("status")
+        assert "5 of 5 replicas" in output, output
 
         job = cluster.kubectl("create", "job", "backup-1", "--from=cronjob/backup", "--dry-run=client", "--output=json")
         cluster.kubectl("apply", "--filename=-", text=job)
@@ -313,8 +313,8 @@ def main():
         (data / name).rename(data / "copy")
         cluster.command("upload", BACKUP="copy")
         ann.send("after the backup")
-        told = cluster.command("restore", fails=True, BACKUP="2020-01-01", answer="restore\n")
-        assert ann.texts() == [*sent, "after the backup"], told
+        output = cluster.command("restore", fails=True, BACKUP="2020-01-01", answer="restore\n")
+        assert ann.texts() == [*sent, "after the backup"], output
         cluster.command("restore", BACKUP="copy", answer="restore\n")
         ann = again(cluster, ann)
         ann.min_slot = 0

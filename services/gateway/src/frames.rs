@@ -77,7 +77,7 @@ pub struct Joined {
     pub head: Seq,
     #[cfg_attr(test, ts(type = "number"))]
     pub members: u64,
-    /// The cluster room: all users read it, and nobody can write into it or leave it.
+    /// The cluster room: all users read it, and none can write into it or leave it.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub system: bool,

@@ -216,7 +216,7 @@ pub(crate) const TAIL_BACKOFF: Duration = Duration::from_millis(50);
 
 /// Users that one client can watch: the members of a large room.
 pub(crate) const WATCHED_MAX: usize = 500;
-/// Typing notifications that wait for a slow client. Nobody could read more at once.
+/// Typing notifications that wait for a slow client. No user could read more at once.
 pub(crate) const TYPING_QUEUE_MAX: usize = 32;
 /// How long a typing notification is valid: docs/protocol.md, section 2.9.
 pub(crate) const TYPING_VALID_FOR: Duration = Duration::from_secs(5);
@@ -305,7 +305,7 @@ pub(crate) const PUSH_PAUSE_MAX: Duration = Duration::from_secs(60 * 60);
 
 /// Messages within this time share a claim. If the gateway dies, those of about this time are sent again.
 pub(crate) const NOTIFICATION_DELAY: Duration = Duration::from_millis(25);
-/// How often a gateway looks whether another one still notifies, and for browsers that have answered.
+/// How often a gateway checks whether another one still notifies, and for browsers that have answered.
 pub(crate) const NOTIFICATION_WATCH_INTERVAL: Duration = Duration::from_secs(1);
 /// How often the gateway that notifies reports, while there are messages.
 pub(crate) const NOTIFICATION_REPORT_INTERVAL: Duration = Duration::from_secs(2);
@@ -316,7 +316,7 @@ pub(crate) const NOTIFICATION_TAKEOVER: Duration = Duration::from_secs(6);
 /// again otherwise.
 pub(crate) const NOTIFICATION_BATCH_TIMEOUT: Duration = Duration::from_secs(20);
 pub(crate) const NOTIFICATION_BATCHES_MAX: usize = 200;
-/// How often to look whether someone who was at the page has left it without reading a message, …
+/// How often to check whether a user who was at the page has left it without reading a message, …
 pub(crate) const NOTIFICATION_PRESENT_PAUSE: Duration = Duration::from_secs(10);
 /// … for how long, …
 pub(crate) const NOTIFICATION_PRESENT_TIMEOUT: Duration = Duration::from_secs(15 * 60);
@@ -358,7 +358,7 @@ pub(crate) const LATE_ANSWER_VALIDITY: Duration = Duration::from_secs(30 * 60);
 
 /// Messages within this time share a look for outgoing webhooks.
 pub(crate) const DELIVERY_DELAY: Duration = Duration::from_millis(100);
-/// How often to look again for messages that another gateway has claimed, or that could not be read.
+/// How often to poll for messages that another gateway has claimed, or that could not be read.
 pub(crate) const DELIVERY_WATCH_INTERVAL: Duration = Duration::from_secs(2);
 /// For one request with a message.
 pub(crate) const DELIVERY_TIMEOUT: Duration = Duration::from_secs(10);

@@ -1,7 +1,7 @@
 //! Creates the first configuration of a cluster exactly once: a state machine without I/O.
 //!
 //! Input: [`Event`]s. Output: [`Action`]s, which may be executed in any order, repeatedly, or not
-//! at all. Must hold: a disk is told to confirm the genesis only when **every** disk in it is known
+//! at all. Must hold: a disk is asked to confirm the genesis only when **every** disk in it is known
 //! to store it durably; nothing is installed after two different geneses were found. Tests:
 //! bootstrap/tests.rs, and tests/bootstrap.rs, which kills the process after every action.
 //!

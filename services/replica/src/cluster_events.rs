@@ -30,7 +30,7 @@ use observer::Observer;
 pub(crate) type VoterReports = Vec<(NodeId, Option<Slot>)>;
 
 /// The latest [`VoterReports`], so that a new leader continues where the one before it stopped. The
-/// apply thread updates them, whoever posted the event.
+/// apply thread updates them, whichever replica posted the event.
 #[derive(Debug)]
 pub(crate) struct ReportedVoters(Mutex<VoterReports>);
 

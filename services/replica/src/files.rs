@@ -30,7 +30,7 @@ pub(crate) struct Files {
     missing: AtomicU64,
 }
 
-/// What the log has changed since [`repair`] last looked.
+/// What the log has changed since [`repair`] last checked.
 #[derive(Debug, Default)]
 pub(crate) struct Changes {
     pub(crate) list: Vec<FileChange>,

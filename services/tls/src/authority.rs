@@ -26,7 +26,7 @@ use crate::material::{CA_FILE, CERTIFICATE_FILE, Files, KEY_FILE, Material, expi
 
 /// Private key of the authority, which no service needs.
 pub const CA_KEY_FILE: &str = "ca.key";
-/// Validity of an authority: long enough for a cluster that nobody maintains.
+/// Validity of an authority: long enough for a cluster without maintenance.
 const AUTHORITY_LIFETIME: Duration = Duration::from_secs(10 * 365 * 24 * 3600);
 /// Default validity of a certificate.
 pub const CERTIFICATE_LIFETIME: Duration = Duration::from_secs(90 * 24 * 3600);

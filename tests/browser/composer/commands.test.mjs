@@ -164,7 +164,7 @@ test("sends files only with a command that sends a text", async () => {
   await ben.message("the plan").filter({ hasText: "plan.txt" }).waitFor();
 });
 
-test("invites nobody into a direct room, which has no topic", async () => {
+test("invites no user into a direct room, which has no topic", async () => {
   await alice.id("new-direct").click();
   await alice.page.locator('[data-person="Carla"]').click();
   await alice.id("open-direct").click();

@@ -1,4 +1,4 @@
-// Mails about messages that nobody has read: only to a confirmed address, and until the person says no.
+// Mails about unread messages: only to a confirmed address, and until the person says no.
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";

@@ -27,7 +27,7 @@ test("creates rooms in every script and finds them without accents", async () =>
   await ada.page.keyboard.press("Escape");
 });
 
-test("mentions people where readers see it, and nobody else", async () => {
+test("mentions people where readers see it, and no others", async () => {
   await ada.enter("general");
   await ada.send("@Rene, schau mal: 交给@田中花子处理");
   await rene.sees("schau mal");

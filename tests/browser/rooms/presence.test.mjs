@@ -16,7 +16,7 @@ const [ada, bob, eve] = users;
 
 const typing = (person) => person.page.locator('[data-testid="typing"][data-quiet="false"]');
 
-/** A typing notification ends by itself after some seconds, which checks on a busy machine can exceed. */
+/** A typing notification expires after some seconds, which checks on a busy machine can exceed. */
 async function whileTyping(person, check) {
   let is_done = false;
   const type = async () => {

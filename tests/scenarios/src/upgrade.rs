@@ -142,7 +142,8 @@ pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
     rooms.iter_mut().take(2).for_each(|rooms| rooms.push(tail));
     let mut seen = Seen { people: Vec::new() };
     for ((client, account), name) in people.iter().zip(NAMES) {
-        seen.people.push(look(client, account, name, &rooms).await?);
+        seen.people
+            .push(read_view(client, account, name, &rooms).await?);
     }
     // A replica that had not applied the end of the log would be no less right, but another fixture.
     cluster.equal_chains(&cluster.all(), SOON).await?;
@@ -372,7 +373,7 @@ pub async fn answer(client: &Client, path: &str) -> Result<Value> {
     Ok(answer)
 }
 
-async fn look(
+async fn read_view(
     client: &Client,
     account: &Account,
     name: &str,

@@ -41,7 +41,7 @@ export interface AttachmentsOptions {
     progress: (sent: number) => void,
     signal: AbortSignal,
   ): Promise<FileId>;
-  /** Deletes an upload that nobody needs any more. */
+  /** Deletes an upload that no message needs any more. */
   end(id: FileId): Promise<void>;
   changed(): void;
 }

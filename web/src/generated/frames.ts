@@ -100,7 +100,7 @@ export type Joined = {
   /** The highest `seq` of its events. */
   head: Seq,
   members: number,
-  /** The cluster room: all users read it, and nobody can write into it or leave it. */
+  /** The cluster room: all users read it, and none can write into it or leave it. */
   system?: boolean,
   /** The user's read marker. */
   read?: Seq,

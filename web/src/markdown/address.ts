@@ -19,7 +19,7 @@ export function safeAddress(text: string): string | undefined {
 
 /**
  * The characters of an address. Typographic quotation marks and the punctuation of Chinese, Japanese
- * and Arabic end it: nobody types them into one, and no space separates them from it. So do marks
+ * and Arabic end it: users do not type them into one, and no space separates them from it. So do marks
  * of the direction of text.
  */
 const ADDRESS =

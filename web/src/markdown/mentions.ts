@@ -1,7 +1,7 @@
 // Finds mentions in a text: `@name`, `@room` and `#room`.
 //
 // A name ends where readers see its end: at the end of a word, or anywhere in scripts without
-// spaces. The longest matching name wins, and `@Renee` means Renée if nobody else has that name
+// spaces. The longest matching name wins, and `@Renee` means Renée if no other user has that name
 // without accents. Addresses contain no mentions. The state machine finds the people to notify by
 // the same rules (commands/mentions.rs); the cases in tests/cases/text.json hold for both.
 

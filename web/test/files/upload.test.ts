@@ -7,7 +7,7 @@ import { RequestFailed } from "../../src/sync/history.ts";
 
 const LOST = new RequestFailed("internal", "the connection was lost", true);
 
-/** A gateway that fails as told, and the page that uploads to it. */
+/** A gateway that fails on demand, and the page that uploads to it. */
 class Environment {
   content = new Blob([new Uint8Array(5_000_000).map((_, index) => index % 251)]);
   stored = new Map<string, Blob[]>();

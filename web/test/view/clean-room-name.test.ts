@@ -3,7 +3,7 @@ import test from "node:test";
 
 import { cleanRoomName } from "../../src/view/dialogs/rooms/clean-room-name.ts";
 
-/** As somebody types it: each letter is cleaned before the next one. */
+/** As a user types it: each letter is cleaned before the next one. */
 const typed = (text: string) => [...text].reduce((name, letter) => cleanRoomName(name + letter), "");
 
 test("keeps what a room name can have, typed or pasted", () => {

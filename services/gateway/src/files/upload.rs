@@ -26,7 +26,7 @@ use crate::limits::{
 
 /// Where the content belongs.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Place {
+pub(crate) struct Position {
     pub(crate) user: UserId,
     pub(crate) file: FileId,
     /// The bytes that the file has so far.
@@ -37,11 +37,11 @@ pub(crate) struct Place {
 
 /// Receives the body until it ends or breaks, and returns how much the file has then. Runs to its end
 /// even if the client disconnects.
-pub(crate) async fn receive(app: Arc<App>, place: Place, body: Body) -> Result<u64, Error> {
+pub(crate) async fn receive(app: Arc<App>, position: Position, body: Body) -> Result<u64, Error> {
     let upload = Upload {
         app: Arc::clone(&app),
-        received: place.offset,
-        place,
+        received: position.offset,
+        position,
         body: body.into_data_stream(),
         buffer: BytesMut::new(),
         has_ended: false,
@@ -56,7 +56,7 @@ pub(crate) async fn receive(app: Arc<App>, place: Place, body: Body) -> Result<u
 
 struct Upload {
     app: Arc<App>,
-    place: Place,
+    position: Position,
     body: BodyDataStream,
     /// Content that is not a chunk yet.
     buffer: BytesMut,
@@ -85,14 +85,14 @@ impl Upload {
                         Ok(Some(Err(_)) | None) | Err(_) => self.finish().await,
                     }
                 }
-                else => return Ok(self.place.offset),
+                else => return Ok(self.position.offset),
             }
         }
     }
 
     async fn take(&mut self, piece: &Bytes) -> Result<(), Error> {
         self.received += piece.len() as u64;
-        if self.received > self.place.size {
+        if self.received > self.position.size {
             let message = "the content is longer than the size of the file";
             return Err(Error::new(ErrorCode::TooLarge, message));
         }
@@ -113,11 +113,11 @@ impl Upload {
     }
 
     async fn store(&mut self, data: Bytes) {
-        if self.media_type.is_empty() && self.place.offset == 0 {
+        if self.media_type.is_empty() && self.position.offset == 0 {
             self.media_type = media_type::of(&data);
         }
         let files = self.app.files.clone();
-        let file = self.place.file;
+        let file = self.position.file;
         // It is never closed.
         let permit = Arc::clone(&files.upload_chunks).acquire_owned().await;
         self.chunks.push_back(tokio::spawn(async move {
@@ -132,8 +132,8 @@ impl Upload {
     async fn append(&mut self, chunk: FileChunk) -> Result<(), Error> {
         let size = u64::from(chunk.size);
         let append = AppendFile {
-            file: self.place.file.0,
-            offset: self.place.offset,
+            file: self.position.file.0,
+            offset: self.position.offset,
             chunks: vec![chunk],
             media_type: self.media_type.to_owned(),
         };
@@ -142,7 +142,7 @@ impl Upload {
             let body = command::Body::AppendFile(append.clone());
             let router = &self.app.router;
             let outcome = router
-                .execute(self.place.user, Cid(Uuid::now_v7()), body)
+                .execute(self.position.user, Cid(Uuid::now_v7()), body)
                 .await;
             match outcome.and_then(accepted) {
                 Ok(_) => break,
@@ -153,7 +153,7 @@ impl Upload {
                 Err(error) => return Err(error),
             }
         }
-        self.place.offset += size;
+        self.position.offset += size;
         Ok(())
     }
 }

@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 use crate::app::{App, Identity};
 use crate::errors::Error;
-use crate::files::upload::{Place, receive};
+use crate::files::upload::{Position, receive};
 use crate::files::{names, no_space, no_such_file};
 use crate::frames::{ErrorCode, FileAnswer, convert};
 use crate::http::{Caller, TrustedOrigin, accepted};
@@ -81,13 +81,13 @@ pub(crate) async fn upload(
         ..NewFile::default()
     };
     let file = create(&app, &caller, new).await?;
-    let place = Place {
+    let position = Position {
         user: caller.user.id,
         file,
         offset: 0,
         size,
     };
-    if receive(Arc::clone(&app), place, body).await? < size {
+    if receive(Arc::clone(&app), position, body).await? < size {
         return Err(Error::bad_request("the body of the request ended early"));
     }
     let found = find(&app, &caller, file, true).await?;

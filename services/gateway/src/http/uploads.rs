@@ -18,7 +18,7 @@ use super::files::{NewFile, create, file_id, find, received};
 use crate::app::{App, Identity};
 use crate::errors::Error;
 use crate::files::no_such_file;
-use crate::files::upload::{Place, receive};
+use crate::files::upload::{Position, receive};
 use crate::http::{Caller, TrustedOrigin, accepted};
 use crate::ids::Cid;
 use crate::limits::UPLOAD_KEPT_FOR;
@@ -128,11 +128,11 @@ pub(crate) async fn progress(
     Caller(caller): Caller,
     Path(id): Path<String>,
 ) -> Result<Response, Invalid> {
-    let (found, place) = upload(&app, &caller, &id).await?;
+    let (found, position) = upload(&app, &caller, &id).await?;
     let answer = [
         (RESUMABLE, VERSION.to_owned()),
-        (OFFSET, place.offset.to_string()),
-        (LENGTH, place.size.to_string()),
+        (OFFSET, position.offset.to_string()),
+        (LENGTH, position.size.to_string()),
         (EXPIRES, expiry(found.created_ms)),
         (header::CACHE_CONTROL, "no-store".to_owned()),
     ];
@@ -166,12 +166,12 @@ pub(crate) async fn resume(
         let message = "the content type must be application/offset+octet-stream";
         return Err(invalid(StatusCode::UNSUPPORTED_MEDIA_TYPE, message));
     }
-    let (_, place) = upload(&app, &caller, &id).await?;
-    if number(headers, OFFSET) != Some(place.offset) {
+    let (_, position) = upload(&app, &caller, &id).await?;
+    if number(headers, OFFSET) != Some(position.offset) {
         let message = "the header Upload-Offset is not what the file has so far";
         return Err(invalid(StatusCode::CONFLICT, message));
     }
-    let offset = receive(Arc::clone(&app), place, request.into_body()).await?;
+    let offset = receive(Arc::clone(&app), position, request.into_body()).await?;
     let answer = [
         (RESUMABLE, VERSION.to_owned()),
         (OFFSET, offset.to_string()),
@@ -187,8 +187,10 @@ pub(crate) async fn end(
     Caller(caller): Caller,
     Path(id): Path<String>,
 ) -> Result<Response, Invalid> {
-    let (_, place) = upload(&app, &caller, &id).await?;
-    let body = command::Body::DeleteFile(DeleteFile { file: place.file.0 });
+    let (_, position) = upload(&app, &caller, &id).await?;
+    let body = command::Body::DeleteFile(DeleteFile {
+        file: position.file.0,
+    });
     let outcome = app
         .router
         .execute(caller.user.id, Cid(Uuid::now_v7()), body)
@@ -198,19 +200,23 @@ pub(crate) async fn end(
 }
 
 /// An upload of the caller that no message contains yet.
-async fn upload(app: &App, caller: &Identity, id: &str) -> Result<(GetFileResponse, Place), Error> {
+async fn upload(
+    app: &App,
+    caller: &Identity,
+    id: &str,
+) -> Result<(GetFileResponse, Position), Error> {
     let id = file_id(id)?;
     let found = find(app, caller, id, true).await?;
     if found.sent {
         return Err(no_such_file());
     }
-    let place = Place {
+    let position = Position {
         user: caller.user.id,
         file: id,
         offset: received(&found),
         size: found.file.as_ref().map_or(0, |file| file.size),
     };
-    Ok((found, place))
+    Ok((found, position))
 }
 
 fn number(headers: &HeaderMap, name: HeaderName) -> Option<u64> {

@@ -197,7 +197,7 @@ impl Outbox {
         self.ready.notify_one();
     }
 
-    /// Asks the client for a sign of life. Browsers answer by themselves, even when they hardly run
+    /// Asks the client for a sign of life. Browsers answer automatically, even when they hardly run
     /// the timers of a hidden page.
     pub(crate) fn ping(&self) {
         self.lock().ping = true;

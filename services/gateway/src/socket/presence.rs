@@ -65,7 +65,7 @@ impl Session {
             .take(FRAME_RATE, Instant::now())
             .map_err(|ms| Error::rate_limited("too many typing and presence frames", ms))?;
         match frame {
-            // Nobody writes in the cluster room, and only members can in the others.
+            // The cluster room is read-only, and only members can type in the others.
             ClientFrame::Typing { room }
                 if self.rooms.contains(&room) && room != RoomId::CLUSTER =>
             {

@@ -54,7 +54,7 @@ async fn sends_changes_as_events() {
     }
 }
 
-/// Whoever connects after a deletion does not get the text, not even from the events that the
+/// A client that connects after a deletion does not get the text, not even from the events that the
 /// gateway keeps for short disconnections.
 #[tokio::test(flavor = "multi_thread")]
 async fn never_sends_a_deleted_text_again() {
@@ -79,7 +79,7 @@ async fn never_sends_a_deleted_text_again() {
     );
 }
 
-/// All devices of the user learn of a new read marker, and nobody else.
+/// All devices of the user learn of a new read marker, and no other user.
 #[tokio::test(flavor = "multi_thread")]
 async fn sends_read_markers_to_all_devices_of_the_user() {
     let (cluster, gateway) = start().await;
@@ -108,7 +108,7 @@ async fn sends_read_markers_to_all_devices_of_the_user() {
     assert_eq!(next["t"], "pong");
 }
 
-/// All devices of the user learn of new notification settings, and nobody else. A message that a
+/// All devices of the user learn of new notification settings, and no other user. A message that a
 /// moderator removes looks like one that its author deleted.
 #[tokio::test(flavor = "multi_thread")]
 async fn sends_notification_settings_to_all_devices_of_the_user() {

@@ -1,4 +1,4 @@
-//! The cluster room: its events arrive as data, and nobody can write in it.
+//! The cluster room: its events arrive as data, and it is read-only.
 
 use machine::cluster_event_command;
 use paxos::config::Seal;

@@ -158,7 +158,7 @@ async fn resumes_a_slow_client_after_lag() {
     let (cluster, gateway) = start().await;
     let mut alice = gateway.person("alice").await;
     alice.live(GENERAL).await;
-    // More than all buffers on the way can hold while nobody reads.
+    // More than all buffers on the way can hold while the client does not read.
     let body = "x".repeat(10_000);
     for _ in 0..3000 {
         cluster.post(alice.user, GENERAL, &body);

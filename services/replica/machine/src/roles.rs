@@ -1,6 +1,6 @@
 //! The roles of accounts, and who manages whom. What a role may do is in permissions.rs.
 //!
-//! Must hold: at least one active owner remains, or nobody could grant rights.
+//! Must hold: at least one active owner remains, or no account could grant rights.
 
 use proto::v1;
 use rusqlite::Connection;

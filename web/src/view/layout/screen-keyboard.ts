@@ -1,4 +1,4 @@
-// Keeps the page above the keyboard of a phone. Chrome and Firefox shrink the page by themselves
+// Keeps the page above the keyboard of a phone. Chrome and Firefox shrink the page automatically
 // (`interactive-widget` in index.html). Safari lays the keyboard over it and moves the page up, so
 // that the room's name disappears.
 

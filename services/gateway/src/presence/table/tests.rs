@@ -32,7 +32,7 @@ fn sends_the_current_presence_and_its_changes_to_watchers() {
     assert_eq!(queued(&bob), [(ALICE, Presence::Away)]);
     table.watch(&bob, Vec::new());
     table.set_idle(&alice, false);
-    assert_eq!(queued(&bob), [], "bob watches nobody now");
+    assert_eq!(queued(&bob), [], "bob watches no user now");
     assert!(table.watchers.is_empty(), "nothing is left behind");
 }
 

@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn names_no_proxy_and_nobody_for_work_of_the_gateway() {
+    async fn names_no_proxy_and_no_client_for_work_of_the_gateway() {
         let address = "10.0.0.1".parse().unwrap();
         let proxy = ClientAddress {
             address,

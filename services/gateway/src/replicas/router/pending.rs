@@ -23,7 +23,7 @@ pub(super) struct PendingCommand {
     pub(super) command: Command,
     /// Who gets the outcome, in the order in which they asked. There are several if a client
     /// repeats a command on a new socket, after it lost the one before.
-    waiters: Vec<Waiter>,
+    requesters: Vec<Requester>,
     pub(super) deadline: Instant,
     /// When the command was sent on the current stream; `None`: not yet.
     pub(super) sent: Option<Instant>,
@@ -35,7 +35,7 @@ pub(super) struct PendingCommand {
     pub(super) trace: Option<Live>,
 }
 
-struct Waiter {
+struct Requester {
     replies: mpsc::Sender<Reply>,
     progress: bool,
 }
@@ -53,34 +53,38 @@ impl PendingCommand {
     }
 
     fn wants_progress(&self) -> bool {
-        self.waiters.iter().any(|waiter| waiter.progress)
+        self.requesters.iter().any(|requester| requester.progress)
     }
 
     pub(super) fn progress(&self, state: SendState, slot: Slot) {
-        for waiter in self.waiters.iter().filter(|waiter| waiter.progress) {
+        for requester in self
+            .requesters
+            .iter()
+            .filter(|requester| requester.progress)
+        {
             // Progress is optional. It must leave enough capacity for the final replies.
-            if waiter.replies.capacity() > IN_FLIGHT_MAX {
+            if requester.replies.capacity() > IN_FLIGHT_MAX {
                 let cid = self.key.1;
-                let _ = waiter
+                let _ = requester
                     .replies
                     .try_send(Reply::Progress { cid, state, slot });
             }
         }
     }
 
-    /// Sends the outcome to all waiters. For all but the first, the command was a duplicate.
+    /// Sends the outcome to all requesters. For all but the first, the command was a duplicate.
     pub(super) fn finish(self, result: &Result<Outcome, Error>) {
         traces::ended(self.trace.as_ref(), result);
         let cid = self.key.1;
         let submitted_at = self.deadline - SUBMIT_TIMEOUT;
         METRICS.request_finished(result, submitted_at.elapsed());
-        for (index, waiter) in self.waiters.into_iter().enumerate() {
+        for (index, requester) in self.requesters.into_iter().enumerate() {
             let mut result = result.clone();
             if let (1.., Ok(outcome)) = (index, &mut result) {
                 outcome.duplicate = true;
             }
             if let Err(mpsc::error::TrySendError::Full(_)) =
-                waiter.replies.try_send(Reply::Final { cid, result })
+                requester.replies.try_send(Reply::Final { cid, result })
             {
                 tracing::error!(%cid, "dropped an outcome: too many requests in flight");
             }
@@ -107,7 +111,7 @@ impl PendingCommands {
 
     /// Adds a command. A repetition of a pending one waits for the same outcome.
     pub(super) fn insert(&mut self, submit: Submission, now: Instant) {
-        let waiter = Waiter {
+        let requester = Requester {
             replies: submit.replies,
             progress: submit.progress,
         };
@@ -116,7 +120,7 @@ impl PendingCommands {
             .get(&submit.key)
             .and_then(|index| self.by_index.get_mut(index))
         {
-            pending.waiters.push(waiter);
+            pending.requesters.push(requester);
             return;
         }
         let index = self.next;
@@ -127,7 +131,7 @@ impl PendingCommands {
             PendingCommand {
                 key: submit.key,
                 command: submit.command,
-                waiters: vec![waiter],
+                requesters: vec![requester],
                 deadline: now + SUBMIT_TIMEOUT,
                 sent: None,
                 not_before: None,

@@ -1,6 +1,6 @@
 //! Direct rooms: between two people, or in a small group.
 //!
-//! Must hold: the same people have one room, whoever opens it and however often. The log decides
+//! Must hold: the same people have one room, whichever of them opens it and however often. The log decides
 //! which command creates it. Tests: tests/suite/commands/rooms.rs.
 
 use std::collections::BTreeSet;

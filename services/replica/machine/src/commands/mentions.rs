@@ -3,7 +3,7 @@
 //! A name ends where readers see its end: at the end of a word, or anywhere in scripts without
 //! spaces. Names contain spaces, so several may match. The longest one counts whose account was
 //! created *before the slot of the message*: the result is then the same when the log is applied
-//! again. `@Renee` means Renée if nobody else has that name without accents. Addresses contain no
+//! again. `@Renee` means Renée if no other user has that name without accents. Addresses contain no
 //! mentions. Markdown is ignored: a name in code is a mention, too.
 //!
 //! The page has the same rules (web/src/markdown/mentions.ts), and the cases in

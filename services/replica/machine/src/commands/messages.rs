@@ -198,7 +198,7 @@ impl Context<'_> {
         self.make_tombstone(author, &target)
     }
 
-    /// As `target_message`, but `None` for a deleted message, whoever wrote it.
+    /// As `target_message`, but `None` for a deleted message of any author.
     fn target_unless_deleted(
         &mut self,
         author: UserId,

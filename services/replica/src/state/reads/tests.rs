@@ -1,4 +1,4 @@
-//! Reads that never end by themselves, on a real state.
+//! Reads that would never end, on a real state.
 
 use std::sync::mpsc;
 

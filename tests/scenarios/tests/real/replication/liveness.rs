@@ -45,7 +45,7 @@ async fn answers_every_request_while_leaders_stall_and_change() -> Result<()> {
     Ok(())
 }
 
-/// The leader stalls as on an overloaded machine, and later takes the lead back.
+/// The leader stalls as on an overloaded machine, and later leads again.
 async fn change_leader_twice(cluster: &Cluster) -> Result<()> {
     let old = cluster.leader(TIMEOUT).await?;
     let node = cluster.status(old).await?.node;

@@ -190,7 +190,7 @@ fn sends_a_file_once_and_only_by_its_owner() {
     assert!(can_read(&fixture, BEN, file));
 }
 
-/// The space counts from the beginning of an upload, so that nobody uploads in vain.
+/// The space counts from the beginning of an upload, so that no upload is in vain.
 #[test]
 fn limits_the_space_of_an_account_and_of_all() {
     let mut fixture = Fixture::with_people(&["Ann", "Ben"]);
@@ -225,7 +225,7 @@ fn limits_the_space_of_an_account_and_of_all() {
     }
 }
 
-/// Uploads that nobody sends are deleted after a day, by whatever the log contains next.
+/// Uploads that no message names are deleted after a day, by whatever the log contains next.
 #[test]
 fn deletes_forgotten_uploads() {
     let mut fixture = Fixture::with_people(&["Ann", "Ben"]);

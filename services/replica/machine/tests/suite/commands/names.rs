@@ -57,7 +57,7 @@ fn mentions_people_like_the_page() {
     }
 }
 
-/// Property: an account has one name, however its accents are encoded, and `@room` is nobody's.
+/// Property: an account has one name, however its accents are encoded, and `@room` is reserved.
 #[test]
 fn knows_a_name_in_every_encoding() {
     let mut f = Fixture::with_people(&["Rene\u{301}", "Ann"]);

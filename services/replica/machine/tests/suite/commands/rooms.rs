@@ -67,7 +67,7 @@ fn room_of(answer: &outcome::Result) -> u64 {
     }
 }
 
-/// Property: the same people have one direct room, whoever opens it, in whatever order and however
+/// Property: the same people have one direct room, whichever of them opens it, in whatever order and however
 /// often. All its members are notified.
 #[test]
 fn opens_one_direct_room_for_the_same_people() {
