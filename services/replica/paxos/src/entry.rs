@@ -5,11 +5,15 @@
 //! decides the slot. A replica that finds a different chain ignores that peer. It halts only when
 //! no majority can agree with it (`divergence`).
 
+mod verified;
+
 use bytes::Bytes;
 use core::fmt;
 use sha2::{Digest, Sha256};
 
 use crate::ids::{Ballot, Slot, Timestamp};
+
+pub use verified::Verified;
 
 /// The purpose of an entry. The numbers are stored and sent.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -46,7 +46,6 @@ pub mod message;
 pub mod output;
 pub mod restored;
 pub mod status;
-pub mod verified;
 
 // The protocol, in reading order: the state and its inputs first.
 mod core;
@@ -73,7 +72,7 @@ mod testing;
 
 pub use crate::config::{Configuration, Seal};
 pub use crate::core::Core;
-pub use crate::entry::{Chain, Entry, EntryKind};
+pub use crate::entry::{Chain, Entry, EntryKind, Verified};
 pub use crate::ids::{
     Ballot, DiskSeq, Epoch, Millis, NodeId, PersistSeq, ProposalToken, ReadToken, Round, Slot,
     Timestamp,
@@ -83,4 +82,3 @@ pub use crate::message::Message;
 pub use crate::output::{Event, HaltReason, Output, PersistOp, Rejection};
 pub use crate::restored::{Options, Restored};
 pub use crate::status::{PeerStatus, RoleName, Status};
-pub use crate::verified::Verified;

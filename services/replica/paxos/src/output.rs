@@ -6,10 +6,9 @@
 use alloc::vec::Vec;
 
 use crate::config::Configuration;
-use crate::entry::{Chain, Entry};
+use crate::entry::{Chain, Entry, Verified};
 use crate::ids::{Ballot, DiskSeq, Epoch, NodeId, PersistSeq, ProposalToken, ReadToken, Slot};
 use crate::message::Message;
-use crate::verified::Verified;
 
 /// An action for the driver, or a result for a client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

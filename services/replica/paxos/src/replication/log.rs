@@ -7,13 +7,12 @@
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
-use crate::entry::{Chain, Entry};
+use crate::entry::{Chain, Entry, Verified};
 use crate::ids::{PersistSeq, Slot, Timestamp};
 use crate::limits::{
     APPLY_LAG_BYTES_MAX, APPLY_LAG_SLOTS_MAX, CACHE_BYTES_MAX, CHAINS_MAX, PAGE_BYTES,
 };
 use crate::restored::Restored;
-use crate::verified::Verified;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Row {
