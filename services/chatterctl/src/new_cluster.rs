@@ -4,11 +4,12 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
 use archive::{Audit, CreatedCluster, Plan, PlannedVoter, Source};
+use ops::clock::now_ms;
 use serde_json::{Value, json};
 
-use crate::backup::now_ms;
 use crate::cli::NewClusterArgs;
-use crate::local::plan::{Kind, LOCAL_CLUSTER, Plan as LocalPlan};
+use crate::local::kind::Kind;
+use crate::local::plan::{LOCAL_CLUSTER, Plan as LocalPlan};
 use crate::local::state::State;
 use crate::output::{Output, shell_word};
 

@@ -10,9 +10,9 @@ use std::process::ExitCode;
 use anyhow::{Context, bail};
 use archive::{Report, Survivor};
 use futures_util::future::join_all;
+use ops::clock::now_ms;
 use serde_json::json;
 
-use crate::backup::now_ms;
 use crate::cli::RescueArgs;
 use crate::new_cluster::{NewCluster, OldCluster, audit};
 use crate::output::{Output, duration};

@@ -17,16 +17,15 @@ use crate::auth::passwords::Passwords;
 use crate::auth::rate_limiter::RateLimiter;
 use crate::auth::session_cache::SessionCache;
 use crate::auth::token_uses::TokenUses;
-use crate::config::Options;
+use crate::config::{Options, parse_network};
 use crate::errors::Error;
 use crate::files::Files;
 use crate::frames::{Me, ServerFrame};
 use crate::ids::Slot;
 use crate::integrations::outgoing::Outgoing;
-use crate::integrations::programs::delivery;
 use crate::limits::SLASH_COMMANDS_RUNNING_MAX;
-use crate::notifications::mail::{self, Mailer};
-use crate::notifications::{Notifier, reminders};
+use crate::notifications::Notifier;
+use crate::notifications::mail::mailer::Mailer;
 use crate::presence::PresenceService;
 use crate::replicas::channels::Channels;
 use crate::replicas::cluster::Cluster;
@@ -35,7 +34,7 @@ use crate::replicas::router::Router;
 use crate::replicas::seen::SeenSlot;
 use crate::replicas::tail::Tail;
 use crate::server::port::connection_limiter::ConnectionLimiter;
-use crate::server::port::trusted_proxies::{TrustedProxies, parse_network};
+use crate::server::port::trusted_proxies::TrustedProxies;
 use crate::socket::hub::Hub;
 use crate::socket::user_limiter::UserLimiter;
 use crate::telemetry::logs::ProxyWarnings;
@@ -153,10 +152,8 @@ impl App {
             };
             tokio::spawn(notifier.run());
         }
-        let mailer = Some(&options).filter(|options| !options.smtp_url.is_empty());
-        let mailer = mailer.and_then(|options| Mailer::new(options).ok());
-        let app = Arc::new(Self {
-            mailer: mailer.clone(),
+        Arc::new(Self {
+            mailer: options.mailer().and_then(Result::ok),
             outgoing,
             slash_commands: Arc::new(Semaphore::new(SLASH_COMMANDS_RUNNING_MAX)),
             presence,
@@ -177,17 +174,7 @@ impl App {
             token_uses: TokenUses::default(),
             stopping: Stop::new(),
             sockets: TaskTracker::new(),
-        });
-        if let Some(mailer) = mailer {
-            tokio::spawn(mail::run(Arc::clone(&app), mailer));
-        }
-        tokio::spawn(reminders::run(Arc::clone(&app)));
-        if app.outgoing.is_some() {
-            tokio::spawn(delivery::run(Arc::clone(&app)));
-        }
-        let uses = Arc::clone(&app);
-        tokio::spawn(async move { uses.token_uses.run(&uses.router).await });
-        app
+        })
     }
 
     /// The user whose session token the request carries.

@@ -1,11 +1,13 @@
 //! The settings of `gateway`.
 
+use std::net::IpAddr;
 use std::path::PathBuf;
 
+use axum::http::HeaderName;
+use ipnet::IpNet;
 use ops::config::{ConfigErrors, Settings};
 
-use crate::notifications::mail::Mailer;
-use crate::server::port::trusted_proxies::{parse_header, parse_network};
+use crate::notifications::mail::mailer::Mailer;
 
 ops::settings! {
     pub struct Options {
@@ -228,9 +230,7 @@ impl Settings for Options {
                 );
             }
         }
-        if !self.smtp_url.is_empty()
-            && let Err(error) = Mailer::new(self)
-        {
+        if let Some(Err(error)) = self.mailer() {
             errors.check(false, "smtp_url", error);
         }
         let contact = &self.push_contact;
@@ -242,6 +242,28 @@ impl Settings for Options {
             format!("`{contact}` must begin with mailto: or https://"),
         );
     }
+}
+
+impl Options {
+    /// `None`: this chat sends no mails.
+    pub(crate) fn mailer(&self) -> Option<Result<Mailer, String>> {
+        let is_set = !self.smtp_url.is_empty();
+        is_set.then(|| Mailer::new(&self.smtp_url, &self.mail_from, &self.public_url))
+    }
+}
+
+/// Parses a network such as `10.0.0.0/8`, or a single address.
+pub(crate) fn parse_network(text: &str) -> Option<IpNet> {
+    let text = text.trim();
+    let single = || {
+        let address: IpAddr = text.parse().ok()?;
+        Some(IpNet::from(address.to_canonical()))
+    };
+    text.parse().ok().or_else(single)
+}
+
+pub(crate) fn parse_header(name: &str) -> Option<HeaderName> {
+    name.trim().parse().ok()
 }
 
 #[cfg(test)]

@@ -28,27 +28,13 @@ use axum::Json;
 use axum::extract::{ConnectInfo, FromRequest, FromRequestParts, Request};
 use axum::http::request::Parts;
 use axum::http::{Extensions, Method};
-use proto::v1::chat_client::ChatClient;
-use proto::v1::{Outcome, outcome};
 use serde::de::DeserializeOwned;
-use tonic::transport::Channel;
 
 use crate::app::{App, Identity};
 use crate::errors::Error;
 use crate::frames::{AccountRole, ErrorCode, Me, TokenScope};
 use crate::ids::Slot;
 use crate::server::port::trusted_proxies::ClientAddress;
-
-pub(crate) type ReplicaClient = ChatClient<Channel>;
-
-/// The result of a command, unless the state machine refused it.
-pub(crate) fn accepted(outcome: Outcome) -> Result<outcome::Result, Error> {
-    match outcome.result {
-        Some(outcome::Result::Refusal(refusal)) => Err(Error::from_refusal(&refusal)),
-        Some(result) => Ok(result),
-        None => Err(Error::internal("a replica answered without a result")),
-    }
-}
 
 /// The authenticated caller.
 pub(crate) struct Caller(pub(crate) Identity);

@@ -10,7 +10,6 @@
 
 // The process and its shared state.
 mod app;
-mod clock;
 pub mod config;
 mod service;
 

@@ -323,7 +323,7 @@ pub(crate) const NOTIFICATION_PRESENT_TIMEOUT: Duration = Duration::from_secs(15
 /// … and for how many messages and people.
 pub(crate) const NOTIFICATION_PRESENT_MAX: usize = 10_000;
 
-/// How often to look for whom a mail is due.
+/// How often to poll for mails that are due.
 pub(crate) const MAIL_INTERVAL: Duration = Duration::from_secs(10);
 /// The newest events of a room that are searched for unread messages.
 pub(crate) const MAIL_MESSAGES_EXAMINED: u32 = 100;
@@ -334,7 +334,7 @@ pub(crate) const MAIL_LINK_VALIDITY: Duration = Duration::from_secs(30 * 24 * 60
 /// Between two mails of a user to addresses that are not confirmed.
 pub(crate) const MAIL_QUESTION_PAUSE: Duration = Duration::from_secs(60);
 
-/// Between two looks for reminders that are due.
+/// How often to poll for reminders that are due.
 pub(crate) const REMINDER_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The body of a request to a webhook.
@@ -356,7 +356,7 @@ pub(crate) const SLASH_COMMANDS_RUNNING_MAX: usize = 64;
 pub(crate) const LATE_ANSWERS_MAX: u8 = 5;
 pub(crate) const LATE_ANSWER_VALIDITY: Duration = Duration::from_secs(30 * 60);
 
-/// Messages within this time share a look for outgoing webhooks.
+/// Messages within this time share one check for outgoing webhooks.
 pub(crate) const DELIVERY_DELAY: Duration = Duration::from_millis(100);
 /// How often to poll for messages that another gateway has claimed, or that could not be read.
 pub(crate) const DELIVERY_WATCH_INTERVAL: Duration = Duration::from_secs(2);

@@ -8,6 +8,7 @@
 
 pub(crate) mod mail;
 mod outbox;
+pub(crate) mod preferences;
 pub(crate) mod push;
 pub(crate) mod reminders;
 pub(crate) mod schedule;
@@ -15,6 +16,7 @@ pub(crate) mod schedule;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use ops::clock::now_ms;
 use proto::v1::notification::Reason;
 use proto::v1::{
     ClaimNotifications, ListNotificationsRequest, ListNotificationsResponse, Notification, command,
@@ -23,9 +25,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;
 
-use crate::clock::now_ms;
 use crate::errors::Error;
-use crate::http::accepted;
 use crate::ids::{Cid, Slot, UserId};
 use crate::integrations::outgoing::Outgoing;
 use crate::limits::{
@@ -36,7 +36,7 @@ use crate::limits::{
 use crate::presence::PresenceService;
 use crate::replicas::cluster::SHARD;
 use crate::replicas::reads::Reads;
-use crate::replicas::router::Router;
+use crate::replicas::router::{Router, accepted};
 use crate::socket::hub::Hub;
 
 use outbox::{Item, Outbox, Payload};

@@ -13,7 +13,9 @@ use tokio::time::timeout;
 use crate::app::App;
 use crate::config::Options;
 use crate::files::preview::process as preview_process;
+use crate::integrations::programs::delivery;
 use crate::limits::{CLOSE_TIMEOUT, DRAIN_TIMEOUT};
+use crate::notifications::{mail, reminders};
 use crate::server::port::Port;
 use crate::socket::cluster_updates;
 use crate::telemetry::metrics::{self, Snapshot};
@@ -68,7 +70,7 @@ pub async fn run(options: Options, listener: TcpListener, stop: Stop) -> Result<
     let (internal, public) = (tls.clone(), certificate.clone());
     let background = Background::start().map_err(Error::Background)?;
     let app = App::start(options, tls, background);
-    tokio::spawn(cluster_updates::run(Arc::clone(&app)));
+    start_jobs(&app);
     let served = Stop::new();
     let measured = Arc::clone(&app);
     let (mut registry, refresh) = metrics::registry(move || snapshot(&measured));
@@ -94,6 +96,20 @@ pub async fn run(options: Options, listener: TcpListener, stop: Stop) -> Result<
             Ok(())
         }
     }
+}
+
+/// Starts the work that no request triggers.
+fn start_jobs(app: &Arc<App>) {
+    tokio::spawn(cluster_updates::run(Arc::clone(app)));
+    tokio::spawn(reminders::run(Arc::clone(app)));
+    if let Some(mailer) = app.mailer.clone() {
+        tokio::spawn(mail::run(Arc::clone(app), mailer));
+    }
+    if app.outgoing.is_some() {
+        tokio::spawn(delivery::run(Arc::clone(app)));
+    }
+    let app = Arc::clone(app);
+    tokio::spawn(async move { app.token_uses.run(&app.router).await });
 }
 
 fn snapshot(app: &App) -> Snapshot {

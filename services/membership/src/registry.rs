@@ -35,7 +35,7 @@ pub struct Server {
     pub unreachable: Vec<(u64, Duration)>,
     /// Consecutive heartbeats as a standby with a small lag.
     pub caught_up: u32,
-    /// Parts of files that it still has to look for.
+    /// Chunks of files that it still has to fetch.
     pub missing_chunks: u64,
     /// Result of the last sweep, so that each change is logged once.
     suspected: bool,

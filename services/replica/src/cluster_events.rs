@@ -10,9 +10,6 @@
 
 mod observer;
 
-use std::sync::{Mutex, PoisonError};
-
-use paxos::ids::{NodeId, Slot};
 use proto::v1::SubmitResponse;
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::submit_response::Kind;
@@ -24,32 +21,6 @@ use crate::driver::pending_requests::{Key, ReplyStream, Submission};
 use crate::lifecycle::stage::Member;
 use crate::limits::CLUSTER_EVENT_TIMEOUT;
 use observer::Observer;
-
-/// The voters as the room shows them. A slot is that of the event that reported the voter as
-/// silent; `None` means reachable. Empty before the first event.
-pub(crate) type VoterReports = Vec<(NodeId, Option<Slot>)>;
-
-/// The latest [`VoterReports`], so that a new leader continues where the one before it stopped. The
-/// apply thread updates them, whichever replica posted the event.
-#[derive(Debug)]
-pub(crate) struct ReportedVoters(Mutex<VoterReports>);
-
-impl ReportedVoters {
-    pub(crate) const fn new(reports: VoterReports) -> Self {
-        Self(Mutex::new(reports))
-    }
-
-    pub(crate) fn set(&self, reports: VoterReports) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = reports;
-    }
-
-    fn get(&self) -> VoterReports {
-        self.0
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clone()
-    }
-}
 
 /// An event that was submitted and has no result yet.
 struct Pending {

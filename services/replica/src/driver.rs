@@ -59,7 +59,6 @@ use crate::peers::Peers;
 use crate::peers::directory::Directory;
 use crate::state::apply;
 use clock::ClusterClock;
-pub(crate) use clock::wall_clock;
 use compaction::CompactionPolicy;
 use control::{ControlRequest, PendingCoreRequests};
 pub(crate) use control::{CoreRequest, CoreRequestError};

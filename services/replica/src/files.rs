@@ -25,7 +25,7 @@ pub(crate) struct Files {
     pub(crate) storage: Storage,
     data: PathBuf,
     changes: Mutex<Changes>,
-    /// Chunks that this replica still has to look for. Unknown, so very many, before the first check of
+    /// Chunks that this replica still has to fetch. Unknown, so very many, before the first check of
     /// the disk.
     missing: AtomicU64,
 }

@@ -4,6 +4,7 @@
 // Writing, and notifying others of what was applied.
 
 pub(crate) mod apply;
+pub(crate) mod reported_voters;
 pub(crate) mod tail;
 
 // Reading for clients.

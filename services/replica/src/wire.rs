@@ -6,6 +6,7 @@
 
 #[cfg(test)]
 mod tests;
+pub(crate) mod traces;
 
 use paxos::entry::{Chain, Entry, EntryKind};
 use paxos::ids::{Ballot, DiskSeq, Epoch, NodeId, Round, Slot, Timestamp};

@@ -10,9 +10,9 @@ use std::time::Instant;
 
 use anyhow::{Context, bail, ensure};
 use archive::Backup;
+use ops::clock::now_ms;
 use serde_json::json;
 
-use super::now_ms;
 use crate::cli::{CheckArgs, DataArgs, NewClusterArgs, UpArgs};
 use crate::new_cluster::{NewCluster, OldCluster, audit};
 use crate::output::Output;

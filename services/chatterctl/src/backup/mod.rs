@@ -8,11 +8,12 @@ mod series;
 
 use std::cmp::Reverse;
 use std::process::ExitCode;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime};
 
 use anyhow::{Context, bail, ensure};
 use archive::{Backup, Manifest, PartialBackup};
 use bucket::Bucket;
+use ops::clock::now_ms;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::{BackupHeader, BackupPiece, BackupRequest, backup_piece};
 use tonic::Streaming;
@@ -81,14 +82,6 @@ pub(crate) async fn run(
         series::prune(&backup, keep, output)?;
     }
     Ok(ExitCode::SUCCESS)
-}
-
-/// Milliseconds since 1970. Only for names and records; no decision depends on it.
-pub(crate) fn now_ms() -> u64 {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH);
-    since.map_or(0, |since| {
-        u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
-    })
 }
 
 /// The requested replica, or all active ones: followers first, to keep the load off the leader, and

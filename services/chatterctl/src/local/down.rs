@@ -8,7 +8,6 @@ use anyhow::{Context, bail};
 use rustix::process::Signal;
 
 use super::process::{STOP_TIMEOUT, signal};
-use super::running;
 use super::state::{Lock, State, elsewhere};
 use crate::cli::DataArgs;
 use crate::output::Output;
@@ -69,7 +68,7 @@ async fn supervisor(data: &Path) -> anyhow::Result<u32> {
 }
 
 async fn stop_orphans(data: &Path, state: &State, output: &mut Output) -> anyhow::Result<ExitCode> {
-    let orphans = running::processes(data, state);
+    let orphans = state.running(data);
     if orphans.is_empty() {
         output.line("No cluster is running.")?;
         return Ok(ExitCode::SUCCESS);
@@ -82,7 +81,7 @@ async fn stop_orphans(data: &Path, state: &State, output: &mut Output) -> anyhow
     let deadline = Instant::now() + STOP_TIMEOUT;
     // Not by signals: in a container without an init process, dead ones keep their ids for ever.
     loop {
-        let left = running::processes(data, state);
+        let left = state.running(data);
         if left.is_empty() {
             break;
         }

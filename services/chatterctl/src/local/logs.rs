@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use anyhow::bail;
 
-use super::running::log_file;
+use super::plan::log_file;
 use super::state::State;
 use crate::cli::LogsArgs;
 use crate::output::Output;

@@ -5,7 +5,7 @@
 //! `supervisor.lock` is locked while the supervisor runs.
 
 pub(crate) mod down;
-
+pub(crate) mod kind;
 pub(crate) mod logs;
 pub(crate) mod plan;
 pub(crate) mod process;
@@ -14,7 +14,7 @@ pub(crate) mod purge;
 pub(crate) mod ready;
 mod rebuild;
 pub(crate) mod rotate;
-pub(crate) mod running;
+mod running;
 pub(crate) mod signal;
 pub(crate) mod state;
 pub(crate) mod supervisor;

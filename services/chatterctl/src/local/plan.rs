@@ -5,10 +5,9 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use tls::Role;
 
+use super::kind::Kind;
 use super::programs::Programs;
-use super::running::log_file;
 use crate::ca;
 
 /// Default port of the first gateway.
@@ -53,41 +52,8 @@ pub(crate) fn scheme(https: bool) -> &'static str {
     if https { "https" } else { "http" }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub(crate) enum Kind {
-    Membership,
-    Replica,
-    Gateway,
-}
-
-impl Kind {
-    pub(crate) const ALL: [Self; 3] = [Self::Membership, Self::Replica, Self::Gateway];
-
-    pub(crate) fn program(self) -> &'static str {
-        match self {
-            Self::Membership => "membership",
-            Self::Replica => "replica",
-            Self::Gateway => "gateway",
-        }
-    }
-
-    fn role(self) -> Role {
-        match self {
-            Self::Membership => Role::Membership,
-            Self::Replica => Role::Replica,
-            Self::Gateway => Role::Gateway,
-        }
-    }
-
-    /// Prefix of its environment variables.
-    pub(crate) fn prefix(self) -> &'static str {
-        match self {
-            Self::Membership => "CHATTERBOX_MEMBERSHIP_",
-            Self::Replica => "CHATTERBOX_REPLICA_",
-            Self::Gateway => "CHATTERBOX_GATEWAY_",
-        }
-    }
+pub(crate) fn log_file(data: &Path, name: &str) -> PathBuf {
+    data.join("logs").join(format!("{name}.log"))
 }
 
 /// Directory of the authority and the certificates.

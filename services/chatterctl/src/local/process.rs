@@ -234,7 +234,8 @@ mod tests {
     use std::path::Path;
 
     use super::*;
-    use crate::local::plan::{Kind, Plan};
+    use crate::local::kind::Kind;
+    use crate::local::plan::Plan;
 
     fn sh(data: &Path, script: &str) -> Spec {
         Spec {

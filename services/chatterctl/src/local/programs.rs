@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context, bail};
 
-use super::plan::Kind;
+use super::kind::Kind;
 use crate::Services;
 
 #[derive(Debug, Clone)]

@@ -7,7 +7,6 @@ use std::process::ExitCode;
 use anyhow::{Context, bail};
 
 use super::plan::certificates;
-use super::running;
 use super::state::{LOCKS, Lock, State};
 use crate::cli::PurgeArgs;
 use crate::output::Output;
@@ -37,7 +36,7 @@ pub(crate) fn run(
     let data = directory
         .canonicalize()
         .context("find the data directory")?;
-    if Lock::is_held(&data)? || !running::processes(&data, &state).is_empty() {
+    if Lock::is_held(&data)? || !state.running(&data).is_empty() {
         bail!("the cluster is running: stop it first with `chatterbox down`");
     }
     if !args.yes {

@@ -7,8 +7,9 @@ use anyhow::bail;
 use proto::v1::GetStatusResponse;
 use proto::v1::get_status_response::Phase;
 
+use super::kind::Kind;
 use super::logs;
-use super::plan::{Kind, scheme};
+use super::plan::scheme;
 use super::state::{Process, State};
 use crate::output::Output;
 use crate::{http, remote};

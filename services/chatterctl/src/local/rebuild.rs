@@ -6,8 +6,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use super::plan::{Plan, REPLICAS_MAX};
-use super::running::log_file;
+use super::plan::{Plan, REPLICAS_MAX, log_file};
 
 /// The plan of the cluster in `data`; `None` if there are no replicas.
 pub(super) fn plan(data: &Path) -> Option<Plan> {

@@ -8,7 +8,7 @@ use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::state::{Process, State};
+use super::plan::log_file;
 
 /// A service that writes to `DATA/logs/NAME.log`.
 struct Service {
@@ -17,20 +17,10 @@ struct Service {
     name: String,
 }
 
-/// The processes of `state` that run, with their process ids.
-pub(crate) fn processes(data: &Path, state: &State) -> Vec<Process> {
-    let running = services().filter(|service| service.data == data);
-    let process = |service: Service| {
-        let found = state
-            .processes
-            .iter()
-            .find(|one| one.name == service.name)?;
-        Some(Process {
-            pid: Some(service.pid),
-            ..found.clone()
-        })
-    };
-    running.filter_map(process).collect()
+/// The name and process id of each service that runs in `data`.
+pub(super) fn services_in(data: &Path) -> impl Iterator<Item = (String, u32)> {
+    let own = services().filter(move |service| service.data == data);
+    own.map(|service| (service.name, service.pid))
 }
 
 /// Whether this process still is the service that writes to `log`.
@@ -41,10 +31,6 @@ pub(crate) fn is_service(pid: u32, log: &Path) -> bool {
 /// Data directories of the local clusters that run on this machine, as far as this user may see them.
 pub(crate) fn clusters() -> BTreeSet<PathBuf> {
     services().map(|service| service.data).collect()
-}
-
-pub(crate) fn log_file(data: &Path, name: &str) -> PathBuf {
-    data.join("logs").join(format!("{name}.log"))
 }
 
 fn services() -> impl Iterator<Item = Service> {

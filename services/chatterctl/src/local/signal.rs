@@ -6,7 +6,6 @@ use anyhow::{Context, bail};
 use rustix::process::Signal;
 
 use super::process::signal;
-use super::running;
 use super::state::{Lock, State};
 use crate::cli::NameArgs;
 use crate::output::Output;
@@ -28,7 +27,7 @@ pub(crate) fn run(
     if !Lock::is_held(data)? {
         let absolute = data.canonicalize().context("find the data directory")?;
         let shown = data.display();
-        if running::processes(&absolute, &state).is_empty() {
+        if state.running(&absolute).is_empty() {
             bail!("the local cluster in {shown} is not running: start it with `chatterbox up`");
         }
         bail!(

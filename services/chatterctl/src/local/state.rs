@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use serde::{Deserialize, Serialize};
 
-use super::plan::{Kind, Plan};
+use super::kind::Kind;
+use super::plan::Plan;
 use super::{rebuild, running};
 use crate::output::shell_word;
 
@@ -137,12 +138,24 @@ impl State {
     fn rebuild(data: &Path) -> Option<Self> {
         let mut state = Self::new(rebuild::plan(data)?);
         state.rebuilt = true;
-        let running = running::processes(&data.canonicalize().ok()?, &state);
+        let running = state.running(&data.canonicalize().ok()?);
         for process in &mut state.processes {
             let found = running.iter().find(|found| found.name == process.name);
             process.pid = found.and_then(|found| found.pid);
         }
         Some(state)
+    }
+
+    /// The processes that run, with their process ids. `data` must be absolute.
+    pub(crate) fn running(&self, data: &Path) -> Vec<Process> {
+        let process = |(name, pid)| {
+            let found = self.processes.iter().find(|one| one.name == name)?;
+            Some(Process {
+                pid: Some(pid),
+                ..found.clone()
+            })
+        };
+        running::services_in(data).filter_map(process).collect()
     }
 
     /// Saves the state durably: without the number of replicas the cluster could not start again.

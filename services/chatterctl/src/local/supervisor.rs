@@ -10,11 +10,12 @@ use tls::authority::CERTIFICATE_LIFETIME;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use super::plan::{Kind, LOCAL_CLUSTER, Spec, certificates};
+use super::kind::Kind;
+use super::plan::{LOCAL_CLUSTER, Spec, certificates};
 use super::process::{SharedState, run_process};
 use super::programs::Programs;
+use super::rotate;
 use super::state::{Lock, Process, State};
-use super::{rotate, running};
 use crate::{Services, ca};
 
 /// Clients first, then the data, then the observer.
@@ -53,7 +54,7 @@ pub(crate) async fn run(data: &Path, services: Services, shutdown: Token) -> any
         .iter()
         .map(|process| process.spec(&state.plan, &programs, &data))
         .collect();
-    let adopted = running::processes(&data, &state);
+    let adopted = state.running(&data);
     let renewing = (!state.plan.plain).then(|| tokio::spawn(renew(data.clone())));
     let shared = SharedState::new(state, data.clone());
     shared.change(|state| state.supervisor = Some(std::process::id()));

@@ -12,10 +12,11 @@ use anyhow::{Context, bail};
 use tls::Role;
 use tls::authority::CERTIFICATE_LIFETIME;
 
-use super::plan::{Kind, LOCAL_CLUSTER, PORT, Plan, certificates};
+use super::kind::Kind;
+use super::plan::{LOCAL_CLUSTER, PORT, Plan, certificates};
 use super::programs::Programs;
 use super::state::{Lock, Process, State};
-use super::{ready, running, supervisor};
+use super::{ready, supervisor};
 use crate::cli::UpArgs;
 use crate::output::{Output, shell_word};
 use crate::remote;
@@ -55,7 +56,7 @@ pub(crate) async fn run(
     Programs::find(services)?;
     let plan = plan(&args, before.as_ref().map(|state| &state.plan))?;
     let adopted = match &before {
-        Some(state) => running::processes(&data, state),
+        Some(state) => state.running(&data),
         None => Vec::new(),
     };
     if let Some(state) = before.as_ref().filter(|_| !adopted.is_empty()) {

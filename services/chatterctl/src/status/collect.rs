@@ -12,8 +12,8 @@ use tls::Role;
 use super::issues::{self, Issue};
 use super::view::{Gateway, Membership, Replica, View};
 use crate::cli::ClusterArgs;
-use crate::local::plan::{Kind, certificates, scheme};
-use crate::local::running;
+use crate::local::kind::Kind;
+use crate::local::plan::{certificates, scheme};
 use crate::local::state::{Lock, State};
 use crate::remote::{self, host_and_port};
 use crate::{ca, http};
@@ -130,7 +130,7 @@ fn locate(data: &Path, membership: Option<&str>, replicas: &[String]) -> anyhow:
     if let Some(state) = State::load(data)? {
         let absolute = data.canonicalize().context("find the data directory")?;
         let supervised = Lock::is_held(data)?;
-        let stopped = !supervised && running::processes(&absolute, &state).is_empty();
+        let stopped = !supervised && state.running(&absolute).is_empty();
         let of = |kind: Kind| {
             state
                 .processes

@@ -11,10 +11,9 @@ use tokio::time::sleep;
 use uuid::Uuid;
 
 use crate::frames::Me;
-use crate::http::accepted;
 use crate::ids::{Cid, UserId};
 use crate::limits::{TOKEN_USE_INTERVAL, TOKEN_USES_MAX};
-use crate::replicas::router::Router;
+use crate::replicas::router::{Router, accepted};
 
 /// The hashes of the access tokens that were used since the last report.
 #[derive(Debug, Default)]

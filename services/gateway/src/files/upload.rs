@@ -18,11 +18,11 @@ use super::{media_type, no_such_file};
 use crate::app::App;
 use crate::errors::Error;
 use crate::frames::ErrorCode;
-use crate::http::accepted;
 use crate::ids::{Cid, FileId, UserId};
 use crate::limits::{
     FILE_CHUNK_BYTES, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT, UPLOAD_STALL_TIMEOUT, UPLOAD_WINDOW,
 };
+use crate::replicas::router::accepted;
 
 /// Where the content belongs.
 #[derive(Clone, Copy, Debug)]

@@ -4,10 +4,10 @@
 use std::fmt;
 use std::time::Duration;
 
+use ops::clock::now_ms;
 use proto::v1;
 use serde::{Deserialize, Serialize};
 
-use crate::clock::now_ms;
 use crate::ids::{Cid, RoomId, UserId, number};
 
 /// A password in clear text. `Debug` does not print it, so that it cannot get into a log.

@@ -28,8 +28,9 @@ use crate::frames::{
     ChangeMe, ChangePassword, Deactivate, ErrorCode, Me, MeAnswer, Password, SessionEntry,
     SessionsAnswer, SignIn, SignUp, TokenScope,
 };
-use crate::http::{Caller, JsonBody, TrustedOrigin, accepted};
+use crate::http::{Caller, JsonBody, TrustedOrigin};
 use crate::ids::{Cid, Slot, UserId};
+use crate::replicas::router::accepted;
 use crate::server::port::trusted_proxies::ClientAddress;
 use crate::telemetry::metrics::METRICS;
 

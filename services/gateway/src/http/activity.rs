@@ -11,10 +11,11 @@ use serde::Deserialize;
 use crate::app::App;
 use crate::errors::Error;
 use crate::frames::{MentionsAnswer, ThreadsAnswer, convert};
-use crate::http::{Caller, ReplicaClient};
+use crate::http::Caller;
 use crate::ids::{Slot, number};
 use crate::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use crate::replicas::cluster::SHARD;
+use crate::replicas::reads::ReplicaClient;
 
 /// The query parameters of a page.
 #[derive(Debug, Default, Deserialize)]

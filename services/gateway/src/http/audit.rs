@@ -18,10 +18,11 @@ use serde::Deserialize;
 use crate::app::{App, Identity};
 use crate::errors::Error;
 use crate::frames::{AuditAction, AuditAnswer, AuditEntry};
-use crate::http::{Admin, ReplicaClient};
+use crate::http::Admin;
 use crate::ids::{Slot, UserId};
 use crate::limits::{AUDIT_READ, AUDIT_READS_MAX, HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use crate::replicas::cluster::SHARD;
+use crate::replicas::reads::ReplicaClient;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]

@@ -16,9 +16,10 @@ use crate::errors::Error;
 use crate::files::upload::{Position, receive};
 use crate::files::{names, no_space, no_such_file};
 use crate::frames::{ErrorCode, FileAnswer, convert};
-use crate::http::{Caller, TrustedOrigin, accepted};
+use crate::http::{Caller, TrustedOrigin};
 use crate::ids::{Cid, FileId};
 use crate::replicas::cluster::SHARD;
+use crate::replicas::router::accepted;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]

@@ -23,11 +23,13 @@ use crate::auth::secret_hash;
 use crate::errors::Error;
 use crate::frames::validate;
 use crate::frames::{CreateHook, ErrorCode, HookAnswer, HookEntry, HooksAnswer};
-use crate::http::{Admin, JsonBody, ReplicaClient, TrustedOrigin, accepted};
+use crate::http::{Admin, JsonBody, TrustedOrigin};
 use crate::ids::{Cid, RoomId, Slot, UserId};
 use crate::integrations::incoming::{Dialect, body, read};
 use crate::limits::{HOOK_BODY_BYTES_MAX, HOOK_WAIT_MAX};
 use crate::replicas::cluster::SHARD;
+use crate::replicas::reads::ReplicaClient;
+use crate::replicas::router::accepted;
 
 /// `GET /api/v1/hooks`.
 pub(crate) async fn list(

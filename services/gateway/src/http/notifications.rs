@@ -8,18 +8,19 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use proto::v1::{self, GetNotificationPreferencesRequest, StartPush, command};
+use proto::v1::{self, command};
 use uuid::Uuid;
 
 use crate::app::{App, Identity};
 use crate::errors::Error;
 use crate::frames::{ChangeNotifications, NotificationsAnswer, SetEmail, SubscribePush};
-use crate::http::{Caller, JsonBody, ReplicaClient, TrustedOrigin, accepted};
-use crate::ids::{Cid, Slot, UserId};
+use crate::http::{Caller, JsonBody, TrustedOrigin};
+use crate::ids::Cid;
 use crate::limits::MAIL_QUESTION_PAUSE;
 use crate::notifications::mail::link;
+use crate::notifications::preferences::read_with_key;
 use crate::notifications::{push, schedule};
-use crate::replicas::cluster::SHARD;
+use crate::replicas::router::accepted;
 
 /// `GET /api/v1/me/notifications`.
 pub(crate) async fn get(
@@ -38,48 +39,6 @@ pub(crate) async fn get(
             .iter()
             .any(|hash| hash[..] == caller.token_hash[..]),
     }))
-}
-
-/// As [`read`], but makes the key of the cluster if there is none.
-async fn read_with_key(
-    app: &App,
-    user: UserId,
-) -> Result<v1::GetNotificationPreferencesResponse, Error> {
-    let found = read(app, user, Slot(0)).await?;
-    if !found.private_key.is_empty() {
-        return Ok(found);
-    }
-    // Without effect if another gateway was first.
-    let private_key = push::new_key();
-    let body = command::Body::StartPush(StartPush { private_key });
-    let started = app.router.execute(UserId(0), Cid(Uuid::now_v7()), body);
-    match started.await {
-        Ok(outcome) => read(app, user, Slot(outcome.slot)).await,
-        // Not before all replicas run this version.
-        Err(_) => Ok(found),
-    }
-}
-
-/// The key of the cluster.
-pub(crate) async fn private_key(app: &App, user: UserId) -> Result<Vec<u8>, Error> {
-    Ok(read_with_key(app, user).await?.private_key)
-}
-
-async fn read(
-    app: &App,
-    user: UserId,
-    min_slot: Slot,
-) -> Result<v1::GetNotificationPreferencesResponse, Error> {
-    let min_slot = app.reads.at_least(min_slot);
-    let request = GetNotificationPreferencesRequest {
-        shard: SHARD,
-        user: user.0,
-        min_slot: min_slot.0,
-    };
-    let ask =
-        |mut chat: ReplicaClient| async move { chat.get_notification_preferences(request).await };
-    let found = app.reads.read(min_slot, ask).await;
-    found.map_err(|status| Error::from_status(&status))
 }
 
 /// `PUT /api/v1/me/notifications`.

@@ -22,9 +22,11 @@ use crate::frames::{
     ChangePerson, ChangeSettings, CreateInvitation, ErrorCode, InvitationAnswer, InvitationsAnswer,
     PeopleAnswer, ResetPassword, SettingsAnswer, SignUpMode,
 };
-use crate::http::{Admin, Caller, JsonBody, ReplicaClient, TrustedOrigin, accepted};
+use crate::http::{Admin, Caller, JsonBody, TrustedOrigin};
 use crate::ids::{Cid, Slot, UserId};
 use crate::replicas::cluster::SHARD;
+use crate::replicas::reads::ReplicaClient;
+use crate::replicas::router::accepted;
 
 /// The user id in a path.
 fn user_id(id: &str) -> Result<u64, Error> {

@@ -11,9 +11,10 @@ use uuid::Uuid;
 use crate::app::App;
 use crate::errors::Error;
 use crate::frames::{AddReminder, ErrorCode, ReminderEntry, RemindersAnswer};
-use crate::http::{Caller, JsonBody, TrustedOrigin, accepted};
+use crate::http::{Caller, JsonBody, TrustedOrigin};
 use crate::ids::Cid;
 use crate::notifications::reminders;
+use crate::replicas::router::accepted;
 
 /// `GET /api/v1/reminders`.
 pub(crate) async fn list(

@@ -15,10 +15,11 @@ use crate::frames::{
     ErrorCode, EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted, RoomsAnswer,
     UnreadAnswer,
 };
-use crate::http::{Caller, JsonBody, TrustedOrigin, accepted};
+use crate::http::{Caller, JsonBody, TrustedOrigin};
 use crate::ids::{MsgNo, RoomId, Seq, Slot};
 use crate::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use crate::replicas::reads::{Page, Related};
+use crate::replicas::router::accepted;
 use crate::socket::requests;
 
 /// The query parameters that select a page.

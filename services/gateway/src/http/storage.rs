@@ -9,9 +9,10 @@ use proto::v1::GetStorageRequest;
 use crate::app::App;
 use crate::errors::Error;
 use crate::frames::{AccountStorage, StorageAnswer};
-use crate::http::{Admin, ReplicaClient};
+use crate::http::Admin;
 use crate::ids::{Slot, UserId};
 use crate::replicas::cluster::SHARD;
+use crate::replicas::reads::ReplicaClient;
 
 /// `GET /api/v1/storage`.
 pub(crate) async fn get(

@@ -15,8 +15,9 @@ use crate::frames::validate;
 use crate::frames::{
     AccountRole, BotEntry, BotsAnswer, CreateBot, CreateToken, PersonEntry, TokenAnswer,
 };
-use crate::http::{Admin, Caller, JsonBody, TrustedOrigin, accepted};
+use crate::http::{Admin, Caller, JsonBody, TrustedOrigin};
 use crate::limits::BOT_READS_MAX;
+use crate::replicas::router::accepted;
 
 /// `POST /api/v1/me/tokens`.
 pub(crate) async fn create(

@@ -2,7 +2,7 @@
 //! <https://tus.io/protocols/resumable-upload>.
 
 use std::sync::Arc;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, UNIX_EPOCH};
 
 use axum::body::Body;
 use axum::extract::{FromRequestParts, Path, State};
@@ -11,6 +11,7 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode
 use axum::response::{IntoResponse, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use ops::clock::now_ms;
 use proto::v1::{DeleteFile, GetFileResponse, command};
 use uuid::Uuid;
 
@@ -19,9 +20,10 @@ use crate::app::{App, Identity};
 use crate::errors::Error;
 use crate::files::no_such_file;
 use crate::files::upload::{Position, receive};
-use crate::http::{Caller, TrustedOrigin, accepted};
+use crate::http::{Caller, TrustedOrigin};
 use crate::ids::Cid;
 use crate::limits::UPLOAD_KEPT_FOR;
+use crate::replicas::router::accepted;
 
 const VERSION: &str = "1.0.0";
 const RESUMABLE: HeaderName = HeaderName::from_static("tus-resumable");
@@ -108,15 +110,11 @@ pub(crate) async fn begin(
         ..described(&headers)
     };
     let file = create(&app, &caller, new).await?;
-    let now_ms = SystemTime::now()
-        .duration_since(UNIX_EPOCH)
-        .unwrap_or_default()
-        .as_millis();
     let answer = [
         (RESUMABLE, VERSION.to_owned()),
         // Relative, because a proxy may serve the API below a path.
         (header::LOCATION, format!("uploads/{file}")),
-        (EXPIRES, expiry(u64::try_from(now_ms).unwrap_or_default())),
+        (EXPIRES, expiry(now_ms())),
     ];
     Ok((StatusCode::CREATED, answer).into_response())
 }

@@ -17,9 +17,9 @@ use uuid::Uuid;
 
 use crate::app::App;
 use crate::errors::Error;
-use crate::http::ReplicaClient;
 use crate::ids::{Cid, Slot, UserId};
 use crate::replicas::cluster::SHARD;
+use crate::replicas::reads::ReplicaClient;
 
 /// Slash commands and outgoing webhooks, the newest first. `UserId(0)`: with their secrets.
 pub(crate) async fn hooks(app: &App, user: UserId) -> Result<Vec<OutgoingHook>, Error> {

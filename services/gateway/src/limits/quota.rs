@@ -7,8 +7,7 @@ use std::time::Duration;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
 use axum::response::Response;
-
-use crate::clock::now_ms;
+use ops::clock::now_ms;
 
 tokio::task_local! {
     /// Of the request that this task handles. Handlers need not pass it on to the limits that they check.

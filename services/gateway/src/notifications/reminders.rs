@@ -1,20 +1,20 @@
 //! Sends the reminders that are due.
 //!
-//! Every gateway looks for them. The log decides which one sends a reminder, and that it is sent once.
+//! Every gateway polls for them. The log decides which one sends a reminder, and that it is sent once.
 
 use std::sync::Arc;
 
+use ops::clock::now_ms;
 use proto::v1::{ListRemindersRequest, Reminder, SendReminder, command};
 use tokio::time::sleep;
 use uuid::Uuid;
 
 use crate::app::App;
-use crate::clock::now_ms;
 use crate::errors::Error;
-use crate::http::ReplicaClient;
 use crate::ids::{Cid, Slot, UserId};
 use crate::limits::REMINDER_INTERVAL;
 use crate::replicas::cluster::SHARD;
+use crate::replicas::reads::ReplicaClient;
 
 /// Runs as long as the gateway.
 pub(crate) async fn run(app: Arc<App>) {

@@ -35,6 +35,8 @@ use crate::replicas::cluster::{Cluster, SHARD, View};
 use crate::replicas::search_query::SearchQuery;
 use crate::replicas::seen::SeenSlot;
 
+pub(crate) type ReplicaClient = ChatClient<Channel>;
+
 /// A page of a room's events.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Page {
@@ -165,9 +167,8 @@ impl Reads {
         min_slot: Slot,
         request: ListNotificationsRequest,
     ) -> Result<Option<ListNotificationsResponse>, Error> {
-        let ask = move |mut chat: ChatClient<Channel>| async move {
-            chat.list_notifications(request).await
-        };
+        let ask =
+            move |mut chat: ReplicaClient| async move { chat.list_notifications(request).await };
         match self.read(min_slot, ask).await {
             Ok(found) => Ok(Some(found)),
             Err(status) if status.code() == Code::NotFound => Ok(None),
@@ -179,7 +180,7 @@ impl Reads {
     /// found.
     pub(crate) async fn ask_leader<T, F>(
         &self,
-        ask: impl FnOnce(ChatClient<Channel>) -> F,
+        ask: impl FnOnce(ReplicaClient) -> F,
     ) -> Result<Option<T>, Error>
     where
         F: Future<Output = Result<Response<T>, Status>>,
@@ -433,7 +434,7 @@ impl Reads {
     pub(crate) async fn read<T, F>(
         &self,
         min_slot: Slot,
-        ask: impl Fn(ChatClient<Channel>) -> F,
+        ask: impl Fn(ReplicaClient) -> F,
     ) -> Result<T, Status>
     where
         F: Future<Output = Result<Response<T>, Status>>,

@@ -14,7 +14,7 @@ mod pending;
 use std::sync::Arc;
 
 use ops::traces::Live;
-use proto::v1::{Command, Outcome, command};
+use proto::v1::{Command, Outcome, command, outcome};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 
@@ -120,6 +120,15 @@ impl Router {
                 result => return result,
             }
         }
+    }
+}
+
+/// The result of a command, unless the state machine refused it.
+pub(crate) fn accepted(outcome: Outcome) -> Result<outcome::Result, Error> {
+    match outcome.result {
+        Some(outcome::Result::Refusal(refusal)) => Err(Error::from_refusal(&refusal)),
+        Some(result) => Ok(result),
+        None => Err(Error::internal("a replica answered without a result")),
     }
 }
 

@@ -81,7 +81,7 @@ impl Backup {
     /// [`Error::State`] when it does not match, or cannot be read.
     pub fn check(&self) -> Result<(), Error> {
         snapshot::verify(&self.directory.join(STATE), &self.manifest.snapshot)?;
-        content::check(&self.directory)
+        content::check(&self.directory.join(STATE), &self.directory)
     }
 
     /// Counts the accounts, sessions and invitations that a restore would bring back.

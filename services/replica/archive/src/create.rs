@@ -213,7 +213,7 @@ fn prepare(source: &Source, staging: &Path) -> Result<Wal, Error> {
     log.announce_snapshot(&position)?;
     snapshot::install(state, &staging.join(STATE))?;
     log.install_snapshot(&position)?;
-    content::copy(source, staging)?;
+    content::copy(&source.state, &source.files, staging)?;
     Ok(log)
 }
 

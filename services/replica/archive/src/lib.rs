@@ -29,7 +29,6 @@ mod durable;
 
 pub use audit::Audit;
 pub use backup::Backup;
-pub use content::PartialFiles;
 pub use create::{
     CreatedCluster, Plan, PlannedVoter, Source, create_cluster, next_restore_generation,
 };
@@ -38,5 +37,5 @@ pub use files::{ChunkStore, DIRECTORY as CONTENT_DIRECTORY, chunk_name};
 pub use machine::Chunk;
 pub use machine::snapshot::Access;
 pub use manifest::Manifest;
-pub use partial::{PartialBackup, PartialCopy};
+pub use partial::{PartialBackup, PartialCopy, PartialFiles};
 pub use survivor::{Report, Survivor, Voter};

@@ -4,6 +4,8 @@
 //! Must hold: a directory with the final name is a complete backup, even after a power loss at any
 //! moment.
 
+mod content;
+
 use std::fs::{self, File};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
@@ -13,7 +15,9 @@ use proto::v1::SnapshotChunk;
 
 use crate::backup::{MANIFEST, STATE, SUMS};
 use crate::durable::{self, hex, io, with_suffix};
-use crate::{Backup, Error, Manifest, PartialFiles};
+use crate::{Backup, Error, Manifest};
+
+pub use content::PartialFiles;
 
 /// A backup that is being received.
 #[derive(Debug)]
@@ -165,19 +169,4 @@ fn create_partial(target: &Path) -> Result<PathBuf, Error> {
         .create(&directory)
         .map_err(io("create", &directory))?;
     Ok(directory)
-}
-
-/// Gives a verified backup its final name, durably.
-pub(crate) fn publish(directory: &Path, target: &Path) -> Result<Backup, Error> {
-    durable::sync_directory(directory)?;
-    Backup::open(directory)?;
-    if target.symlink_metadata().is_ok() {
-        return Err(Error::Exists {
-            path: target.to_path_buf(),
-            remedy: "choose another name",
-        });
-    }
-    fs::rename(directory, target).map_err(io("rename", directory))?;
-    durable::sync_directory(durable::parent(target))?;
-    Backup::open(target)
 }

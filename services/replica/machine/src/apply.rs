@@ -23,7 +23,7 @@ use crate::storage::cache::Cache;
 use crate::storage::dedupe;
 use crate::storage::dedupe::Retention;
 use crate::storage::statements::HotStatements;
-use crate::{Error, limits, permissions, rules};
+use crate::{Error, limits, names, permissions, rules};
 
 /// Whether this program knows the command. A leader checks this before it proposes: an unknown
 /// command would stop every replica that applies it.
@@ -96,7 +96,11 @@ pub(crate) fn apply_entry(
     match entry.kind {
         EntryKind::Batch => {
             let batch = decode_batch(entry)?;
-            rules = rules::advance(connection, rules, batch.version)?;
+            let before = rules;
+            rules = rules::advance(connection, before, batch.version)?;
+            if rules.include_version_8() && !before.include_version_8() {
+                names::fold_stored_names(connection)?;
+            }
             cache.set_rules(rules);
             commands = batch.commands;
         }

@@ -7,12 +7,14 @@
 
 use rusqlite::{Connection, params};
 
-use crate::commands::mentions::ROOM_KEYWORD;
 use crate::fold::{composed, fold_for_search, fold_name, is_letter, is_mark};
 use crate::ids::{UserId, to_sql};
 use crate::refusal::CommandRefusal;
 use crate::rules::Rules;
 use crate::{limits, room_kind};
+
+/// `@room` mentions all members, so no account may have this name.
+pub(crate) const ROOM_KEYWORD: &str = "room";
 
 /// A valid name.
 #[derive(Debug, PartialEq, Eq)]

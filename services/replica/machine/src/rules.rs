@@ -8,7 +8,7 @@
 
 use rusqlite::{Connection, OptionalExtension as _};
 
-use crate::{limits, names};
+use crate::limits;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Rules(u32);
@@ -66,9 +66,5 @@ pub(crate) fn advance(
     connection
         .prepare_cached("INSERT OR REPLACE INTO rules (id, version) VALUES (1, ?1)")?
         .execute([batch_version])?;
-    let rules = Rules(batch_version);
-    if rules.include_version_8() && !before.include_version_8() {
-        names::fold_stored_names(connection)?;
-    }
-    Ok(rules)
+    Ok(Rules(batch_version))
 }

@@ -15,4 +15,5 @@ mod snippet;
 mod words;
 
 pub use index::{Index, Progress};
-pub use searcher::{Hit, Hits, Piece, Search, Searcher};
+pub use searcher::{Hit, Hits, Search, Searcher};
+pub use snippet::Piece;

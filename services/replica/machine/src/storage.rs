@@ -5,6 +5,7 @@
 
 pub(crate) mod event_kind;
 pub(crate) mod event_rows;
+pub(crate) mod lookup;
 pub(crate) mod schema;
 pub(crate) mod tables;
 

@@ -13,11 +13,11 @@ use paxos::status::{RoleName, Status};
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::{LeaderElected, NodeHeard, NodeSilent};
 
-use super::VoterReports;
 use crate::limits::{
     CLUSTER_EVENTS_BURST, CLUSTER_EVENTS_REFILL_INTERVAL, REACHABLE_VOTER_THRESHOLD,
     SILENT_VOTER_THRESHOLD,
 };
+use crate::state::reported_voters::VoterReports;
 
 /// The time in which this replica leads at one ballot.
 #[derive(Debug)]

@@ -9,8 +9,9 @@
 //! Tests: below, and `clock` in tests/scenarios.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
+use ops::clock::now_ms;
 use paxos::ids::{NodeId, Timestamp};
 
 use crate::limits::{CLOCK_JUMP, CLOCK_JUMP_LASTS, CLOCK_READING_MAX_AGE, CLOCKS_DIFFER};
@@ -128,9 +129,8 @@ fn agreed_time(own: Timestamp, mut all: Vec<Timestamp>) -> Timestamp {
 }
 
 /// The clock of this machine.
-pub(crate) fn wall_clock() -> Timestamp {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH);
-    Timestamp(millis(since.unwrap_or_default()))
+fn wall_clock() -> Timestamp {
+    Timestamp(now_ms())
 }
 
 fn millis(duration: Duration) -> u64 {

@@ -19,9 +19,8 @@ use paxos::entry::Entry;
 use paxos::ids::{Ballot, NodeId, PersistSeq, Slot};
 use paxos::message::Message;
 use paxos::output::PersistOp;
-use proto::v1::TracedSlot;
 
-use crate::limits::{TRACED_SLOTS_MAX, TRACES_FRAME_MAX, TRACES_SLOT_MAX};
+use crate::limits::{TRACED_SLOTS_MAX, TRACES_SLOT_MAX};
 
 /// Shared by the driver, the log writer and the apply thread.
 #[derive(Debug)]
@@ -72,27 +71,6 @@ pub(crate) fn begin_proposal(traceparent: &str, node: NodeId) -> Option<Live> {
             slot = tracing::field::Empty,
         )
     })
-}
-
-pub(crate) fn to_wire(traces: &[(Slot, Context)]) -> Vec<TracedSlot> {
-    let wire = |(slot, context): &(Slot, Context)| TracedSlot {
-        slot: slot.0,
-        traceparent: context.to_string(),
-    };
-    traces.iter().map(wire).collect()
-}
-
-/// Returns nothing while this process exports no spans.
-pub(crate) fn from_wire(traces: &[TracedSlot]) -> Vec<(Slot, Context)> {
-    let sampled = |traced: &TracedSlot| {
-        let context = Context::sampled(&traced.traceparent)?;
-        Some((Slot(traced.slot), context))
-    };
-    traces
-        .iter()
-        .take(TRACES_FRAME_MAX)
-        .filter_map(sampled)
-        .collect()
 }
 
 impl Traces {
@@ -438,6 +416,9 @@ mod tests {
     fn sends_no_extra_byte_without_traces() {
         use prost::Message as _;
         use proto::v1::PeerMessages;
+
+        use crate::wire::traces::{from_wire, to_wire};
+
         let message = accept(1024, 1);
         let frame = PeerMessages {
             messages: vec![crate::wire::encode(&message)],

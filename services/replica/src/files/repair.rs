@@ -42,7 +42,7 @@ pub(crate) async fn run(member: &Member) {
         if repair.has_missed_changes || Instant::now() >= next_check {
             let is_urgent = std::mem::take(&mut repair.has_missed_changes);
             repair.compare(verify && !is_urgent).await;
-            // The first comparison only looks for names, so that a start costs little.
+            // The first comparison only checks names, so that a start costs little.
             verify = true;
             next_check = Instant::now() + FILE_CHECK_INTERVAL;
         }

@@ -44,7 +44,7 @@ pub async fn run(options: Options, listener: TcpListener, shutdown: Token) -> Re
     let data = options.data.clone();
     let tls = tls::Mutual::start(&options.tls, tls::Role::Replica)?;
     let shared = Arc::new(Shared::new(data, address, tls, Token::new()));
-    let (mut registry, refresh) = metrics::registry(Arc::clone(&shared));
+    let (mut registry, refresh) = metrics::gauges::registry(Arc::clone(&shared));
     let tls = shared.tls.clone();
     ops::metrics::certificates(&mut registry, move || tls.days_left());
     let (listen, setting) = (&options.metrics, "CHATTERBOX_REPLICA_METRICS");

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ops::clock::now_ms;
 use ops::shutdown::Token;
 use proto::v1::peer_client::PeerClient;
 use proto::v1::{PeerFrame, PeerMessages, PeerReply, peer_frame::Kind};
@@ -13,7 +14,6 @@ use tonic::transport::Endpoint;
 use tonic::{Code, Status};
 
 use super::{LocalNode, Peer};
-use crate::driver::{traces, wall_clock};
 use crate::errors::status_text;
 use crate::limits;
 use crate::log_throttle::LogThrottle;
@@ -176,8 +176,8 @@ async fn feed(peer: &Peer, frames: &mpsc::Sender<PeerFrame>) {
         let frame = peer.outbox.next_frame().await;
         let frame = PeerMessages {
             messages: frame.messages.iter().map(wire::encode).collect(),
-            traces: traces::to_wire(&frame.traces),
-            clock_ms: wall_clock().0,
+            traces: wire::traces::to_wire(&frame.traces),
+            clock_ms: now_ms(),
         };
         permit.send(PeerFrame {
             kind: Some(Kind::Messages(frame)),

@@ -19,7 +19,6 @@ use tonic::{Request, Response, Status, Streaming};
 use uuid::Uuid;
 
 use crate::driver::Inbound;
-use crate::driver::traces;
 use crate::errors::{RpcError, status_text};
 use crate::genesis::Cluster;
 use crate::lifecycle::stage::{Member, Shared};
@@ -194,7 +193,7 @@ async fn receive(
             }
         };
         caller.note_frame();
-        let traces = traces::from_wire(&messages.traces);
+        let traces = wire::traces::from_wire(&messages.traces);
         let clock = Timestamp(messages.clock_ms);
         let messages = decode(from, messages, &mut log_throttle);
         tracing::trace!(%from, count = messages.len(), "messages from a peer");

@@ -29,7 +29,6 @@ use proto::v1::{RegisterNode, effect, room_event};
 use uuid::Uuid;
 
 use self::syncer::Syncer;
-use crate::cluster_events::ReportedVoters;
 use crate::driver::pending_requests::PendingRequests;
 use crate::driver::signals::{CommitRequest, Signals};
 use crate::driver::traces::Traces;
@@ -43,6 +42,7 @@ use crate::limits::{
 use crate::metrics::{METRICS, Step};
 use crate::peers::directory::Directory;
 use crate::state::pinned_states::PinnedStates;
+use crate::state::reported_voters::ReportedVoters;
 use crate::state::tail::TailHub;
 
 /// What the apply thread receives.

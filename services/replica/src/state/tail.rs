@@ -9,8 +9,8 @@ use prost::Message as _;
 use proto::v1::{Effect, TailResponse};
 use tokio::sync::mpsc;
 
-use crate::driver::traces;
 use crate::limits::{TAIL_EFFECTS_MAX, TAIL_QUEUE_BYTES_MAX, TAIL_QUEUE_MAX, TAILS_MAX};
+use crate::wire::traces;
 
 /// The effects of one transaction. All followers share them.
 type Shared = Arc<Vec<TailResponse>>;

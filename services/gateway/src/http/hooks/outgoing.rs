@@ -14,9 +14,10 @@ use crate::errors::Error;
 use crate::frames::{
     CreateOutgoingHook, ErrorCode, HookAnswer, OutgoingHookEntry, OutgoingHooksAnswer, validate,
 };
-use crate::http::{Admin, JsonBody, TrustedOrigin, accepted};
+use crate::http::{Admin, JsonBody, TrustedOrigin};
 use crate::ids::{RoomId, UserId};
 use crate::integrations::programs::{hooks, slash_commands};
+use crate::replicas::router::accepted;
 
 /// `GET /api/v1/outgoing-hooks`.
 pub(crate) async fn list(

@@ -1,6 +1,6 @@
 //! Sends the messages of rooms to outgoing webhooks.
 //!
-//! Every gateway looks for new messages when the log grows. The log decides which one sends those of a webhook
+//! Every gateway checks for new messages when the log grows. The log decides which one sends those of a webhook
 //! (`ClaimDelivery`), one after the other; the claims also report what is sent.
 //! Must hold: no message is skipped, whichever process dies. So a message counts as sent only after the program
 //! has answered. If its report is missing, the next gateway sends it again, with the same `post_id`.
@@ -11,15 +11,14 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ops::clock::now_ms;
 use proto::v1::{ClaimDelivery, OutgoingHook, command};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
 use crate::app::App;
-use crate::clock::now_ms;
 use crate::errors::Error;
 use crate::frames::ErrorCode;
-use crate::http::accepted;
 use crate::ids::{RoomId, Seq, Slot, UserId};
 use crate::limits::{
     DELIVERY_CLAIM, DELIVERY_DELAY, DELIVERY_PAGE, DELIVERY_PAUSE_MAX, DELIVERY_PAUSE_MIN,
@@ -27,6 +26,7 @@ use crate::limits::{
     HISTORY_PAGE_MAX,
 };
 use crate::replicas::reads::Page;
+use crate::replicas::router::accepted;
 
 use super::answer::{Answer, to_message};
 use super::request::{Failure, send};

@@ -7,19 +7,20 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
+use ops::clock::now_ms;
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{MessagePosted, OpenDirectRoom, OutgoingHook, PostMessage, command};
 use tokio::time::Instant;
 
 use crate::app::App;
-use crate::clock::now_ms;
 use crate::errors::Error;
 use crate::frames::EventKind;
-use crate::http::{accepted, notifications};
 use crate::ids::{Cid, RoomId, Seq, Slot, UserId};
 use crate::limits::{HOOK_WAIT_MAX, LATE_ANSWER_VALIDITY, LATE_ANSWERS_MAX};
+use crate::notifications::preferences::private_key;
 use crate::notifications::push;
 use crate::replicas::reads::Page;
+use crate::replicas::router::accepted;
 
 use super::answer::Answer;
 use super::{derived_cid, hooks, new_cid, posts};
@@ -90,7 +91,7 @@ pub(super) async fn address(
         until_ms: now_ms() + validity_ms,
         number: rand::random(),
     };
-    let key = notifications::private_key(app, user).await?;
+    let key = private_key(app, user).await?;
     let content = one.to_bytes();
     let signature = push::sign(&key, &[SIGNED, &content].concat());
     let signature =
@@ -107,7 +108,7 @@ async fn read(app: &App, token: &str) -> Result<Option<Use>, Error> {
     let Some(one) = Use::from_bytes(content) else {
         return Ok(None);
     };
-    let key = notifications::private_key(app, UserId(one.user)).await?;
+    let key = private_key(app, UserId(one.user)).await?;
     let is_genuine = push::is_signed(&key, &[SIGNED, content].concat(), signature);
     Ok(Some(one).filter(|one| is_genuine && one.until_ms > now_ms()))
 }

@@ -5,8 +5,8 @@ use tokio::time::Instant;
 
 use crate::app::App;
 use crate::errors::Error;
-use crate::http::accepted;
 use crate::ids::{Cid, RoomId, Slot, UserId};
+use crate::replicas::router::accepted;
 
 use super::new_cid;
 

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use hmac::{Hmac, KeyInit as _, Mac as _};
+use ops::clock::now_ms;
 use proto::v1::OutgoingHook;
 use reqwest::{Body, Response, Url};
 use sha2::Sha256;
 
-use crate::clock::now_ms;
 use crate::integrations::outgoing::Outgoing;
 use crate::limits::PROGRAM_ANSWER_BYTES_MAX;
 

@@ -18,10 +18,11 @@ use uuid::Uuid;
 
 use crate::app::App;
 use crate::errors::Error;
-use crate::http::{accepted, notifications};
 use crate::ids::{Cid, UserId};
 use crate::limits::MAIL_LINK_VALIDITY;
+use crate::notifications::preferences::private_key;
 use crate::notifications::push;
+use crate::replicas::router::accepted;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Action {
@@ -50,7 +51,7 @@ pub(crate) async fn make(
     address: &str,
     language: &str,
 ) -> Result<String, Error> {
-    let key = notifications::private_key(app, user).await?;
+    let key = private_key(app, user).await?;
     let now = SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .unwrap_or_default();
@@ -71,9 +72,7 @@ pub(crate) async fn make(
 async fn read(app: &App, link: &str) -> Option<Content> {
     let (signed, proof) = link.split_once('.')?;
     let content: Content = serde_json::from_slice(&BASE64.decode(signed).ok()?).ok()?;
-    let key = notifications::private_key(app, UserId(content.user))
-        .await
-        .ok()?;
+    let key = private_key(app, UserId(content.user)).await.ok()?;
     let is_genuine = push::is_signed(&key, signed.as_bytes(), &BASE64.decode(proof).ok()?);
     let now = SystemTime::now().duration_since(UNIX_EPOCH).ok()?;
     (is_genuine && content.until > now.as_secs()).then_some(content)

@@ -2,12 +2,12 @@
 
 /// Unread messages of a room.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Call {
+pub(super) struct UnreadRoom {
     /// `None`: a direct room.
-    pub(crate) room: Option<String>,
-    pub(crate) count: u32,
+    pub(super) room: Option<String>,
+    pub(super) count: u32,
     /// Author and text of the latest ones.
-    pub(crate) messages: Vec<(String, String)>,
+    pub(super) messages: Vec<(String, String)>,
 }
 
 pub(super) struct Words {
@@ -61,13 +61,13 @@ pub(super) fn of(language: &str) -> &'static Words {
 }
 
 impl Words {
-    pub(super) fn reminder(&self, calls: &[Call], page: &str, stop: &str) -> String {
+    pub(super) fn reminder(&self, unread: &[UnreadRoom], page: &str, stop: &str) -> String {
         let mut text = String::new();
-        for Call {
+        for UnreadRoom {
             room,
             count,
             messages,
-        } in calls
+        } in unread
         {
             let place = room
                 .as_ref()

@@ -9,7 +9,7 @@ use axum::http::header::FORWARDED;
 use axum::http::{HeaderMap, HeaderName};
 use ipnet::IpNet;
 
-use crate::config::Options;
+use crate::config::{Options, parse_header, parse_network};
 use crate::limits::SHARED_ADDRESS_FACTOR;
 
 use super::forwarded;
@@ -58,20 +58,6 @@ impl ClientAddress {
             1
         }
     }
-}
-
-/// Parses a network such as `10.0.0.0/8`, or a single address.
-pub(crate) fn parse_network(text: &str) -> Option<IpNet> {
-    let text = text.trim();
-    let single = || {
-        let address: IpAddr = text.parse().ok()?;
-        Some(IpNet::from(address.to_canonical()))
-    };
-    text.parse().ok().or_else(single)
-}
-
-pub(crate) fn parse_header(name: &str) -> Option<HeaderName> {
-    name.trim().parse().ok()
 }
 
 impl TrustedProxies {

@@ -13,15 +13,13 @@ use rusqlite::{Connection, OptionalExtension as _, params};
 
 use crate::fold::{fold_for_search, fold_name, is_letter, is_mark, is_unspaced};
 use crate::ids::{EventId, RoomId, Seq, UserId, from_sql, to_sql};
+use crate::names::ROOM_KEYWORD;
 use crate::permissions::share_a_room;
 use crate::rules::Rules;
 use crate::{limits, names};
 
 /// Stands for all members of the room.
 pub(crate) const WHOLE_ROOM: u64 = 0;
-
-/// No account may have this name.
-pub(crate) const ROOM_KEYWORD: &str = "room";
 
 /// The accounts that a text can mention.
 pub(crate) struct Mentionable<'a> {

@@ -21,10 +21,10 @@ use crate::error::CommandError;
 use crate::fold::same_emoji;
 use crate::ids::{EventId, RoomId, Seq, UserId, from_sql, next, to_sql};
 use crate::permissions::limit_per_person;
-use crate::queries::message_states;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
 use crate::storage::event_kind::room_event_kind;
+use crate::storage::lookup;
 use crate::{limits, names};
 
 /// An existing message that is not deleted.
@@ -136,7 +136,7 @@ impl Context<'_> {
         if target.author != author {
             return Err(CommandRefusal::ForeignMessage.into());
         }
-        let newest = message_states::newest_text(self.connection, target.room, target.seq)?;
+        let newest = lookup::newest_text(self.connection, target.room, target.seq)?;
         if newest.as_deref() == Some(&command.body) {
             return Ok(Answer::room_changed(target.room));
         }
@@ -396,7 +396,7 @@ impl Context<'_> {
         // SQLite's integers are signed, and no `seq` is that high.
         let found = i64::try_from(seq.0).ok();
         let event = match found {
-            Some(_) => message_states::event_at(self.connection, room, seq)?,
+            Some(_) => lookup::event_at(self.connection, room, seq)?,
             None => None,
         };
         let Some(RoomEvent {

@@ -2,15 +2,16 @@
 
 use rusqlite::{Connection, OptionalExtension as _, params};
 
-use crate::commands::mentions::{ROOM_KEYWORD, WHOLE_ROOM, name_ends, starts};
+use crate::commands::mentions::{WHOLE_ROOM, name_ends, starts};
 use crate::error::StorageError;
 use crate::fold::{fold_for_search, fold_name};
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::names::ROOM_KEYWORD;
 use crate::permissions::{Read, reader_role};
-use crate::queries::message_states;
 use crate::queries::newest::{Entry, List, Newest, rooms_of};
 use crate::queries::reader::{Reader, View};
 use crate::search::{Hit, Piece};
+use crate::storage::lookup;
 use crate::{Error, limits};
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -109,13 +110,13 @@ fn mentions(
         }
         last = Some(entry.eid);
         let seq = Seq(from_sql(entry.seq));
-        let Some(message) = message_states::event_at(connection, list.room, seq)? else {
+        let Some(message) = lookup::event_at(connection, list.room, seq)? else {
             continue;
         };
         if message.author == user.0 {
             continue;
         }
-        let Some(text) = message_states::newest_text(connection, list.room, seq)? else {
+        let Some(text) = lookup::newest_text(connection, list.room, seq)? else {
             continue;
         };
         page.hits.push(Hit {

@@ -16,6 +16,7 @@ use crate::queries::rooms;
 use crate::refusal::ReadRefusal;
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::event_rows;
+use crate::storage::lookup::event_at;
 use crate::{Error, limits};
 
 /// Which messages of a room to read.
@@ -57,41 +58,6 @@ impl Reader {
             Ok(Ok(related(connection, room, which, limit)?))
         })
     }
-}
-
-/// The event as it was written.
-pub(crate) fn event_at(
-    connection: &Connection,
-    room: RoomId,
-    seq: Seq,
-) -> Result<Option<RoomEvent>, StorageError> {
-    let query = format!(
-        "{} WHERE e.room = ?1 AND e.seq = ?2",
-        event_rows::ROOM_EVENT_COLUMNS
-    );
-    let mut statement = connection.prepare_cached(&query)?;
-    let mut found = statement.query(params![to_sql(room.0), to_sql(seq.0)])?;
-    let event = found.next()?.map(event_rows::room_event).transpose()?;
-    Ok(event.map(|(_, event)| event))
-}
-
-/// `None` if there is no such message, or it is deleted.
-pub(crate) fn newest_text(
-    connection: &Connection,
-    room: RoomId,
-    seq: Seq,
-) -> Result<Option<String>, StorageError> {
-    let edit: Option<Option<i64>> = connection
-        .prepare_cached("SELECT edit_seq FROM message_states WHERE room = ?1 AND seq = ?2")?
-        .query_row(params![to_sql(room.0), to_sql(seq.0)], |row| row.get(0))
-        .optional()?;
-    let newest = edit.flatten().map_or(seq, |edit| Seq(from_sql(edit)));
-    let event = event_at(connection, room, newest)?;
-    Ok(match event.and_then(|event| event.kind) {
-        Some(room_event::Kind::Message(message)) if !message.deleted => Some(message.body),
-        Some(room_event::Kind::Edited(edited)) => Some(edited.body),
-        _ => None,
-    })
 }
 
 /// Adds the present mentions, which are stored apart from the event.

@@ -29,8 +29,8 @@ use crate::commands::notifications::room_settings;
 use crate::error::StorageError;
 use crate::fold::fold_for_search;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
-use crate::queries::message_states;
 use crate::queries::reader::{Reader, View};
+use crate::storage::lookup;
 use crate::{Error, limits, room_kind};
 
 /// The next notifications, and who sends them: see `ClaimNotifications`.
@@ -172,7 +172,7 @@ fn of_message(
     let is_direct = kind == room_kind::DIRECT;
     let mut reasons = reasons(connection, message, is_direct)?;
     reasons.remove(&message.author);
-    let text = message_states::newest_text(connection, message.room, message.seq)?;
+    let text = lookup::newest_text(connection, message.room, message.seq)?;
     let text = text.unwrap_or_default();
     for user in with_keywords(connection, &text)? {
         if user != message.author {
@@ -182,7 +182,7 @@ fn of_message(
     if reasons.is_empty() {
         return Ok(Vec::new());
     }
-    let Some(event) = message_states::event_at(connection, message.room, message.seq)? else {
+    let Some(event) = lookup::event_at(connection, message.room, message.seq)? else {
         return Ok(Vec::new());
     };
     let mut notifications = Vec::new();

@@ -10,6 +10,7 @@ use crate::permissions::{Read, reader_role};
 use crate::queries::message_states;
 use crate::queries::newest::{Entry, List, Newest, rooms_of};
 use crate::queries::reader::{Reader, View};
+use crate::storage::lookup;
 use crate::{Error, limits};
 
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -103,7 +104,7 @@ fn threads(
             continue;
         }
         let [message, last_reply] = [entry.message, entry.seq]
-            .map(|seq| message_states::event_at(connection, list.room, Seq(from_sql(seq))));
+            .map(|seq| lookup::event_at(connection, list.room, Seq(from_sql(seq))));
         let (Some(mut message), Some(last_reply)) = (message?, last_reply?) else {
             continue;
         };

@@ -10,11 +10,10 @@ use crate::error::StorageError;
 use crate::fold::fold_for_search;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::queries::interrupt::Interrupter;
-use crate::queries::message_states;
 use crate::search::index::{FILE_MARK, attach, failed, file_names, path_of, room_mark};
-use crate::search::snippet::{Phrase, snippet};
+use crate::search::snippet::{Phrase, Piece, snippet};
 use crate::search::words::words;
-use crate::storage::schema;
+use crate::storage::{lookup, schema};
 use crate::{Error, limits, names, room_kind};
 
 /// All conditions must hold.
@@ -36,14 +35,6 @@ pub struct Search {
     pub after_ms: Option<u64>,
     /// [`Hits::next`] of the previous page.
     pub cursor: Option<u64>,
-}
-
-/// A part of a snippet.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Piece {
-    pub text: String,
-    /// Whether it matches the search.
-    pub hit: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -235,7 +226,7 @@ fn within(expression: String, rooms: &[i64]) -> String {
 fn hit(connection: &Connection, row: &Row<'_>, phrases: &[Phrase]) -> Result<Hit, StorageError> {
     let (room, seq) = (RoomId(from_sql(row.get(1)?)), Seq(from_sql(row.get(3)?)));
     // May be newer than the indexed text, which has the words alone.
-    let mut text = message_states::newest_text(connection, room, seq)?.unwrap_or_default();
+    let mut text = lookup::newest_text(connection, room, seq)?.unwrap_or_default();
     for name in file_names(connection, to_sql(room.0), to_sql(seq.0))? {
         text.push_str(if text.is_empty() { "" } else { "\n" });
         text.push_str(&name);

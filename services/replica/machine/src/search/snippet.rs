@@ -3,8 +3,15 @@
 use std::ops::Range;
 
 use crate::limits;
-use crate::search::searcher::Piece;
 use crate::search::words::{Word, words};
+
+/// A part of a snippet.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Piece {
+    pub text: String,
+    /// Whether it matches the search.
+    pub hit: bool,
+}
 
 /// Words that must follow each other.
 #[derive(Debug)]

@@ -8,11 +8,11 @@ use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::{LeaderElected, NodeHeard, NodeSilent};
 
 use super::Observer;
-use crate::cluster_events::VoterReports;
 use crate::limits::{
     CLUSTER_EVENTS_BURST, CLUSTER_EVENTS_REFILL_INTERVAL, REACHABLE_VOTER_THRESHOLD,
     SILENT_VOTER_THRESHOLD,
 };
+use crate::state::reported_voters::VoterReports;
 
 const SELF: NodeId = NodeId(1);
 const OTHER: NodeId = NodeId(2);

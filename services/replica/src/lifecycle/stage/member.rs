@@ -14,7 +14,6 @@ use paxos::restored::{Options, Restored};
 use wal::{Completion, Recovery, Writer};
 
 use super::{Recovered, Shared, recover};
-use crate::cluster_events::ReportedVoters;
 use crate::config::Options as Settings;
 use crate::driver::pending_requests::PendingRequests;
 use crate::driver::signals::Signals;
@@ -34,6 +33,7 @@ use crate::state::apply;
 use crate::state::apply::Listeners;
 use crate::state::pinned_states::PinnedStates;
 use crate::state::reads::Reads;
+use crate::state::reported_voters::ReportedVoters;
 use crate::state::search;
 use crate::state::snapshots::Snapshots;
 use crate::state::tail::TailHub;

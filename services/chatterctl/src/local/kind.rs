@@ -1,0 +1,41 @@
+//! The three services of a cluster.
+
+use serde::{Deserialize, Serialize};
+use tls::Role;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Kind {
+    Membership,
+    Replica,
+    Gateway,
+}
+
+impl Kind {
+    pub(crate) const ALL: [Self; 3] = [Self::Membership, Self::Replica, Self::Gateway];
+
+    pub(crate) fn program(self) -> &'static str {
+        match self {
+            Self::Membership => "membership",
+            Self::Replica => "replica",
+            Self::Gateway => "gateway",
+        }
+    }
+
+    pub(super) fn role(self) -> Role {
+        match self {
+            Self::Membership => Role::Membership,
+            Self::Replica => Role::Replica,
+            Self::Gateway => Role::Gateway,
+        }
+    }
+
+    /// Prefix of its environment variables.
+    pub(crate) fn prefix(self) -> &'static str {
+        match self {
+            Self::Membership => "CHATTERBOX_MEMBERSHIP_",
+            Self::Replica => "CHATTERBOX_REPLICA_",
+            Self::Gateway => "CHATTERBOX_GATEWAY_",
+        }
+    }
+}

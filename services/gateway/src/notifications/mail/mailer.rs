@@ -1,0 +1,129 @@
+//! Sends mails by SMTP.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use lettre::message::header::{Header, HeaderName, HeaderValue};
+use lettre::message::{Mailbox, Message};
+use lettre::{AsyncSmtpTransport, AsyncTransport as _, Tokio1Executor};
+use tokio::time::Instant;
+
+use crate::ids::UserId;
+use crate::limits::MAIL_QUESTION_PAUSE;
+use crate::notifications::mail::text;
+
+/// Sends mails of this installation.
+#[derive(Clone, Debug)]
+pub(crate) struct Mailer {
+    transport: AsyncSmtpTransport<Tokio1Executor>,
+    from: Mailbox,
+    /// Ends with a slash.
+    pub(super) page: String,
+    /// When a user last had a mail sent to an address that is not confirmed.
+    asked: Arc<Mutex<HashMap<UserId, Instant>>>,
+}
+
+/// Mail programs show a button for it, and call the address without a visit (RFC 8058).
+#[derive(Clone)]
+struct ListUnsubscribe(String);
+#[derive(Clone)]
+struct ListUnsubscribePost;
+
+impl Header for ListUnsubscribe {
+    fn name() -> HeaderName {
+        HeaderName::new_from_ascii_str("List-Unsubscribe")
+    }
+
+    fn parse(text: &str) -> Result<Self, Box<dyn std::error::Error + Send + Sync>> {
+        Ok(Self(text.to_owned()))
+    }
+
+    fn display(&self) -> HeaderValue {
+        HeaderValue::new(Self::name(), format!("<{}>", self.0))
+    }
+}
+
+impl Header for ListUnsubscribePost {
+    fn name() -> HeaderName {
+        HeaderName::new_from_ascii_str("List-Unsubscribe-Post")
+    }
+
+    fn parse(_: &str) -> Result<Self, Box<dyn std::error::Error + Send + Sync>> {
+        Ok(Self)
+    }
+
+    fn display(&self) -> HeaderValue {
+        HeaderValue::new(Self::name(), "List-Unsubscribe=One-Click".to_owned())
+    }
+}
+
+impl Mailer {
+    /// The error says what is wrong with the settings.
+    pub(crate) fn new(smtp_url: &str, mail_from: &str, public_url: &str) -> Result<Self, String> {
+        let transport = AsyncSmtpTransport::<Tokio1Executor>::from_url(smtp_url);
+        // The error of the library may contain the password.
+        let transport = transport.map_err(|_| {
+            "must be smtps://USER:PASSWORD@HOST or smtp://HOST?tls=required".to_owned()
+        })?;
+        let from = mail_from.parse().map_err(|_| {
+            "needs the setting mail_from, such as `Chat <chat@example.org>`".to_owned()
+        })?;
+        let page = public_url.trim_end_matches('/');
+        if !page.starts_with("https://") && !page.starts_with("http://") {
+            return Err("needs the setting public_url, such as https://chat.example.org/".into());
+        }
+        Ok(Self {
+            transport: transport.build(),
+            from,
+            page: format!("{page}/"),
+            asked: Arc::default(),
+        })
+    }
+
+    /// `stop`: the link that ends these mails, if there is one yet.
+    pub(super) async fn send(
+        &self,
+        to: &str,
+        subject: &str,
+        body: String,
+        stop: Option<String>,
+    ) -> bool {
+        let Ok(to) = to.parse::<lettre::Address>() else {
+            return false;
+        };
+        let mut message = Message::builder()
+            .from(self.from.clone())
+            .to(Mailbox::new(None, to))
+            .subject(subject);
+        if let Some(stop) = stop {
+            message = message
+                .header(ListUnsubscribe(stop))
+                .header(ListUnsubscribePost);
+        }
+        let Ok(message) = message.body(body) else {
+            return false;
+        };
+        let sent = self.transport.send(message).await;
+        if let Err(error) = &sent {
+            tracing::warn!(%error, "cannot send a mail");
+        }
+        sent.is_ok()
+    }
+
+    /// Whether the user may have a mail sent to an address that is not confirmed: it may be that of
+    /// another person.
+    pub(crate) fn may_ask(&self, user: UserId) -> bool {
+        let mut asked = self.asked.lock().unwrap_or_else(PoisonError::into_inner);
+        asked.retain(|_, at| at.elapsed() < MAIL_QUESTION_PAUSE);
+        let is_new = !asked.contains_key(&user);
+        asked.entry(user).or_insert_with(Instant::now);
+        is_new
+    }
+
+    /// Asks the owner of an address whether it is the user's.
+    pub(crate) async fn confirm(&self, to: &str, language: &str, link: &str) -> bool {
+        let words = text::of(language);
+        let body = (words.confirm)(&format!("{}{link}", self.page));
+        self.send(to, words.confirm_subject, body, None).await
+    }
+}

@@ -1,0 +1,110 @@
+//! The last stage of a backup that is being received: the content of files, and the final name.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use files::ChunkStore;
+use machine::{Chunk, FileId, snapshot};
+
+use crate::backup::STATE;
+use crate::content::{MISSING, PAGE};
+use crate::durable::{self, io};
+use crate::{Backup, Error};
+
+/// A backup with its state, to which the content of files is added. Dropping it deletes it.
+#[derive(Debug)]
+pub struct PartialFiles {
+    target: PathBuf,
+    directory: PathBuf,
+    store: Arc<ChunkStore>,
+    missing: BTreeSet<FileId>,
+}
+
+impl PartialFiles {
+    pub(super) fn new(target: PathBuf, directory: PathBuf) -> Self {
+        Self {
+            store: Arc::new(ChunkStore::new(&directory)),
+            target,
+            directory,
+            missing: BTreeSet::new(),
+        }
+    }
+
+    pub(super) fn directory(&self) -> &Path {
+        &self.directory
+    }
+
+    /// Where the content belongs.
+    #[must_use]
+    pub fn store(&self) -> Arc<ChunkStore> {
+        Arc::clone(&self.store)
+    }
+
+    /// The next chunks that the state names. `after`: the last one of the previous call.
+    ///
+    /// # Errors
+    /// When the state cannot be read.
+    pub fn chunks(&self, after: Option<Chunk>) -> Result<Vec<Chunk>, Error> {
+        Ok(snapshot::chunks_of_copy(
+            &self.directory.join(STATE),
+            after,
+            PAGE,
+        )?)
+    }
+
+    /// Records files whose content no replica has.
+    pub fn note_missing(&mut self, files: impl IntoIterator<Item = FileId>) {
+        self.missing.extend(files);
+    }
+
+    /// The number of files without content.
+    #[must_use]
+    pub fn missing(&self) -> usize {
+        self.missing.len()
+    }
+
+    /// Gives the backup its final name, durably.
+    ///
+    /// # Errors
+    /// When the content of a file is missing; when the disk fails; [`Error::Exists`] when the name was
+    /// taken in the meantime.
+    pub fn publish(self) -> Result<Backup, Error> {
+        if !self.missing.is_empty() {
+            let files = self.directory.join(files::DIRECTORY);
+            durable::create_directory(&files)?;
+            let list: String = self
+                .missing
+                .iter()
+                .map(|file| format!("{}\n", file.0))
+                .collect();
+            durable::write_new(&files.join(MISSING), list.as_bytes())?;
+            durable::sync_directory(&files)?;
+        }
+        Backup::open(&self.directory)?.check()?;
+        publish(&self.directory, &self.target)
+    }
+}
+
+impl Drop for PartialFiles {
+    fn drop(&mut self) {
+        // Fails after `publish`, which has renamed the directory.
+        let _ = fs::remove_dir_all(&self.directory);
+    }
+}
+
+/// Gives a verified backup its final name, durably.
+fn publish(directory: &Path, target: &Path) -> Result<Backup, Error> {
+    durable::sync_directory(directory)?;
+    Backup::open(directory)?;
+    if target.symlink_metadata().is_ok() {
+        return Err(Error::Exists {
+            path: target.to_path_buf(),
+            remedy: "choose another name",
+        });
+    }
+    fs::rename(directory, target).map_err(io("rename", directory))?;
+    durable::sync_directory(durable::parent(target))?;
+    Backup::open(target)
+}

@@ -1,0 +1,31 @@
+//! What the room `#cluster` has last reported of the voters.
+
+use std::sync::{Mutex, PoisonError};
+
+use paxos::ids::{NodeId, Slot};
+
+/// The voters as the room shows them. A slot is that of the event that reported the voter as
+/// silent; `None` means reachable. Empty before the first event.
+pub(crate) type VoterReports = Vec<(NodeId, Option<Slot>)>;
+
+/// The latest [`VoterReports`], so that a new leader continues where the one before it stopped. The
+/// apply thread updates them, whichever replica posted the event.
+#[derive(Debug)]
+pub(crate) struct ReportedVoters(Mutex<VoterReports>);
+
+impl ReportedVoters {
+    pub(crate) const fn new(reports: VoterReports) -> Self {
+        Self(Mutex::new(reports))
+    }
+
+    pub(crate) fn set(&self, reports: VoterReports) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = reports;
+    }
+
+    pub(crate) fn get(&self) -> VoterReports {
+        self.0
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .clone()
+    }
+}
