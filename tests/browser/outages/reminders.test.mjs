@@ -29,7 +29,7 @@ test("sends a reminder once, whatever restarts", async () => {
   const reminder = ann.id("message").filter({ hasText: "⏰ water the plants" });
   await reminder.waitFor();
   await killAll();
-  // Long enough for all gateways to look for reminders again.
+  // Long enough for all gateways to poll for reminders again.
   await sleep(10_000);
   await ann.page.reload();
   await reminder.first().waitFor({ timeout: 60_000 });

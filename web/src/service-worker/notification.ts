@@ -2,13 +2,13 @@
 // person again. Tests: test/service-worker/notification.test.ts
 
 /** Where a click leads. */
-export interface Place {
+export interface MessageLink {
   room: number;
   seq: number;
 }
 
 /** As the gateway writes it (notifications/outbox.rs). */
-interface Payload extends Place {
+interface Payload extends MessageLink {
   /** Empty if the user hides texts. */
   title: string;
   body: string;
@@ -34,7 +34,7 @@ export interface Shown {
  * the newer one stays, without a sound.
  */
 export function replacing(next: Shown, others: readonly Before[]): Shown {
-  const seqOf = (data: unknown) => (data as Partial<Place> | null | undefined)?.seq ?? 0;
+  const seqOf = (data: unknown) => (data as Partial<MessageLink> | null | undefined)?.seq ?? 0;
   const newer = others.find(({ data }) => seqOf(data) >= seqOf(next.options.data));
   if (newer === undefined) return { ...next, options: { ...next.options, renotify: others.length > 0 } };
   const { title, body, data } = newer;

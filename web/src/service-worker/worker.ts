@@ -1,7 +1,7 @@
 // The service worker: caches the page and its files, so that it starts without a network. It never
 // caches messages; the page itself stores rooms and unsent messages (localStorage, IndexedDB).
 
-import { type Before, notificationOf, type Place, replacing, type Shown } from "./notification.ts";
+import { type Before, notificationOf, type MessageLink, replacing, type Shown } from "./notification.ts";
 import { filesOf, judge, strategyOf } from "./strategy.ts";
 
 /** After this time the page starts from the cache, even if the gateway accepted the request. */
@@ -86,7 +86,7 @@ scope.addEventListener("push", (event) => {
 
 scope.addEventListener("notificationclick", (event) => {
   event.notification.close();
-  event.waitUntil(open(event.notification.data as Partial<Place> | undefined));
+  event.waitUntil(open(event.notification.data as Partial<MessageLink> | undefined));
 });
 
 async function show(next: Shown): Promise<void> {
@@ -98,7 +98,7 @@ async function show(next: Shown): Promise<void> {
   await scope.registration.showNotification(title, options);
 }
 
-async function open({ room, seq }: Partial<Place> = {}): Promise<void> {
+async function open({ room, seq }: Partial<MessageLink> = {}): Promise<void> {
   const [page] = await scope.clients.matchAll({ type: "window", includeUncontrolled: true });
   if (page === undefined) {
     await scope.clients.openWindow(room === undefined ? INDEX : `${INDEX}#/rooms/${room}/${seq}`);

@@ -5,8 +5,8 @@ import { signal } from "@preact/signals";
 
 import { words } from "../../i18n/language.ts";
 import type { Workspace } from "../../store/workspace.ts";
+import { onDemand } from "../elements/on-demand.ts";
 import { Popover } from "../elements/popover.tsx";
-import { onDemand } from "../layout/on-demand.ts";
 import { CLUSTER_PANEL_ID } from "./cluster-chip.tsx";
 
 const PanelContents = onDemand(() => import("./panel-contents.tsx"), "PanelContents");

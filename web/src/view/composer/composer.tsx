@@ -5,6 +5,7 @@ import { Suspense } from "preact/compat";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { type Command, commandIn, mayBeProgram, messageOf } from "../../composer/commands.ts";
+import { withEmoji } from "../../composer/with-emoji.ts";
 import { words } from "../../i18n/language.ts";
 import type { SentFile } from "../../outbox/storage.ts";
 import { private_notes } from "../../store/private-notes.ts";
@@ -13,8 +14,8 @@ import type { Workspace } from "../../store/workspace.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { SendIcon } from "../elements/icons.tsx";
-import { onDemand } from "../layout/on-demand.ts";
-import { MessageField, useField, withEmoji } from "./message-field.tsx";
+import { onDemand } from "../elements/on-demand.ts";
+import { MessageField, useField } from "./message-field.tsx";
 
 const TypingLine = onDemand(() => import("./typing-line.tsx"), "TypingLine");
 const PrivateNotes = onDemand(() => import("./private-notes.tsx"), "PrivateNotes");

@@ -11,26 +11,14 @@ import { words } from "../../i18n/language.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { announce } from "../elements/announcer.tsx";
-import { onDemand } from "../layout/on-demand.ts";
+import { onDemand } from "../elements/on-demand.ts";
+import type { Typing } from "./tools.tsx";
 
 const AttachmentList = onDemand(() => import("./attachments.tsx"), "AttachmentList");
 const Tools = onDemand(() => import("./tools.tsx"), "Tools");
 
 /** The fields of a `send` frame other than the body. */
 const FRAME_OVERHEAD_BYTES = 512;
-const EMOJI_NAME = /:[a-z0-9_+-]+:/;
-
-/** What the tools do while the user types. */
-export interface Typing {
-  /** Returns whether the tools used the key. */
-  onKeyDown(event: KeyboardEvent): boolean;
-  onInput(event: InputEvent): void;
-  /** While files are being read that the user has pasted or chosen. */
-  adding(): Promise<void> | undefined;
-  /** The caret moved. */
-  onMove(): void;
-  onBlur(): void;
-}
 
 export interface FieldState {
   field: RefObject<HTMLTextAreaElement | null>;
@@ -167,15 +155,6 @@ export function MessageField(props: MessageFieldProps) {
 function sends({ key, shiftKey, ctrlKey, metaKey }: KeyboardEvent): boolean {
   if (key !== "Enter" || shiftKey) return false;
   return ctrlKey || metaKey || !matchMedia("(pointer: coarse)").matches;
-}
-
-/** Replaces `:tada:` by 🎉; without the table of emoji, which may not load, the text stays. */
-export async function withEmoji(text: string): Promise<string> {
-  if (!EMOJI_NAME.test(text)) return text;
-  return import("../../composer/emoji.ts").then(
-    ({ replaceEmojiNames }) => replaceEmojiNames(text),
-    () => text,
-  );
 }
 
 function bytesOf(text: string): number {

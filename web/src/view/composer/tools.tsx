@@ -7,6 +7,7 @@ import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 
 import { type CommandName, COMMANDS } from "../../composer/commands.ts";
 import { continued, type Format, formatted, type Replacement } from "../../composer/formatting.ts";
+import { withEmoji } from "../../composer/with-emoji.ts";
 import { words } from "../../i18n/language.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
@@ -15,8 +16,19 @@ import { EmojiPicker } from "../messages/actions/emoji-picker.tsx";
 import { CompletionList, useCompletion } from "./completion.tsx";
 import { addFiles, filesIn } from "./add-files.ts";
 import { insertText } from "./insert-text.ts";
-import { type Typing, withEmoji } from "./message-field.tsx";
 import "../styles/on-demand/composer-tools.css";
+
+/** What the tools do while the user types. */
+export interface Typing {
+  /** Returns whether the tools used the key. */
+  onKeyDown(event: KeyboardEvent): boolean;
+  onInput(event: InputEvent): void;
+  /** While files are being read that the user has pasted or chosen. */
+  adding(): Promise<void> | undefined;
+  /** The caret moved. */
+  onMove(): void;
+  onBlur(): void;
+}
 
 /** `code`: the physical key, together with Ctrl or Cmd. */
 const FORMATS: readonly { format: Format; sign: string; code: string; shift?: boolean }[] = [

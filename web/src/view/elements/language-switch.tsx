@@ -1,5 +1,5 @@
 import { choose, LANGUAGES, language, nameOf, words, type Language } from "../../i18n/language.ts";
-import { reloadOnce } from "../layout/not-loaded.tsx";
+import { reloadOnce } from "./not-loaded.tsx";
 import { tell } from "./toast.tsx";
 
 export function changeLanguage(chosen: Language): void {

@@ -6,9 +6,9 @@ import { Suspense } from "preact/compat";
 import { language, loading, words } from "../../i18n/language.ts";
 import { session } from "../../store/session.ts";
 import { Logo } from "../elements/icons.tsx";
+import { onDemand } from "../elements/on-demand.ts";
 import { Toasts } from "../elements/toasts.tsx";
 import { ErrorScreen } from "./error-screen.tsx";
-import { onDemand } from "./on-demand.ts";
 import { Shell } from "./shell.tsx";
 
 const SignUp = onDemand(() => import("./sign-up.tsx"), "SignUp");

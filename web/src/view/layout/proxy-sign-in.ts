@@ -5,7 +5,7 @@
 import { computed, effect } from "@preact/signals";
 
 import { session } from "../../store/session.ts";
-import { reload } from "./not-loaded.tsx";
+import { reload } from "../elements/not-loaded.tsx";
 
 const INTERVAL_MS = 10_000;
 

@@ -10,9 +10,9 @@ import { summary } from "../cluster/summary.ts";
 import type { DialogName } from "../dialogs/dialog-name.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { BackIcon, BellIcon, BellOffIcon, MoreIcon, PinIcon, SearchIcon } from "../elements/icons.tsx";
+import { onDemand } from "../elements/on-demand.ts";
 import { Popover } from "../elements/popover.tsx";
 import { roomSymbol } from "../sidebar/room-item.tsx";
-import { onDemand } from "./on-demand.ts";
 
 const RoomMenu = onDemand(() => import("./room-menu.tsx"), "RoomMenu");
 

@@ -23,12 +23,13 @@ import type { DialogName } from "../dialogs/dialog-name.ts";
 import { Dialog } from "../dialogs/dialog.tsx";
 import { announce } from "../elements/announcer.tsx";
 import { Logo } from "../elements/icons.tsx";
+import { loadAll, onDemand } from "../elements/on-demand.ts";
 import { Sidebar } from "../sidebar/sidebar.tsx";
 import { Tabs } from "../sidebar/tabs.tsx";
 import { badge, useIconBadge } from "./badge.ts";
 import { Banner } from "./banner.tsx";
 import { useKeyboard } from "./keyboard.ts";
-import { loadAll, onDemand, PendingRequests } from "./on-demand.ts";
+import { HANDLERS, PendingRequests } from "./deferred-parts.ts";
 import { RoomHeader } from "./room-header.tsx";
 import { RoomPane } from "./room-pane.tsx";
 
@@ -84,7 +85,7 @@ export function Shell({ workspace }: { workspace: Workspace }) {
     inspecting.value = undefined;
   };
 
-  useEffect(loadAll, []);
+  useEffect(() => loadAll(HANDLERS), []);
   useKeyboard(workspace, openDialog);
   useDefaultRoom(workspace);
   useTitle(workspace, room);

@@ -29,7 +29,7 @@ import type { RoomSync } from "../../sync/room-sync.ts";
 import { dayOf } from "../elements/dates.ts";
 import { DownIcon } from "../elements/icons.tsx";
 import { tell } from "../elements/toast.tsx";
-import { DeleteMessage, MessageMenu, ProfileCard, Welcome } from "../layout/on-demand.ts";
+import { DeleteMessage, MessageMenu, ProfileCard, Welcome } from "../layout/deferred-parts.ts";
 import { useReading } from "./reading.ts";
 import { useRowFocus } from "./row-focus.ts";
 import { RowView } from "./row-view.tsx";
@@ -41,13 +41,13 @@ const NEWS = ".new-line, .thread-news";
 const NEWS_TOP_PX = 96;
 
 /** Where the user was reading when they opened another room. */
-interface Place {
+interface ScrollPosition {
   view: RowWindow;
   /** The first visible row, and its distance from the top of the screen. */
   seq: string;
   top: number;
 }
-const places = new WeakMap<RoomSync, Place>();
+const places = new WeakMap<RoomSync, ScrollPosition>();
 
 interface HistoryProps {
   workspace: Workspace;

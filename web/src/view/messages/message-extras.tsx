@@ -6,7 +6,7 @@ import type { CurrentMessage } from "../../sync/current-message.ts";
 import type { Seq } from "../../sync/event.ts";
 import { fullDate } from "../elements/dates.ts";
 import { SmileIcon } from "../elements/icons.tsx";
-import { react } from "../layout/on-demand.ts";
+import { react } from "../layout/deferred-parts.ts";
 import type { MessageProps } from "./message-requests.ts";
 import { ThreadStrip } from "./thread-strip.tsx";
 

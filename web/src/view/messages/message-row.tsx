@@ -14,7 +14,7 @@ import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
-import { ActionBar, EditBox, FailedMessage, MessageFiles, UserStatus } from "../layout/on-demand.ts";
+import { ActionBar, EditBox, FailedMessage, MessageFiles, UserStatus } from "../layout/deferred-parts.ts";
 import { Body } from "./message-body.tsx";
 import { Edited, Extras, ReplyDraft } from "./message-extras.tsx";
 import { type DeliveryState, StateMark } from "./state-mark.tsx";

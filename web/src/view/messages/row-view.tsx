@@ -10,7 +10,7 @@ import type { CurrentMessage } from "../../sync/current-message.ts";
 import type { MessageEvent, RoomEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { dayName, timeOfDay } from "../elements/dates.ts";
-import { EventLine, GapRow, LateReplies } from "../layout/on-demand.ts";
+import { EventLine, GapRow, LateReplies } from "../layout/deferred-parts.ts";
 import { pendingMessage, storedMessage } from "./message-row.tsx";
 
 interface RowViewProps {

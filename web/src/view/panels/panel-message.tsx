@@ -9,7 +9,7 @@ import type { MessageEvent } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
-import { MessageFiles } from "../layout/on-demand.ts";
+import { MessageFiles } from "../layout/deferred-parts.ts";
 import { Body } from "../messages/message-body.tsx";
 import { Edited, Extras } from "../messages/message-extras.tsx";
 

@@ -15,7 +15,7 @@ import { Composer } from "../composer/composer.tsx";
 import { dayOf } from "../elements/dates.ts";
 import { useRowFocus } from "../messages/row-focus.ts";
 import { RowView } from "../messages/row-view.tsx";
-import { DeleteMessage, MessageMenu } from "../layout/on-demand.ts";
+import { DeleteMessage, MessageMenu } from "../layout/deferred-parts.ts";
 import { useEvents } from "../layout/use-events.ts";
 import "../styles/on-demand/thread.css";
 

@@ -9,8 +9,8 @@ import type { RoomSync } from "../../sync/room-sync.ts";
 import { isUnread } from "../../sync/unread.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { BellOffIcon } from "../elements/icons.tsx";
+import { onDemand } from "../elements/on-demand.ts";
 import { badge } from "../layout/badge.ts";
-import { onDemand } from "../layout/on-demand.ts";
 
 const PresenceDot = onDemand(() => import("./presence-dot.tsx"), "PresenceDot");
 

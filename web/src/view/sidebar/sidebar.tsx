@@ -21,9 +21,9 @@ import {
   ThreadIcon,
   UnreadIcon,
 } from "../elements/icons.tsx";
+import { onDemand } from "../elements/on-demand.ts";
 import { Popover } from "../elements/popover.tsx";
 import { badge } from "../layout/badge.ts";
-import { onDemand } from "../layout/on-demand.ts";
 import { RoomSection } from "./room-section.tsx";
 
 const MoreUnread = onDemand(() => import("./more-unread.tsx"), "MoreUnread");

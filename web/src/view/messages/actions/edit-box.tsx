@@ -3,10 +3,11 @@
 
 import { useLayoutEffect } from "preact/hooks";
 
+import { withEmoji } from "../../../composer/with-emoji.ts";
 import { words } from "../../../i18n/language.ts";
 import { editing } from "../../../store/view-state.ts";
 import { RequestCancelled, type RequestFrame } from "../../../sync/requests.ts";
-import { MessageField, useField, withEmoji } from "../../composer/message-field.tsx";
+import { MessageField, useField } from "../../composer/message-field.tsx";
 import { type MessageProps, reasonOf } from "../message-requests.ts";
 
 export function EditBox({ workspace, room, event, current }: MessageProps) {

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { words } from "../../../i18n/language.ts";
-import { reloadOnce } from "../../layout/not-loaded.tsx";
+import { reloadOnce } from "../../elements/not-loaded.tsx";
 
 const EMOJI = [
   ..."👍👎🙏👏🙌💪👀✅❌🎉🔥🚀💯💡🐛🚧😀😄😂🤣😊😍🥰😎🤔😮😢😭😡😅😉🙃🤯🥳😴🤝👋🫡💔⭐🍕🍰🍺🎂🌈🌱🐢🦀",

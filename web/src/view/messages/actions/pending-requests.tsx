@@ -2,6 +2,7 @@
 
 import { useSignalEffect } from "@preact/signals";
 
+import { withEmoji } from "../../../composer/with-emoji.ts";
 import { words } from "../../../i18n/language.ts";
 import { plainText } from "../../../markdown/plain-text.ts";
 import { openRoom } from "../../../store/route.ts";
@@ -9,7 +10,6 @@ import { editing } from "../../../store/view-state.ts";
 import type { Workspace } from "../../../store/workspace.ts";
 import { changesOf, currentMessage } from "../../../sync/current-message.ts";
 import type { RequestFrame } from "../../../sync/requests.ts";
-import { withEmoji } from "../../composer/message-field.tsx";
 import { tell } from "../../elements/toast.tsx";
 
 const TEXT_CHARS_MAX = 120;

@@ -1,0 +1,31 @@
+// The parts of the page that several views share, and that are loaded after it.
+
+import { onDemand } from "../elements/on-demand.ts";
+import type { MessageProps } from "../messages/message-requests.ts";
+
+/** One handles an event of the page, the others the commands of the composer. */
+export const HANDLERS = [
+  () => import("../messages/copy.ts"),
+  () => import("../composer/run-command.ts"),
+  () => import("../composer/run-program.ts"),
+];
+
+const actions = () => import("../messages/actions/index.ts");
+export const ActionBar = onDemand(actions, "ActionBar");
+export const DeleteMessage = onDemand(actions, "DeleteMessage");
+export const EditBox = onDemand(actions, "EditBox");
+export const MessageMenu = onDemand(actions, "MessageMenu");
+export const PendingRequests = onDemand(actions, "PendingRequests");
+export const FailedMessage = onDemand(actions, "FailedMessage");
+export const GapRow = onDemand(actions, "GapRow");
+export const LateReplies = onDemand(actions, "LateReplies");
+export const MessageFiles = onDemand(() => import("../files/message-files.tsx"), "MessageFiles");
+export const ProfileCard = onDemand(actions, "ProfileCard");
+export const EventLine = onDemand(() => import("../cluster/event-line.tsx"), "EventLine");
+export const UserStatus = onDemand(() => import("../elements/user-status.tsx"), "UserStatus");
+export const Welcome = onDemand(() => import("./welcome.tsx"), "Welcome");
+
+/** Adds or removes a reaction. */
+export async function react(message: MessageProps, emoji: string): Promise<void> {
+  await (await actions()).react(message, emoji);
+}
