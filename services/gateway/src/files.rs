@@ -15,7 +15,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use proto::v1::files_client::FilesClient;
 use proto::v1::{FileChunk, GetChunkRequest, PutChunkRequest, PutChunkResponse};
-use sha2::{Digest as _, Sha256};
+use ring::digest::{SHA256, digest};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
@@ -58,7 +58,7 @@ impl Files {
     /// Stores a chunk on a majority of the voters. Tries again for some time, because the same
     /// replicas may be back in a moment.
     async fn store(&self, file: FileId, data: Bytes) -> Result<FileChunk, Error> {
-        let sha256 = Sha256::digest(&data).to_vec();
+        let sha256 = digest(&SHA256, &data).as_ref().to_vec();
         let size = u32::try_from(data.len()).unwrap_or(u32::MAX);
         let request = PutChunkRequest {
             shard: SHARD,

@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use machine::{ChunkHash, FileId};
-use sha2::{Digest as _, Sha256};
+use ring::digest::{SHA256, digest};
 
 /// The name of the directory beside `state.db`.
 pub const DIRECTORY: &str = "files";
@@ -210,7 +210,9 @@ pub fn parse_chunk_name(name: &str) -> Option<(FileId, ChunkHash)> {
 
 #[must_use]
 pub fn sha256(bytes: &[u8]) -> ChunkHash {
-    Sha256::digest(bytes).into()
+    let mut hash = ChunkHash::default();
+    hash.copy_from_slice(digest(&SHA256, bytes).as_ref());
+    hash
 }
 
 fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
