@@ -12,6 +12,8 @@ ARG RUST_IMAGE=rust:1.95-slim-bookworm
 # linked statically. The Debian release must match that of the Rust image, because the programs link
 # to its glibc.
 ARG RUNTIME_IMAGE=gcr.io/distroless/cc-debian12:nonroot
+# An image that has the program as /chatterbox. With one, nothing is compiled.
+ARG PROGRAM_IMAGE=compiled
 
 # --- The page -------------------------------------------------------------------------------
 FROM ${NODE_IMAGE} AS page
@@ -23,10 +25,10 @@ RUN --mount=type=cache,id=chatterbox-npm,target=/var/cache/npm \
 COPY web ./
 RUN npm run build
 
-# --- The programs ---------------------------------------------------------------------------
-FROM ${RUST_IMAGE} AS programs
+# --- The program ----------------------------------------------------------------------------
+FROM ${RUST_IMAGE} AS compiled
 WORKDIR /src
-# Tests build without optimisation, in a fifth of the time.
+# 0 builds in a fifth of the time.
 ARG OPT_LEVEL=3
 # A released program carries no symbols (a panic still names its file and line), so line
 # tables would only cost build time.
@@ -47,9 +49,14 @@ RUN --mount=type=cache,id=chatterbox-registry,target=/usr/local/cargo/registry \
     --mount=type=cache,id=chatterbox-target,target=/src/target,sharing=locked \
     find proto services web -type f -exec touch {} + \
     && cargo build --release --locked -p chatterbox \
-    && mkdir -p /out/bin /out/data /out/tls/own /out/tls/ca \
+    && cp target/release/chatterbox /
+
+# --- Links and directories, which the runtime image has no tools to make --------------------
+FROM ${PROGRAM_IMAGE} AS program
+FROM ${RUST_IMAGE} AS layout
+COPY --from=program /chatterbox /out/bin/
+RUN mkdir -p /out/data /out/tls/own /out/tls/ca \
              /out/tls/replica /out/tls/gateway /out/tls/membership /out/tls/operator \
-    && cp target/release/chatterbox /out/bin/ \
     && for part in replica gateway membership chatterctl; do \
            ln -s chatterbox "/out/bin/$part"; done
 
@@ -64,13 +71,13 @@ LABEL org.opencontainers.image.title="Chatterbox Messenger" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}" \
       org.opencontainers.image.created="${CREATED}"
-COPY --from=programs /out/bin/ /usr/local/bin/
+COPY --from=layout /out/bin/ /usr/local/bin/
 # The only writable directory; the rest of the file system may be read-only. It is created here
 # because a new named volume takes the owner of the directory that it is mounted on. There is no
 # VOLUME, which would create an anonymous volume for every gateway.
-COPY --from=programs --chown=65532:65532 /out/data /data
+COPY --from=layout --chown=65532:65532 /out/data /data
 # The mount points of the certificates. The local authority writes those of all roles.
-COPY --from=programs --chown=65532:65532 /out/tls /tls
+COPY --from=layout --chown=65532:65532 /out/tls /tls
 # A number, because Kubernetes cannot check `runAsNonRoot` on a name.
 USER 65532:65532
 WORKDIR /data

@@ -106,7 +106,7 @@ build_image() {
     # shellcheck disable=SC2046
     $(builder) -f docker/Dockerfile -t "$IMAGE" \
         --build-arg REVISION="$revision" --build-arg CREATED="$created" \
-        --build-arg OPT_LEVEL .
+        --build-arg OPT_LEVEL --build-arg PROGRAM_IMAGE .
 }
 
 # Without those of `compose run`, such as `operator backup`, which end and stay.

@@ -2,6 +2,8 @@
 # `make test-containers`: builds docker/Dockerfile and checks the image. Then it starts a cluster with
 # `make up`, kills a replica, replaces the image, and restores a backup into another cluster.
 #
+#   containers.sh [PROGRAM]     puts this program into the image instead of compiling one
+#
 # Needs a Docker engine; as root on Debian it installs and starts one. Base images that cannot be
 # pulled are replaced by fake images (tests/standins.sh). With WHERE_POSSIBLE=1 it succeeds with a
 # message if neither is possible.
@@ -97,6 +99,15 @@ require_exec() {
     [ -n "$can_exec" ] || impossible "docker exec does not work on this machine"
 }
 
+# A program of this machine may need a newer C library than the image has. Then one is compiled.
+use_program() {
+    runtime=$(sed -n 's/^ARG RUNTIME_IMAGE=//p' docker/Dockerfile)
+    [ -x "$1" ] && cp "$1" "$work/chatterbox" &&
+        docker run --rm -v "$work/chatterbox:/chatterbox:ro" "$runtime" /chatterbox --version || return 0
+    export PROGRAM_IMAGE=chatterbox:program
+    tar -c -C "$work" chatterbox | docker import - "$PROGRAM_IMAGE"
+}
+
 # Checks size, labels, user, programs, and that there is no shell.
 check_image() {
     bytes=$(docker save "$IMAGE" | gzip | wc -c)
@@ -189,6 +200,7 @@ step "engine" start_engine
 chmod 755 "$work"
 step "base images" base_images
 step "processes in containers" require_exec
+[ $# = 0 ] || step "image: the given program" use_program "$1"
 step "image: build" docker/cluster.sh images
 step "image: check" check_image
 step "cluster: make up" up "$PORT" "$PROJECT"

@@ -18,7 +18,7 @@ for component in fmt clippy; do
         fail "cargo $component is missing: rustup component add rustfmt clippy"
 done
 
-# Many suites mostly wait, so three more builds use what they leave of the cores.
+# Many suites mostly wait, so two more builds use what they leave of the cores.
 logs=$(mktemp -d)
 trap 'cat "$logs"/*.pid 2>/dev/null | xargs kill 2>/dev/null || true; rm -rf "$logs"' EXIT
 
@@ -64,8 +64,6 @@ export RUSTC_WORKSPACE_WRAPPER
     step "benchmark: format" cargo fmt --manifest-path tests/load/Cargo.toml --check
 }
 
-in_background containers env -u RUSTC_WORKSPACE_WRAPPER WHERE_POSSIBLE=1 OPT_LEVEL=0 tests/containers.sh
-
 step "kubernetes: manifests and pods, without a cluster" tests/k8s.sh
 
 # Ten kinds of faults in 100 s. Fails if fewer than six of them were injected or no voter was
@@ -87,8 +85,8 @@ export CHROMIUM
 step "browser: tests" in_directory tests/browser npm test
 
 step "benchmark: lints" wait_for benchmark
-step "containers: image and cluster" wait_for containers
 step "packages: the program" wait_for install
+step "containers: image and cluster" env WHERE_POSSIBLE=1 OPT_LEVEL=0 tests/containers.sh target/installed/bin/chatterbox
 step "packages: cargo install, archive and .deb" env -u RUSTC_WORKSPACE_WRAPPER WHERE_POSSIBLE=1 tests/package.sh
 
 report_steps
