@@ -188,7 +188,7 @@ async fn accepts_one_of_many_concurrent_changes() -> Result<()> {
     let leader = cluster.leader(TIMEOUT).await?;
     let address = format!("http://{}", cluster.replicas[leader].address);
     // The leader may not have received a heartbeat of a standby that has just joined.
-    let mut admin = AdminClient::connect(address.clone()).await?;
+    let mut admin = AdminClient::connect(address).await?;
     let deadline = std::time::Instant::now() + TIMEOUT;
     loop {
         let nodes = admin
@@ -206,24 +206,21 @@ async fn accepts_one_of_many_concurrent_changes() -> Result<()> {
     }
     let status = cluster.status(leader).await?;
     let follower = status.voters.iter().find(|node| **node != status.node);
-    let reconfigure = |new: u64| {
-        let address = address.clone();
+    let reconfigure = async |leader: usize, new: u64, force: bool| {
+        let address = format!("http://{}", cluster.replicas[leader].address);
         let voters = status.voters.iter().filter(|node| Some(*node) != follower);
-        let voters: Vec<u64> = voters.copied().chain([new]).collect();
-        async move {
-            let mut admin = AdminClient::connect(address).await?;
-            let request = v1::ReconfigureRequest {
-                expected_epoch: 1,
-                voters,
-                force: false,
-            };
-            Ok::<_, anyhow::Error>(admin.reconfigure(request).await)
-        }
+        let request = v1::ReconfigureRequest {
+            expected_epoch: 1,
+            voters: voters.copied().chain([new]).collect(),
+            force,
+        };
+        let mut admin = AdminClient::connect(address).await?;
+        anyhow::Ok(admin.reconfigure(request).await)
     };
     let (a, b, c) = tokio::join!(
-        reconfigure(standbys[0]),
-        reconfigure(standbys[1]),
-        reconfigure(standbys[2])
+        reconfigure(leader, standbys[0], false),
+        reconfigure(leader, standbys[1], false),
+        reconfigure(leader, standbys[2], false)
     );
     let responses = [a?, b?, c?];
     let made = responses.iter().filter(|answer| answer.is_ok()).count();
@@ -237,7 +234,17 @@ async fn accepts_one_of_many_concurrent_changes() -> Result<()> {
     }
     let now = cluster.until_voters(TIMEOUT, |_, _| true).await?;
     ensure!(now.epoch == 2, "{now:?}");
-    let again = reconfigure(standbys[1]).await?;
+    // Each epoch begins with an election, which any of its voters may win. Forced, because a new
+    // leader may not know yet how far the standby is.
+    let deadline = std::time::Instant::now() + TIMEOUT;
+    let again = loop {
+        let again = reconfigure(cluster.leader(TIMEOUT).await?, standbys[1], true).await?;
+        let is_redirect =
+            |status: &Status| matches!(status.code(), Code::FailedPrecondition | Code::Unavailable);
+        if !again.as_ref().is_err_and(is_redirect) || std::time::Instant::now() > deadline {
+            break again;
+        }
+    };
     ensure!(
         again
             .as_ref()
