@@ -82,9 +82,8 @@ install_for() {
     if have apt-get && [ "$(id -u)" = 0 ]; then
         print "$program is missing; installing $*"
         apt_log=$(mktemp)
-        # Suites run side by side, and apt-get fails while another one runs.
-        if ! (flock 9 && apt-get update 9<&- && DEBIAN_FRONTEND=noninteractive \
-            apt-get install -y --no-install-recommends "$@" 9<&-) 9</etc/apt >"$apt_log" 2>&1; then
+        if ! { apt-get update && DEBIAN_FRONTEND=noninteractive \
+            apt-get install -y --no-install-recommends "$@"; } >"$apt_log" 2>&1; then
             tail -n 20 "$apt_log"
             fail "$program is missing, and apt-get could not install $*"
         fi
