@@ -18,19 +18,19 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep};
 
-use crate::limits::{POLL_INTERVAL, START_TIMEOUT};
+use crate::limits::{OUTSTANDING_MAX, POLL_INTERVAL, START_TIMEOUT};
 
 /// The file is written in a circle, because a sync costs more when the file has grown.
 const FILE_BYTES: usize = 4 * 1024 * 1024;
 /// Each node pings each other one with an empty line, as often as the replicas of Chatterbox do.
 const HEARTBEAT: Duration = Duration::from_millis(100);
 
-/// A line, and where its answer goes. The senders of a closed loop bound all queues.
-type Request = (Vec<u8>, mpsc::UnboundedSender<()>);
+/// A line, and where its answer goes.
+type Request = (Vec<u8>, mpsc::Sender<()>);
 
 /// A connection to a node.
 #[derive(Clone, Debug)]
-pub struct Connection(mpsc::UnboundedSender<(Vec<u8>, oneshot::Sender<()>)>);
+pub struct Connection(mpsc::Sender<(Vec<u8>, oneshot::Sender<()>)>);
 
 impl Connection {
     /// Waits until the node listens.
@@ -44,8 +44,8 @@ impl Connection {
         };
         socket.set_nodelay(true)?;
         let (reader, mut writer) = socket.into_split();
-        let (requests, mut outgoing) = mpsc::unbounded_channel();
-        let (sent, mut unanswered) = mpsc::unbounded_channel::<oneshot::Sender<()>>();
+        let (requests, mut outgoing) = mpsc::channel(OUTSTANDING_MAX);
+        let (sent, mut unanswered) = mpsc::channel::<oneshot::Sender<()>>(OUTSTANDING_MAX);
         let connection = Self(requests);
         tokio::spawn(async move {
             let mut batch = Vec::new();
@@ -54,7 +54,7 @@ impl Connection {
                 for (line, answer) in batch.drain(..) {
                     bytes.extend_from_slice(&line);
                     bytes.push(b'\n');
-                    sent.send(answer)?;
+                    sent.try_send(answer)?;
                 }
                 writer.write_all(&bytes).await?;
             }
@@ -71,10 +71,10 @@ impl Connection {
         Ok(connection)
     }
 
-    /// The result completes when the line is durable, and fails if the connection ends.
+    /// The result completes when the line is durable, and fails if the connection ends or is too far behind.
     pub fn append(&self, line: Vec<u8>) -> oneshot::Receiver<()> {
         let (answer, answered) = oneshot::channel();
-        let _ = self.0.send((line, answer));
+        let _ = self.0.try_send((line, answer));
         answered
     }
 }
@@ -83,7 +83,7 @@ impl Connection {
 pub async fn run(path: &Path, index: usize, ports: &[u16]) -> Result<()> {
     let own = *ports.get(index).context("the node has no port")?;
     let listener = TcpListener::bind(("127.0.0.1", own)).await?;
-    let (requests, incoming) = mpsc::unbounded_channel();
+    let (requests, incoming) = mpsc::channel(OUTSTANDING_MAX);
     tokio::spawn(async move {
         while let Ok((socket, _)) = listener.accept().await {
             tokio::spawn(serve(socket, requests.clone()));
@@ -105,16 +105,16 @@ pub async fn run(path: &Path, index: usize, ports: &[u16]) -> Result<()> {
     write_log(&File::create(path)?, incoming, &followers).await
 }
 
-async fn serve(socket: TcpStream, requests: mpsc::UnboundedSender<Request>) -> Result<()> {
+async fn serve(socket: TcpStream, requests: mpsc::Sender<Request>) -> Result<()> {
     socket.set_nodelay(true)?;
     let (reader, mut writer) = socket.into_split();
     let mut lines = BufReader::with_capacity(64 * 1024, reader).split(b'\n');
-    let (answer, mut answers) = mpsc::unbounded_channel();
+    let (answer, mut answers) = mpsc::channel(OUTSTANDING_MAX);
     loop {
         let mut batch = Vec::new();
         tokio::select! {
             line = lines.next_segment() => match line? {
-                Some(line) => requests.send((line, answer.clone()))?,
+                Some(line) => requests.try_send((line, answer.clone()))?,
                 None => return Ok(()),
             },
             count = answers.recv_many(&mut batch, usize::MAX) => {
@@ -126,7 +126,7 @@ async fn serve(socket: TcpStream, requests: mpsc::UnboundedSender<Request>) -> R
 
 async fn write_log(
     file: &File,
-    mut incoming: mpsc::UnboundedReceiver<Request>,
+    mut incoming: mpsc::Receiver<Request>,
     followers: &[Connection],
 ) -> Result<()> {
     // Page by page: the kernel may cache one large write in large units, and sync those as a whole.
@@ -151,7 +151,7 @@ async fn write_log(
         }
         for answer in answers {
             // The measurement may have ended before the answer.
-            let _ = answer.send(());
+            let _ = answer.try_send(());
         }
     }
     Ok(())

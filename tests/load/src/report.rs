@@ -71,7 +71,7 @@ pub fn charts(results: &Results) -> Vec<(&'static str, String)> {
     drawn.filter_map(|(name, svg)| Some((name, svg?))).collect()
 }
 
-/// The summary for a document: the comparison, the goals and the costs. `images` is the path to the charts,
+/// The summary for a document: the comparison and the costs. `images` is the path to the charts,
 /// relative to the document.
 #[must_use]
 pub fn summary(results: &Results, images: &str) -> String {
@@ -88,7 +88,6 @@ pub fn summary(results: &Results, images: &str) -> String {
         "\n![Committed messages per second]({images}/commits.svg)\n\n\
          ![Deliveries per second in one room]({images}/fanout.svg)\n\n"
     );
-    goals::table(&mut out, results);
     costs::table(&mut out, results);
     out
 }
