@@ -15,6 +15,7 @@ const KNOWN: &[(&str, &str)] = &[
     ("audio/m4a", "audio/mp4"),
     ("audio/mpeg", "audio/mpeg"),
     ("audio/ogg", "audio/ogg"),
+    ("audio/opus", "audio/ogg"),
     ("audio/x-flac", "audio/flac"),
     ("audio/x-wav", "audio/wav"),
     ("image/avif", "image/avif"),
@@ -23,7 +24,9 @@ const KNOWN: &[(&str, &str)] = &[
     ("image/png", "image/png"),
     ("image/webp", "image/webp"),
     ("video/mp4", "video/mp4"),
+    ("video/quicktime", "video/quicktime"),
     ("video/webm", "video/webm"),
+    ("video/x-m4v", "video/mp4"),
 ];
 
 /// `start`: the first chunk, or the whole file.
@@ -86,6 +89,12 @@ mod tests {
             (b"\xff\xd8\xff\xe0\0\x10JFIF", "image/jpeg"),
             (b"%PDF-1.7\n", "application/pdf"),
             (b"GIF89a\x01\0\x01\0", "image/gif"),
+            // A screen recording of a Mac, and a voice message.
+            (b"\0\0\0\x14ftypqt  \0\0\0\0qt  ", "video/quicktime"),
+            (
+                b"OggS\0\x02\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\x01\x13OpusHead\x01",
+                "audio/ogg",
+            ),
             (b"<!DOCTYPE html><script>alert(1)</script>", TEXT),
             (b"<svg xmlns=\"http://www.w3.org/2000/svg\"/>", TEXT),
             ("fn main() {} // größer\n".as_bytes(), TEXT),

@@ -32,10 +32,7 @@ function FileView({ file }: { file: File }) {
   const { id, name, type } = file;
   const address = fileAddress(id, name);
   if (type.startsWith("image/")) return <Picture file={file} address={address} />;
-  if (type.startsWith("video/"))
-    return (
-      <video class="file-video" data-testid="file-video" src={address} style={box(file)} aria-label={name} preload="metadata" controls playsInline />
-    );
+  if (type.startsWith("video/")) return <Video file={file} address={address} />;
   return (
     <div class="file">
       {type.startsWith("audio/") && (
@@ -85,6 +82,31 @@ function Picture({ file, address }: { file: File; address: string }) {
         }}
       />
     </button>
+  );
+}
+
+/** Phones record in formats that not every browser plays. Such a video is shown as a file. */
+function Video({ file, address }: { file: File; address: string }) {
+  const is_playable = useSignal(true);
+  if (!is_playable.value) return <FileCard name={file.name} size={file.size} address={`${address}?save`} />;
+  return (
+    <video
+      class="file-video"
+      data-testid="file-video"
+      src={address}
+      style={box(file)}
+      aria-label={file.name}
+      preload="metadata"
+      controls
+      playsInline
+      onLoadedMetadata={({ currentTarget }) => {
+        // A browser that knows only the sound reports no error.
+        is_playable.value = currentTarget.videoWidth > 0;
+      }}
+      onError={() => {
+        is_playable.value = false;
+      }}
+    />
   );
 }
 
