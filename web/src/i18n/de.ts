@@ -362,7 +362,7 @@ export const de: Words = {
     uploading: (name) => `${name} wird hochgeladen`,
     zoom: "Zoomen",
     preview: "Anfang zeigen",
-    withoutDetails: "Ohne Ort und Kamera.",
+    withoutDetails: "Standort und Kameradaten entfernt.",
     keepDetails: "Behalten",
     none: "Hier lassen sich keine Dateien senden. Du kannst stattdessen einen Link einfügen.",
     tooLarge: (name, size) => `${name} ist zu groß. Dateien dürfen bis zu ${size} haben.`,

@@ -358,7 +358,7 @@ export const en = {
     uploading: (name: string) => `Uploading ${name}`,
     zoom: "Zoom",
     preview: "Show the beginning",
-    withoutDetails: "Without place and camera.",
+    withoutDetails: "Location and camera details removed.",
     keepDetails: "Keep them",
     none: "Files can't be sent here. You can paste a link instead.",
     tooLarge: (name: string, size: string) => `${name} is too large. Files can have up to ${size}.`,

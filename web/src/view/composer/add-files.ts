@@ -31,9 +31,7 @@ export async function addFiles(
       tell(text.unreadable(file.name), "failed");
       continue;
     }
-    const clean = file.type.startsWith("image/")
-      ? await withoutDetails(file).catch(() => undefined)
-      : undefined;
+    const clean = await withoutDetails(file).catch(() => undefined);
     const content = clean ?? file;
     const size = await pixels(content);
     workspace.files.add(
