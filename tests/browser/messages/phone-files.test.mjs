@@ -100,5 +100,7 @@ test("plays a QuickTime movie, and offers to save one that the browser cannot pl
   const message = await send("two movies");
   await expect(message.getByTestId("file-card")).toContainText("unknown.mov");
   await expect(message.getByTestId("file-video")).toHaveJSProperty("videoWidth", 300);
+  // The sender has measured it, so that its space is right before it is loaded.
+  await expect(message.getByTestId("file-video")).toHaveCSS("aspect-ratio", "300 / 150");
   await bob.screenshot("phone-files");
 });

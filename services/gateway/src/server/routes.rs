@@ -389,8 +389,8 @@ fn content_security_policy(headers: &HeaderMap) -> HeaderValue {
     let sockets = host.map_or(String::new(), |host| format!(" ws://{host} wss://{host}"));
     let policy = format!(
         "default-src 'self'; script-src 'self'; style-src 'self'; connect-src 'self'{sockets}; \
-         img-src 'self' data: blob:; base-uri 'none'; frame-ancestors 'none'; form-action 'self'; \
-         object-src 'none'; require-trusted-types-for 'script'"
+         img-src 'self' data: blob:; media-src 'self' blob:; base-uri 'none'; frame-ancestors 'none'; \
+         form-action 'self'; object-src 'none'; require-trusted-types-for 'script'"
     );
     HeaderValue::from_str(&policy).unwrap_or(HeaderValue::from_static("default-src 'self'"))
 }
