@@ -38,14 +38,19 @@ function FileView({ file }: { file: File }) {
       {type.startsWith("audio/") && (
         <audio data-testid="file-audio" src={address} aria-label={name} preload="none" controls />
       )}
-      <FileCard name={name} size={file.size} address={`${address}?save`} />
+      <FileCard file={file} address={address} />
       {type === "text/plain" && <TextPreview address={address} size={file.size} />}
     </div>
   );
 }
 
+interface FileProps {
+  file: File;
+  address: string;
+}
+
 /** A small copy of the picture. The viewer shows the original. */
-function Picture({ file, address }: { file: File; address: string }) {
+function Picture({ file, address }: FileProps) {
   const { id, name, blurhash } = file;
   const is_broken = useSignal(false);
   const is_loaded = useSignal(false);
@@ -53,7 +58,7 @@ function Picture({ file, address }: { file: File; address: string }) {
   useLayoutEffect(() => {
     if (blur.current !== null && blurhash !== undefined) drawBlur(blur.current, blurhash);
   }, [blurhash]);
-  if (is_broken.value) return <FileCard name={name} size={file.size} address={`${address}?save`} />;
+  if (is_broken.value) return <FileCard file={file} address={address} />;
   return (
     <button
       type="button"
@@ -86,9 +91,9 @@ function Picture({ file, address }: { file: File; address: string }) {
 }
 
 /** Phones record in formats that not every browser plays. Such a video is shown as a file. */
-function Video({ file, address }: { file: File; address: string }) {
+function Video({ file, address }: FileProps) {
   const is_playable = useSignal(true);
-  if (!is_playable.value) return <FileCard name={file.name} size={file.size} address={`${address}?save`} />;
+  if (!is_playable.value) return <FileCard file={file} address={address} />;
   return (
     <video
       class="file-video"
@@ -110,15 +115,9 @@ function Video({ file, address }: { file: File; address: string }) {
   );
 }
 
-interface FileCardProps {
-  name: string;
-  size: number;
-  address: string;
-}
-
-function FileCard({ name, size, address }: FileCardProps) {
+function FileCard({ file: { name, size }, address }: FileProps) {
   return (
-    <a class="file-card" data-testid="file-card" href={address} download={name} title={words.value.files.save(name)}>
+    <a class="file-card" data-testid="file-card" href={`${address}?save`} download={name} title={words.value.files.save(name)}>
       <FileIcon />
       <span class="file-name" dir="auto">
         {name}
