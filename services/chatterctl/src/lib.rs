@@ -38,9 +38,8 @@ pub enum Services {
 }
 
 /// Runs one command. `args` begin with the name of the program.
-pub fn main(args: impl IntoIterator<Item = OsString>, services: Services) -> ExitCode {
+pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
     let mut output = Output::stdout();
-    let args: Vec<OsString> = args.into_iter().collect();
     let called_as = args.first().and_then(|path| Path::new(path).file_name());
     // Scripts may read the name in the output of `chatterctl --version`.
     let name = match called_as.and_then(|name| name.to_str()) {

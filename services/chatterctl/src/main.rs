@@ -5,5 +5,5 @@ use std::process::ExitCode;
 use chatterctl::Services;
 
 fn main() -> ExitCode {
-    chatterctl::main(std::env::args_os(), Services::Beside)
+    chatterctl::main(std::env::args_os().collect(), Services::Beside)
 }

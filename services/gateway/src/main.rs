@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    gateway::main(std::env::args_os())
+    gateway::main(std::env::args_os().collect())
 }

@@ -40,8 +40,7 @@ pub enum Error {
 
 /// The entry point of the gateway process: runs until a signal stops it. `args` begin with the name
 /// of the program.
-pub fn main(args: impl IntoIterator<Item = OsString>) -> ExitCode {
-    let args: Vec<OsString> = args.into_iter().collect();
+pub fn main(args: Vec<OsString>) -> ExitCode {
     if args
         .get(1)
         .is_some_and(|name| name == preview_process::COMMAND)

@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    membership::main(std::env::args_os())
+    membership::main(std::env::args_os().collect())
 }

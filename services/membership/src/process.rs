@@ -14,7 +14,7 @@ use crate::store::Store;
 use crate::{metrics, rpc};
 
 /// Runs the service until a signal stops it. `args` begin with the name of the program.
-pub fn main(args: impl IntoIterator<Item = OsString>) -> ExitCode {
+pub fn main(args: Vec<OsString>) -> ExitCode {
     ops::process::run(args, async |options: Options, shutdown| {
         Ok(run(options, shutdown).await?)
     })

@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    replica::main(std::env::args_os())
+    replica::main(std::env::args_os().collect())
 }

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use crate::Options;
 
 /// Runs a replica until a signal stops it. `args` begin with the name of the program.
-pub fn main(args: impl IntoIterator<Item = OsString>) -> ExitCode {
+pub fn main(args: Vec<OsString>) -> ExitCode {
     // The data directory contains messages and password hashes, so only its owner may read new
     // files.
     rustix::process::umask(rustix::fs::Mode::RWXG | rustix::fs::Mode::RWXO);
