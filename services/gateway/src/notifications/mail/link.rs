@@ -5,13 +5,13 @@
 //! button first: programs that check mails open every link.
 
 use std::sync::Arc;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::{Html, IntoResponse as _, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
+use ops::clock::now_ms;
 use proto::v1::{SetMailAddress, command};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -52,15 +52,12 @@ pub(crate) async fn make(
     language: &str,
 ) -> Result<String, Error> {
     let key = private_key(app, user).await?;
-    let now = SystemTime::now()
-        .duration_since(UNIX_EPOCH)
-        .unwrap_or_default();
     let content = Content {
         action,
         user: user.0,
         address: address.to_owned(),
         language: language.to_owned(),
-        until: (now + MAIL_LINK_VALIDITY).as_secs(),
+        until: now_ms() / 1000 + MAIL_LINK_VALIDITY.as_secs(),
     };
     let content = serde_json::to_vec(&content).map_err(|_| Error::internal("no link"))?;
     let content = BASE64.encode(content);
@@ -74,8 +71,7 @@ async fn read(app: &App, link: &str) -> Option<Content> {
     let content: Content = serde_json::from_slice(&BASE64.decode(signed).ok()?).ok()?;
     let key = private_key(app, UserId(content.user)).await.ok()?;
     let is_genuine = push::is_signed(&key, signed.as_bytes(), &BASE64.decode(proof).ok()?);
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).ok()?;
-    (is_genuine && content.until > now.as_secs()).then_some(content)
+    (is_genuine && content.until > now_ms() / 1000).then_some(content)
 }
 
 /// `GET /api/v1/mail/{link}`.
