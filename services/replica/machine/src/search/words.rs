@@ -74,6 +74,9 @@ fn continues_word(last: char, next: char) -> bool {
 /// The words of a text as the index stores them. Every replica does this for every message, so a word in
 /// ASCII allocates nothing.
 pub(super) fn indexed(text: &str) -> String {
+    if let Some(all) = indexed_ascii(text) {
+        return all;
+    }
     let mut all = String::with_capacity(text.len() + 1);
     split(text, |range| {
         let (word, before) = (text.get(range).unwrap_or_default(), all.len());
@@ -89,6 +92,25 @@ pub(super) fn indexed(text: &str) -> String {
     all.pop();
     all.make_ascii_lowercase();
     all
+}
+
+/// A faster way for the most common texts: those in ASCII without [`SIGNS`].
+fn indexed_ascii(text: &str) -> Option<String> {
+    let mut all = Vec::with_capacity(text.len());
+    let mut is_in_word = false;
+    for byte in text.bytes() {
+        let is_letter = byte.is_ascii_alphanumeric();
+        if is_letter {
+            all.push(byte.to_ascii_lowercase());
+        } else if !byte.is_ascii() || SIGNS.contains(&char::from(byte)) {
+            return None;
+        } else if is_in_word {
+            all.push(b' ');
+        }
+        is_in_word = is_letter;
+    }
+    all.pop_if(|last| *last == b' ');
+    String::from_utf8(all).ok()
 }
 
 #[cfg(test)]
@@ -117,6 +139,12 @@ mod tests {
     proptest::proptest! {
         #[test]
         fn indexes_the_words_that_searches_look_for(text in "([\\x00-\\x7f]{0,6}\\PC?){0,12}") {
+            let searched: Vec<String> = words(&text).into_iter().map(|word| word.folded).collect();
+            assert_eq!(indexed(&text), searched.join(" "));
+        }
+
+        #[test]
+        fn indexes_the_same_words_in_ascii(text in "[\\x00-\\x7f]{0,24}") {
             let searched: Vec<String> = words(&text).into_iter().map(|word| word.folded).collect();
             assert_eq!(indexed(&text), searched.join(" "));
         }
