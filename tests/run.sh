@@ -13,6 +13,8 @@ need_package cc gcc libc6-dev
 need_protoc
 # Used by the last step: a missing browser should be reported now, not in twenty minutes.
 find_chromium >/dev/null || need_package chromium chromium fonts-liberation
+# Most browser tests are faster with it, but none needs it.
+(need_package chromium-headless-shell chromium-headless-shell) >/dev/null 2>&1 || true
 for component in fmt clippy; do
     cargo "$component" --version >/dev/null ||
         fail "cargo $component is missing: rustup component add rustfmt clippy"
@@ -80,8 +82,6 @@ step "HTTP API: answers as described" env WHERE_POSSIBLE=1 tests/api.sh
 in_background benchmark cargo check $LOAD --all-targets
 
 step "browser: packages" npm_packages tests/browser
-CHROMIUM=$(find_chromium)
-export CHROMIUM
 step "browser: tests" in_directory tests/browser npm test
 
 step "benchmark: lints" wait_for benchmark

@@ -9,6 +9,7 @@ import { notificationsOf, ServiceWorker } from "../src/service-worker.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { cluster, users } = await setUp({
+  chromium: { full: true },
   cluster: { replicas: 1, env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1" } },
   users: ["bob", ["ann", { permissions: ["notifications"] }]],
 });

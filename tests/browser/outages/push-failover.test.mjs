@@ -13,6 +13,7 @@ import { setUp } from "../src/setup.mjs";
 const ROUNDS = Number(process.env.ROUNDS ?? 2);
 const PEOPLE = Number(process.env.PEOPLE ?? 1);
 const { cluster, users } = await setUp({
+  chromium: { full: true },
   cluster: { gateways: 2, env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1" } },
   users: [["ann", { permissions: ["notifications"] }]],
 });

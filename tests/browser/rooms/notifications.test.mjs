@@ -7,7 +7,7 @@ import { expect } from "../src/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { browser, cluster, users } = await setUp({ users: ["Olga", "Ada", "Bob"] });
+const { browser, cluster, users } = await setUp({ chromium: { full: true }, users: ["Olga", "Ada", "Bob"] });
 const [olga, ada, bob] = users;
 
 test("shows favourites above other rooms, on all devices of the user", async () => {

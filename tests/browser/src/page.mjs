@@ -55,9 +55,13 @@ const IN_MENU = {
   "cluster-room": "safety-details",
 };
 
-function executable() {
+const BROWSERS = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
+/** The same engine without a browser's windows, which take a third of the CPU time of a test. */
+const HEADLESS_SHELL = "chromium-headless-shell";
+
+function executable(names) {
   if (process.env.CHROMIUM) return process.env.CHROMIUM;
-  for (const name of ["chromium", "chromium-browser", "google-chrome"]) {
+  for (const name of names) {
     try {
       return execFileSync("which", [name], { encoding: "utf8" }).trim();
     } catch {
@@ -67,8 +71,10 @@ function executable() {
   throw new Error("no Chromium: install the package `chromium`, or set CHROMIUM to its path");
 }
 
-export async function launch() {
-  return chromium.launch({ executablePath: executable(), args: FLAGS });
+/** `full`: for notifications and other features that the headless shell lacks. */
+export async function launch({ full = false } = {}) {
+  const names = full ? BROWSERS : [HEADLESS_SHELL, ...BROWSERS];
+  return chromium.launch({ executablePath: executable(names), args: FLAGS });
 }
 
 /** Has a browser context, and thereby cookies and storage, of their own. */

@@ -9,14 +9,14 @@ import { Cluster } from "./cluster.mjs";
 import { launch, OUTPUT, Person } from "./page.mjs";
 
 /**
- * `cluster`: options of `Cluster.start`. `users`: their names, or pairs of a name and options of
- * `Person.open`. They sign up in this order, so the first one owns the chat.
+ * `cluster`: options of `Cluster.start`. `chromium`: those of `launch`. `users`: their names, or pairs
+ * of a name and options of `Person.open`. They sign up in this order, so the first one owns the chat.
  *
  * After the tests, saves the last state of each page as a screenshot, and fails if a page has
  * reported an error. This includes people whom a test adds to the returned `users`. Further
  * preparations belong into a `before` hook, so that everything is stopped even if they fail.
  */
-export async function setUp({ cluster: options = {}, users: names = [] } = {}) {
+export async function setUp({ cluster: options = {}, chromium = {}, users: names = [] } = {}) {
   const users = [];
   let browser;
   let cluster;
@@ -30,7 +30,7 @@ export async function setUp({ cluster: options = {}, users: names = [] } = {}) {
   try {
     await mkdir(OUTPUT, { recursive: true });
     cluster = await Cluster.start(options);
-    browser = await launch();
+    browser = await launch(chromium);
     for (const entry of names) users.push(await Person.open(browser, cluster, ...[entry].flat()));
   } catch (error) {
     await stop();
