@@ -58,13 +58,18 @@ impl Files {
     /// Stores a chunk on a majority of the voters. Tries again for some time, because the same
     /// replicas may be back in a moment.
     async fn store(&self, file: FileId, data: Bytes) -> Result<FileChunk, Error> {
+        // Before the hash, so that the replicas notice memory that changes meanwhile.
+        let mut crc32 = crc32fast::Hasher::new();
+        crc32.update(&data);
         let sha256 = digest(&SHA256, &data).as_ref().to_vec();
+        crc32.update(&sha256);
         let size = u32::try_from(data.len()).unwrap_or(u32::MAX);
         let request = PutChunkRequest {
             shard: SHARD,
             file: file.0,
             sha256: sha256.clone(),
             data,
+            crc32: Some(crc32.finalize()),
         };
         let until = Instant::now() + FILE_STORE_TIMEOUT;
         loop {

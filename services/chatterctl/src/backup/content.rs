@@ -4,7 +4,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use archive::{Chunk, ChunkStore, PartialFiles};
+use archive::{Chunk, ChunkStore, Content, PartialFiles};
+use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use proto::v1::GetChunkRequest;
 use proto::v1::files_client::FilesClient;
@@ -15,8 +16,8 @@ use crate::output::Output;
 use crate::remote;
 use crate::status::view::Replica;
 
-/// Requests at the same time. One alone would wait for a disk, then for the network.
-const PARALLEL: usize = 4;
+/// Requests at the same time. Each waits for the network, and for a disk unless its file is recent.
+const PARALLEL: usize = 16;
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// `previous`: a backup on the same disk, whose chunks need no second copy.
@@ -54,7 +55,7 @@ pub(super) async fn fetch(
                 let Some(data) = fetch_one(sources, chunk).await? else {
                     return anyhow::Ok(Some(chunk.file));
                 };
-                let stored = move || store.put(chunk.file, &chunk.hash, &data);
+                let stored = move || store.put(chunk.file, &Content::verify(chunk.hash, data)?);
                 tokio::task::spawn_blocking(stored)
                     .await?
                     .context("store a file")?;
@@ -92,7 +93,7 @@ async fn connect(replicas: &[Replica]) -> anyhow::Result<Vec<FilesClient<Channel
 async fn fetch_one(
     sources: Vec<FilesClient<Channel>>,
     chunk: Chunk,
-) -> anyhow::Result<Option<Vec<u8>>> {
+) -> anyhow::Result<Option<Bytes>> {
     let mut failure = None;
     for mut source in sources {
         let request = GetChunkRequest {
@@ -100,7 +101,7 @@ async fn fetch_one(
             sha256: chunk.hash.to_vec(),
         };
         match tokio::time::timeout(TIMEOUT, source.get_chunk(request)).await {
-            Ok(Ok(answer)) => return Ok(Some(answer.into_inner().data.into())),
+            Ok(Ok(answer)) => return Ok(Some(answer.into_inner().data)),
             Ok(Err(status)) if status.code() == Code::NotFound => {}
             Ok(Err(status)) => failure = Some(remote::describe(status)),
             Err(_) => failure = Some(anyhow::anyhow!("a replica does not respond")),

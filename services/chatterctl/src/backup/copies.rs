@@ -7,7 +7,7 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anyhow::Context;
-use archive::{Backup, CONTENT_DIRECTORY, PartialCopy, PartialFiles, chunk_name};
+use archive::{Backup, CONTENT_DIRECTORY, Content, PartialCopy, PartialFiles, chunk_name};
 use bucket::Bucket;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 
@@ -128,7 +128,7 @@ async fn fetch_content(bucket: &Bucket, partial: &mut PartialFiles) -> anyhow::R
                     return anyhow::Ok(Some(chunk.file));
                 }
                 let bytes = bucket.get(&name).await?.bytes().await?;
-                store.put(chunk.file, &chunk.hash, &bytes)?;
+                store.put(chunk.file, &Content::verify(chunk.hash, bytes)?)?;
                 Ok(None)
             }
         });

@@ -51,12 +51,13 @@ pub(crate) fn check(state: &Path, backup: &Path) -> Result<(), Error> {
 /// Copies the content of all files that a state names. What the source lacks stays missing, and a
 /// download reports that.
 pub(crate) fn copy(state: &Path, source: &Path, to: &Path) -> Result<(), Error> {
-    let (from, to) = (ChunkStore::new(source), ChunkStore::new(to));
+    let (from, copy) = (ChunkStore::new(source), ChunkStore::for_copy(to));
     for_each_chunk(state, |Chunk { file, hash, .. }| {
-        to.copy_from(&from, file, &hash)
+        copy.copy_from(&from, file, &hash)
             .map(drop)
             .map_err(io("copy the files in", source))
-    })
+    })?;
+    copy.sync().map_err(io("sync", to))
 }
 
 fn for_each_chunk(

@@ -33,7 +33,7 @@ pub use create::{
     CreatedCluster, Plan, PlannedVoter, Source, create_cluster, next_restore_generation,
 };
 pub use error::Error;
-pub use files::{ChunkStore, DIRECTORY as CONTENT_DIRECTORY, chunk_name};
+pub use files::{ChunkStore, Content, DIRECTORY as CONTENT_DIRECTORY, chunk_name};
 pub use machine::Chunk;
 pub use machine::snapshot::Access;
 pub use manifest::Manifest;

@@ -10,14 +10,17 @@
 //! name only once it is whole and durable, so a name in the directory is enough to count on it.
 //! Chunks are never changed.
 
+mod content;
+
 use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use machine::{ChunkHash, FileId};
-use ring::digest::{SHA256, digest};
+
+pub use crate::content::Content;
 
 /// The name of the directory beside `state.db`.
 pub const DIRECTORY: &str = "files";
@@ -33,6 +36,10 @@ pub struct ChunkStore {
     directory: PathBuf,
     /// Two copies of a chunk may arrive at the same time.
     partial: AtomicU64,
+    /// Whether the name of `directory` is known to be on the disk.
+    is_directory_durable: AtomicBool,
+    /// See [`Self::for_copy`].
+    syncs_later: bool,
 }
 
 impl ChunkStore {
@@ -42,32 +49,53 @@ impl ChunkStore {
         Self {
             directory: parent.join(DIRECTORY),
             partial: AtomicU64::new(0),
+            is_directory_durable: AtomicBool::new(false),
+            syncs_later: false,
         }
+    }
+
+    /// A store whose chunks are durable only after [`Self::sync`], for a directory that gets its name
+    /// afterwards. Three syncs per file would take most of the time of a backup.
+    #[must_use]
+    pub fn for_copy(parent: &Path) -> Self {
+        Self {
+            // Only Linux can sync a whole file system and report its errors.
+            syncs_later: cfg!(target_os = "linux"),
+            ..Self::new(parent)
+        }
+    }
+
+    /// Makes all chunks durable.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub fn sync(&self) -> io::Result<()> {
+        #[cfg(target_os = "linux")]
+        if self.directory.exists() {
+            rustix::fs::syncfs(File::open(&self.directory)?)?;
+        }
+        Ok(())
     }
 
     /// Stores a chunk durably. No effect if it is here already.
     ///
     /// # Errors
-    /// [`io::ErrorKind::InvalidData`] when the hash is not that of the bytes; when the disk fails.
-    pub fn put(&self, file: FileId, hash: &ChunkHash, bytes: &[u8]) -> io::Result<()> {
-        if sha256(bytes) != *hash {
-            let error = "the content does not match its hash";
-            return Err(io::Error::new(io::ErrorKind::InvalidData, error));
-        }
-        let path = self.path(file, hash);
+    /// When the disk fails.
+    pub fn put(&self, file: FileId, content: &Content) -> io::Result<()> {
+        let path = self.path(file, content.hash());
         if path.exists() {
             return Ok(());
         }
         let directory = self.create_directory(file)?;
         let number = self.partial.fetch_add(1, Ordering::Relaxed);
         let partial = directory.join(format!("{PARTIAL}{}-{number}", std::process::id()));
-        let written = write(&partial, bytes).and_then(|()| fs::rename(&partial, &path));
-        if let Err(error) = written {
+        let written = self.write(&partial, content.bytes());
+        if let Err(error) = written.and_then(|()| fs::rename(&partial, &path)) {
             // The first error is the one to report.
             let _ = fs::remove_file(&partial);
             return Err(error);
         }
-        sync(&directory)
+        self.sync_directory(&directory)
     }
 
     /// Copies a chunk from another store. Returns `false` if that lacks it.
@@ -76,7 +104,7 @@ impl ChunkStore {
     /// When a disk fails.
     pub fn copy_from(&self, other: &Self, file: FileId, hash: &ChunkHash) -> io::Result<bool> {
         match other.read(file, hash)? {
-            Some(bytes) => self.put(file, hash, &bytes).map(|()| true),
+            Some(content) => self.put(file, &content).map(|()| true),
             None => Ok(false),
         }
     }
@@ -98,7 +126,7 @@ impl ChunkStore {
         if fs::hard_link(&from, &to).is_err() {
             return self.copy_from(other, file, hash);
         }
-        sync(&directory)?;
+        self.sync_directory(&directory)?;
         Ok(true)
     }
 
@@ -107,7 +135,7 @@ impl ChunkStore {
     ///
     /// # Errors
     /// When the disk fails.
-    pub fn get(&self, file: FileId, hash: &ChunkHash) -> io::Result<Option<Vec<u8>>> {
+    pub fn get(&self, file: FileId, hash: &ChunkHash) -> io::Result<Option<Content>> {
         let found = self.read(file, hash)?;
         let path = self.path(file, hash);
         if found.is_none() && path.exists() {
@@ -124,9 +152,9 @@ impl ChunkStore {
         Ok(self.read(file, hash)?.is_some())
     }
 
-    fn read(&self, file: FileId, hash: &ChunkHash) -> io::Result<Option<Vec<u8>>> {
+    fn read(&self, file: FileId, hash: &ChunkHash) -> io::Result<Option<Content>> {
         match fs::read(self.path(file, hash)) {
-            Ok(bytes) => Ok(Some(bytes).filter(|bytes| sha256(bytes) == *hash)),
+            Ok(bytes) => Ok(Content::verify(*hash, bytes.into()).ok()),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(error),
         }
@@ -172,10 +200,39 @@ impl ChunkStore {
             // Private, as the state is: it has what people wrote.
             let mut private = fs::DirBuilder::new();
             private.recursive(true).mode(0o700).create(&directory)?;
-            sync(&self.directory)?;
-            sync(self.directory.parent().unwrap_or(&self.directory))?;
+            self.sync_directory(&self.directory)?;
+        }
+        if !self.is_directory_durable.load(Ordering::Acquire) {
+            self.sync_directory(self.directory.parent().unwrap_or(&self.directory))?;
+            self.is_directory_durable.store(true, Ordering::Release);
         }
         Ok(directory)
+    }
+
+    fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
+        let mut options = File::options();
+        options.write(true).create_new(true).mode(0o600);
+        let mut file = options.open(path)?;
+        for piece in bytes.chunks(SYNC_BYTES) {
+            file.write_all(piece)?;
+            // Large files would otherwise reach the disk all at once.
+            if !self.syncs_later || piece.len() == SYNC_BYTES {
+                file.sync_data()?;
+            }
+        }
+        // Large files would push the state out of the page cache. Only advice, so a failure does no harm.
+        #[cfg(target_os = "linux")]
+        if bytes.len() == machine::limits::FILE_CHUNK_BYTES_MAX {
+            let _ = rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed);
+        }
+        Ok(())
+    }
+
+    fn sync_directory(&self, directory: &Path) -> io::Result<()> {
+        if self.syncs_later {
+            return Ok(());
+        }
+        File::open(directory)?.sync_all()
     }
 
     fn directory_of(&self, file: FileId) -> PathBuf {
@@ -208,31 +265,6 @@ pub fn parse_chunk_name(name: &str) -> Option<(FileId, ChunkHash)> {
     Some((FileId(file.parse().ok()?), bytes))
 }
 
-#[must_use]
-pub fn sha256(bytes: &[u8]) -> ChunkHash {
-    let mut hash = ChunkHash::default();
-    hash.copy_from_slice(digest(&SHA256, bytes).as_ref());
-    hash
-}
-
-fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let mut options = File::options();
-    let mut file = options
-        .write(true)
-        .create_new(true)
-        .mode(0o600)
-        .open(path)?;
-    for piece in bytes.chunks(SYNC_BYTES) {
-        file.write_all(piece)?;
-        file.sync_data()?;
-    }
-    Ok(())
-}
-
-fn sync(directory: &Path) -> io::Result<()> {
-    File::open(directory)?.sync_all()
-}
-
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "tests: a panic is the report")]
@@ -241,12 +273,16 @@ mod tests {
 
     const FILE: FileId = FileId(67_174_400);
 
+    fn content() -> Content {
+        Content::new("content".into())
+    }
+
     #[test]
     fn returns_what_was_stored() {
         let directory = tempfile::tempdir().unwrap();
         let store = ChunkStore::new(directory.path());
         assert_eq!(store.files().unwrap(), []);
-        let hash = sha256(b"content");
+        let hash = *content().hash();
         assert_eq!(
             parse_chunk_name(&chunk_name(FILE, &hash)),
             Some((FILE, hash))
@@ -255,13 +291,11 @@ mod tests {
         assert!(!store.has(FILE, &hash));
         assert_eq!(store.get(FILE, &hash).unwrap(), None);
         for _ in 0..2 {
-            store.put(FILE, &hash, b"content").unwrap();
+            store.put(FILE, &content()).unwrap();
         }
         assert!(store.has(FILE, &hash));
-        assert_eq!(store.get(FILE, &hash).unwrap().unwrap(), b"content");
+        assert_eq!(store.get(FILE, &hash).unwrap(), Some(content()));
         assert_eq!(store.files().unwrap(), [FILE]);
-        let wrong = store.put(FILE, &hash, b"other").unwrap_err();
-        assert_eq!(wrong.kind(), io::ErrorKind::InvalidData);
         store.delete(FILE).unwrap();
         store.delete(FILE).unwrap();
         assert_eq!(store.files().unwrap(), []);
@@ -271,8 +305,8 @@ mod tests {
     fn drops_a_damaged_chunk() {
         let directory = tempfile::tempdir().unwrap();
         let store = ChunkStore::new(directory.path());
-        let hash = sha256(b"content");
-        store.put(FILE, &hash, b"content").unwrap();
+        let hash = *content().hash();
+        store.put(FILE, &content()).unwrap();
         fs::write(store.path(FILE, &hash), b"contend").unwrap();
         assert_eq!(store.get(FILE, &hash).unwrap(), None);
         assert!(!store.has(FILE, &hash));
@@ -285,14 +319,14 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let [one, two] = ["one", "two"].map(|name| directory.path().join(name));
         let [one, two] = [one, two].map(|path| ChunkStore::new(&path));
-        let hash = sha256(b"content");
+        let hash = *content().hash();
         assert!(!two.link_from(&one, FILE, &hash).unwrap());
-        one.put(FILE, &hash, b"content").unwrap();
+        one.put(FILE, &content()).unwrap();
         for _ in 0..2 {
             assert!(two.link_from(&one, FILE, &hash).unwrap());
         }
         assert_eq!(fs::metadata(one.path(FILE, &hash)).unwrap().nlink(), 2);
         one.delete(FILE).unwrap();
-        assert_eq!(two.get(FILE, &hash).unwrap().unwrap(), b"content");
+        assert_eq!(two.get(FILE, &hash).unwrap(), Some(content()));
     }
 }

@@ -237,7 +237,9 @@ impl Repair<'_> {
                 return Err(format!("{node} does not answer"));
             }
         };
-        let stored = self.storage().put(file, hash, answer.data).await;
+        let content = self.storage().verify(hash, answer.data).await;
+        let content = content.map_err(|error| error.to_string())?;
+        let stored = self.storage().put(file, content).await;
         stored.map(|()| true).map_err(|error| error.to_string())
     }
 

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use bucket::Bucket;
 use bytes::Bytes;
-use files::{ChunkStore, chunk_name, parse_chunk_name, sha256};
+use files::{ChunkStore, Content, chunk_name, parse_chunk_name};
 use machine::{ChunkHash, FileId};
 use ops::background::Background;
 use paxos::ids::Slot;
@@ -67,19 +67,20 @@ impl Storage {
         }
     }
 
+    /// Hashes in the background, because a chunk would delay messages by milliseconds.
+    pub(crate) async fn verify(&self, hash: ChunkHash, data: Bytes) -> io::Result<Content> {
+        self.on_disk(move |_| Content::verify(hash, data)).await
+    }
+
     /// Stores a chunk durably. No effect if it is here already.
-    pub(crate) async fn put(&self, file: FileId, hash: ChunkHash, data: Bytes) -> io::Result<()> {
+    pub(crate) async fn put(&self, file: FileId, content: Content) -> io::Result<()> {
         match &self.bucket {
-            Some(_) if sha256(&data) != hash => {
-                let error = "the content does not match its hash";
-                Err(io::Error::new(io::ErrorKind::InvalidData, error))
-            }
             Some(shared) => {
-                let name = shared.name(file, &hash);
-                let stored = shared.bucket.put(&name, data).await;
+                let name = shared.name(file, content.hash());
+                let stored = shared.bucket.put(&name, content.into_bytes()).await;
                 stored.map_err(io::Error::other)
             }
-            None => self.on_disk(move |disk| disk.put(file, &hash, &data)).await,
+            None => self.on_disk(move |disk| disk.put(file, &content)).await,
         }
     }
 
@@ -88,12 +89,12 @@ impl Storage {
         if let Some(shared) = &self.bucket {
             let found = shared.bucket.find(&shared.name(file, &hash)).await;
             let found = found.map_err(io::Error::other)?;
-            if let Some(data) = found.filter(|data| sha256(data) == hash) {
-                return Ok(Some(data));
+            if let Some(content) = found.and_then(|data| Content::verify(hash, data).ok()) {
+                return Ok(Some(content.into_bytes()));
             }
         }
         let found = self.on_disk(move |disk| disk.get(file, &hash)).await?;
-        Ok(found.map(Bytes::from))
+        Ok(found.map(Content::into_bytes))
     }
 
     pub(crate) async fn delete(&self, file: FileId) -> io::Result<()> {
@@ -139,8 +140,8 @@ impl Storage {
         let Some(shared) = &self.bucket else {
             return Ok(false);
         };
-        if let Some(data) = self.on_disk(move |disk| disk.get(file, &hash)).await? {
-            self.put(file, hash, data.into()).await?;
+        if let Some(content) = self.on_disk(move |disk| disk.get(file, &hash)).await? {
+            self.put(file, content).await?;
             return Ok(true);
         }
         let folders = shared.bucket.folders().await.map_err(io::Error::other)?;
@@ -151,7 +152,7 @@ impl Storage {
             let name = format!("{folder}/{}", chunk_name(file, &hash));
             let found = shared.bucket.find(&name).await;
             if let Some(data) = found.map_err(io::Error::other)? {
-                self.put(file, hash, data).await?;
+                self.put(file, self.verify(hash, data).await?).await?;
                 return Ok(true);
             }
         }

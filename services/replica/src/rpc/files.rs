@@ -3,6 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
+use files::Content;
 use machine::{ChunkHash, FileId};
 use proto::v1 as pb;
 use proto::v1::files_server;
@@ -38,7 +39,12 @@ impl files_server::Files for Files {
         if !stored(&member, files.has_space())? {
             return Err(RpcError::NoSpaceForFiles.into());
         }
-        stored(&member, files.storage.put(file, hash, request.data).await)?;
+        let content = match request.crc32 {
+            Some(crc32) => Content::from_gateway(hash, request.data, crc32),
+            None => files.storage.verify(hash, request.data).await,
+        };
+        let content = stored(&member, content)?;
+        stored(&member, files.storage.put(file, content).await)?;
         let node = member.cluster.node.0;
         Ok(Response::new(pb::PutChunkResponse { node }))
     }

@@ -25,7 +25,7 @@ pub struct PartialFiles {
 impl PartialFiles {
     pub(super) fn new(target: PathBuf, directory: PathBuf) -> Self {
         Self {
-            store: Arc::new(ChunkStore::new(&directory)),
+            store: Arc::new(ChunkStore::for_copy(&directory)),
             target,
             directory,
             missing: BTreeSet::new(),
@@ -82,6 +82,7 @@ impl PartialFiles {
             durable::write_new(&files.join(MISSING), list.as_bytes())?;
             durable::sync_directory(&files)?;
         }
+        self.store.sync().map_err(io("sync", &self.directory))?;
         Backup::open(&self.directory)?.check()?;
         publish(&self.directory, &self.target)
     }
