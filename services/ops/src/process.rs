@@ -21,6 +21,7 @@ where
     S: AsyncFnOnce(T, Token) -> Result<(), Box<dyn Error>>,
 {
     let config = config::load_or_exit::<T>(args);
+    keep_freed_memory();
     let ended = runtime(config.settings().worker_threads()).and_then(|runtime| {
         let ended = runtime.block_on(serve_with_telemetry(config, serve));
         shutdown::close_runtime(runtime);
@@ -30,6 +31,14 @@ where
         Ok(()) => ExitCode::SUCCESS,
         Err(_) => ExitCode::FAILURE,
     }
+}
+
+/// glibc returns freed memory to the kernel once it exceeds twice the largest block freed so far
+/// (mallopt(3), "dynamic mmap threshold"). With that at 1 MiB, each chunk of a file would get new pages,
+/// which takes a sixth of the time of an upload.
+fn keep_freed_memory() {
+    const BLOCK_BYTES: usize = 8 * 1024 * 1024;
+    drop(std::hint::black_box(Vec::<u8>::with_capacity(BLOCK_BYTES)));
 }
 
 fn runtime(threads: Option<usize>) -> Result<Runtime, Box<dyn Error>> {

@@ -3,6 +3,7 @@
 //! Must hold: the log names a chunk only after a majority of the voters has it on disk. What has
 //! arrived before a connection breaks is kept, and any gateway can continue from there.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use axum::body::{Body, BodyDataStream};
@@ -45,6 +46,7 @@ pub(crate) async fn receive(app: Arc<App>, position: Position, body: Body) -> Re
         body: body.into_data_stream(),
         buffer: BytesMut::new(),
         has_ended: false,
+        waiting: VecDeque::new(),
         chunks: FuturesOrdered::new(),
         media_type: "",
     };
@@ -63,6 +65,8 @@ struct Upload {
     /// The content up to here is in `buffer` or in chunks.
     received: u64,
     has_ended: bool,
+    /// Read ahead, so that the disks get the next chunk as soon as they have finished one.
+    waiting: VecDeque<Bytes>,
     /// On their way to the replicas, in order.
     chunks: FuturesOrdered<JoinHandle<Result<FileChunk, Error>>>,
     /// Known with the first chunk.
@@ -72,17 +76,20 @@ struct Upload {
 impl Upload {
     async fn run(mut self) -> Result<u64, Error> {
         loop {
-            let may_read = !self.has_ended && self.chunks.len() < UPLOAD_WINDOW;
+            self.fill_window().await;
+            let may_read = !self.has_ended && self.waiting.is_empty();
             tokio::select! {
                 Some(stored) = self.chunks.next() => {
                     let stored = stored.unwrap_or_else(|_| Err(Error::internal("the upload failed")));
-                    self.append(stored?).await?;
+                    let stored = stored?;
+                    self.fill_window().await;
+                    self.append(stored).await?;
                 }
                 piece = timeout(UPLOAD_STALL_TIMEOUT, self.body.next()), if may_read => {
                     match piece {
-                        Ok(Some(Ok(piece))) => self.take(&piece).await?,
+                        Ok(Some(Ok(piece))) => self.take(piece)?,
                         // The client is gone or has finished.
-                        Ok(Some(Err(_)) | None) | Err(_) => self.finish().await,
+                        Ok(Some(Err(_)) | None) | Err(_) => self.finish(),
                     }
                 }
                 else => return Ok(self.position.offset),
@@ -90,25 +97,42 @@ impl Upload {
         }
     }
 
-    async fn take(&mut self, piece: &Bytes) -> Result<(), Error> {
-        self.received += piece.len() as u64;
-        if self.received > self.position.size {
+    fn take(&mut self, mut piece: Bytes) -> Result<(), Error> {
+        if self.received + piece.len() as u64 > self.position.size {
             let message = "the content is longer than the size of the file";
             return Err(Error::new(ErrorCode::TooLarge, message));
         }
-        self.buffer.extend_from_slice(piece);
-        while self.buffer.len() >= FILE_CHUNK_BYTES {
-            let chunk = self.buffer.split_to(FILE_CHUNK_BYTES).freeze();
-            self.store(chunk).await;
+        while !piece.is_empty() {
+            if self.buffer.is_empty() {
+                // To grow would copy the chunk several times.
+                let rest = usize::try_from(self.position.size - self.received);
+                let rest = rest.unwrap_or(usize::MAX);
+                self.buffer.reserve(rest.min(FILE_CHUNK_BYTES));
+            }
+            let count = piece.len().min(FILE_CHUNK_BYTES - self.buffer.len());
+            self.buffer.extend_from_slice(&piece.split_to(count));
+            self.received += count as u64;
+            if self.buffer.len() == FILE_CHUNK_BYTES {
+                let chunk = std::mem::take(&mut self.buffer).freeze();
+                self.waiting.push_back(chunk);
+            }
         }
         Ok(())
     }
 
-    async fn finish(&mut self) {
+    fn finish(&mut self) {
         self.has_ended = true;
         let rest = std::mem::take(&mut self.buffer).freeze();
         if !rest.is_empty() {
-            self.store(rest).await;
+            self.waiting.push_back(rest);
+        }
+    }
+
+    async fn fill_window(&mut self) {
+        while self.chunks.len() < UPLOAD_WINDOW
+            && let Some(data) = self.waiting.pop_front()
+        {
+            self.store(data).await;
         }
     }
 

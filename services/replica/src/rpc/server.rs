@@ -22,6 +22,8 @@ use crate::rpc::{Admin, Chat, FaultInjection, Files, Peer, Relay};
 
 /// Streams and calls at the same time on one connection.
 const STREAMS_MAX: u32 = 1024;
+/// With the 16 KiB of HTTP/2, a chunk of a file would take 64 system calls on each side.
+const FRAME_BYTES_MAX: u32 = 256 * 1024;
 /// An idle connection is probed after this time, and closed if the answer takes as long again.
 const KEEPALIVE: Duration = Duration::from_secs(10);
 
@@ -42,6 +44,7 @@ pub(crate) async fn serve(
         // halfway.
         .initial_connection_window_size(window)
         .initial_stream_window_size(window)
+        .max_frame_size(FRAME_BYTES_MAX)
         // Limits the memory that one client can use.
         .max_concurrent_streams(STREAMS_MAX)
         // Closes half-open connections, so that their pending requests are removed.
