@@ -103,6 +103,11 @@ async fn ignores_a_client_that_does_not_read_after_its_session_ended() {
     }
     revoke(&cluster, alice.user);
     wait_until_rejected(&gateway, &alice.token).await;
+    // HTTP asks a replica, but a socket ends when the gateway has followed the log that far.
+    let mut bob = gateway.person("bob").await;
+    bob.live(GENERAL).await;
+    let seq = cluster.post(bob.user, GENERAL, "after it");
+    bob.read_to(GENERAL, seq).await;
     let send = json!({"t": "send", "cid": cid(), "room": GENERAL, "body": "still here"});
     let _ = alice.try_write_raw(Message::text(send.to_string())).await;
     sleep(Duration::from_millis(300)).await;
