@@ -163,7 +163,7 @@ pub(crate) const SUBMIT_TIMEOUT: Duration = Duration::from_millis(4500);
 pub(crate) const SUBMIT_SLOW_AFTER: Duration = Duration::from_millis(250);
 /// How often the router checks timeouts while commands are pending.
 pub(crate) const ROUTER_TICK: Duration = Duration::from_millis(25);
-/// Between two attempts to open a stream to a leader.
+/// Between two attempts to reach a leader.
 pub(crate) const LINK_BACKOFF: Duration = Duration::from_millis(25);
 /// Before a command is sent again that an overloaded replica rejected without naming a time.
 pub(crate) const OVERLOADED_BACKOFF: Duration = Duration::from_millis(50);
@@ -200,6 +200,8 @@ pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 pub(crate) const READ_ATTEMPT_TIMEOUT: Duration = Duration::from_millis(700);
 /// For the last replica that is tried. Replicas themselves wait up to 2 s for a slot.
 pub(crate) const READ_LAST_TIMEOUT: Duration = Duration::from_millis(2500);
+/// How long a read that needs the leader waits for one: long enough for an election.
+pub(crate) const READ_LEADER_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long `start` waits for this gateway to follow the log to the client's slot.
 pub(crate) const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(2);
 /// How often the gateway checks whether it should follow another replica.
@@ -283,6 +285,7 @@ const _: () = assert!(OUTBOX_FRAMES_MAX / 2 > RING_FRAMES_MAX + 1);
 const _: () = assert!(OUTBOX_BYTES_MAX / 2 > RING_BYTES_MAX + FRAME_BYTES_MAX);
 const _: () = assert!(REPLAY_NEWEST <= REPLAY_PAGE as u64);
 const _: () = assert!(SUBMIT_TIMEOUT.as_millis() < 5000);
+const _: () = assert!(READ_LEADER_TIMEOUT.as_millis() + READ_LAST_TIMEOUT.as_millis() < 5000);
 
 /// For a request to an address that a user has chosen.
 pub(crate) const OUTGOING_TIMEOUT: Duration = Duration::from_secs(10);

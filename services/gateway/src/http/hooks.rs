@@ -147,7 +147,10 @@ async fn receive(
     // The leader knows a webhook that was created a moment ago.
     let found = app
         .reads
-        .ask_leader(|mut chat| async move { chat.get_hook(request).await })
+        .ask_leader(|mut chat| {
+            let request = request.clone();
+            async move { chat.get_hook(request).await }
+        })
         .await
         .map_err(unavailable)?;
     let hook = found.ok_or(unknown)?;

@@ -18,7 +18,7 @@ use proto::v1::{
     ListMembersRequest, ListMessagesRequest, ListNotificationsRequest, ListNotificationsResponse,
     ListPeopleRequest, ListRoomsRequest, ListSessionsRequest, SearchRequest, SessionInfo,
 };
-use tokio::time::timeout;
+use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 
@@ -29,7 +29,9 @@ use crate::frames::{
     EventsAnswer, Me, MessagesAnswer, Person, PersonEntry, RoomSummary, SearchAnswer, TokenScope,
 };
 use crate::ids::{NodeId, RoomId, Seq, Slot, UserId};
-use crate::limits::{READ_ATTEMPT_TIMEOUT, READ_LAST_TIMEOUT, REPLY_BYTES_MAX};
+use crate::limits::{
+    LINK_BACKOFF, READ_ATTEMPT_TIMEOUT, READ_LAST_TIMEOUT, READ_LEADER_TIMEOUT, REPLY_BYTES_MAX,
+};
 use crate::replicas::channels::Channels;
 use crate::replicas::cluster::{Cluster, SHARD, View};
 use crate::replicas::search_query::SearchQuery;
@@ -115,7 +117,10 @@ impl Reads {
             ..request
         };
         let session = self
-            .ask_leader(|mut chat| async move { chat.get_session(request).await })
+            .ask_leader(|mut chat| {
+                let request = request.clone();
+                async move { chat.get_session(request).await }
+            })
             .await?;
         Ok(session.and_then(unless_ended))
     }
@@ -130,8 +135,11 @@ impl Reads {
             shard: SHARD,
             of: Some(of),
         };
-        self.ask_leader(|mut chat| async move { chat.get_credentials(request).await })
-            .await
+        self.ask_leader(|mut chat| {
+            let request = request.clone();
+            async move { chat.get_credentials(request).await }
+        })
+        .await
     }
 
     /// A file that the user may read. A linearizable request goes to the leader.
@@ -176,45 +184,38 @@ impl Reads {
         }
     }
 
-    /// Asks the leader, which first confirms that it still reaches a majority. `Ok(None)`: not
-    /// found.
+    /// Asks the leader, which first confirms that it still reaches a majority. Follows a change of
+    /// leader, as commands do. `Ok(None)`: not found.
     pub(crate) async fn ask_leader<T, F>(
         &self,
-        ask: impl FnOnce(ReplicaClient) -> F,
+        ask: impl Fn(ReplicaClient) -> F,
     ) -> Result<Option<T>, Error>
     where
         F: Future<Output = Result<Response<T>, Status>>,
     {
-        let mut view = self.cluster.watch();
-        // Long enough for an election, and for the first poll after the gateway's start.
-        let has_leader = async { view.wait_for(|view| view.quorum()).await.is_ok() };
-        let has_leader = timeout(READ_ATTEMPT_TIMEOUT, has_leader)
-            .await
-            .unwrap_or(false);
-        let leader = self
-            .cluster
-            .view()
-            .quorum_leader()
-            .cloned()
-            .filter(|_| has_leader);
-        let Some(leader) = leader else {
-            return Err(Error::no_quorum());
-        };
-        let Some(replica) = self.channels.get(&leader.address) else {
-            return Err(Error::internal("the leader has no address"));
-        };
-        match timeout(READ_LAST_TIMEOUT, ask(ChatClient::new(replica.unary))).await {
-            Ok(Ok(answer)) => Ok(Some(answer.into_inner())),
-            Ok(Err(status)) if status.code() == Code::NotFound => Ok(None),
-            // It has lost its leadership or its majority since the last poll.
-            Ok(Err(status))
-                if matches!(status.code(), Code::FailedPrecondition | Code::Unavailable) =>
-            {
-                Err(Error::no_quorum())
+        let until = Instant::now() + READ_LEADER_TIMEOUT;
+        while Instant::now() < until {
+            let view = self.cluster.view();
+            let leader = view.quorum_leader();
+            if let Some(replica) = leader.and_then(|node| self.channels.get(&node.address)) {
+                match timeout(READ_LAST_TIMEOUT, ask(ChatClient::new(replica.unary))).await {
+                    Ok(Ok(answer)) => return Ok(Some(answer.into_inner())),
+                    Ok(Err(status)) => match status.code() {
+                        Code::NotFound => return Ok(None),
+                        // It has lost its leadership or its majority since the last poll, or its
+                        // connection has broken.
+                        Code::FailedPrecondition
+                        | Code::Unavailable
+                        | Code::Unknown
+                        | Code::Cancelled => self.cluster.poll_now(),
+                        _ => return Err(Error::from_status(&status)),
+                    },
+                    Err(_) => return Err(Error::internal("the leader did not answer in time")),
+                }
             }
-            Ok(Err(status)) => Err(Error::from_status(&status)),
-            Err(_) => Err(Error::internal("the leader did not answer in time")),
+            sleep(LINK_BACKOFF).await;
         }
+        Err(Error::no_quorum())
     }
 
     /// The user's profile and rooms, in a state that contains `min_slot`.

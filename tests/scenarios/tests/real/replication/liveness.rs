@@ -1,4 +1,5 @@
-//! A client that keeps to the protocol never waits for ever, however the leader changes under load.
+//! However the leader changes, a client that keeps to the protocol never waits for ever, and is not
+//! refused while a majority is up.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -9,8 +10,10 @@ use futures_util::future::try_join_all;
 use proto::v1::chat_client::ChatClient;
 use proto::v1::submit_response::Kind;
 use proto::v1::{Command, PostMessage, SubmitRequest, command};
+use reqwest::StatusCode;
 use scenarios::client::{GENERAL, Reply};
 use scenarios::{Client, Cluster};
+use serde_json::json;
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 use tokio_stream::wrappers::ReceiverStream;
@@ -42,6 +45,44 @@ async fn answers_every_request_while_leaders_stall_and_change() -> Result<()> {
     let (committed, (), ()) =
         tokio::try_join!(try_join_all(streams), chat(user, &has_ended), faults)?;
     ensure!(committed.iter().sum::<usize>() > 0, "nothing was committed");
+    Ok(())
+}
+
+/// Only the leader answers these requests, and a gateway learns of a new one with its next poll.
+#[tokio::test(flavor = "multi_thread")]
+async fn reads_follow_a_transfer_of_leadership() -> Result<()> {
+    let cluster = Cluster::start(3).await?;
+    let api = format!("{}/api/v1", cluster.gateway_urls[0]);
+    let user = Client::sign_up(&cluster.gateway_urls[0], "user").await?;
+    let http = reqwest::Client::new();
+    let credentials =
+        json!({"cid": Uuid::now_v7(), "name": "stranger", "password": "a wrong password"});
+    let unknown_token = "x".repeat(user.token().len());
+    let upload = http
+        .head(format!("{api}/uploads/1"))
+        .bearer_auth(user.token());
+    let requests = [
+        (
+            http.post(format!("{api}/sign-in")).json(&credentials),
+            StatusCode::UNAUTHORIZED,
+        ),
+        (
+            http.get(format!("{api}/me")).bearer_auth(unknown_token),
+            StatusCode::UNAUTHORIZED,
+        ),
+        (
+            upload.header("Tus-Resumable", "1.0.0"),
+            StatusCode::NOT_FOUND,
+        ),
+    ];
+    // Several times, because a poll may come just in time.
+    for (request, expected) in requests.iter().cycle().take(3 * requests.len()) {
+        let request = request.try_clone().context("the request can be repeated")?;
+        let follower = cluster.others(cluster.leader(TIMEOUT).await?)[0];
+        cluster.transfer_leadership(follower, TIMEOUT).await?;
+        let answer = request.send().await?;
+        ensure!(answer.status() == *expected, "{answer:?}");
+    }
     Ok(())
 }
 
