@@ -77,7 +77,7 @@ impl ChunkStore {
         Ok(())
     }
 
-    /// Stores a chunk durably. No effect if it is here already.
+    /// Stores a chunk; durably, except in a store [`Self::for_copy`]. No effect if it is here already.
     ///
     /// # Errors
     /// When the disk fails.

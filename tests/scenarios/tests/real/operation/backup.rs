@@ -251,6 +251,42 @@ async fn refuses_old_nodes(cluster: &mut Cluster, local: &Local) -> Result<()> {
     Ok(())
 }
 
+/// A restore must read the content of every file before it creates anything.
+#[tokio::test(flavor = "multi_thread")]
+async fn refuses_a_backup_with_damaged_files() -> Result<()> {
+    let cluster = Cluster::start(3).await?;
+    let mut alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
+    alice.connect().await?;
+    let mut files = Vec::new();
+    for number in 0..11 {
+        files.push(alice.send_file(GENERAL, "part.bin", &[number]).await?);
+    }
+    let directory = tempfile::tempdir()?;
+    let (target, data) = (
+        directory.path().join("backup"),
+        directory.path().join("new"),
+    );
+    let backup = target.to_str().context("a UTF-8 path")?;
+    let (output, made) = cluster.ctl(&["backup", backup]).await?;
+    ensure!(made, "{output}");
+
+    let content = target.join("files");
+    let (changed, lost, deleted) = (&files[1], &files[10], &files[0]);
+    let chunk = std::fs::read_dir(content.join(changed))?.next();
+    std::fs::write(chunk.context("a chunk")??.path(), [99])?;
+    std::fs::remove_dir_all(content.join(lost))?;
+    // A file that was deleted while the backup ran is no damage.
+    std::fs::remove_dir_all(content.join(deleted))?;
+    std::fs::write(content.join("missing.txt"), format!("{deleted}\n"))?;
+
+    let new = data.to_str().context("a UTF-8 path")?;
+    let (output, restored) = chatterctl(&["restore", backup, "--data", new]).await?;
+    let report = format!("2 files is missing or damaged, the first of them files/{changed}");
+    ensure!(!restored && output.contains(&report), "{output}");
+    ensure!(!data.exists(), "a part of the backup was restored");
+    Ok(())
+}
+
 /// After the loss of two of three disks, the third must become a new cluster with every
 /// acknowledged message. This requires that the replica is stopped and that the operator accepts
 /// the possible loss, which is recorded.
