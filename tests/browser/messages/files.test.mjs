@@ -1,8 +1,8 @@
-// Files: chosen, pasted and dropped; over a reload and a killed leader; shown, saved and deleted.
+// Files: chosen, pasted and dropped; over a reload and killed replicas; shown, saved and deleted.
 
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { createHash, randomBytes } from "node:crypto";
+import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, test } from "node:test";
@@ -12,6 +12,8 @@ import { setUp } from "../src/setup.mjs";
 
 const { cluster, users } = await setUp({ users: ["alice", ["bob", { locale: "de-DE" }]] });
 const [alice, bob] = users;
+
+const CHUNK_BYTES = 1024 * 1024;
 
 /** A picture as the clipboard has it. Noise makes it as large as a photo. */
 async function picture(person, width, height) {
@@ -57,6 +59,12 @@ function offer(person, kind, { name, mimeType, buffer, text = "" }) {
 
 function uploaded(person, count) {
   return person.page.locator('[data-testid="attachment"][data-complete="true"]').nth(count - 1).waitFor();
+}
+
+/** Counts the chunks of all files on the disk of a replica. */
+async function storedChunks(replica) {
+  const names = await readdir(path.join(cluster.data, replica, "files"), { recursive: true });
+  return names.filter((name) => /\/[0-9a-f]{64}$/.test(name)).length;
 }
 
 test("sends a chosen, a pasted and a dropped file in one message", async () => {
@@ -145,19 +153,26 @@ test("tells files from texts that have a picture, and sends what was pasted just
   await expect(message.getByTestId("file-image")).toHaveCount(1);
 });
 
-test("uploads on over a reload and the death of the leader", async () => {
-  const buffer = Buffer.alloc(24_000_000, "a film of the harbour ");
+test("uploads on over the death of a replica, then of the leader, and a reload", async () => {
+  const buffer = randomBytes(24 * CHUNK_BYTES);
   // A slow line, so that there is something to interrupt.
   const session = await alice.page.context().newCDPSession(alice.page);
-  const slow = { offline: false, latency: 0, downloadThroughput: -1, uploadThroughput: 8_000_000 };
-  await session.send("Network.emulateNetworkConditions", slow);
+  const line = { offline: false, latency: 0, downloadThroughput: -1 };
+  await session.send("Network.emulateNetworkConditions", { ...line, uploadThroughput: CHUNK_BYTES / 2 });
   // From the disk: to hand the browser its content takes too long on a busy machine.
   const directory = await mkdtemp(path.join(tmpdir(), "film-"));
   after(() => rm(directory, { recursive: true }));
   await writeFile(path.join(directory, "film.bin"), buffer);
+  const [follower] = await cluster.followers();
+  const before = await storedChunks(follower);
   await choose(alice, [path.join(directory, "film.bin")]);
   await alice.send("the film");
-  await cluster.kill(await cluster.leader());
+  await expect.poll(() => storedChunks(follower), { timeout: 30_000 }).toBeGreaterThan(before + 1);
+  await cluster.kill(follower);
+  const leader = await cluster.leader();
+  await cluster.kill(leader);
+  assert.ok((await storedChunks(leader)) < before + 24, "the upload had ended before");
+  await session.send("Network.emulateNetworkConditions", { ...line, uploadThroughput: -1 });
   await alice.page.reload();
   const card = bob.message("the film").getByTestId("file-card");
   await card.waitFor({ timeout: 60_000 });
