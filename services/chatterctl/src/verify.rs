@@ -1,4 +1,4 @@
-//! `chatterbox verify`: compares the logs and states of all replicas.
+//! `chatterbox verify`: compares the logs and states of all replicas, and reports missing files.
 //!
 //! Every replica hashes its state right after the same slot, while the cluster continues to work.
 //! The chain at that slot is a hash of the whole log before it. So each replica reads its state
@@ -39,6 +39,7 @@ struct Member {
     name: String,
     address: String,
     compacted_to: u64,
+    unavailable_chunks: u64,
 }
 
 enum Hashed {
@@ -67,6 +68,7 @@ pub(crate) async fn run(args: ClusterArgs, output: &mut Output) -> anyhow::Resul
                 name,
                 address,
                 compacted_to: status.compacted_to,
+                unavailable_chunks: status.unavailable_chunks,
             }),
             Ok(status) => {
                 let role = replica.role.as_str();
@@ -156,6 +158,7 @@ async fn hash(member: &Member, slot: u64) -> Hashed {
             state: found.hash,
             row: row.map_err(|error| format!("{error:#}")),
             differs_from: None,
+            unavailable_chunks: member.unavailable_chunks,
         }))
     };
     request

@@ -28,6 +28,8 @@ pub(crate) struct Files {
     /// Chunks that this replica still has to fetch. Unknown, so very many, before the first check of
     /// the disk.
     missing: AtomicU64,
+    /// Chunks that this replica lacks, and that no other one could supply.
+    unavailable: AtomicU64,
 }
 
 /// What the log has changed since [`repair`] last checked.
@@ -45,6 +47,7 @@ impl Files {
             data: data.to_path_buf(),
             changes: Mutex::default(),
             missing: AtomicU64::new(u64::MAX),
+            unavailable: AtomicU64::new(0),
         }
     }
 
@@ -69,6 +72,10 @@ impl Files {
     /// only without them.
     pub(crate) fn missing(&self) -> u64 {
         self.missing.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn unavailable(&self) -> u64 {
+        self.unavailable.load(Ordering::Relaxed)
     }
 
     /// Whether there is space for more files. They end before the log does, which needs the rest.

@@ -13,6 +13,8 @@ pub(super) struct Compared {
     pub(super) row: Result<Option<Vec<u8>>, String>,
     /// First slot at which its log differs from the reference, once it is known.
     pub(super) differs_from: Option<u64>,
+    /// Chunks of files that it lacks and could not fetch. The states name only their hashes.
+    pub(super) unavailable_chunks: u64,
 }
 
 /// One line of the printed table.
@@ -150,6 +152,10 @@ impl Verdict {
                 Some("DIFFERS: its log and its state have diverged".to_owned())
             }
             Err(why) => Some(format!("DIFFERS: its log cannot be read: {why}")),
+            Ok(_) if one.unavailable_chunks > 0 => Some(format!(
+                "DIFFERS: its files; missing chunks: {}",
+                one.unavailable_chunks
+            )),
             Ok(_) => None,
         }
     }
@@ -175,6 +181,7 @@ mod tests {
             state: vec![state; 32],
             row: Ok(Some(vec![chain; 32])),
             differs_from: None,
+            unavailable_chunks: 0,
         }
     }
 

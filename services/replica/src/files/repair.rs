@@ -174,11 +174,16 @@ impl Repair<'_> {
             let storage = self.storage();
             let is_here = storage.has(file, hash).await.unwrap_or_default()
                 || storage.move_to_bucket(file, hash).await.unwrap_or_default();
-            if !is_here && !self.fetch(file, hash).await {
+            if is_here || self.fetch(file, hash).await {
+                self.unavailable.remove(&(file, hash));
+            } else {
                 self.unavailable.insert((file, hash));
             }
         }
-        self.member.files.missing.store(0, Ordering::Relaxed);
+        let files = &self.member.files;
+        files.missing.store(0, Ordering::Relaxed);
+        let unavailable = self.unavailable.len() as u64;
+        files.unavailable.store(unavailable, Ordering::Relaxed);
     }
 
     /// Asks the other replicas in turn, voters first.

@@ -93,6 +93,7 @@ pub(crate) async fn member(shared: &Shared, member: &Member) -> pb::GetStatusRes
         epoch_ready: status.ready,
         client_epoch: member.cluster.restore_generation(),
         missing_chunks: member.files.missing(),
+        unavailable_chunks: member.files.unavailable(),
         // If the disk does not answer, the log will report why.
         shares_files: member.files.storage.is_shared(),
         no_space_for_files: !member.files.has_space().unwrap_or(true),
