@@ -88,12 +88,13 @@ async fn removes_a_voter_for_good() {
         .await
         .expect("accepted");
     assert_eq!(changed.epoch, 2);
-    cluster.commit(post(alice, "in the second epoch")).await;
     eventually("the removed replica starts again", async || {
         let status = cluster.status(leaves).await;
         (status.node == 0 && !status.voter).then_some(())
     })
     .await;
+    let message = post(alice, "in the second epoch");
+    cluster.commit_among(&[leader, stays], message).await;
     // The removed replica does not vote, so without the other voter nothing is decided.
     cluster.kill(stays);
     eventually("the leader has lost its majority", async || {

@@ -262,9 +262,14 @@ impl Cluster {
 
     /// Waits until all running replicas agree on a leader.
     pub(crate) async fn leader(&self) -> usize {
+        self.leader_of(&self.alive()).await
+    }
+
+    /// Like [`Cluster::leader`], for some replicas only: a removed voter forgets its leader.
+    pub(crate) async fn leader_of(&self, replicas: &[usize]) -> usize {
         eventually("one leader", async || {
             let mut leaders = Vec::new();
-            for index in self.alive() {
+            for &index in replicas {
                 leaders.push(self.status(index).await.leader);
             }
             let first = *leaders.first()?;
@@ -371,8 +376,17 @@ impl Cluster {
 
     /// Sends a command to the leader, again and again, until it is applied.
     pub(crate) async fn commit(&self, command: pb::Command) -> pb::Outcome {
+        self.commit_among(&self.alive(), command).await
+    }
+
+    /// Like [`Cluster::commit`], with the leader that these replicas agree on.
+    pub(crate) async fn commit_among(
+        &self,
+        replicas: &[usize],
+        command: pb::Command,
+    ) -> pb::Outcome {
         eventually("committed", async || {
-            let leader = self.leader().await;
+            let leader = self.leader_of(replicas).await;
             match self.submit(leader, command.clone()).await {
                 Kind::Outcome(outcome) => Some(outcome),
                 Kind::NotAccepted(_) => None,
