@@ -13,6 +13,13 @@ sources=$root/chatterbox-package-test
 export GIT_AUTHOR_DATE=2026-01-01T00:00:00Z GIT_COMMITTER_DATE=2026-01-01T00:00:00Z
 copy_tracked "$sources" Cargo.toml Cargo.lock proto services tests web
 
+# Cargo assumes that files from Git never change, and would reuse our crates as an earlier commit had them.
+commit=$(git -C "$sources" rev-parse HEAD)
+if [ -d "$root/build" ] && ! grep -qsx "$commit" "$root/commit"; then
+    cargo clean --quiet --workspace --release --target-dir "$root/build"
+fi
+print "$commit" >"$root/commit"
+
 # Without optimisation, in a fifth of the time.
 CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_DEBUG=false CARGO_PROFILE_RELEASE_STRIP=symbols \
     cargo install --quiet --locked --git "file://$sources" chatterbox --root "$root" --target-dir "$root/build"
