@@ -23,6 +23,7 @@ mod verify;
 
 mod install;
 mod new_cluster;
+mod reinstate;
 
 pub use crate::queries::files::chunks_of_copy;
 pub use crate::storage::condemned::{condemn, set_aside};
@@ -31,4 +32,5 @@ pub use make::{Chunk, Snapshot, discard, make};
 pub use manifest::Manifest;
 pub use new_cluster::{Access, prepare_for_new_cluster};
 pub use receive::Receiver;
+pub use reinstate::reinstate;
 pub use verify::{Verified, verify};

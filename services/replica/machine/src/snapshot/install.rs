@@ -24,18 +24,18 @@ use crate::storage::{durable, schema};
 /// state is never replaced if it belongs to another program ([`Error::NotOurs`]) or to a later one
 /// ([`Error::NewerFormat`]).
 pub fn install(snapshot: Verified, state: &Path) -> Result<(), Error> {
-    let plan = Plan {
-        snapshot: snapshot.path(),
-        state,
-    };
-    for step in STEPS {
-        step(&plan)?;
-    }
+    replace(snapshot.path(), state)?;
     tracing::info!(
         path = %state.display(), slot = %snapshot.manifest().applied.slot,
         "snapshot installed as the state"
     );
     Ok(())
+}
+
+/// Replaces `state` by a checked file that has no WAL.
+pub(super) fn replace(snapshot: &Path, state: &Path) -> Result<(), Error> {
+    let plan = Plan { snapshot, state };
+    STEPS.iter().try_for_each(|step| step(&plan))
 }
 
 struct Plan<'a> {
@@ -76,7 +76,7 @@ fn detach_wal(state: &Path) -> Result<(), Error> {
 }
 
 /// Copies the WAL into the file and leaves WAL mode, which removes the WAL.
-fn checkpoint_and_close(state: &Path) -> Result<(), Error> {
+pub(super) fn checkpoint_and_close(state: &Path) -> Result<(), Error> {
     require_not_condemned(state)?;
     let failed = |source| Error::sqlite("close", state, source);
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;

@@ -42,10 +42,15 @@ pub(crate) fn require_not_condemned(state: &Path) -> Result<(), Error> {
     })
 }
 
+/// Where [`set_aside`] puts a state.
+pub(crate) fn aside(state: &Path) -> PathBuf {
+    with_suffix(state, ".damaged")
+}
+
 /// Moves a damaged or outdated state (see [`Error::is_replaceable`]) aside for analysis, with its
 /// WAL, and returns the new path. Only the latest one is kept. No process may have the state open.
 pub fn set_aside(state: &Path) -> Result<PathBuf, Error> {
-    let aside = with_suffix(state, ".damaged");
+    let aside = aside(state);
     durable::remove(&aside)?;
     for suffix in SIDE_FILES {
         durable::remove(&with_suffix(&aside, suffix))?;

@@ -164,12 +164,15 @@ fn require_indexed(
         && let Some(room_event::Kind::Message(message)) =
             event_rows::kind_of(row.get_ref("event")?)?
     {
-        let key: (Vec<u8>, i64) = (message.cid, row.get("author")?);
-        let answered: Option<i64> = connection
-            .prepare_cached("SELECT place FROM dedupe WHERE cid = ?1 AND author = ?2")?
-            .query_row(key, |found| found.get(0))
-            .optional()?;
-        if answered != Some(eid) {
+        // The answer is stored under the author of the command, which is not always the author of
+        // the message: a gateway (author 0) sends a reminder, and a bot posts it.
+        let key: (Vec<u8>, i64, i64) = (message.cid, row.get("author")?, eid);
+        let is_answered = connection
+            .prepare_cached(
+                "SELECT 1 FROM dedupe WHERE cid = ?1 AND author IN (?2, 0) AND place = ?3",
+            )?
+            .exists(key)?;
+        if !is_answered {
             return Err(missing("the answer to its command"));
         }
     }

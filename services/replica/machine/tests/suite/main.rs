@@ -64,5 +64,6 @@ mod storage {
     mod format_10;
     mod migrate;
     mod open;
+    mod reinstate;
     mod sqlite;
 }

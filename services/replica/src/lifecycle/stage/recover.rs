@@ -66,6 +66,13 @@ impl Recovered {
         let recovery = match wal.restore(&base) {
             Ok(recovery) => recovery,
             Err(error @ wal::Error::SnapshotNeeded { at_least, .. }) => {
+                drop(machine);
+                if snapshot::reinstate(&state_file(data), at_least)? {
+                    tracing::warn!(
+                        "state.db was moved aside although it is whole; it is used again"
+                    );
+                    return Self::from(wal, data, None);
+                }
                 let why = error.to_string();
                 let wal = Box::new(wal);
                 return Ok(RecoveryOutcome::NeedsSnapshot { wal, at_least, why });

@@ -86,6 +86,10 @@ impl Context<'_> {
             return Ok(Answer::done());
         }
         let bot = self.reminder_bot()?;
+        // The bot can set a reminder like any account, but there is no direct room with oneself.
+        if user == bot {
+            return Ok(Answer::done());
+        }
         let mut people = [user.0, bot.0];
         people.sort_unstable();
         let room = self.direct_room_of(bot, &people)?;

@@ -251,7 +251,8 @@ fn migrates_older_files() {
         drop(machine);
         let machine = Machine::open(fixture.path()).unwrap();
         machine.reader().unwrap().check().unwrap();
-        let mut fresh = Fixture::new().machine;
+        let directory = tempfile::tempdir().unwrap();
+        let mut fresh = Machine::open(directory.path().join("state.db")).unwrap();
         fresh.apply(&log.entries).unwrap();
         assert_eq!(machine.state_hash().unwrap(), fresh.state_hash().unwrap());
         log.batch(vec![
@@ -307,9 +308,9 @@ fn continues_after_a_crash_at_any_moment() {
         .zip(1_000..)
         .map(|(text, cid)| reply(cid, 1, 1, &text, 4));
     log.released_batch(posts.collect());
-    let mut fresh = Fixture::new().machine;
-    fresh.apply(&log.entries).unwrap();
-    let whole = fresh.state_hash().unwrap();
+    let mut fresh = Fixture::new();
+    fresh.machine.apply(&log.entries).unwrap();
+    let whole = fresh.machine.state_hash().unwrap();
 
     let fixture = with_format(&log, 7);
     let wal = |state: &Path| state.with_file_name("state.db-wal");

@@ -9,7 +9,7 @@ pub mod workspace;
 use std::path::PathBuf;
 
 use bytes::Bytes;
-use machine::{AppliedEntry, Machine};
+use machine::{AppliedEntry, CheckCursor, Machine, Reader};
 use paxos::config::Seal;
 use paxos::entry::{Chain, Entry, EntryKind};
 use paxos::ids::{Ballot, Epoch, NodeId, Slot, Timestamp};
@@ -192,6 +192,30 @@ impl Fixture {
             panic!("not refused: {first:?}");
         };
         refusal
+    }
+}
+
+/// Whatever a test has applied, the checks for damage must accept it. A command that broke one of
+/// their rules would make every replica throw its state away.
+impl Drop for Fixture {
+    fn drop(&mut self) {
+        // A test closes the state by putting an empty machine in its place.
+        let is_closed = self.machine.applied().slot == Slot::GENESIS;
+        if !is_closed && !std::thread::panicking() {
+            check_for_damage(&mut self.machine.reader().unwrap()).unwrap();
+        }
+    }
+}
+
+/// Runs the full check and the replica's background check.
+pub fn check_for_damage(reader: &mut Reader) -> Result<(), machine::Error> {
+    reader.check()?;
+    let mut from = CheckCursor::default();
+    loop {
+        from = reader.check_events(from, 1000)?;
+        if from == CheckCursor::default() {
+            return Ok(());
+        }
     }
 }
 

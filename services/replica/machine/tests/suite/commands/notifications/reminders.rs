@@ -2,11 +2,11 @@
 
 use machine::{RoomId, UserId};
 use proto::v1::{
-    AddReminder, Command, DeleteReminder, RefusalCode, SendReminder, SetActive, command::Body,
-    outcome, room_event,
+    AddReminder, Command, DeleteReminder, RefusalCode, SendReminder, SetActive, SetRole,
+    command::Body, outcome, room_event,
 };
 
-use crate::support::{Fixture, command, room_effects, sign_up};
+use crate::support::{Fixture, check_for_damage, command, room_effects, sign_up};
 
 const ANN: u64 = 1;
 const BEN: u64 = 2;
@@ -62,6 +62,57 @@ fn sends_each_reminder_once() {
     fixture.fresh(add(ANN, 0, "again"));
     let again = due(&fixture)[0];
     assert_eq!(send(&mut fixture, again).unwrap().0, room);
+}
+
+/// Ann, Ben, the user who took the name "reminders", and then the bot.
+const BOT: u64 = 4;
+
+/// Has sent one reminder to Ann.
+fn with_bot() -> Fixture {
+    let mut fixture = Fixture::with_people(&["Ann", "Ben", "reminders"]);
+    fixture.fresh(add(ANN, 0, "tea"));
+    let tea = due(&fixture)[0];
+    send(&mut fixture, tea).unwrap();
+    fixture
+}
+
+#[test]
+fn leaves_a_state_that_is_not_damaged() {
+    let fixture = with_bot();
+    check_for_damage(&mut fixture.machine.reader().unwrap()).unwrap();
+}
+
+#[test]
+fn drops_a_reminder_of_the_bot_itself() {
+    let mut fixture = with_bot();
+    fixture.fresh(add(BOT, 0, "myself"));
+    let [own] = due(&fixture)[..] else {
+        panic!("one is due")
+    };
+    assert_eq!(send(&mut fixture, own), None);
+    assert!(due(&fixture).is_empty());
+}
+
+/// The bot posts without the checks of a command of its own, also into a room that it has just made.
+#[test]
+fn sends_whatever_an_owner_has_done_to_the_bot() {
+    let (user, role) = (BOT, proto::v1::Role::Guest.into());
+    let active = false;
+    let changes = [
+        Body::SetRole(SetRole { user, role }),
+        Body::SetActive(SetActive { user, active }),
+    ];
+    for change in changes {
+        let mut fixture = with_bot();
+        let answer = fixture.fresh(|cid| command(cid, ANN, change));
+        assert!(matches!(answer, outcome::Result::Done(_)), "{answer:?}");
+        fixture.fresh(add(BEN, 0, "@Ann @Ben @here"));
+        let reminder = due(&fixture)[0];
+        let body = Body::SendReminder(SendReminder { reminder });
+        let answer = fixture.fresh(|cid| command(cid, 0, body));
+        let is_posted = matches!(answer, outcome::Result::MessagePosted(_));
+        assert!(is_posted, "{answer:?}");
+    }
 }
 
 #[test]

@@ -1,0 +1,61 @@
+//! Takes back a whole state that the release `2925fb2b` has moved aside as damaged.
+//!
+//! That release fails on a reminder of the reminders' own bot, and takes the failure for damage.
+//! All replicas meet the same entry, so all move their state aside. If their logs are compacted, no
+//! replica can rebuild the state or offer a snapshot, and the files aside are its only copies.
+//!
+//! Must hold: no other state returns, because a state that is really damaged would be moved aside
+//! and taken back for ever. Tests: tests/suite/storage/reinstate.rs.
+
+use std::path::Path;
+
+use paxos::ids::Slot;
+
+use crate::snapshot::install;
+use crate::storage::{condemned, damage, durable, open, schema};
+use crate::{CheckCursor, Error};
+
+/// Replaces `state` by the file that was moved aside, if that release did so for this reason, if it
+/// contains the slot `at_least`, and if it passes every check. Returns whether it did. No process
+/// may have the state open.
+pub fn reinstate(state: &Path, at_least: Slot) -> Result<bool, Error> {
+    let aside = condemned::aside(state);
+    if !durable::exists(&aside)? {
+        return Ok(false);
+    }
+    match is_whole(&aside, at_least) {
+        Ok(true) => {}
+        Ok(false) => return Ok(false),
+        Err(error) => {
+            tracing::info!(%error, "the state that was moved aside cannot be taken back");
+            return Ok(false);
+        }
+    }
+    install::checkpoint_and_close(&aside)?;
+    install::replace(&aside, state)?;
+    Ok(true)
+}
+
+fn is_whole(aside: &Path, at_least: Slot) -> Result<bool, Error> {
+    // Only reads, so that a file that stays aside is unchanged for its analysis.
+    let reader = open::open_reader(aside)?;
+    let applied = schema::read_applied(&reader).map_err(|error| error.at("read", aside))?;
+    let has_the_reminder = reader
+        .prepare("SELECT 1 FROM reminders JOIN service_accounts USING (user)")
+        .and_then(|mut statement| statement.exists([]))
+        .map_err(|source| Error::sqlite("read", aside, source))?;
+    if !has_the_reminder || applied.slot < at_least {
+        return Ok(false);
+    }
+    drop(reader);
+    let writer = open::open_writer(aside)?;
+    damage::check_all(&writer, aside)?;
+    let mut from = CheckCursor::default();
+    loop {
+        from = damage::check_rows(&writer, from, u32::MAX)
+            .map_err(|error| error.at("check", aside))?;
+        if from == CheckCursor::default() {
+            return Ok(true);
+        }
+    }
+}

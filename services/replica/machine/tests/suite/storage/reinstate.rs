@@ -1,0 +1,68 @@
+//! Which state that was moved aside is taken back.
+
+use std::path::PathBuf;
+
+use machine::snapshot::{reinstate, set_aside};
+use machine::{Machine, Reader};
+use paxos::ids::Slot;
+use proto::v1::{AddReminder, SendReminder, command::Body};
+use tempfile::TempDir;
+
+use crate::support::{Log, check_for_damage, command, sign_up};
+
+const ANN: u64 = 1;
+const BOT: u64 = 2;
+
+/// A state with a sent reminder and a waiting one of `user`, which is moved aside and replaced by an
+/// empty one. Returns its slot, too.
+fn moved_aside(user: u64) -> (TempDir, PathBuf, Slot) {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("state.db");
+    let add = |cid, user| {
+        let (at_ms, text) = (0, "tea".to_owned());
+        command(cid, user, Body::AddReminder(AddReminder { at_ms, text }))
+    };
+    let mut log = Log::of(vec![vec![sign_up(1, "Ann", 1), add(2, ANN)]]);
+    let mut machine = Machine::open(&path).unwrap();
+    machine.apply(&log.entries).unwrap();
+    let reminder = machine.reader().unwrap().due_reminders(1).unwrap().value[0].reminder;
+    let send = command(3, 0, Body::SendReminder(SendReminder { reminder }));
+    let last = log.batch(vec![send, add(4, user)]);
+    let slot = last.slot;
+    machine.apply(&[last]).unwrap();
+    drop(machine);
+    set_aside(&path).unwrap();
+    drop(Machine::open(&path).unwrap());
+    (directory, path, slot)
+}
+
+#[test]
+fn takes_back_the_state_that_stopped_at_a_reminder_of_the_bot() {
+    let (_directory, path, slot) = moved_aside(BOT);
+    assert!(!reinstate(&path, slot.next()).unwrap(), "it is too old");
+    assert!(reinstate(&path, slot).unwrap());
+    assert_eq!(Machine::open(&path).unwrap().applied().slot, slot);
+    check_for_damage(&mut Reader::open(&path).unwrap()).unwrap();
+    assert!(!reinstate(&path, slot).unwrap(), "nothing is aside");
+}
+
+#[test]
+fn leaves_aside_a_state_that_was_moved_for_another_reason() {
+    let (_directory, path, slot) = moved_aside(ANN);
+    assert!(!reinstate(&path, slot).unwrap());
+    assert_eq!(Machine::open(&path).unwrap().applied().slot, Slot::GENESIS);
+}
+
+#[test]
+fn leaves_aside_a_state_that_is_damaged_as_well() {
+    for damage in [
+        "DELETE FROM dedupe WHERE author = 0",
+        "UPDATE events SET author = author + 1",
+    ] {
+        let (directory, path, slot) = moved_aside(BOT);
+        let aside = rusqlite::Connection::open(directory.path().join("state.db.damaged")).unwrap();
+        aside.execute_batch(damage).unwrap();
+        drop(aside);
+        assert!(!reinstate(&path, slot).unwrap(), "{damage}");
+    }
+}
