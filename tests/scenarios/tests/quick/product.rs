@@ -1,0 +1,16 @@
+//! Integrations, notifications and the audit log over HTTP, on a real replica and a real gateway.
+//!
+//! The tests play the other side themselves: programs, a push service and a mail server, all on
+//! loopback. They move the wall clock instead of waiting for it. To show that something is not sent,
+//! they wait for something that is sent after it.
+
+mod audit_log;
+mod bots;
+mod incoming_webhooks;
+mod mail;
+mod outgoing_webhooks;
+mod push;
+mod reminders;
+mod slash_commands;
+mod support;
+mod tokens;

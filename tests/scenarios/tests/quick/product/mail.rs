@@ -1,0 +1,149 @@
+//! Mails about unread messages go to confirmed addresses, until their owners stop them.
+
+use anyhow::Result;
+use scenarios::client::GENERAL;
+use serde_json::{Value, json};
+
+use super::support::chat::{Chat, PUBLIC_URL};
+use super::support::clock::{DAY_MS, MINUTE_MS};
+use super::support::smtp::MailServer;
+use super::support::user::{NO_BODY, User, status_and_body};
+
+/// Starts with the default times: a mail after 10 minutes, and at most one in 4 hours.
+async fn start() -> Result<(Chat, MailServer)> {
+    let server = MailServer::start().await?;
+    let chat = Chat::start_with(&[
+        ("CHATTERBOX_GATEWAY_SMTP_URL", &server.url),
+        ("CHATTERBOX_GATEWAY_MAIL_FROM", "Chat <chat@example.org>"),
+    ])
+    .await?;
+    Ok((chat, server))
+}
+
+/// Enters the address `NAME@example.org`, and returns the link that confirms it.
+async fn enter_address(chat: &Chat, server: &mut MailServer, user: &User) -> Result<String> {
+    let address = format!("{}@example.org", user.name);
+    user.expect(204, "PUT me/email", json!({"email": address}))
+        .await?;
+    let mail = server.next().await?;
+    assert_eq!([&mail.recipient, mail.header("To")], [&address; 2]);
+    assert_eq!(mail.header("From"), "Chat <chat@example.org>");
+    Ok(chat.local_url(mail.link()?))
+}
+
+/// Presses the button on the page of a link, and returns the status.
+async fn follow(chat: &Chat, link: &str) -> Result<u16> {
+    Ok(chat.gateway.http.post(link).send().await?.status().as_u16())
+}
+
+async fn member_with_address(chat: &Chat, server: &mut MailServer, name: &str) -> Result<User> {
+    let user = chat.member(name).await?;
+    let link = enter_address(chat, server, &user).await?;
+    assert_eq!(follow(chat, &link).await?, 200);
+    Ok(user)
+}
+
+async fn address(user: &User) -> Result<Value> {
+    Ok(user.get("me/notifications").await?["email"].take())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn accepts_an_address_only_through_a_valid_link_that_was_sent_to_it() -> Result<()> {
+    let (mut chat, mut server) = start().await?;
+    let (ann, bob) = (chat.member("ann").await?, chat.member("bob").await?);
+    let (set, other) = ("PUT me/email", json!({"email": "other@example.org"}));
+    ann.expect(400, set, json!({"email": "nobody"})).await?;
+    let bot = chat.bot("Robot").await?;
+    bot.expect(403, set, other.clone()).await?;
+
+    let link = enter_address(&chat, &mut server, &ann).await?;
+    // The chat must not be a way to flood the mailboxes of others.
+    ann.expect(429, set, other).await?;
+    let link_of_bob = enter_address(&chat, &mut server, &bob).await?;
+
+    // Mail filters open every link, so opening one changes nothing.
+    let page = status_and_body(chat.gateway.http.get(&link)).await?;
+    assert!(
+        page.starts_with("200 ") && page.contains("<button>"),
+        "{page}"
+    );
+    let content = link.rsplit_once('.').unwrap_or_default().0;
+    let other_signature = link_of_bob.rsplit_once('.').unwrap_or_default().1;
+    let mixed = format!("{content}.{other_signature}");
+    assert_eq!(follow(&chat, &mixed).await?, 404);
+    assert_eq!(address(&ann).await?, Value::Null);
+
+    chat.clock.advance(29 * DAY_MS)?;
+    assert_eq!(follow(&chat, &link).await?, 200);
+    assert_eq!(address(&ann).await?, "ann@example.org");
+    chat.clock.advance(DAY_MS)?;
+    assert_eq!(follow(&chat, &link_of_bob).await?, 404);
+    assert_eq!(address(&bob).await?, Value::Null);
+    Ok(())
+}
+
+/// The gateway polls every 10 to 12 s on a monotonic timer, which the test cannot move, so all cases
+/// share two polls. A poll visits the accounts in the order of their creation: a mail to one shows
+/// that the earlier ones got none.
+#[tokio::test(flavor = "multi_thread")]
+async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
+    let (mut chat, mut server) = start().await?;
+    let owner = chat.owner.clone();
+    let unconfirmed = chat.member("unconfirmed").await?;
+    enter_address(&chat, &mut server, &unconfirmed).await?;
+    let reader = member_with_address(&chat, &mut server, "reader").await?;
+    let removed = member_with_address(&chat, &mut server, "removed").await?;
+    let deactivated = member_with_address(&chat, &mut server, "deactivated").await?;
+    let online = member_with_address(&chat, &mut server, "online").await?;
+    member_with_address(&chat, &mut server, "later").await?;
+    let ann = member_with_address(&chat, &mut server, "ann").await?;
+    let last = member_with_address(&chat, &mut server, "last").await?;
+    chat.clock.advance(DAY_MS)?;
+
+    let others = "@unconfirmed @reader @removed @deactivated @online hello";
+    let seq = owner.post(GENERAL, others).await?;
+    owner.post(GENERAL, "@ann the **bücher** are here").await?;
+    let read = json!({"t": "read", "room": GENERAL, "seq": seq});
+    reader.over_socket(read).await?;
+    removed.expect(204, "DELETE me/email", NO_BODY).await?;
+    chat.change(deactivated.id, json!({"active": false}))
+        .await?;
+    chat.clock.advance(3 * MINUTE_MS)?;
+    owner.post(GENERAL, "@later hello").await?;
+
+    chat.restart().await?;
+    let mut page = online.connect().await?;
+    chat.clock.advance(7 * MINUTE_MS)?;
+    let mail = server.next().await?;
+    assert_eq!(mail.recipient, "ann@example.org", "{mail:?}");
+    assert_eq!(mail.header("Subject"), "An unread message for you");
+    let stop = mail.link()?;
+    let expected = format!(
+        "#general (1)\n  Olga: @ann the **bücher** are here\n\n\
+         Open the chat: {PUBLIC_URL}/\n\n--\nNo more of these mails: {stop}"
+    );
+    assert_eq!(mail.body.trim_end(), expected);
+    assert_eq!(mail.header("List-Unsubscribe"), format!("<{stop}>"));
+    let one_click = mail.header("List-Unsubscribe-Post");
+    assert_eq!(one_click, "List-Unsubscribe=One-Click");
+
+    page.write(&json!({"t": "away", "away": true})).await?;
+    owner.post(GENERAL, "@ann within four hours").await?;
+    let direct = json!({"t": "direct", "people": [last.id]});
+    let direct = owner.over_socket(direct).await?;
+    owner.post(direct, "one").await?;
+    owner.post(direct, "two").await?;
+    chat.clock.advance(10 * MINUTE_MS)?;
+    assert_eq!(server.next().await?.recipient, "online@example.org");
+    assert_eq!(server.next().await?.recipient, "later@example.org");
+    let mail = server.next().await?;
+    assert_eq!(mail.recipient, "last@example.org", "{mail:?}");
+    assert_eq!(mail.header("Subject"), "2 unread messages for you");
+    let quoted = "Direct messages (2)\n  Olga: one\n  Olga: two\n";
+    assert!(mail.body.starts_with(quoted), "{mail:?}");
+
+    assert_eq!(follow(&chat, &chat.local_url(stop)).await?, 200);
+    assert_eq!(address(&ann).await?, Value::Null);
+    assert_eq!(address(&last).await?, "last@example.org");
+    Ok(())
+}

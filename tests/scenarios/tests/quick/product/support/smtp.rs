@@ -1,0 +1,113 @@
+//! A mail server on loopback that accepts every mail and hands it to the test.
+
+use anyhow::{Context as _, Result};
+use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::mpsc;
+use tokio::time::timeout;
+
+use super::wait::TIMEOUT;
+
+/// More mails than any test leaves unread.
+const WAITING_MAX: usize = 64;
+
+/// Runs until the runtime of the test ends.
+pub(crate) struct MailServer {
+    /// `smtp://127.0.0.1:port`.
+    pub(crate) url: String,
+    /// The recipient of the envelope, and the undecoded mail.
+    mails: mpsc::Receiver<(String, String)>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Mail {
+    /// The recipient of the envelope.
+    pub(crate) recipient: String,
+    /// Decoded, with `\n` at the end of a line.
+    pub(crate) body: String,
+    /// One header per line.
+    headers: String,
+}
+
+impl MailServer {
+    pub(crate) async fn start() -> Result<Self> {
+        let listener = TcpListener::bind("127.0.0.1:0").await?;
+        let url = format!("smtp://{}", listener.local_addr()?);
+        let (sender, mails) = mpsc::channel(WAITING_MAX);
+        tokio::spawn(async move {
+            while let Ok((stream, _)) = listener.accept().await {
+                tokio::spawn(serve(stream, sender.clone()));
+            }
+        });
+        Ok(Self { url, mails })
+    }
+
+    pub(crate) async fn next(&mut self) -> Result<Mail> {
+        let mail = timeout(TIMEOUT, self.mails.recv()).await;
+        let (recipient, text) = mail.ok().flatten().context("no mail has arrived")?;
+        let (headers, body) = text.split_once("\n\n").context("a body")?;
+        let mut mail = Mail {
+            recipient,
+            body: body.to_owned(),
+            headers: headers.replace("\n ", " "),
+        };
+        if mail.header("Content-Transfer-Encoding") == "quoted-printable" {
+            mail.body = decode_quoted_printable(body)?;
+        }
+        Ok(mail)
+    }
+}
+
+impl Mail {
+    /// Empty if the mail has no such header.
+    pub(crate) fn header(&self, name: &str) -> &str {
+        let mut lines = self.headers.lines();
+        let value = lines.find_map(|line| line.strip_prefix(name)?.strip_prefix(':'));
+        value.unwrap_or_default().trim()
+    }
+
+    /// The last link in the body.
+    pub(crate) fn link(&self) -> Result<&str> {
+        let mut words = self.body.split_whitespace();
+        words
+            .rfind(|word| word.starts_with("http"))
+            .context("a link")
+    }
+}
+
+async fn serve(stream: TcpStream, mails: mpsc::Sender<(String, String)>) -> Result<()> {
+    let (reader, mut writer) = stream.into_split();
+    let mut lines = BufReader::new(reader).lines();
+    let mut recipient = String::new();
+    writer.write_all(b"220 test\r\n").await?;
+    while let Some(command) = lines.next_line().await? {
+        if let Some(address) = command.strip_prefix("RCPT TO:") {
+            address.trim_matches(['<', '>']).clone_into(&mut recipient);
+        } else if command == "DATA" {
+            writer.write_all(b"354 continue\r\n").await?;
+            let mut text = String::new();
+            while let Some(line) = lines.next_line().await?.filter(|line| line != ".") {
+                // The client doubles a dot at the beginning of a line.
+                text.push_str(line.strip_prefix('.').unwrap_or(&line));
+                text.push('\n');
+            }
+            mails.send((recipient.clone(), text)).await?;
+        } else if command == "QUIT" {
+            return Ok(writer.write_all(b"221 bye\r\n").await?);
+        }
+        writer.write_all(b"250 ok\r\n").await?;
+    }
+    Ok(())
+}
+
+fn decode_quoted_printable(text: &str) -> Result<String> {
+    let text = text.replace("=\n", "");
+    let mut parts = text.split('=');
+    let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
+    for part in parts {
+        let (digits, rest) = part.split_at_checked(2).context("two digits after =")?;
+        bytes.push(u8::from_str_radix(digits, 16)?);
+        bytes.extend_from_slice(rest.as_bytes());
+    }
+    Ok(String::from_utf8(bytes)?)
+}
