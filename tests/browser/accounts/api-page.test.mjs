@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { expect } from "../src/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { cluster, users } = await setUp({ cluster: { replicas: 1 }, users: ["ann"] });
+const { cluster, users } = await setUp({ users: ["ann"] });
 const [ann] = users;
 
 test("sends a request as the person who is signed in", async () => {

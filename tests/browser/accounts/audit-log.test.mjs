@@ -11,7 +11,7 @@ import { setUp } from "../src/setup.mjs";
 const SECTIONS = ["people", "invitations", "rooms", "hooks", "bots", "storage", "audit", "settings"];
 const SIZES = { phone: [360, 740], desktop: [1280, 800] };
 
-const { users } = await setUp({ cluster: { replicas: 1 }, users: ["Olga", "Ada", "=1+1"] });
+const { users } = await setUp({ users: ["Olga", "Ada", "=1+1"] });
 const [olga, ada] = users;
 
 const entries = olga.id("audit-entry");

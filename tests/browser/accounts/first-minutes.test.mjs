@@ -13,7 +13,7 @@ import { setUp } from "../src/setup.mjs";
 const TEAM = "Harbour Studio";
 const { defaultBrowserType: _, ...phone } = devices["Pixel 7"];
 
-const { browser, cluster, users } = await setUp({ cluster: { replicas: 1 } });
+const { browser, cluster, users } = await setUp();
 let nora;
 let link;
 
@@ -37,7 +37,6 @@ test("welcomes the owner with the first steps, and ticks each when it is done", 
   users.push(nora);
   nora.name = "Nora";
   await nora.id("sign-up-lead").filter({ hasText: "this will be your chat" }).waitFor();
-  await nora.screenshot("first-sign-up");
   await nora.id("sign-up-name").fill("Nora");
   // What is missing is said at its field, and the name stays.
   await nora.id("sign-up-submit").click();
@@ -47,7 +46,6 @@ test("welcomes the owner with the first steps, and ticks each when it is done", 
   await nora.id("sign-up-submit").click();
 
   await nora.id("welcome").filter({ hasText: "Welcome, Nora" }).waitFor();
-  await nora.screenshot("first-welcome");
   assert.deepEqual(await findings(nora.page), []);
   assert.equal(await clicks(nora, "welcome-copy"), 1);
   await nora.id("toast").filter({ hasText: "Link copied" }).waitFor();
@@ -80,12 +78,10 @@ test("shows the same invitation link when the dialog opens, ready to copy", asyn
   await nora.id("invitation-copy").filter({ hasText: "Copied" }).waitFor();
   assert.equal(await clipboard(nora), link);
   await nora.page.getByRole("dialog").getByText("only works on this computer").waitFor();
-  await nora.screenshot("first-invite");
   assert.deepEqual(await findings(nora.page), []);
   await clicks(nora, "invitation-change");
   await nora.id("invitations").locator("li").first().waitFor();
   await expect(nora.id("invitations").locator("li")).toHaveCount(1);
-  await nora.screenshot("first-invite-more");
   await nora.page.keyboard.press("Escape");
 });
 
@@ -95,7 +91,6 @@ test("leads a colleague on a phone from the link to the first message", async ()
   Object.assign(lea, { name: "Lea", has_touch: true });
   await lea.id("team").filter({ hasText: TEAM }).waitFor();
   await lea.page.getByRole("heading", { name: "Join your team's chat" }).waitFor();
-  await lea.screenshot("first-join");
   assert.deepEqual(await findings(lea.page), []);
   await lea.id("sign-up-name").fill("Lea");
   await lea.id("sign-up-password").fill(PASSWORD);
@@ -105,6 +100,5 @@ test("leads a colleague on a phone from the link to the first message", async ()
   await lea.id("composer").fill("Hi Nora");
   await clicks(lea, "send");
   await nora.sees("Hi Nora");
-  await lea.screenshot("first-room");
   await expect(lea.id("welcome")).toHaveCount(0);
 });

@@ -8,7 +8,7 @@ import { setUp } from "../src/setup.mjs";
 
 const ROWS_MAX = 100;
 
-const { users } = await setUp({ cluster: { replicas: 1 }, users: ["Olga"] });
+const { users } = await setUp({ users: ["Olga"] });
 const [olga] = users;
 
 test("shows the best matches, and how many there are besides", async () => {

@@ -3,9 +3,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { expect } from "../src/expect.mjs";
+import { sendAll } from "../src/requests.mjs";
+import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { cluster, users } = await setUp({ users: ["Ada", "Bob"] });
+const { cluster, users } = await setUp({ cluster: { replicas: 3 }, users: ["Ada", "Bob"] });
 const [ada, bob] = users;
 
 /** A UUIDv7, as requests need it. */
@@ -17,9 +20,17 @@ function newCid() {
 
 const beside_name = (reader) => reader.page.locator('[data-testid="message"] .user-status');
 
+/** A page gets the changes of users whom it watches. Ada's presence proves that Bob's page does. */
+async function showAdaToBob(text) {
+  await sendAll(ada, "general", [text]);
+  await bob.sees(text);
+  await bob.id("room-members").click();
+  await bob.page.locator('[data-person="Ada"] [data-presence="online"]').waitFor();
+  await bob.page.keyboard.press("Escape");
+}
+
 test("shows a status to others at once, also after the leader was killed", async () => {
-  await ada.send("back on Monday");
-  await bob.sees("back on Monday");
+  await showAdaToBob("back on Monday");
   await ada.id("account").click();
   await ada.id("status-emoji").fill("🌴");
   await ada.id("status-text").fill("On holiday");
@@ -31,13 +42,19 @@ test("shows a status to others at once, also after the leader was killed", async
 });
 
 test("hides a status when it ends", async () => {
+  await bob.page.clock.install();
+  await showAdaToBob("out for lunch");
   const headers = { "content-type": "application/json", origin: cluster.url };
-  const status = { emoji: "🚲", text: "Lunch", until_ms: Date.now() + 8_000 };
+  const status = { emoji: "🚲", text: "Lunch", until_ms: Date.now() + 30_000 };
   const answer = await ada.page.request.patch(`${cluster.url}/api/v1/me`, {
     headers,
     data: { cid: newCid(), status },
   });
   assert.equal(answer.status(), 204);
-  await beside_name(bob).getByText("Lunch").waitFor();
-  await beside_name(bob).getByText("Lunch").waitFor({ state: "detached" });
+  const lunch = beside_name(bob).getByText("Lunch");
+  await lunch.first().waitFor();
+  // The page sets its timer in an effect, after the status is painted.
+  await settle(bob.page);
+  await bob.page.clock.fastForward(31_000);
+  await expect(lunch).toHaveCount(0);
 });

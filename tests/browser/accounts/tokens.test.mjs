@@ -2,15 +2,14 @@
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import path from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
 
+import { CHATTERBOX } from "../src/cluster.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { cluster, users } = await setUp({ cluster: { replicas: 1 }, users: ["ann"] });
+const { cluster, users } = await setUp({ users: ["ann"] });
 const [ann] = users;
-const program = path.resolve(import.meta.dirname, "../../../target/debug/chatterctl");
 
 async function status(token, method, route, body) {
   const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
@@ -21,7 +20,7 @@ async function status(token, method, route, body) {
 /** Returns the exit status. */
 async function send(token, args, input = "") {
   const env = { ...process.env, CHATTERBOX_TOKEN: token, CHATTERBOX_URL: cluster.url };
-  const sending = promisify(execFile)(program, ["send", ...args], { env });
+  const sending = promisify(execFile)(CHATTERBOX, ["send", ...args], { env });
   // A program that refuses its arguments may end before it is given its input.
   sending.child.stdin.on("error", () => {}).end(input);
   return sending.then(

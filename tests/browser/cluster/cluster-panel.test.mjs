@@ -4,9 +4,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { expect } from "../src/expect.mjs";
+import { PASSWORD, Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { cluster, users } = await setUp({ users: ["alice"] });
+const { browser, cluster, users } = await setUp({ cluster: { replicas: 3 }, users: ["alice"] });
 const [alice] = users;
 
 const row = (name) => alice.page.locator(`[data-testid="replica"][data-node="${name.slice(1)}"]`);
@@ -23,24 +24,46 @@ async function openDetailsOfLastMessage() {
   await alice.id("menu-xray").press("Enter");
 }
 
-test("polls at most four times per second, and only while the panel is open", async () => {
-  const polls = [];
-  alice.page.on("request", (request) => {
-    if (request.url().endsWith("/api/v1/cluster")) polls.push(Date.now());
+test("polls at most four times per second, and only while the panel is open", async (t) => {
+  // A page of its own, because the clock of a page cannot be given back.
+  const watcher = await Person.signIn(browser, cluster, "alice", PASSWORD);
+  t.after(() => watcher.close());
+  const { page } = watcher;
+  await watcher.id("composer").waitFor();
+  await page.clock.install();
+  await page.reload();
+  await watcher.id("composer").waitFor();
+  await page.evaluate(() => {
+    const { fetch } = globalThis;
+    globalThis.polls = [];
+    globalThis.fetch = (address, options) => {
+      const response = fetch(address, options);
+      if (String(address).endsWith("api/v1/cluster"))
+        globalThis.polls.push(response.then((one) => one.clone().text()));
+      return response;
+    };
   });
-  await alice.page.waitForTimeout(1_500);
-  assert.equal(polls.length, 0);
-  await openPanel();
-  const began = Date.now();
-  await alice.page.waitForTimeout(3_000);
-  const seconds = (Date.now() - began) / 1_000;
-  assert.ok(polls.length >= 2, `${polls.length} times in ${seconds} s`);
-  assert.ok(polls.length <= 4 * seconds + 1, `${polls.length} times in ${seconds} s`);
-  await alice.page.keyboard.press("Escape");
-  await alice.page.waitForTimeout(300);
-  const count = polls.length;
-  await alice.page.waitForTimeout(1_500);
-  assert.equal(polls.length, count);
+  const polls = () => page.evaluate(async () => (await Promise.all(globalThis.polls)).length);
+  // The page skips a poll while another one is under way, so each step waits for the responses.
+  const pollsDuring = async (duration_ms) => {
+    const before = await polls();
+    for (let passed_ms = 0; passed_ms < duration_ms; passed_ms += 100) {
+      await page.clock.runFor(100);
+      await polls();
+    }
+    return (await polls()) - before;
+  };
+  await pollsDuring(1_500);
+  assert.equal(await polls(), 0);
+  await watcher.id("safety-details").click();
+  await watcher.id("replica").first().waitFor();
+  await page.clock.pauseAt((await page.evaluate(() => Date.now())) + 10_000);
+  const count = await pollsDuring(3_000);
+  assert.ok(count >= 2 && count <= 12, `${count} times in 3 s`);
+  await page.keyboard.press("Escape");
+  await watcher.id("replica").first().waitFor({ state: "detached" });
+  await pollsDuring(300);
+  assert.equal(await pollsDuring(1_500), 0);
 });
 
 test("shows the state of each replica and the commit latency of the user's messages", async () => {
@@ -67,7 +90,6 @@ test("shows the state of each replica and the commit latency of the user's messa
   );
   await expect(alice.id("commit-latency").locator(".sparkline path")).toHaveCount(1);
   await alice.id("cluster-timeline").locator('[data-what="elected"]').first().waitFor();
-  await alice.screenshot("cluster-panel");
   await alice.page.keyboard.press("Escape");
 });
 
@@ -81,7 +103,6 @@ test("shows a replica that hangs while the panel is open", async () => {
   await summary.filter({ hasText: "2 of 3 servers up · no more can fail" }).waitFor();
   await summary.filter({ hasText: "If another server fails, sending pauses" }).waitFor();
   await alice.id("cluster-timeline").filter({ hasText: `${hanging} has not responded` }).waitFor();
-  await alice.screenshot("cluster-panel-silent");
   await cluster.resume(hanging);
   await summary.filter({ hasText: "3 of 3 servers" }).waitFor({ timeout: 20_000 });
   await alice.page.keyboard.press("Escape");
@@ -99,7 +120,6 @@ test("shows the slot, the latency and the replicas of a message", async () => {
   await details.filter({ hasText: "Visible onr1, r2, r3" }).waitFor();
   await details.filter({ hasText: "Stored onr1, r2, r3" }).waitFor();
   await expect(details).toHaveText(/Ballot\d+\.\d+, proposed by r[123]/);
-  await alice.screenshot("xray");
   await alice.page.keyboard.press("Escape");
   await details.waitFor({ state: "detached" });
   // Only the page that sent the message knows its latency.
@@ -123,7 +143,6 @@ test("shows which replicas accepted a message, and which one does not answer", a
   await details.filter({ hasText: `Stored on${others}` }).waitFor();
   await details.filter({ hasText: `Visible on${others}` }).waitFor();
   await details.filter({ hasText: `Not responding${hanging}` }).waitFor();
-  await alice.screenshot("xray-silent");
   await alice.page.keyboard.press("Escape");
   await cluster.resume(hanging);
   await alice.sees("while one hangs");

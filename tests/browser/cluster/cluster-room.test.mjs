@@ -7,7 +7,10 @@ import { before, test } from "node:test";
 import { expect } from "../src/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { cluster, users } = await setUp({ users: ["alice", ["bob", { locale: "de-DE" }]] });
+const { cluster, users } = await setUp({
+  cluster: { replicas: 3 },
+  users: ["alice", ["bob", { locale: "de-DE" }]],
+});
 const [alice, bob] = users;
 
 before(async () => {
@@ -76,7 +79,6 @@ test("reports a new leader and the number of replicas, without an unread count",
   for (const person of [alice, bob]) await seesReplicas(person, 3);
   await expect(bob.page.locator('[data-unread="true"]')).toHaveCount(0);
   await expect(bob.page, "the title shows no unread count").not.toHaveTitle(/\(/);
-  await alice.screenshot("room-elected");
 });
 
 test("reports a replica that hangs and recovers, in each language", async () => {
@@ -86,8 +88,6 @@ test("reports a replica that hangs and recovers, in each language", async () => 
   await seesReplicas(alice, 2);
   await seesEvent(alice, "silent", `${hanging} has not responded for 2`);
   await seesEvent(bob, "silent", `${hanging} antwortet seit 2`);
-  await alice.screenshot("room-silent");
-  await bob.screenshot("room-silent");
   await cluster.resume(hanging);
   await seesEvent(alice, "heard", `${hanging} is back`);
   await seesEvent(bob, "heard", `${hanging} ist`);
@@ -98,7 +98,6 @@ test("reports a replica that hangs and recovers, in each language", async () => 
     assert.match(since.find(({ what }) => what === "heard").text, /is back after [\d.]+ s$/);
   }
   await seesReplicas(bob, 3);
-  await bob.screenshot("room-heard");
 });
 
 test("reports that a standby has replaced a voter", async () => {
@@ -120,14 +119,17 @@ test("reports that a standby has replaced a voter", async () => {
   await bob.enter("general");
   await bob.sees("after the replacement");
   for (const person of [alice, bob]) await person.enter("cluster");
-  await alice.screenshot("room-replaced");
 });
 
 test("has shown all events to both users, without reloading the page", async () => {
-  const [hers, his] = [await systemMessages(alice), await systemMessages(bob)];
-  const seqs = hers.map((message) => message.seq);
-  assert.deepEqual(his.map((message) => message.seq), seqs);
-  assert.deepEqual(seqs, seqs.map((_, index) => index + 1), "each event once, from the first on");
+  for (const person of [alice, bob]) await seesEvent(person, "voters", "");
+  // An event may reach one user before the other.
+  await expect(async () => {
+    const [hers, his] = [await systemMessages(alice), await systemMessages(bob)];
+    const seqs = hers.map((message) => message.seq);
+    assert.deepEqual(his.map((message) => message.seq), seqs);
+    assert.deepEqual(seqs, seqs.map((_, index) => index + 1), "each event once, from the first on");
+  }).toPass({ timeout: 15_000 });
   for (const { name, page } of [alice, bob])
     assert.ok(await page.evaluate(() => globalThis.is_first_load), `${name}'s page was reloaded`);
 });

@@ -8,7 +8,7 @@ import { expect } from "../src/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { cluster, users } = await setUp({
-  cluster: { env: { CHATTERBOX_REPLICA_DEMO: "true", CHATTERBOX_GATEWAY_DEMO: "true" } },
+  cluster: { replicas: 3, env: { CHATTERBOX_REPLICA_DEMO: "true", CHATTERBOX_GATEWAY_DEMO: "true" } },
   users: ["owner", "member"],
 });
 const [owner, member] = users;
@@ -39,7 +39,6 @@ test("allows fault injection to an owner, but not to a member", async () => {
   });
   assert.equal(status, 403);
   assert.deepEqual(await findings(owner.page), []);
-  await owner.screenshot("demo-buttons");
 });
 
 test("shows a paused replica as down until it continues", async () => {

@@ -8,12 +8,10 @@ import { devices } from "@playwright/test";
 
 import { expect } from "../src/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
+import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { browser, cluster, users } = await setUp({
-  cluster: { replicas: 1 },
-  users: ["alice", "Bén Baker", "Carla"],
-});
+const { browser, cluster, users } = await setUp({ users: ["alice", "Bén Baker", "Carla"] });
 const [alice, ben, carla] = users;
 const press = (keys) => alice.page.keyboard.press(keys);
 const offered = (name) => alice.id("completion").locator(`[data-name="${name}"]`);
@@ -47,7 +45,6 @@ test("sends a text that only looks like a command", async () => {
 test("offers the commands, and chooses one with the keyboard", async () => {
   await alice.id("composer").pressSequentially("/");
   await offered("topic").waitFor();
-  await alice.screenshot("commands");
   await alice.id("composer").pressSequentially("SH");
   await offered("topic").waitFor({ state: "detached" });
   await press("Tab");
@@ -192,7 +189,7 @@ test("offers the commands on a phone, by touch", async () => {
   await dora.id("composer").pressSequentially("/");
   const option = dora.id("completion").locator('[data-name="me"]');
   await option.waitFor();
-  await dora.screenshot("commands");
+  await settle(dora.page);
   const { width, height } = dora.page.viewportSize();
   const box = await dora.id("completion").boundingBox();
   assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height);

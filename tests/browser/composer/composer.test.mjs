@@ -23,7 +23,6 @@ async function type(person, keys) {
 test("suggests people for @, rooms for # and emoji for :, accepted by Tab or Enter", async () => {
   await type(alice, "hello @ba");
   await alice.id("completion").locator('[data-name="Bob Baker"]').waitFor();
-  await alice.screenshot("completion");
   await alice.page.keyboard.press("Tab");
   await expect(alice.id("composer")).toHaveValue("hello @Bob Baker ");
 

@@ -5,9 +5,10 @@ import assert from "node:assert/strict";
 import { before, beforeEach, test } from "node:test";
 
 import { expect } from "../src/expect.mjs";
+import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { users } = await setUp({ cluster: { replicas: 1 }, users: ["alice"] });
+const { users } = await setUp({ users: ["alice"] });
 const [alice] = users;
 
 before(async () => {
@@ -130,7 +131,7 @@ test("opens the menu of a message with Enter, and runs its actions by keyboard",
   await row("three").focus();
   await press("Enter");
   await alice.id("message-menu").filter({ hasText: "We meet at three" }).waitFor();
-  await alice.screenshot("message-menu");
+  await settle(alice.page);
   // Letters are no shortcuts in the menu either.
   await type("rex+");
   await alice.id("message-menu").waitFor();
@@ -175,7 +176,7 @@ test("deletes a message only after an explicit confirmation", async () => {
   await row("to be kept").getByTestId("action-more").click();
   await alice.id("menu-delete").dblclick();
   await confirmation.waitFor();
-  await alice.screenshot("delete-message");
+  await settle(alice.page);
   await press("Enter");
   await confirmation.waitFor({ state: "detached" });
   await alice.act("to be kept", "delete");

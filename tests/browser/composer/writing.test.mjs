@@ -7,12 +7,10 @@ import { devices } from "@playwright/test";
 
 import { expect } from "../src/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
+import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { browser, cluster, users } = await setUp({
-  cluster: { replicas: 1 },
-  users: ["alice", "Bén Baker"],
-});
+const { browser, cluster, users } = await setUp({ users: ["alice", "Bén Baker"] });
 const [alice, ben] = users;
 const press = (keys) => alice.page.keyboard.press(keys);
 const offered = (name) => alice.id("completion").locator(`[data-name="${name}"]`);
@@ -20,6 +18,12 @@ const offered = (name) => alice.id("completion").locator(`[data-name="${name}"]`
 before(async () => {
   await ben.send("Who is there?");
   await alice.sees("Who is there?");
+  // The emoji and the members are loaded on demand, and only then can they take an Enter away.
+  for (const [typed, name] of [[":tad", "tada"], ["@ali", "alice"]]) {
+    await alice.id("composer").fill("");
+    await alice.id("composer").pressSequentially(typed);
+    await offered(name).waitFor();
+  }
 });
 
 beforeEach(async () => {
@@ -29,8 +33,7 @@ beforeEach(async () => {
 
 async function sends(typed, wanted = typed) {
   await alice.id("composer").pressSequentially(typed, { delay: 10 });
-  // The list of suggestions is loaded.
-  await alice.page.waitForTimeout(300);
+  await settle(alice.page);
   await press("Enter");
   await alice.page.waitForFunction(
     (last) =>
@@ -182,7 +185,6 @@ test("starts a new line with Enter on a phone, and sends by the arrow", async ()
   await carl.page.keyboard.press("Enter");
   await carl.id("composer").pressSequentially("milk");
   await expect(carl.id("composer")).toHaveValue("List:\nmilk");
-  await carl.screenshot("composer");
   const { width, height } = await carl.id("send").boundingBox();
   assert.ok(Math.min(width, height) >= 44);
   await carl.id("send").tap();

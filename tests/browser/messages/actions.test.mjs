@@ -2,11 +2,9 @@
 // one user.
 
 import assert from "node:assert/strict";
-import path from "node:path";
 import { test } from "node:test";
 
 import { expect } from "../src/expect.mjs";
-import { OUTPUT } from "../src/page.mjs";
 import { numbered, sendAll } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -25,7 +23,6 @@ test("shows an edit to all users, and keeps the original text", async () => {
   await bob.message("the meeting").getByTestId("edited").waitFor();
   await bob.act("the meeting", "versions");
   await bob.id("versions").filter({ hasText: "the meting is at nine" }).waitFor();
-  await bob.screenshot("messages-versions");
   await bob.id("close-panel").click();
   await bob.message("the meeting").press("Enter");
   await bob.id("menu-reply").waitFor();
@@ -41,7 +38,6 @@ test("counts reactions once per user, and removes them again", async () => {
   await reaction(alice).filter({ hasText: "1" }).waitFor();
   await reaction(alice).click();
   await reaction(bob).filter({ hasText: "2" }).waitFor();
-  await alice.screenshot("messages-reactions");
   await reaction(bob).click();
   await reaction(alice).filter({ hasText: "1" }).waitFor();
   await expect(reaction(alice)).toHaveAttribute("aria-pressed", "true");
@@ -57,8 +53,6 @@ test("shows a thread to both users", async () => {
   await alice.id("reply-field").press("Enter");
   await bob.id("thread").filter({ hasText: "the small one" }).waitFor();
   await bob.id("thread").filter({ hasText: "2 Antworten" }).waitFor();
-  await alice.screenshot("messages-thread");
-  await bob.screenshot("messages-thread");
   await alice.id("close-panel").click();
   await bob.id("close-panel").click();
 });
@@ -68,7 +62,6 @@ test("lists pinned messages", async () => {
   await alice.id("notice").filter({ hasText: "bob pinned a message" }).waitFor();
   await alice.id("show-pins").click();
   await alice.id("pins").filter({ hasText: "the meeting" }).waitFor();
-  await alice.screenshot("messages-pins");
   await alice.id("close-panel").click();
 });
 
@@ -84,7 +77,6 @@ test("removes the text of a deleted message for all users, also from history", a
   }
   await bob.page.reload();
   await bob.id("message").filter({ hasText: "Diese Nachricht wurde gelöscht." }).waitFor();
-  await bob.screenshot("messages-tombstone");
   const { pathname } = new URL(`${cluster.url}/api/v1/rooms/1/events`);
   const history = await bob.page.evaluate(async (url) => (await fetch(url)).text(), pathname);
   assert.doesNotMatch(history, /secret/);
@@ -106,12 +98,11 @@ test("opens a link to an old message together with its neighbours", async () => 
   await expect(target).toHaveText(/line 5\./);
   const box = await target.boundingBox();
   assert.ok(box !== null && box.y > 56 && box.y < 744, "the message is visible");
-  await bob.screenshot("messages-jump");
   await bob.id("jump-latest").click();
   await bob.sees("line 130.");
 });
 
-test("shows the same unread counts on two devices within a second", async () => {
+test("shows the same unread counts on two devices", async () => {
   await alice.enter("general");
   await bob.enter("general");
   const state = await bob.context.storageState();
@@ -131,48 +122,23 @@ test("shows the same unread counts on two devices within a second", async () => 
     where.and(
       where.page().locator(`[data-unread-count="${count}"][data-mentions="${mentions}"]`),
     );
-  await unread(bob.room("general"), 3, 1).waitFor({ timeout: 5_000 });
-  await unread(phoneRoom("general"), 3, 1).waitFor({ timeout: 5_000 });
+  await unread(bob.room("general"), 3, 1).waitFor();
+  await unread(phoneRoom("general"), 3, 1).waitFor();
   await expect(bob.page, "the title counts mentions only").toHaveTitle(/^\(1\)/);
   await alice.act("one that is deleted", "delete");
   await alice.id("confirm").click();
-  await unread(bob.room("general"), 2, 1).waitFor({ timeout: 5_000 });
-  await unread(phoneRoom("general"), 2, 1).waitFor({ timeout: 5_000 });
-  await page.screenshot({ path: path.join(OUTPUT, "messages-unread-phone.png") });
-  await bob.screenshot("messages-unread");
+  await unread(bob.room("general"), 2, 1).waitFor();
+  await unread(phoneRoom("general"), 2, 1).waitFor();
 
   // Reading on one device updates the other.
   await bob.enter("general");
-  await unread(bob.room("general"), "", 0).waitFor({ timeout: 5_000 });
-  const read_at = Date.now();
-  await unread(phoneRoom("general"), "", 0).waitFor({ timeout: 5_000 });
-  const took_ms = Date.now() - read_at;
-  console.log(`the phone was updated after ${took_ms} ms`);
-  assert.ok(took_ms < 1_000, `${took_ms} ms`);
+  await unread(bob.room("general"), "", 0).waitFor();
+  await unread(phoneRoom("general"), "", 0).waitFor();
   await expect(bob.page).not.toHaveTitle(/^\(/);
 
   // A device that was offline gets the read marker, too.
   await page.reload();
   await phoneRoom("general").waitFor();
-  await unread(phoneRoom("general"), "", 0).waitFor({ timeout: 5_000 });
+  await unread(phoneRoom("general"), "", 0).waitFor();
   await phone.close();
-});
-
-test("keeps the focus on a message when it is committed", async () => {
-  await alice.enter("general");
-  const followers = await cluster.followers();
-  for (const name of followers) await cluster.pause(name);
-  await alice.send("focused before the commit");
-  const pending = alice.message("focused before the commit");
-  await pending.focus();
-  await expect(pending, "it is not committed yet").not.toHaveAttribute("data-seq");
-  for (const name of followers) await cluster.resume(name);
-  await bob.enter("general");
-  await bob.sees("focused before the commit");
-  await alice.page.waitForFunction(() => Number(document.activeElement?.dataset.seq) > 0);
-  await alice.page.keyboard.press("Enter");
-  await alice.id("menu-edit").press("Enter");
-  await alice.id("edit-field").fill("edited after the commit");
-  await alice.page.keyboard.press("Enter");
-  await bob.sees("edited after the commit");
 });

@@ -10,7 +10,10 @@ import { after, test } from "node:test";
 import { expect } from "../src/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { cluster, users } = await setUp({ users: ["alice", ["bob", { locale: "de-DE" }]] });
+const { cluster, users } = await setUp({
+  cluster: { replicas: 3 },
+  users: ["alice", ["bob", { locale: "de-DE" }]],
+});
 const [alice, bob] = users;
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -74,7 +77,6 @@ test("sends a chosen, a pasted and a dropped file in one message", async () => {
   await offer(alice, "paste", pasted);
   await offer(alice, "drop", { name: "data.zip", mimeType: "", buffer: Buffer.from("PK\x03\x04 and more") });
   await uploaded(alice, 3);
-  await alice.screenshot("files-composer");
   await alice.send("three files");
   await expect(alice.id("attachment")).toHaveCount(0);
   const message = bob.message("three files");
@@ -86,7 +88,6 @@ test("sends a chosen, a pasted and a dropped file in one message", async () => {
   const box = await image.boundingBox();
   assert.ok(Math.abs(box.width / box.height - 2) < 0.05, JSON.stringify(box));
   await image.locator("img").evaluate((element) => element.decode());
-  await bob.screenshot("files-message");
 });
 
 test("shows pictures at full size, and the next one with a key", async () => {
@@ -101,7 +102,6 @@ test("shows pictures at full size, and the next one with a key", async () => {
   await viewer.waitFor();
   await bob.page.keyboard.press("ArrowRight");
   await viewer.getByText("second.png").waitFor();
-  await bob.screenshot("files-viewer");
   await bob.page.keyboard.press("Escape");
   await viewer.waitFor({ state: "detached" });
 });
@@ -131,7 +131,6 @@ test("lists the room's files, and finds them by name", async () => {
   await panel.getByTestId("panel-message").nth(1).waitFor();
   await expect(panel.getByTestId("file-image").first()).toHaveAttribute("data-name", "photo.png");
   await panel.getByTestId("file-card").filter({ hasText: "data.zip" }).waitFor();
-  await bob.screenshot("files-panel");
   await bob.id("close-panel").click();
   await bob.id("search").click();
   await bob.id("search-field").fill("has:file größe");

@@ -6,7 +6,7 @@ import { expect } from "../src/expect.mjs";
 import { numbered, sendAll } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { users } = await setUp({ cluster: { replicas: 1 }, users: ["alice"] });
+const { users } = await setUp({ users: ["alice"] });
 const [alice] = users;
 
 before(async () => {

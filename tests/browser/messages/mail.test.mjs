@@ -10,7 +10,6 @@ const server = await MailServer.start();
 after(() => server.stop());
 const { cluster, users } = await setUp({
   cluster: {
-    replicas: 1,
     env: {
       CHATTERBOX_GATEWAY_SMTP_URL: server.url,
       CHATTERBOX_GATEWAY_MAIL_FROM: "Chat <chat@example.org>",

@@ -242,7 +242,8 @@ test(`renders ${payloads.length} hostile texts and names without any effect`, as
     await context.close();
   }
   await alice.enter("general");
-  await alice.page.waitForTimeout(500);
+  await sendAll(bob, "general", ["after all names"]);
+  await alice.sees("after all names");
   assert.deepEqual(dialogs, []);
   await expect(alice.page.locator("script:not([src])")).toHaveCount(0);
 });

@@ -74,7 +74,6 @@ async function original(image) {
 
 test("sends a portrait upright and without its location", async () => {
   await pick([await portrait()]);
-  await alice.screenshot("phone-photo");
   const image = (await send("at the harbour")).getByTestId("file-image").locator("img");
   const size = await image.evaluate(async (element) => {
     await element.decode();
@@ -102,5 +101,4 @@ test("plays a QuickTime movie, and offers to save one that the browser cannot pl
   await expect(message.getByTestId("file-video")).toHaveJSProperty("videoWidth", 300);
   // The sender has measured it, so that its space is right before it is loaded.
   await expect(message.getByTestId("file-video")).toHaveCSS("aspect-ratio", "300 / 150");
-  await bob.screenshot("phone-files");
 });

@@ -14,7 +14,6 @@ const program = await Program.start(SECRET);
 after(() => program.stop());
 const { cluster, users } = await setUp({
   cluster: {
-    replicas: 1,
     env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1", CHATTERBOX_GATEWAY_PUBLIC_URL: PAGE },
   },
   users: ["ann", "Zoë"],
@@ -70,7 +69,6 @@ test("an admin adds a command, which everyone can use", async () => {
   await expect(note(zoe).locator("strong").last()).toHaveText("Which");
   await expect(note(ann)).toHaveCount(0);
   assert.equal((await zoe.messages()).length, 0);
-  await zoe.screenshot("private-note");
   await note(zoe).getByRole("button", { name: "Close" }).click();
   await note(zoe).waitFor({ state: "detached" });
 });
@@ -195,6 +193,7 @@ test("a deleted webhook gets nothing more, not even what waits", async () => {
   await ann.id("outgoing-hooks").getByText("CI", { exact: true }).waitFor({ state: "detached" });
   await ann.page.keyboard.press("Escape");
   while (program.count > 0) await program.next();
+  // Nothing marks a retry that does not come. A gateway would try again after 1, 2 and 4 seconds.
   await sleep(5000);
   assert.equal(program.count, 0);
 });

@@ -10,7 +10,7 @@ import { setUp } from "../src/setup.mjs";
 
 const { cluster, users } = await setUp({
   chromium: { full: true },
-  cluster: { replicas: 1, env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1" } },
+  cluster: { env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1" } },
   users: ["bob", ["ann", { permissions: ["notifications"] }]],
 });
 const [bob, ann] = users;

@@ -8,7 +8,7 @@ import { expect } from "../src/expect.mjs";
 import { numbered, sendAll } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { cluster, users } = await setUp({ cluster: { replicas: 1 }, users: ["alice", "bob"] });
+const { cluster, users } = await setUp({ users: ["alice", "bob"] });
 const [alice, bob] = users;
 
 before(async () => {
@@ -41,8 +41,7 @@ test("opens a room at its first new message, and marks it as read at its end", a
   await unread(40).waitFor();
   await bob.enter("design");
   await newLine().waitFor();
-  await bob.screenshot("reading-new");
-  assert.ok(await isOnScreen(newLine()));
+  await expect.poll(() => isOnScreen(newLine())).toBe(true);
   assert.ok(await isOnScreen(bob.message("line 1.")));
   await expect(unread(40), "the end was not on the screen").toHaveCount(1);
   await bob.id("history").hover();
@@ -66,7 +65,7 @@ test("marks messages as unread from one on, until Esc", async () => {
   await bob.act("line 39.", "unread");
   await bob.id("toast").filter({ hasText: "Marked as unread" }).waitFor();
   await unread(2).waitFor();
-  assert.ok(await isOnScreen(newLine()));
+  await expect.poll(() => isOnScreen(newLine())).toBe(true);
   await bob.message("line 30.").hover();
   await expect(unread(2), "stays unread while the room is open").toHaveCount(1);
   await bob.page.keyboard.press("Escape");
@@ -83,7 +82,6 @@ test("folds replies into a strip at their message", async () => {
   const strip = alice.message("line 38.").getByTestId("thread-link");
   await strip.filter({ hasText: "2 replies" }).waitFor();
   await strip.and(alice.page.locator('[data-new="true"]')).waitFor();
-  await alice.screenshot("reading-thread");
   await expect(alice.id("message").filter({ hasText: "the first reply" })).toHaveCount(0);
   await strip.click();
   await alice.id("thread").filter({ hasText: "the second reply" }).waitFor();
@@ -116,7 +114,6 @@ test("shows late replies at their own place, with plain text of the message", as
   await bob.id("reply-field").press("Enter");
   const late = alice.id("late-replies");
   await late.filter({ hasText: "to alice: the new start page" }).waitFor();
-  await alice.screenshot("reading-late-replies");
   await late.getByTestId("thread-link").click();
   await alice.id("thread").filter({ hasText: "I like it" }).waitFor();
   await alice.id("close-panel").click();
@@ -162,7 +159,6 @@ test("writes to the author of a message with two clicks", async () => {
   await alice.sees("hello, @alice");
   await alice.message("hello").locator(".message-author").click();
   await alice.id("profile-card").filter({ hasText: "bob" }).waitFor();
-  await alice.screenshot("profile");
   await alice.id("profile-mention").click();
   await expect(alice.id("composer")).toHaveValue("@bob ");
   await alice.id("composer").fill("");
@@ -183,7 +179,6 @@ test("offers to join the room of a link, and then shows the message", async () =
   await bob.page.goto("about:blank");
   await bob.page.goto(`${cluster.url}/${room}/${seq}`);
   await bob.id("other-room").waitFor();
-  await bob.screenshot("link-other-room");
   await bob.id("join-other-room").click();
   await bob.page.locator(".message-target").filter({ hasText: "the plan for Monday" }).waitFor();
 

@@ -6,27 +6,14 @@ import path from "node:path";
 import { test } from "node:test";
 
 import { numbered, sendAll } from "../src/requests.mjs";
+import { finds, search } from "../src/search.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { cluster, users } = await setUp({ users: ["alice", ["bob", { colorScheme: "dark" }]] });
+const { cluster, users } = await setUp({
+  cluster: { replicas: 3 },
+  users: ["alice", ["bob", { colorScheme: "dark" }]],
+});
 const [alice, bob] = users;
-
-async function search(person, query) {
-  if ((await person.id("search-field").count()) === 0) await person.id("search").click();
-  await person.id("search-field").fill(query);
-  await person.id("search-field").press("Enter");
-}
-
-/** Searches until there are `count` hits, because the index is a little behind. */
-async function finds(person, query, count) {
-  for (let attempt = 0; attempt < 30; attempt += 1) {
-    await search(person, query);
-    await person.page.waitForTimeout(200);
-    if ((await person.id("search-hit").count()) === count) return;
-  }
-  const texts = await person.id("search-hit").allTextContents();
-  assert.fail(`${person.name} searches for "${query}" and finds ${JSON.stringify(texts)}`);
-}
 
 test("finds messages of the user's rooms and highlights the words", async () => {
   await alice.send("The quorum came back at nine");
@@ -36,7 +23,6 @@ test("finds messages of the user's rooms and highlights the words", async () => 
   await finds(alice, "quorum", 2);
   const marks = await alice.page.locator('[data-testid="search-hit"] mark').allTextContents();
   assert.deepEqual(marks, ["quorum", "Quorum", "quorum"]);
-  await alice.screenshot("search");
   await finds(bob, "quorum", 1);
 });
 
@@ -60,7 +46,6 @@ test("finds texts as people type them, in every script", async () => {
   }
   await finds(alice, "c#", 0);
   await finds(alice, "开会", 1);
-  await alice.screenshot("search-scripts");
   await search(alice, "a whole paragraph ".repeat(20));
   await alice.id("side-panel").filter({ hasText: /too long/ }).waitFor();
 });
@@ -108,9 +93,6 @@ test("loads further hits on demand, each once", async () => {
     nodes.map((node) => Number(node.dataset.seq)),
   );
   assert.equal(new Set(seqs).size, 25);
-  await alice.screenshot("search-pages");
-  await alice.page.setViewportSize({ width: 360, height: 740 });
-  await alice.screenshot("search-phone");
 });
 
 test("rebuilds a deleted index", async () => {

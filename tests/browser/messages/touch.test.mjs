@@ -9,13 +9,14 @@ import { findings } from "../src/axe.mjs";
 import { expect } from "../src/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { numbered, sendAll } from "../src/requests.mjs";
+import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
 
 /** The minimum size of a touch target. */
 const TARGET_PX_MIN = 44;
 const { defaultBrowserType: _, ...phone } = devices["Pixel 7"];
 
-const { browser, cluster, users } = await setUp({ cluster: { replicas: 1 }, users: ["bob"] });
+const { browser, cluster, users } = await setUp({ users: ["bob"] });
 const [bob] = users;
 let alice;
 
@@ -41,7 +42,7 @@ async function tapAction(message, action) {
 test("opens a menu with sufficiently large buttons by a tap", async () => {
   await textOf("line 29.").tap();
   await alice.id("message-menu").filter({ hasText: "line 29." }).waitFor();
-  await alice.screenshot("touch-menu");
+  await settle(alice.page);
   const small = await alice.page.locator("dialog button").evaluateAll(
     (buttons, min) =>
       buttons
@@ -85,13 +86,11 @@ test("edits and deletes an own message", async () => {
   await expect(alice.id("message-menu")).toHaveCount(0);
   await tapAction("the meting", "edit");
   await alice.id("edit-field").fill("the meeting");
-  await alice.screenshot("touch-edit");
   await alice.page.getByRole("button", { name: "Save" }).tap();
   await bob.sees("the meeting");
   await alice.id("edit-field").waitFor({ state: "detached" });
   await tapAction("the meeting", "delete");
   await alice.id("delete-message").filter({ hasText: "the meeting" }).waitFor();
-  await alice.screenshot("touch-delete");
   await alice.id("confirm").tap();
   await bob.message("This message was deleted.").waitFor();
 });

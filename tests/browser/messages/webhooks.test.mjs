@@ -4,7 +4,7 @@
 // font with emoji, such as Debian's fonts-noto-color-emoji.
 
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -13,6 +13,7 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "../src/expect.mjs";
+import { testWith } from "../src/not-run.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const ROOT = path.resolve(import.meta.dirname, "../../..");
@@ -22,7 +23,7 @@ const IMAGE = path.join(ROOT, "docs/images/webhooks/messages.webp");
 const is_pictured = process.env.WEBHOOK_IMAGE !== undefined;
 
 const screen = { colorScheme: "light", deviceScaleFactor: is_pictured ? 1.5 : 1 };
-const { cluster, users } = await setUp({ cluster: { replicas: 1 }, users: [["ann", screen]] });
+const { cluster, users } = await setUp({ users: [["ann", screen]] });
 const [ann] = users;
 
 await ann.id("open-hooks").click();
@@ -99,16 +100,7 @@ test("answers mistakes as clients of Slack expect", async () => {
   assert.deepEqual(await post(address, large), [413, "invalid_payload"]);
 });
 
-function hasAlertmanager() {
-  try {
-    execFileSync("which", ["prometheus-alertmanager"]);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-test("shows the alerts of Prometheus", { skip: !hasAlertmanager() && "it is not installed" }, async () => {
+testWith("prometheus-alertmanager", "shows the alerts of Prometheus", async () => {
   const folder = await mkdtemp(path.join(tmpdir(), "alertmanager-"));
   const config = path.join(folder, "config.yml");
   const receiver = { name: "chat", slack_configs: [{ api_url: address, channel: "#ops", send_resolved: true }] };

@@ -7,7 +7,7 @@ import { before, test } from "node:test";
 import { expect } from "../src/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { users } = await setUp({ cluster: { replicas: 1 }, users: ["alice", "bob"] });
+const { users } = await setUp({ users: ["alice", "bob"] });
 const [alice, bob] = users;
 
 before(async () => {
@@ -39,7 +39,6 @@ test("never saves an edit that was cancelled while offline", async () => {
   await alice.id("edit-field").fill("Price: 900");
   await alice.id("edit-field").press("Enter");
   await alice.id("edit-waiting").filter({ hasText: "Not saved yet" }).waitFor();
-  await alice.screenshot("edit-waiting");
   await alice.page.getByRole("button", { name: "Cancel" }).click();
   await goOnline("back after the edit");
   assert.equal((await bob.messages())[0].text, "Price: 100");
@@ -74,7 +73,6 @@ test("shows a pending deletion, reaction, pin and new name, and cancels them", a
   await alice.page.keyboard.press("Escape");
   for (const what of ["react", "pin", "delete", "rename"]) await pending(what).waitFor();
   await pending("delete").filter({ hasText: "Price: 100" }).waitFor();
-  await alice.screenshot("pending-requests");
   for (const what of ["react", "delete", "rename"]) {
     await pending(what).getByTestId("cancel-request").click();
     await pending(what).waitFor({ state: "detached" });
@@ -128,7 +126,6 @@ test("saves after a reload what was changed while offline, and reports what is r
   await pending("rename").waitFor();
   await alice.page.reload();
   for (const what of ["edit", "delete", "react", "rename"]) await pending(what).waitFor();
-  await alice.screenshot("pending-after-reload");
   await bob.createRoom("taken");
   await bob.enter("prices");
 

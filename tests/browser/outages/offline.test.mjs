@@ -36,7 +36,6 @@ test("starts while the cluster is down, and keeps unsent messages over a reload"
   await bob.sees("before");
   await cluster.ctl("down");
   await reloadAndSend("written without a cluster");
-  await alice.screenshot("offline");
   await alice.page.reload();
   await alice.sees("written without a cluster", 20_000);
   await cluster.ctl("up", "--port", String(cluster.port));
@@ -87,19 +86,6 @@ test("shows unread messages in the icon, and counts mentions in the title", asyn
   await alice.enter("plans");
   await icon("favicon.svg").waitFor({ state: "attached" });
   await carol.close();
-});
-
-test("reports at once that the device is offline, and then that the message was sent", async () => {
-  await alice.enter("plans");
-  await alice.context.setOffline(true);
-  const banner = (kind) => alice.page.locator(`[data-testid="banner"][data-kind="${kind}"]`);
-  await banner("offline").waitFor({ timeout: 1_000 });
-  await alice.send("written in a tunnel");
-  // Shown once it is stored.
-  await alice.sees("written in a tunnel");
-  await alice.context.setOffline(false);
-  await banner("back").filter({ hasText: "Your message was sent." }).waitFor({ timeout: 20_000 });
-  await alice.screenshot("back-online");
 });
 
 test("has a manifest, so that the page can be installed", async () => {

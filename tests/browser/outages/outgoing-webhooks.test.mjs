@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 
+import { expect } from "../src/expect.mjs";
 import { Program } from "../src/program.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -11,7 +11,7 @@ const SECRET = "a secret of the team";
 const program = await Program.start(SECRET);
 after(() => program.stop());
 const { cluster, users } = await setUp({
-  cluster: { gateways: 2, env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1" } },
+  cluster: { replicas: 3, gateways: 2, env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1" } },
   users: ["ann"],
 });
 const [ann] = users;
@@ -27,8 +27,7 @@ test("sends each message, whatever dies", async () => {
   );
   assert.equal(status, 201);
   const sent = Array.from({ length: 30 }, (_, number) => `message ${number}`);
-  // More than messages: those that are sent twice take two.
-  program.answers = [...sent, ...sent].map(() => ({ body: JSON.stringify({ text: "Done" }) }));
+  program.defaultAnswer = ({ text }) => ({ body: JSON.stringify({ text: `Done: ${text}` }) });
   const victims = ["gateway-1", await cluster.leader(), "gateway-2"];
   for (const [number, text] of sent.entries()) {
     await ann.send(text);
@@ -40,13 +39,15 @@ test("sends each message, whatever dies", async () => {
     received.set(post_id, text);
   }
   assert.deepEqual([...received.values()], sent);
-  // A message that was sent twice has one answer.
+  // A message that was sent twice has one answer. Messages are delivered in order, so a second answer
+  // would arrive before the answer to this message.
+  await ann.send("the last message");
   const answers = () =>
     ann.page.evaluate(async () => {
       const { events } = await (await fetch("api/v1/rooms/1/events?limit=200")).json();
-      return events.filter(({ shown_name }) => shown_name === "CI").length;
+      return events.filter(({ shown_name }) => shown_name === "CI").map(({ body }) => body);
     });
-  while ((await answers()) < sent.length) await sleep(100);
-  await sleep(3000);
-  assert.equal(await answers(), sent.length);
+  await ann.sees("Done: the last message", 60_000);
+  const expected = [...sent, "the last message"].map((text) => `Done: ${text}`);
+  await expect.poll(answers).toEqual(expected);
 });

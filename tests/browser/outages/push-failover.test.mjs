@@ -14,7 +14,7 @@ const ROUNDS = Number(process.env.ROUNDS ?? 2);
 const PEOPLE = Number(process.env.PEOPLE ?? 1);
 const { cluster, users } = await setUp({
   chromium: { full: true },
-  cluster: { gateways: 2, env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1" } },
+  cluster: { replicas: 3, gateways: 2, env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1" } },
   users: [["ann", { permissions: ["notifications"] }]],
 });
 const service = await PushService.start();

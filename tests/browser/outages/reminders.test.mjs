@@ -1,13 +1,11 @@
 // A reminder is sent once, although all servers are killed before it is due and again afterwards.
 
-import assert from "node:assert/strict";
 import { test } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "../src/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { cluster, users } = await setUp({ cluster: { gateways: 2 }, users: ["ann"] });
+const { cluster, users } = await setUp({ cluster: { replicas: 3, gateways: 2 }, users: ["ann"] });
 const [ann] = users;
 
 async function killAll() {
@@ -15,23 +13,27 @@ async function killAll() {
   await Promise.all([...replicas, "gateway-1", "gateway-2"].map((name) => cluster.kill(name)));
 }
 
+/** Repeats the request, as clients do, until the cluster accepts it. */
+async function remind(number, text, at_ms) {
+  const data = { cid: `019aaf3e-6b7c-7a00-8000-00000000000${number}`, at_ms, text };
+  const request = { headers: { origin: cluster.url }, data };
+  await expect(async () => {
+    const response = await ann.page.request.post(`${cluster.url}/api/v1/reminders`, request);
+    expect(response.status()).toBe(204);
+  }).toPass({ timeout: 60_000, intervals: [100] });
+}
+
+const reminder = (text) => ann.id("message").filter({ hasText: `⏰ ${text}` });
+
 test("sends a reminder once, whatever restarts", async () => {
-  const status = await ann.page.evaluate(async () => {
-    const body = { cid: "019aaf3e-6b7c-7a00-8000-000000000001", at_ms: Date.now() + 4000, text: "water the plants" };
-    const headers = { "content-type": "application/json" };
-    const request = { method: "POST", headers, body: JSON.stringify(body) };
-    return (await fetch("api/v1/reminders", request)).status;
-  });
-  assert.equal(status, 204);
+  await remind(1, "water the plants", Date.now() + 4_000);
   await killAll();
-  const room = ann.id("room-item").filter({ hasText: "Reminders" });
-  await room.click({ timeout: 60_000 });
-  const reminder = ann.id("message").filter({ hasText: "⏰ water the plants" });
-  await reminder.waitFor();
+  await ann.id("room-item").filter({ hasText: "Reminders" }).click({ timeout: 60_000 });
+  await reminder("water the plants").waitFor();
   await killAll();
-  // Long enough for all gateways to poll for reminders again.
-  await sleep(10_000);
+  // Gateways send the due reminders oldest first, so a repetition would arrive before this one.
+  await remind(2, "feed the cat", Date.now());
   await ann.page.reload();
-  await reminder.first().waitFor({ timeout: 60_000 });
-  await expect(reminder).toHaveCount(1);
+  await reminder("feed the cat").waitFor({ timeout: 60_000 });
+  await expect(reminder("water the plants")).toHaveCount(1);
 });

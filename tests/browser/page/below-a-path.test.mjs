@@ -7,7 +7,7 @@ import { Person } from "../src/page.mjs";
 import { startProxy } from "../src/proxy.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { browser, cluster, users } = await setUp({ cluster: { replicas: 1 }, users: ["alice"] });
+const { browser, cluster, users } = await setUp({ users: ["alice"] });
 const [alice] = users;
 let proxy;
 let bob;

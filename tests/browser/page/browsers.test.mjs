@@ -6,9 +6,10 @@ import { test } from "node:test";
 import { expect } from "../src/expect.mjs";
 import { Person } from "../src/page.mjs";
 import { startProxy } from "../src/proxy.mjs";
+import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { browser, cluster, users } = await setUp({ cluster: { replicas: 1 }, users: ["alice"] });
+const { browser, cluster, users } = await setUp({ users: ["alice"] });
 const [alice] = users;
 
 /** Opens a page in which a script runs before each load. The service worker would hide requests. */
@@ -50,7 +51,6 @@ test("loads the page again when the file of a dialog is gone, and keeps the draf
   // It is still missing. The page does not reload in a loop, but says what to do.
   await bert.id("open-help").click();
   await bert.id("reload").waitFor();
-  await bert.screenshot("not-loaded");
   assert.equal(loads, 2);
   is_gone = false;
   await bert.id("reload").click();
@@ -148,7 +148,6 @@ test("opens a lost database again, and sends without one", async () => {
   });
   await carla.send("only in memory");
   await carla.id("toast").filter({ hasText: "Keep this page open" }).waitFor();
-  await carla.screenshot("not-stored");
   await asksBeforeClosing(carla);
   await carla.act("back from another app", "pin");
   await carla.id("waiting").waitFor();
@@ -188,7 +187,7 @@ test("prints all messages of the room, and nothing else", async () => {
   for (const day of ["Monday", "Tuesday", "Wednesday"]) await alice.send(`${day}\n${minutes}`);
   await alice.sees("Wednesday");
   await alice.page.emulateMedia({ media: "print" });
-  await alice.page.screenshot({ path: "output/print.png", fullPage: true });
+  await settle(alice.page);
   for (const part of ["composer", "search", "new-room"])
     assert.equal(await alice.id(part).isVisible(), false, part);
   assert.ok(await alice.page.locator("h1").isVisible());
@@ -224,7 +223,6 @@ test("stays above the keyboard of an iPhone, and does not make it zoom", async (
     }, visible);
   await keyboard(450);
   assert.equal(await height(), 450);
-  await dora.screenshot("keyboard");
   await keyboard(800);
   assert.equal(await height(), 800);
   await dora.id("search").click();

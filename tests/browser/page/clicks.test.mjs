@@ -6,7 +6,7 @@ import { before, test } from "node:test";
 import { expect } from "../src/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { users } = await setUp({ cluster: { replicas: 1 }, users: ["Ada", "Bob"] });
+const { users } = await setUp({ users: ["Ada", "Bob"] });
 const [ada, bob] = users;
 
 before(async () => {

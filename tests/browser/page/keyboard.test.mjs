@@ -30,7 +30,7 @@ async function roomOpens(name) {
 test("opens a room from the palette (Ctrl+K) by a part of its name", async () => {
   await press("Control+k");
   await alice.page.keyboard.type("alph");
-  await alice.screenshot("palette");
+  await alice.page.locator('[role="option"][aria-selected="true"]', { hasText: "alpha" }).waitFor();
   await press("Enter");
   await roomOpens("alpha");
   await expect(alice.id("palette")).toHaveCount(0);
@@ -127,7 +127,6 @@ test("moves between regions with F6, and opens the cluster panel and the help", 
   await alice.id("replica").first().waitFor({ state: "detached" });
   await press("Control+/");
   await alice.id("help").waitFor();
-  await alice.screenshot("help");
   await press("Escape");
   await alice.id("help").waitFor({ state: "detached" });
   await roomOpens("general");

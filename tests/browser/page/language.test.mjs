@@ -7,7 +7,7 @@ import { expect } from "../src/expect.mjs";
 import { Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { browser, cluster } = await setUp({ cluster: { replicas: 1 } });
+const { browser, cluster } = await setUp();
 const heading = (person) => person.page.locator("h1").first().textContent();
 
 /** Visits the page while the files of these languages cannot be loaded. */

@@ -38,7 +38,6 @@ test("shows a new user rooms with messages, reactions and pins", async () => {
   await newcomer.id("pins").filter({ hasText: "Decision:" }).waitFor();
   await newcomer.page.keyboard.press("Escape");
   assert.deepEqual(await findings(newcomer.page), []);
-  await newcomer.screenshot("sample-data");
 });
 
 test("prints the password of the sample users", async () => {

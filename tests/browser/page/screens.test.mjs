@@ -1,13 +1,11 @@
 // Every screen in three widths, in the light and the dark scheme.
 
 import assert from "node:assert/strict";
-import path from "node:path";
 import { before, test } from "node:test";
 
 import { findings } from "../src/axe.mjs";
-import { checkScreen, DESKTOP, SCREENS } from "../src/screens.mjs";
+import { checkScreen, DESKTOP, saveForReview } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
-
 
 const TALK = [
   ["alice", "Good morning! The new storage nodes arrived. Who has time to **rack** them with me?"],
@@ -25,7 +23,7 @@ const TALK = [
   ["alice", "~~Thursday~~ *Friday* then. @room please keep your hands off rack B until noon."],
 ];
 
-const { browser, cluster, users } = await setUp({ users: ["alice", "Bob Baker"] });
+const { browser, cluster, users } = await setUp({ cluster: { replicas: 3 }, users: ["alice", "Bob Baker"] });
 const [alice, bob] = users;
 
 before(async () => {
@@ -44,7 +42,6 @@ before(async () => {
   await bob.enter("random");
   await bob.send("anybody for lunch?");
   await alice.enter("operations");
-  await alice.page.waitForTimeout(300);
   await alice.page.locator(".hljs-keyword").first().waitFor();
 });
 
@@ -72,9 +69,10 @@ test("tabs of a phone", async () => {
   await alice.page.locator(".bar-back").click();
   for (const tab of ["home", "unread", "mentions", "you"]) {
     await alice.id(`tab-${tab}`).click();
-    await alice.page.waitForTimeout(300);
+    await alice.page.locator(`[data-testid="tab-${tab}"][aria-current]`).waitFor();
+    if (tab !== "home") await alice.id("list").waitFor();
     assert.deepEqual(await findings(alice.page), [], tab);
-    await alice.page.screenshot({ path: path.join(SCREENS, `tab-${tab}-phone-light.png`) });
+    await saveForReview(alice.page, `tab-${tab}-phone`);
   }
   await alice.id("tab-home").click();
   await alice.enter("operations");

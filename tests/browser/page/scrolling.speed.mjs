@@ -13,7 +13,7 @@ const MESSAGES = Number(process.env.MESSAGES ?? 5_000);
 const ROOMS = Number(process.env.ROOMS ?? 5_000);
 const PEOPLE = 10_000;
 
-const { browser, users } = await setUp({ users: ["alice", "bob"] });
+const { browser, users } = await setUp({ cluster: { replicas: 3 }, users: ["alice", "bob"] });
 const [alice, bob] = users;
 const measure = (what, run) => printTasks(browser, alice.page, what, run);
 

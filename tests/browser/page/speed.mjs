@@ -1,8 +1,9 @@
-// How fast the page is: `npm run speed`. The times are printed, not checked: they depend on the machine.
+// How fast the page is: `npm run speed`. The times depend on the machine, so most are only printed.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { Person } from "../src/page.mjs";
 import { numbered, sendAll } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -11,7 +12,7 @@ const MESSAGES = 320;
 const ROWS = 125;
 const RUNS = 5;
 
-const { browser, cluster, users } = await setUp({ users: ["alice"] });
+const { browser, cluster, users, signUp } = await setUp({ cluster: { replicas: 3 }, users: ["alice"] });
 const [alice] = users;
 
 const median = (values) => [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)];
@@ -108,4 +109,29 @@ test("measures rendering and typing with 125 rows", async () => {
       `${long_ms.length} tasks took over 50 ms (${longest(long_ms)} ms)`,
   );
   assert.equal(await alice.id("composer").inputValue(), text);
+});
+
+test("shows on another device within a second that a room was read", async (t) => {
+  const [bob, carol] = [await signUp(t, "bob"), await signUp(t, "carol")];
+  await bob.createRoom("aside");
+  const phone = await Person.visit(browser, cluster, bob.page.url(), {
+    storageState: await bob.context.storageState(),
+  });
+  t.after(() => phone.close());
+  await phone.opened("aside");
+  await carol.createRoom("news");
+  await bob.joinRoom("news");
+  await bob.enter("aside");
+  await bob.opened("aside");
+  const news = (person, is_unread) =>
+    person.page.locator(`[data-room-name="news"][data-unread="${is_unread}"]`).waitFor();
+  await carol.send("read me");
+  for (const device of [bob, phone]) await news(device, true);
+  await bob.enter("news");
+  await news(bob, false);
+  const began = performance.now();
+  await news(phone, false);
+  const took_ms = performance.now() - began;
+  print("read marker on another device", [took_ms]);
+  assert.ok(took_ms < 1_000, `${took_ms} ms`);
 });

@@ -10,7 +10,7 @@ import { setUp } from "../src/setup.mjs";
 const SIZES = { phone: [360, 740], tablet: [768, 1024], wide: [1920, 1080] };
 const LANGUAGES = ["en", "de"];
 
-const { browser, cluster, users } = await setUp();
+const { browser, cluster, users } = await setUp({ cluster: { replicas: 3 } });
 const nora = await Person.open(browser, cluster, "Nora Lind", {
   permissions: ["clipboard-read", "clipboard-write"],
 });
@@ -23,7 +23,7 @@ async function check(person, name, open, close = () => person.page.keyboard.pres
     await person.page.setViewportSize(DESKTOP);
     await person.chooseLanguage(language);
     await open();
-    await checkScreen(person.page, `state-${name}-${language}`, SIZES);
+    await checkScreen(person.page, `state-${name}-${language}`, SIZES, { dark: language === "en" });
     await close();
   }
 }
@@ -47,7 +47,7 @@ test("joining by an invitation", async () => {
   for (const language of LANGUAGES) {
     priya = await Person.visit(browser, cluster, link, { locale: language });
     await priya.id("sign-up-name").fill("Priya Nair");
-    await checkScreen(priya.page, `state-join-${language}`, SIZES);
+    await checkScreen(priya.page, `state-join-${language}`, SIZES, { dark: language === "en" });
     if (language !== "de") await priya.close();
   }
   priya.name = "Priya Nair";

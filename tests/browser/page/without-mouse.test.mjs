@@ -7,7 +7,7 @@ import { activate, focused, hears, listen, moveTo } from "../src/keys.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { browser, cluster, users } = await setUp({ cluster: { replicas: 1 } });
+const { browser, cluster, users } = await setUp();
 let ada;
 let ben;
 

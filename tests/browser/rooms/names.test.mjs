@@ -20,7 +20,6 @@ test("signs in with a name typed in another way", async () => {
 test("creates rooms in every script and finds them without accents", async () => {
   for (const name of ["हिन्दी", "ห้องประชุม", "தமிழ்", "Gro\u0308ße"])
     await ada.createRoom(name.normalize());
-  await ada.screenshot("rooms-in-every-script");
   await ada.page.keyboard.press("Control+k");
   await ada.id("palette-field").fill("grosse");
   await ada.page.locator('[role="option"]', { hasText: "Größe" }).waitFor();
@@ -38,5 +37,4 @@ test("mentions people where readers see it, and no others", async () => {
   await ada.send("Treffen @ Room 12, npm i @rene/x");
   await rene.sees("Room 12");
   await expect(rene.message("Room 12").locator(".mention")).toHaveCount(0);
-  await rene.screenshot("mentions");
 });

@@ -9,7 +9,7 @@ import { setUp } from "../src/setup.mjs";
 
 // Bob uses the other gateway, so typing and presence reach him through the replicas.
 const { cluster, users } = await setUp({
-  cluster: { gateways: 2 },
+  cluster: { replicas: 3, gateways: 2 },
   users: ["Ada", ["Bob", { gateway: 1 }], "Eve"],
 });
 const [ada, bob, eve] = users;
@@ -58,7 +58,7 @@ test("ends a typing notification, and sends none from a private room to non-memb
   (await socket).on("framereceived", ({ payload }) => frames.push(String(payload)));
   await eve.id("composer").waitFor();
   await whileTyping(ada, () => typing(bob).filter({ hasText: "Ada is typing…" }).waitFor());
-  await typing(bob).waitFor({ state: "detached", timeout: 8_000 });
+  await typing(bob).waitFor({ state: "detached" });
   assert.deepEqual(frames.filter((frame) => frame.includes('"typing"')), []);
 });
 
@@ -72,9 +72,7 @@ test("shows who is online, and who has gone offline", async () => {
       .locator(`[data-person="${name}"] [data-presence="online"]`, { hasText: "online" })
       .waitFor();
   await eve.context.close();
-  await ada.page
-    .locator('[data-person="Eve"] [data-presence="offline"]')
-    .waitFor({ timeout: 15_000 });
+  await ada.page.locator('[data-person="Eve"] [data-presence="offline"]').waitFor();
   await expect(dot("Bob")).toHaveAttribute("title", "online");
   await ada.page.keyboard.press("Escape");
 });

@@ -4,15 +4,23 @@
 import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 
+import { settle } from "./settle.mjs";
+
 const source = await readFile(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
-/** Returns the serious and critical violations as text. */
-export async function findings(page) {
+/** The rules whose result depends on colours. */
+export const COLOUR_RULES = ["color-contrast", "link-in-text-block"];
+
+/** Returns the serious and critical violations as text. `rules`: checks only these. */
+export async function findings(page, rules) {
+  // An element that fades in has too little contrast.
+  await settle(page);
   if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(source);
-  return page.evaluate(async () => {
-    const { violations } = await globalThis.axe.run(document, { resultTypes: ["violations"] });
+  return page.evaluate(async (runOnly) => {
+    const options = { resultTypes: ["violations"], ...(runOnly && { runOnly }) };
+    const { violations } = await globalThis.axe.run(document, options);
     return violations
       .filter(({ impact }) => impact === "serious" || impact === "critical")
       .map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html.slice(0, 120)).join(" | ")}`);
-  });
+  }, rules);
 }

@@ -1,4 +1,4 @@
-// A local cluster for one test file, controlled with `chatterctl`.
+// A local cluster for one test file, controlled with `chatterbox`.
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -12,7 +12,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 const run = promisify(execFile);
 const root = path.resolve(import.meta.dirname, "../../..");
 const profile = process.env.CHATTERBOX_PROFILE ?? "debug";
-const chatterctl = path.join(root, "target", profile, "chatterctl");
+export const CHATTERBOX = path.join(root, "target", profile, "chatterbox");
 
 const SETTINGS = {
   // In a debug build a normal password hash takes a second.
@@ -56,24 +56,26 @@ async function reservePorts() {
 }
 
 export class Cluster {
-  static async start({ replicas = 3, gateways = 1, env = {} } = {}) {
+  /** Three replicas are for tests that break one, or that look at the cluster. */
+  static async start({ replicas = 1, gateways = 1, env = {} } = {}) {
     const cluster = new Cluster();
     cluster.data = await mkdtemp(path.join(tmpdir(), "chatterbox-browser-"));
     cluster.port = await reservePorts();
     cluster.url = `http://localhost:${cluster.port}`;
-    // `chatterctl` gives the port after the first gateway to the membership service.
+    // `chatterbox up` gives the port after the first gateway to the membership service.
     cluster.urls = Array.from({ length: gateways }, (_, index) =>
       index === 0 ? cluster.url : `http://localhost:${cluster.port + index + 1}`,
     );
     cluster.env = env;
+    cluster.replicas = Array.from({ length: replicas }, (_, index) => `r${index + 1}`);
     const sizes = ["--replicas", String(replicas), "--gateways", String(gateways)];
     await cluster.ctl("up", ...sizes, "--port", String(cluster.port));
     return cluster;
   }
 
-  /** Runs `chatterctl` on this cluster and returns its output. */
+  /** Runs a command of `chatterbox` on this cluster and returns its output. */
   async ctl(command, ...args) {
-    const { stdout } = await run(chatterctl, [command, "--data", this.data, ...args], {
+    const { stdout } = await run(CHATTERBOX, [command, "--data", this.data, ...args], {
       timeout: 60_000,
       env: { ...process.env, ...SETTINGS, ...this.env },
     });
@@ -82,13 +84,13 @@ export class Cluster {
 
   /** Runs `chatterbox node`. */
   async node(command, ...args) {
-    await run(chatterctl, ["node", command, "--data", this.data, ...args], { timeout: 60_000 });
+    await run(CHATTERBOX, ["node", command, "--data", this.data, ...args], { timeout: 60_000 });
   }
 
   /** Fills the cluster with sample data and returns the output. `home`: a separate home folder. */
   async demo(home = "home") {
     const env = { ...process.env, XDG_STATE_HOME: path.join(this.data, home) };
-    const { stdout } = await run(chatterctl, ["demo", "--url", this.url], { timeout: 60_000, env });
+    const { stdout } = await run(CHATTERBOX, ["demo", "--url", this.url], { timeout: 60_000, env });
     return stdout;
   }
 
@@ -115,8 +117,9 @@ export class Cluster {
 
   /** The replicas that do not lead. */
   async followers() {
+    if (this.replicas.length === 1) throw new Error("no followers: start the cluster with `replicas: 3`");
     const leader = await this.leader();
-    return ["r1", "r2", "r3"].filter((name) => name !== leader);
+    return this.replicas.filter((name) => name !== leader);
   }
 
   /** Kills a process, which the supervisor restarts. */
@@ -153,8 +156,7 @@ export class Cluster {
   async addStandby() {
     const { membership } = await this.state();
     const listen = `127.0.0.1:${this.port + 19}`;
-    const program = path.join(root, "target", profile, "replica");
-    this.standby = spawn(program, {
+    this.standby = spawn(CHATTERBOX, ["replica"], {
       env: {
         ...process.env,
         CHATTERBOX_REPLICA_LISTEN: listen,

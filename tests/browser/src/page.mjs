@@ -18,14 +18,14 @@
 // commit-latency               data-count
 // xray (message details)       data-slot, data-seq
 
-import { execFileSync } from "node:child_process";
 import path from "node:path";
 
 import { chromium } from "@playwright/test";
 
+import { findProgram } from "./not-run.mjs";
+
 const FLAGS = [
   "--headless",
-  "--no-sandbox",
   "--disable-gpu",
   "--disable-background-networking",
   "--disable-component-update",
@@ -59,22 +59,18 @@ const BROWSERS = ["chromium", "chromium-browser", "google-chrome", "google-chrom
 /** The same engine without a browser's windows, which take a third of the CPU time of a test. */
 const HEADLESS_SHELL = "chromium-headless-shell";
 
-function executable(names) {
-  if (process.env.CHROMIUM) return process.env.CHROMIUM;
-  for (const name of names) {
-    try {
-      return execFileSync("which", [name], { encoding: "utf8" }).trim();
-    } catch {
-      // Not installed: try the next name.
-    }
-  }
-  throw new Error("no Chromium: install the package `chromium`, or set CHROMIUM to its path");
+/**
+ * The path of the browser; undefined if none is installed. `full`: for notifications and other features
+ * that the headless shell lacks.
+ */
+export function findChromium({ full = false } = {}) {
+  const names = full ? BROWSERS : [HEADLESS_SHELL, ...BROWSERS];
+  return process.env.CHROMIUM || names.map(findProgram).find(Boolean);
 }
 
-/** `full`: for notifications and other features that the headless shell lacks. */
-export async function launch({ full = false } = {}) {
-  const names = full ? BROWSERS : [HEADLESS_SHELL, ...BROWSERS];
-  return chromium.launch({ executablePath: executable(names), args: FLAGS });
+export function launch(executablePath) {
+  // Chromium refuses to start its sandbox as root.
+  return chromium.launch({ executablePath, args: FLAGS, chromiumSandbox: process.getuid() !== 0 });
 }
 
 /** Has a browser context, and thereby cookies and storage, of their own. */
@@ -126,12 +122,6 @@ export class Person {
     return person;
   }
 
-  /** Saves the page as `output/WHAT-NAME.png`. */
-  async screenshot(what) {
-    const file = `${what}-${this.name.replace(/\W+/g, "-")}.png`;
-    await this.page.screenshot({ path: path.join(OUTPUT, file) });
-  }
-
   id(testId) {
     const found = this.page.locator(`[data-testid="${testId}"]`);
     const opener = IN_MENU[testId];
@@ -168,7 +158,7 @@ export class Person {
     await this.id("new-room-name").fill(name);
     if (is_private) await this.id("new-room-private").check();
     await this.id("new-room-submit").click();
-    await this.room(name).waitFor();
+    await this.opened(name);
   }
 
   async joinRoom(name) {
@@ -176,6 +166,12 @@ export class Person {
     await this.page.locator(`[data-testid="join-room"][data-room-name="${name}"]`).click();
     await this.room(name).waitFor();
     await this.enter(name);
+    await this.opened(name);
+  }
+
+  /** A room is in the sidebar before it is open, and a message sent meanwhile goes to the old room. */
+  async opened(name) {
+    await this.room(name).and(this.page.locator('[aria-current="page"]')).waitFor();
   }
 
   /** Opens a room, after closing an open dialog. The cluster room is behind the server status. */

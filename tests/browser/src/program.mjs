@@ -6,8 +6,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 
 export class Program {
-  /** How the next requests are answered; then with an empty 200. `hangs`: never. */
+  /** How the next requests are answered; then by `defaultAnswer`. `hangs`: never. */
   answers = [];
+  /** Gets the fields of a request. `{}` is an empty 200. */
+  defaultAnswer = () => ({});
   #received = [];
   #waiting = [];
 
@@ -41,10 +43,11 @@ export class Program {
     for await (const part of request) parts.push(part);
     const body = Buffer.concat(parts).toString();
     this.#verify(request.headers, body);
-    const { status = 200, headers = {}, body: text = "", hangs } = this.answers.shift() ?? {};
+    const fields = { path: request.url, ...Object.fromEntries(new URLSearchParams(body)) };
+    const answer = this.answers.shift() ?? this.defaultAnswer(fields);
+    const { status = 200, headers = {}, body: text = "", hangs } = answer;
     const type = text.startsWith("{") ? "application/json" : "text/plain";
     if (!hangs) response.writeHead(status, { "Content-Type": type, ...headers }).end(text);
-    const fields = { path: request.url, ...Object.fromEntries(new URLSearchParams(body)) };
     const waiting = this.#waiting.shift();
     if (waiting === undefined) this.#received.push(fields);
     else waiting(fields);

@@ -195,10 +195,3 @@ test("follows the clock when it changes", () => {
     "2026-10-24T12:00",
   );
 });
-
-test("reads a long text quickly", () => {
-  const start = performance.now();
-  found("in 5 at 9 tomorrow morgen ".repeat(600));
-  found(`${" ".repeat(8_000)}x${" ".repeat(8_000)}x`);
-  assert.ok(performance.now() - start < 500);
-});

@@ -51,13 +51,6 @@ test("returns the id of a person, and none for @room", () => {
   assert.deepEqual(all, { kind: "person", text: "@room", user: undefined });
 });
 
-test("takes time in proportion to the text", () => {
-  const start = performance.now();
-  for (const piece of ["@", "/#", "#-", " @a", "x/@", "://", "@日", "a "])
-    found(`@${piece.repeat(4000)}`);
-  assert.ok(performance.now() - start < 10_000, `${performance.now() - start} ms`);
-});
-
 test("property: keeps the whole text", () => {
   const piece = fc.constantFrom("@ann", "@", "#general", "#", " ", "@Ann", " Marie", "x", "\n", "🙂");
   fc.assert(

@@ -1,0 +1,70 @@
+// The main job, as users do it. Each walk has its own users and room, so that it can run alone.
+
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+
+import { devices } from "@playwright/test";
+
+import { checkMessages, meet } from "../src/conversation.mjs";
+import { expect } from "../src/expect.mjs";
+import { finds } from "../src/search.mjs";
+import { setUp } from "../src/setup.mjs";
+
+const { signUp } = await setUp();
+
+test("signs up, talks, replies in a thread, edits, reacts and searches", async (t) => {
+  const [ada, bob] = await Promise.all([signUp(t, "Ada"), signUp(t, "Bob")]);
+  await meet(ada, bob, "launch");
+  await ada.send("We launch on Thursday");
+  await bob.sees("We launch on Thursday");
+  await bob.send("The notes are ready", { button: true });
+  await checkMessages(ada, bob, ["We launch on Thursday", "The notes are ready"]);
+
+  await bob.act("We launch", "reply");
+  await bob.id("reply-field").fill("Friday suits me better");
+  await bob.id("reply-field").press("Enter");
+  await ada.message("We launch").getByTestId("thread-link").click();
+  await expect(ada.id("thread")).toContainText("Friday suits me better");
+  for (const user of [ada, bob]) await user.id("close-panel").click();
+
+  await ada.act("We launch", "edit");
+  await ada.id("edit-field").fill("We launch on Friday");
+  await ada.id("edit-field").press("Enter");
+  await expect(bob.message("We launch on Friday").getByTestId("edited")).toBeVisible();
+
+  await bob.message("We launch").hover();
+  await bob.message("We launch").getByTestId("quick-reaction").filter({ hasText: "👍" }).click();
+  await expect(ada.message("We launch").getByTestId("reaction")).toHaveText(/👍\s*1/);
+
+  await ada.enter("general");
+  await finds(ada, "notes", 1);
+  await ada.id("search-hit").click();
+  await expect(ada.page.locator(".message-target")).toContainText("The notes are ready");
+});
+
+test("sends a file from a phone, which another user downloads and answers", async (t) => {
+  const { defaultBrowserType: _, ...phone } = devices["Pixel 7"];
+  const [cleo, dan] = await Promise.all([signUp(t, "Cleo"), signUp(t, "Dan", phone)]);
+  await cleo.createRoom("site");
+  await dan.page.goto(cleo.page.url());
+  await dan.id("join-other-room").tap();
+  await expect(dan.page.locator("h1")).toContainText("site");
+
+  // More than the 1 MiB of a chunk, so that the file is sent in parts.
+  const buffer = randomBytes(1_200_000);
+  const choosing = dan.page.waitForEvent("filechooser");
+  await dan.id("attach").tap();
+  await (await choosing).setFiles({ name: "survey.bin", mimeType: "application/octet-stream", buffer });
+  await dan.id("attachment").waitFor();
+  await dan.id("composer").fill("Here is the survey");
+  await dan.id("send").tap();
+
+  const card = cleo.message("Here is the survey").getByTestId("file-card");
+  const [download] = await Promise.all([cleo.page.waitForEvent("download"), card.click()]);
+  assert.equal(download.suggestedFilename(), "survey.bin");
+  assert.ok(buffer.equals(await readFile(await download.path())), "the file has the same content");
+  await cleo.send("Thank you");
+  await expect(dan.message("Thank you")).toBeInViewport();
+});
