@@ -80,23 +80,13 @@ fn stderr(output: &Output) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
-/// The first of 20 consecutive free ports. Tests run concurrently, and this one binds its ports
-/// later, so each call starts elsewhere.
+/// The first of the 20 ports of a local cluster.
 fn ports() -> u16 {
-    static CALLS: AtomicU16 = AtomicU16::new(0);
-    let free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
-    let calls = CALLS.fetch_add(1, Ordering::Relaxed);
-    let process = u16::try_from(std::process::id() % 100).expect("small");
-    let start = 12_000 + process * 200 + calls * 20;
-    // Below the kernel's range for outgoing connections.
-    (start..32_700)
-        .step_by(20)
-        .find(|first| (*first..first + 20).all(free))
-        .expect("free ports")
+    testkit::ports::block(20)
 }
 
 fn wait_until(what: &str, mut reached: impl FnMut() -> bool) {
-    let deadline = Instant::now() + Duration::from_secs(10);
+    let deadline = Instant::now() + Duration::from_secs(60);
     while !reached() {
         assert!(Instant::now() < deadline, "never: {what}");
         std::thread::sleep(Duration::from_millis(20));

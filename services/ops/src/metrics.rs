@@ -140,7 +140,7 @@ mod tests {
         let refresh = move || {
             sockets.inc();
         };
-        let port = std::net::TcpListener::bind("127.0.0.1:0")?.local_addr()?;
+        let port = std::net::SocketAddr::from(([127, 0, 0, 1], testkit::ports::free()));
         serve(
             &port.to_string(),
             "TEST_METRICS",

@@ -36,6 +36,7 @@ const NOWHERE: &str = "http://127.0.0.1:1";
 
 /// The child process: runs telemetry if [`CHILD`] is set.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs as a child process of other tests"]
 async fn child() {
     if std::env::var_os(CHILD).is_none() {
         return;
@@ -62,7 +63,7 @@ struct Run {
 /// Runs the child with these variables and no other `OTEL_*` or `RUST_LOG`.
 fn run(set: &[(&str, &str)]) -> Run {
     let mut command = Command::new(std::env::current_exe().unwrap());
-    command.args(["child", "--exact", "--nocapture"]);
+    command.args(["child", "--ignored", "--exact", "--nocapture"]);
     for (name, _) in std::env::vars_os() {
         let name_text = name.to_string_lossy().into_owned();
         if name_text.starts_with("OTEL_") || name_text == "RUST_LOG" {

@@ -255,7 +255,7 @@ mod tests {
     }
 
     async fn until(what: &str, mut reached: impl FnMut() -> bool) {
-        for _ in 0..500 {
+        for _ in 0..6000 {
             if reached() {
                 return;
             }

@@ -376,12 +376,15 @@ mod tests {
             "{error}"
         );
         assert!(error.contains("chatterbox up --port 2150"), "{error}");
-        drop(listener);
-        assert!(check_port(port, "r1", &plan).is_ok());
+        assert!(check_port(testkit::ports::free(), "r1", &plan).is_ok());
         // Browsers would show the page of a program that listens only to IPv6.
-        if let Ok(listener) = TcpListener::bind("[::1]:0") {
-            let port = listener.local_addr().expect("bound").port();
-            check_port(port, "gateway-1", &plan).expect_err("taken");
+        let port = testkit::ports::free();
+        match TcpListener::bind(("::1", port)) {
+            Ok(_listener) => drop(check_port(port, "gateway-1", &plan).expect_err("taken")),
+            Err(error) => testkit::not_run(
+                "`up` with a port in use on IPv6",
+                &format!("cannot listen on ::1 ({error})"),
+            ),
         }
     }
 }

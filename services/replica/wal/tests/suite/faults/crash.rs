@@ -8,13 +8,14 @@ use std::path::Path;
 use std::process::Stdio;
 use std::sync::mpsc::channel;
 
-use crate::support::{SmallDisk, ballot, child, child_dir, entries, voter};
+use crate::support::{ballot, child, child_dir, entries, voter};
 use bytes::Bytes;
 use paxos::entry::{Chain, Entry, EntryKind};
 use paxos::ids::{Ballot, PersistSeq, Slot, Timestamp};
 use paxos::output::PersistOp;
 use proptest::prelude::*;
 use tempfile::TempDir;
+use testkit::SmallDisk;
 use wal::{AppliedState, Completion, Error, Wal};
 
 /// Several commits, and what a crash after each of them must preserve.
@@ -209,6 +210,7 @@ fn child_row(previous: Chain, number: u64) -> Entry {
 /// Not a test of its own: writes rows until it is killed, and prints how many are durable after
 /// each completion.
 #[test]
+#[ignore = "runs as a child process of other tests"]
 fn child_writes() {
     let Some(dir) = child_dir() else { return };
     let mut wal = voter(&dir);
@@ -310,12 +312,15 @@ fn keeps_acknowledged_rows_after_kill() {
 }
 
 /// When a real file system fills up, while the WAL is written or during a checkpoint, the writer
-/// reports `NoSpace`, and no row that was reported durable is lost. Needs permission to mount;
-/// `disk_full_tests.rs` covers the same without it.
+/// reports `NoSpace`, and no row that was reported durable is lost. Needs root or a user namespace;
+/// `disk_full_tests.rs` covers the same without them.
 #[test]
 fn keeps_acknowledged_rows_on_full_file_system() {
-    let Some(disk) = SmallDisk::mount(72) else {
-        println!("skipped: no permission to mount a small file system");
+    let test = concat!(
+        module_path!(),
+        "::keeps_acknowledged_rows_on_full_file_system"
+    );
+    let Some(disk) = SmallDisk::mount(72, test) else {
         return;
     };
     let output = child(concat!(module_path!(), "::child_writes"), disk.path())

@@ -293,6 +293,7 @@ fn childs_state(wal: &Wal) -> AppliedState {
 /// Not a test of its own: writes rows, ends epochs and compacts until it is killed, and prints how
 /// many rows are durable after each completion.
 #[test]
+#[ignore = "runs as a child process of other tests"]
 fn child_writes() {
     let Some(dir) = child_dir() else { return };
     let mut wal = voter(&dir);

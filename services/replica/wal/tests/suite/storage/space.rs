@@ -1,5 +1,5 @@
 //! A disk that fills up: when rows are refused, and that small requests still succeed then. Needs
-//! permission to mount a small file system. `disk_full_tests.rs` and `crash.rs` show what happens
+//! root or a user namespace to mount one. `disk_full_tests.rs` and `crash.rs` show what happens
 //! if rows are not refused.
 
 use std::fs;
@@ -7,12 +7,11 @@ use std::path::Path;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
-use crate::support::{
-    SmallDisk, activate, applied_at, ballot, decided, seal, voter, wait_for_rows,
-};
+use crate::support::{activate, applied_at, ballot, decided, seal, voter, wait_for_rows};
 use paxos::entry::{Chain, Entry, EntryKind};
 use paxos::ids::{Ballot, DiskSeq, Epoch, NodeId, PersistSeq, Slot, Timestamp};
 use paxos::output::PersistOp;
+use testkit::SmallDisk;
 use wal::limits::{BALLAST_BYTES, FREE_BYTES_CRITICAL, FREE_BYTES_LOW, FREE_BYTES_OK};
 use wal::{AppliedState, Completion, Handle, Space, SpaceWatch, Wal};
 
@@ -31,8 +30,11 @@ fn leave_free(dir: &Path, watch: &mut SpaceWatch, left: u64) {
 /// There is no switching back and forth between the thresholds.
 #[test]
 fn deletes_ballast_last_and_restores_it_first() {
-    let Some(disk) = SmallDisk::mount(128) else {
-        println!("skipped: no permission to mount a small file system");
+    let test = concat!(
+        module_path!(),
+        "::deletes_ballast_last_and_restores_it_first"
+    );
+    let Some(disk) = SmallDisk::mount(128, test) else {
         return;
     };
     let dir = disk.path();
@@ -116,8 +118,11 @@ fn fill_with_rows(replica: &mut Replica, watch: &mut SpaceWatch) -> Vec<Entry> {
 /// witnesses and a compaction of all rows can still be written.
 #[test]
 fn keeps_writing_small_requests_on_full_disk() {
-    let Some(disk) = SmallDisk::mount(160) else {
-        println!("skipped: no permission to mount a small file system");
+    let test = concat!(
+        module_path!(),
+        "::keeps_writing_small_requests_on_full_disk"
+    );
+    let Some(disk) = SmallDisk::mount(160, test) else {
         return;
     };
     let dir = disk.path();

@@ -188,16 +188,25 @@ fn stops_after_first_error() {
 #[test]
 fn commits_marker_when_idle() {
     let dir = tempfile::tempdir().unwrap();
-    let (writer, handle, completions) = spawn(voter(dir.path()));
     let path = dir.path().join("log.db-wal");
+    let (sender, lengths) = std::sync::mpsc::channel();
+    // The writer's own thread reads the length, because this one may wake up after the marker.
+    let measured = path.clone();
+    let report = move |_| {
+        sender
+            .send(std::fs::metadata(&measured).unwrap().len())
+            .unwrap()
+    };
+    let writer = voter(dir.path()).spawn(Box::new(report)).unwrap();
+    let handle = writer.handle();
     handle
         .persist(PersistSeq(1), vec![PersistOp::Promise(ballot(5, 1))])
         .unwrap();
-    next(&completions);
-    let length = std::fs::metadata(&path).unwrap().len();
-    let has_marker = (0..200).any(|_| {
+    let length = lengths.recv_timeout(Duration::from_secs(20)).unwrap();
+    // SQLite writes the header of a frame, 24 bytes, before its page.
+    let has_marker = (0..1500).any(|_| {
         std::thread::sleep(Duration::from_millis(20));
-        std::fs::metadata(&path).unwrap().len() > length
+        std::fs::metadata(&path).unwrap().len() > length + 24
     });
     assert!(has_marker, "a frame follows");
     let copy = crate::support::copy(dir.path());

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -166,7 +166,7 @@ pub(crate) fn child(test: &str, dir: &Path) -> Command {
     let (_, name) = test.split_once("::").unwrap();
     let mut command = Command::new(std::env::current_exe().unwrap());
     command
-        .args(["--exact", name, "--nocapture"])
+        .args(["--ignored", "--exact", name, "--nocapture"])
         .env(CHILD_DIR, dir);
     command
 }
@@ -178,39 +178,13 @@ pub(crate) fn child_dir() -> Option<PathBuf> {
 
 /// Not a test of its own: [`open_in_child`] runs it.
 #[test]
+#[ignore = "runs as a child process of other tests"]
 fn child_opens() {
     if let Some(dir) = child_dir() {
         match Wal::open(&dir) {
             Ok(_) => println!("opened"),
             Err(error) => println!("{error}"),
         }
-    }
-}
-
-/// A small file system in memory. Unmounted when dropped.
-pub(crate) struct SmallDisk(TempDir);
-
-impl SmallDisk {
-    /// `None` if this process may not mount.
-    pub(crate) fn mount(mib: u32) -> Option<Self> {
-        let dir = tempfile::tempdir().unwrap();
-        let mounted = Command::new("mount")
-            .args(["-t", "tmpfs", "-o", &format!("size={mib}m"), "tmpfs"])
-            .arg(dir.path())
-            .stderr(Stdio::null())
-            .status()
-            .is_ok_and(|status| status.success());
-        mounted.then(|| Self(dir))
-    }
-
-    pub(crate) fn path(&self) -> &Path {
-        self.0.path()
-    }
-}
-
-impl Drop for SmallDisk {
-    fn drop(&mut self) {
-        let _ = Command::new("umount").arg(self.0.path()).status();
     }
 }
 
@@ -226,7 +200,7 @@ pub(crate) fn rows_on_disk(dir: &Path) -> u64 {
 
 /// Waits until the table has `count` rows.
 pub(crate) fn wait_for_rows(dir: &Path, count: u64) {
-    let arrived = (0..1000).any(|_| {
+    let arrived = (0..3000).any(|_| {
         std::thread::sleep(Duration::from_millis(20));
         rows_on_disk(dir) == count
     });

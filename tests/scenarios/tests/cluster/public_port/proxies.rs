@@ -6,7 +6,6 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs::{self, File};
-use std::io::Write as _;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -545,11 +544,10 @@ async fn serves_the_chat_behind_each_proxy_of_the_manual() -> Result<()> {
         .filter_map(|proxy| {
             let found = find(proxy.program);
             if found.is_none() {
-                // Not by eprintln, whose output the test harness hides.
                 let (program, install) = (proxy.program, proxy.install);
-                let _ = writeln!(
-                    std::io::stderr(),
-                    "skipped: {program} is not installed ({install})"
+                testkit::not_run(
+                    &format!("the chat behind {program}"),
+                    &format!("{program} is not installed ({install})"),
                 );
             }
             Some((proxy, found?))

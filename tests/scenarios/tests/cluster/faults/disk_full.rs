@@ -1,51 +1,15 @@
 //! The disk of a running replica fills up, in real processes on a small file system.
 
 use std::fs;
-use std::io::Write as _;
-use std::path::Path;
-use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use scenarios::client::GENERAL;
 use scenarios::{Client, Cluster};
-use tempfile::TempDir;
+use testkit::SmallDisk;
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 const MIB: usize = 1024 * 1024;
-
-/// A file system in memory, which is unmounted when this is dropped.
-struct SmallDisk(TempDir);
-
-impl SmallDisk {
-    /// Returns `None` with a warning if this process may not mount.
-    fn mount(mib: usize) -> Result<Option<Self>> {
-        let directory = TempDir::new()?;
-        let mount = Command::new("mount")
-            .args(["-t", "tmpfs", "-o", &format!("size={mib}m"), "tmpfs"])
-            .arg(directory.path())
-            .output();
-        if mount.as_ref().is_ok_and(|output| output.status.success()) {
-            return Ok(Some(Self(directory)));
-        }
-        let mut stderr = std::io::stderr();
-        writeln!(
-            stderr,
-            "SKIPPED: mounting a small disk requires root: {mount:?}"
-        )?;
-        Ok(None)
-    }
-
-    fn path(&self) -> &Path {
-        self.0.path()
-    }
-}
-
-impl Drop for SmallDisk {
-    fn drop(&mut self) {
-        let _ = Command::new("umount").arg("-l").arg(self.path()).status();
-    }
-}
 
 /// Moves the data of a replica to the small disk and restarts the replica there.
 fn move_data_to(cluster: &mut Cluster, index: usize, small: &SmallDisk) -> Result<()> {
@@ -78,7 +42,11 @@ fn fill(small: &SmallDisk, left: usize) -> Result<()> {
 /// part again without a restart once it has free space.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_with_a_full_disk_transfers_leadership() -> Result<()> {
-    let Some(small) = SmallDisk::mount(160)? else {
+    let test = concat!(
+        module_path!(),
+        "::a_leader_with_a_full_disk_transfers_leadership"
+    );
+    let Some(small) = SmallDisk::mount(160, test) else {
         return Ok(());
     };
     let mut cluster = Cluster::start(3).await?;
@@ -117,7 +85,11 @@ async fn a_leader_with_a_full_disk_transfers_leadership() -> Result<()> {
 /// reads.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_full_disk_refuses_commands_but_serves_reads() -> Result<()> {
-    let Some(small) = SmallDisk::mount(160)? else {
+    let test = concat!(
+        module_path!(),
+        "::a_full_disk_refuses_commands_but_serves_reads"
+    );
+    let Some(small) = SmallDisk::mount(160, test) else {
         return Ok(());
     };
     let mut cluster = Cluster::start(1).await?;

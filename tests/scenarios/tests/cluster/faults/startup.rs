@@ -2,13 +2,12 @@
 //! no file.
 
 use std::fs;
-use std::io::Write as _;
 use std::net::TcpListener;
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use scenarios::client::GENERAL;
 use scenarios::process::{Process, Spec, binary};
 use scenarios::{Client, Cluster, ports};
@@ -209,28 +208,14 @@ fn fail_across_disks(data: &Path) -> std::io::Result<()> {
 /// `services/replica/wal/tests` covers a disk that fills up under a running log.
 #[tokio::test(flavor = "multi_thread")]
 async fn continues_without_a_replica_on_a_full_disk() -> Result<()> {
-    let directory = TempDir::new()?;
-    let mount = Command::new("mount")
-        .args(["-t", "tmpfs", "-o", "size=3m", "tmpfs"])
-        .arg(directory.path())
-        .output();
-    if !mount.as_ref().is_ok_and(|output| output.status.success()) {
-        let _ = writeln!(
-            std::io::stderr(),
-            "skipped: mounting a small disk requires root: {mount:?}"
-        );
+    let test = concat!(
+        module_path!(),
+        "::continues_without_a_replica_on_a_full_disk"
+    );
+    let Some(disk) = testkit::SmallDisk::mount(3, test) else {
         return Ok(());
-    }
-    let result = run_on_a_small_disk(directory.path()).await;
-    Command::new("umount")
-        .arg("-l")
-        .arg(directory.path())
-        .status()
-        .context("umount")?;
-    result
-}
-
-async fn run_on_a_small_disk(small: &Path) -> Result<()> {
+    };
+    let small = disk.path();
     let mut cluster = Cluster::start(3).await?;
     let mut alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
     let victim = cluster.others(cluster.leader(TIMEOUT).await?)[0];

@@ -1,0 +1,9 @@
+//! What the tests of every crate share: ports that no other test takes, a disk that fills up, and
+//! the report of a test that cannot run on this machine.
+
+mod not_run;
+pub mod ports;
+mod small_disk;
+
+pub use not_run::not_run;
+pub use small_disk::SmallDisk;
