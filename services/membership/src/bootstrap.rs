@@ -3,7 +3,7 @@
 //! Input: [`Event`]s. Output: [`Action`]s, which may be executed in any order, repeatedly, or not
 //! at all. Must hold: a disk is asked to confirm the genesis only when **every** disk in it is known
 //! to store it durably; nothing is installed after two different geneses were found. Tests:
-//! bootstrap/tests.rs, and tests/bootstrap.rs, which kills the process after every action.
+//! bootstrap/tests.rs, and tests/suite/bootstrap.rs, which kills the process after every action.
 //!
 //! One set of disks cannot form two clusters. A disk accepts a single genesis, and a genesis is
 //! confirmed only when all its disks store it. So of two geneses that share a disk, at most one is

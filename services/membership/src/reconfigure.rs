@@ -2,8 +2,8 @@
 //!
 //! Input: [`PlannedChange`]s. Output: calls of `Admin.Reconfigure` and `Admin.TransferLead`. Must
 //! hold: a change names the epoch that it ends (compare-and-swap), so the leader refuses one that
-//! was decided on old data or by another instance of this service. Tests: tests/reconfigure.rs,
-//! tests/scenarios.
+//! was decided on old data or by another instance of this service. Tests:
+//! tests/suite/reconfigure.rs, tests/scenarios.
 
 use ops::shutdown::Token;
 use proto::v1::{ReconfigureRequest, TransferLeadRequest};

@@ -1,5 +1,5 @@
-//! Goal: the state machine chooses, adopts and refuses geneses correctly. tests/bootstrap.rs covers
-//! killed processes.
+//! Goal: the state machine chooses, adopts and refuses geneses correctly. tests/suite/bootstrap.rs
+//! covers killed processes.
 
 use super::{Action, Bootstrap, Event};
 use crate::genesis::Genesis;

@@ -6,7 +6,7 @@
 //!
 //! Must hold: no disk has the genesis before all disks have the state, and `log.db` is moved into
 //! place last. So whatever is interrupted, a cluster without its state cannot form.
-//! Tests: tests/restore.rs, tests/scenarios.
+//! Tests: tests/suite/restore.rs, tests/scenarios.
 
 use std::collections::BTreeSet;
 use std::fs;

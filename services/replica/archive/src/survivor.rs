@@ -6,7 +6,7 @@
 //! Rows above the commit index are recovered, too, as long as they continue the log. Such a row may
 //! have been decided and acknowledged by voters that are lost, so dropping it could lose an
 //! acknowledged message. If it was not decided, its client never got an answer, so keeping it is
-//! safe. Tests: tests/rescue.rs, tests/scenarios.
+//! safe. Tests: tests/suite/rescue.rs, tests/scenarios.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -1,4 +1,5 @@
-//! The production log under disk faults. The documentation of `storage` describes the method.
+//! The production log and state under disk faults. The documentation of `storage` describes the
+//! method.
 
 #![cfg(target_os = "linux")]
 #![allow(
@@ -22,6 +23,7 @@ mod layer;
 mod planted;
 mod power;
 mod sqlite;
+mod state;
 
 /// The seeds of a test: `SEED` for a single one, `SEEDS` for the first so many, or the default.
 fn seeds(default: std::ops::Range<u64>) -> std::ops::Range<u64> {

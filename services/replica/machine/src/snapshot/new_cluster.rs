@@ -5,7 +5,7 @@
 //! genesis replaces. Node ids stay unique, because they are slots, and the new log continues after
 //! the old one. Sessions and invitations stay valid, unless the caller ends them.
 //!
-//! Tests: tests/suite/snapshot/make.rs, archive/tests/restore.rs.
+//! Tests: tests/suite/snapshot/make.rs, archive/tests/suite/restore.rs.
 
 use std::path::Path;
 

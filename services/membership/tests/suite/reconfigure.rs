@@ -2,14 +2,9 @@
 //! Method: real services, heartbeats sent by the test, and a fake leader that follows the rules of
 //! `Admin.Reconfigure`.
 
-#![allow(clippy::expect_used, reason = "tests may panic")]
-
-mod fake_replica;
-
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use fake_replica::{Disk, FakeAdmin};
 use membership::config::Options;
 use membership::genesis::Genesis;
 use membership::plan::Step;
@@ -22,6 +17,8 @@ use proto::v1::admin_server::AdminServer;
 use tokio::net::TcpListener;
 use tonic::transport::Server;
 use tonic::transport::server::TcpIncoming;
+
+use crate::fake_replica::{Disk, FakeAdmin};
 
 const STANDBY: u64 = 1030;
 

@@ -1,8 +1,7 @@
 //! Runs replicas inside the test process, with real files and gRPC on loopback. The test does the
 //! work of the membership service, which shows that replicas need nothing else from it.
 
-#![allow(dead_code, reason = "each test program uses a part of this module")]
-
+use std::fs::File;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
@@ -13,18 +12,23 @@ use proto::v1 as pb;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::chat_client::ChatClient;
 use proto::v1::command::Body;
+use proto::v1::get_status_response::Phase;
 use proto::v1::submit_response::Kind;
 use replica::Options;
 use tempfile::TempDir;
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
+use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::JoinHandle;
 use tokio_stream::StreamExt as _;
 use tonic::transport::Channel;
 use uuid::Uuid;
 
 /// The limit of every wait. Only a bug makes a test reach it.
-const DEADLINE: Duration = Duration::from_secs(30);
+pub(crate) const DEADLINE: Duration = Duration::from_secs(60);
+
+/// Limits how many clusters run at once, because a replica that waits for a core loses its lead.
+static CLUSTER_PERMITS: Semaphore = Semaphore::const_new(2);
 
 /// No server listens at this address.
 const NOWHERE: &str = "http://127.0.0.1:9";
@@ -49,8 +53,8 @@ pub(crate) struct Process {
 }
 
 impl Process {
-    /// Returns `None` while a killed process still uses the directory or the address.
-    fn try_start(data: &Path, address: SocketAddr) -> Option<(Self, SocketAddr)> {
+    /// Returns `None` while a killed process still uses the address.
+    fn try_start(data: &Path, address: SocketAddr) -> Option<Self> {
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .worker_threads(2)
             .enable_all()
@@ -63,24 +67,32 @@ impl Process {
                 return None;
             }
         };
-        let address = listener.local_addr().expect("bound");
         let options = options(data, &address.to_string());
         let stop = Token::new();
         let task = runtime.spawn(replica::run(options, listener, stop.clone()));
-        Some((
-            Self {
-                runtime: Some(runtime),
-                task,
-                stop,
-            },
-            address,
-        ))
+        Some(Self {
+            runtime: Some(runtime),
+            task,
+            stop,
+        })
     }
 
-    /// Whether the process still runs after a moment. It ends at once if its directory is in use.
-    async fn keeps_running(&self) -> bool {
-        tokio::time::sleep(Duration::from_millis(100)).await;
-        !self.task.is_finished()
+    /// Starts a replica and waits until it has opened its files. It tries again while a killed
+    /// process still uses the directory or the address.
+    async fn start(data: &Path, address: SocketAddr) -> Self {
+        eventually("the directory and the port are free", async || {
+            let process = tokio::task::block_in_place(|| Self::try_start(data, address))?;
+            let runs = eventually("the replica has started or ended", async || {
+                if process.task.is_finished() {
+                    return Some(false);
+                }
+                // A replica that ends meanwhile may leave the request unanswered.
+                let phase = tokio::time::timeout(Duration::from_secs(1), phase_at(address));
+                (phase.await.ok()?? != Phase::Starting).then_some(true)
+            });
+            runs.await.then_some(process)
+        })
+        .await
     }
 
     /// Ends the process without any cleanup, like a crash.
@@ -93,8 +105,8 @@ impl Process {
     /// Stops the process like SIGTERM.
     pub(crate) async fn stop(mut self) -> Result<(), replica::Error> {
         self.stop.cancel();
-        let ended = tokio::time::timeout(Duration::from_secs(3), &mut self.task).await;
-        let ended = ended.expect("it stops within 3 s").expect("no panic");
+        let ended = tokio::time::timeout(DEADLINE, &mut self.task).await;
+        let ended = ended.expect("it stops").expect("no panic");
         if let Some(runtime) = self.runtime.take() {
             runtime.shutdown_background();
         }
@@ -108,6 +120,12 @@ impl Drop for Process {
             runtime.shutdown_background();
         }
     }
+}
+
+async fn phase_at(address: SocketAddr) -> Option<Phase> {
+    let admin = AdminClient::connect(format!("http://{address}")).await;
+    let status = admin.ok()?.get_status(pb::GetStatusRequest {}).await;
+    Some(status.ok()?.into_inner().phase())
 }
 
 pub(crate) fn options(data: &Path, listen: &str) -> Options {
@@ -125,6 +143,7 @@ pub(crate) struct Cluster {
     pub(crate) processes: Vec<Option<Process>>,
     pub(crate) addresses: Vec<SocketAddr>,
     pub(crate) data: Vec<TempDir>,
+    _permit: SemaphorePermit<'static>,
 }
 
 impl Drop for Cluster {
@@ -137,34 +156,40 @@ impl Drop for Cluster {
     }
 }
 
-/// Where the directories are. They are deleted when the same tests run again.
-static ROOT: LazyLock<PathBuf> = LazyLock::new(|| {
-    let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join(env!("CARGO_CRATE_NAME"));
-    // An error means that there is none.
-    let _ = std::fs::remove_dir_all(&root);
+/// The parent of the data directories, and a shared lock on it for the life of this process. A test
+/// process that finds no other one running deletes the directories of earlier runs.
+static ROOT: LazyLock<(PathBuf, File)> = LazyLock::new(|| {
+    let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join("replicas");
+    std::fs::create_dir_all(env!("CARGO_TARGET_TMPDIR")).expect("a directory");
+    let lock = File::create(root.with_extension("lock")).expect("a lock file");
+    if lock.try_lock().is_ok() {
+        // An error means that there is none.
+        let _ = std::fs::remove_dir_all(&root);
+        lock.unlock().expect("unlocked");
+    }
+    lock.lock_shared().expect("locked");
     std::fs::create_dir_all(&root).expect("a directory");
-    root
+    (root, lock)
 });
 
 impl Cluster {
     /// Replicas that have no cluster yet.
-    pub(crate) fn bootstrapping(count: usize) -> Self {
-        let directories = (0..count).map(|_| TempDir::new_in(&*ROOT).expect("a directory"));
-        Self::on(directories.collect())
+    pub(crate) async fn bootstrapping(count: usize) -> Self {
+        let directories = (0..count).map(|_| TempDir::new_in(&ROOT.0).expect("a directory"));
+        Self::on(directories.collect()).await
     }
 
     /// Replicas on existing directories.
-    pub(crate) fn on(directories: Vec<TempDir>) -> Self {
+    pub(crate) async fn on(directories: Vec<TempDir>) -> Self {
         let mut cluster = Self {
             processes: Vec::new(),
             addresses: Vec::new(),
             data: Vec::new(),
+            _permit: CLUSTER_PERMITS.acquire().await.expect("never closed"),
         };
         for data in directories {
-            let free = SocketAddr::from(([127, 0, 0, 1], 0));
-            let (process, address) =
-                tokio::task::block_in_place(|| Process::try_start(data.path(), free))
-                    .expect("a free port");
+            let address = SocketAddr::from(([127, 0, 0, 1], testkit::ports::free()));
+            let process = Process::start(data.path(), address).await;
             cluster.processes.push(Some(process));
             cluster.addresses.push(address);
             cluster.data.push(data);
@@ -174,7 +199,7 @@ impl Cluster {
 
     /// A running cluster with a leader.
     pub(crate) async fn running(count: usize) -> Self {
-        let cluster = Self::bootstrapping(count);
+        let cluster = Self::bootstrapping(count).await;
         let genesis = cluster.genesis().await;
         for index in 0..count {
             let request = pb::InstallGenesisRequest {
@@ -290,12 +315,7 @@ impl Cluster {
     /// Starts a killed replica on its old directory and address.
     pub(crate) async fn restart(&mut self, index: usize) {
         assert!(self.processes[index].is_none(), "it does not run");
-        let (data, address) = (self.data[index].path().to_path_buf(), self.addresses[index]);
-        let process = eventually("the directory and the port are free", async || {
-            let (process, _) = tokio::task::block_in_place(|| Process::try_start(&data, address))?;
-            process.keeps_running().await.then_some(process)
-        })
-        .await;
+        let process = Process::start(self.data[index].path(), self.addresses[index]).await;
         self.processes[index] = Some(process);
     }
 

@@ -2,14 +2,9 @@
 //! if all disks are reachable. Method: fake replicas that follow the rules of `Admin`, a real
 //! service with a real file, and a kill after every single action.
 
-#![allow(clippy::expect_used, reason = "tests may panic")]
-
-mod fake_replica;
-
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
-use fake_replica::{Disk, FakeAdmin};
 use membership::bootstrap::Action;
 use membership::bootstrap::executor::Executor;
 use membership::config::Options;
@@ -23,6 +18,8 @@ use proto::v1::admin_server::AdminServer;
 use tokio::net::TcpListener;
 use tonic::transport::Server;
 use tonic::transport::server::TcpIncoming;
+
+use crate::fake_replica::{Disk, FakeAdmin};
 
 /// A fake replica, whose disk survives restarts of the membership service.
 #[derive(Clone)]

@@ -4,12 +4,6 @@
 //! disk may not have. Whatever it then reports as durable must survive a power loss, because the
 //! log drops the rows.
 
-#![cfg(target_os = "linux")]
-#![allow(
-    clippy::unwrap_used,
-    reason = "clippy takes helpers of tests for production code"
-)]
-
 use std::collections::HashMap;
 use std::path::Path;
 

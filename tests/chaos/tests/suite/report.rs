@@ -1,16 +1,13 @@
 //! Whatever a record contains, the report shows it completely, inside the chart, and escaped.
 
-#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test may panic")]
-
-mod fixture;
-
 use std::path::Path;
 use std::process::Command;
 
 use chaos::record::{Fault, Mark, Outcome, Record, Sample};
 use chaos::report;
-use fixture::{charts, has_class};
 use roxmltree::{Document, Node};
+
+use crate::fixture::{self, charts, has_class};
 
 /// The records for all tests, from an empty one to one with impossible values.
 fn records() -> Vec<(&'static str, Record)> {

@@ -1,11 +1,5 @@
 //! Data directories and backups, created without running processes.
 
-#![allow(
-    dead_code,
-    clippy::unwrap_used,
-    reason = "shared by test programs, none of which uses all; a panic is the report"
-)]
-
 use std::path::Path;
 
 use archive::{Audit, Backup, Manifest, PartialBackup, Plan, PlannedVoter};

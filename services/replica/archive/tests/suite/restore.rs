@@ -1,9 +1,5 @@
 //! Backups, and clusters restored from them.
 
-#![allow(clippy::unwrap_used, reason = "tests: a panic is the report")]
-
-mod support;
-
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
@@ -16,8 +12,9 @@ use paxos::entry::EntryKind;
 use paxos::ids::NodeId;
 use prost::Message as _;
 use proto::v1::Genesis;
-use support::{audit, backup, backup_of, entries, people, plan, stream, unrelated};
 use wal::{AppliedState, Wal};
+
+use crate::support::{audit, backup, backup_of, entries, people, plan, stream, unrelated};
 
 fn flip(path: &Path, at: usize) {
     let mut bytes = fs::read(path).unwrap();

@@ -1,12 +1,9 @@
 //! The lines, the longest gaps and the legend of the chart.
 
-#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test may panic")]
-
-mod fixture;
-
 use chaos::record::{Record, Sample};
-use fixture::{charts, has_class};
 use roxmltree::Document;
+
+use crate::fixture::{self, charts, has_class};
 
 /// The points of the longest path with this class, because the legend has a short one as well; and
 /// the number of its pieces. `h0` draws a dot and adds no point.

@@ -1,16 +1,13 @@
 //! What is recovered from a survivor, and when it is refused.
 
-#![allow(clippy::unwrap_used, reason = "tests: a panic is the report")]
-
-mod support;
-
 use std::fs;
 use std::path::Path;
 
 use archive::{Error, Survivor, create_cluster};
 use machine::Machine;
-use support::{audit, entries, plan, replica, unrelated};
 use wal::Wal;
+
+use crate::support::{audit, entries, plan, replica, unrelated};
 
 fn refusal(directory: &Path) -> String {
     match Survivor::open(directory) {

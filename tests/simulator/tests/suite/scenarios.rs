@@ -4,13 +4,6 @@
 //! *Omni-Paxos*, section 2. Their bound of four election timeouts is that of the paper.
 //! `docs/consensus.md` explains them under *Elections*.
 
-#![allow(
-    clippy::unwrap_used,
-    clippy::expect_used,
-    clippy::print_stdout,
-    reason = "a test"
-)]
-
 use paxos::limits::ELECTION_TIMEOUT_MS;
 use paxos::{Ballot, RoleName};
 use simulator::environment::network::Micros;

@@ -1,5 +1,5 @@
 //! The checker detects violations: each kind in several variants, and random modifications of
-//! correct records. Unusual but correct records must still pass.
+//! correct records. Correct records must pass, also unusual ones.
 
 #![allow(
     clippy::expect_used,
@@ -7,6 +7,7 @@
     reason = "the tables have many cases, and a case that does not find its line ends the test"
 )]
 
+mod accepted;
 mod edit;
 mod mutations;
 mod near_misses;

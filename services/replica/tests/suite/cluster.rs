@@ -1,19 +1,13 @@
 //! Three replicas in one process: commands, reads, crashes and restarts.
 
-#![allow(
-    clippy::expect_used,
-    reason = "a test that meets the unexpected has failed"
-)]
-
-mod support;
-
 use proto::v1 as pb;
 use proto::v1::not_accepted::Reason;
 use proto::v1::progress::Stage;
 use proto::v1::submit_response::Kind;
-use support::{Cluster, bodies, history, leave, person, post, sign_up, token_hash};
 use tokio_stream::StreamExt as _;
 use tonic::Code;
+
+use crate::support::{Cluster, bodies, history, leave, person, post, sign_up, token_hash};
 
 /// First a follower is killed and restarted on its directory, then the leader. After each step all
 /// logs are equal, and no message is lost or duplicated.

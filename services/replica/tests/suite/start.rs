@@ -1,25 +1,19 @@
 //! The start of a replica: bootstrapping, health, and files that must not be used.
 
-#![allow(
-    clippy::expect_used,
-    reason = "a test that meets the unexpected has failed"
-)]
-
-mod support;
-
 use std::fs;
 use std::time::Duration;
 
 use ops::shutdown::Token;
 use proto::v1 as pb;
 use proto::v1::get_status_response::Phase;
-use support::{Cluster, eventually, options, sign_up};
 use tempfile::TempDir;
 use tokio::net::TcpListener;
 use tonic::Code;
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
+
+use crate::support::{Cluster, DEADLINE, eventually, options, sign_up};
 
 async fn health(cluster: &Cluster, index: usize, service: &str) -> ServingStatus {
     let mut client = HealthClient::new(cluster.channel(index).await);
@@ -61,7 +55,7 @@ async fn assert_accepts(cluster: &Cluster, index: usize, genesis: &pb::Genesis) 
 /// The disk never accepts another genesis, also not after a restart, a confirmation or a commit.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn accepts_one_genesis_for_ever() {
-    let mut cluster = Cluster::bootstrapping(1);
+    let mut cluster = Cluster::bootstrapping(1).await;
     let genesis = cluster.genesis().await;
     let other = cluster.genesis().await;
     assert_ne!(genesis.cluster_id, other.cluster_id);
@@ -103,7 +97,7 @@ async fn accepts_one_genesis_for_ever() {
 /// The health service reports when clients are served.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn does_not_vote_before_the_genesis_is_confirmed() {
-    let cluster = Cluster::bootstrapping(3);
+    let cluster = Cluster::bootstrapping(3).await;
     assert_eq!(health(&cluster, 0, "").await, ServingStatus::NotServing);
     assert_eq!(cluster.status(0).await.phase(), Phase::Unformed);
     let error = cluster.chat(0).await.tail(pb::TailRequest::default()).await;
@@ -149,7 +143,7 @@ async fn does_not_vote_before_the_genesis_is_confirmed() {
 async fn start_fails(data: &std::path::Path) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
     let run = replica::run(options(data, "127.0.0.1:0"), listener, Token::new());
-    let ended = tokio::time::timeout(Duration::from_secs(5), run).await;
+    let ended = tokio::time::timeout(DEADLINE, run).await;
     ops::errors::chain(
         &ended
             .expect("it ends at once")
@@ -159,8 +153,7 @@ async fn start_fails(data: &std::path::Path) -> String {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rejects_a_directory_that_another_replica_uses() {
-    let cluster = Cluster::bootstrapping(1);
-    cluster.status(0).await;
+    let cluster = Cluster::bootstrapping(1).await;
     let text = start_fails(cluster.data[0].path()).await;
     assert!(text.contains("another replica"), "{text}");
     assert_eq!(
@@ -177,14 +170,8 @@ async fn quarantines_a_file_of_another_program() {
     let data = TempDir::new().expect("a directory");
     let garbage = vec![0x5a; 8192];
     fs::write(data.path().join("log.db"), &garbage).expect("written");
-    let mut cluster = Cluster::on(vec![data]);
-    // It serves requests from the beginning, with the status "starting" until it has checked its
-    // files.
-    let status = eventually("it has checked its files", async || {
-        let status = cluster.status(0).await;
-        (status.phase() != Phase::Starting).then_some(status)
-    })
-    .await;
+    let mut cluster = Cluster::on(vec![data]).await;
+    let status = cluster.status(0).await;
     assert_eq!(status.phase(), Phase::Quarantined);
     assert!(status.why.contains("log.db"), "{}", status.why);
     assert!(!status.remedy.is_empty());
@@ -214,7 +201,7 @@ async fn names_a_directory_that_cannot_be_created() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn waits_for_membership_until_it_is_stopped() {
-    let mut cluster = Cluster::bootstrapping(1);
+    let mut cluster = Cluster::bootstrapping(1).await;
     assert_eq!(cluster.status(0).await.phase(), Phase::Unformed);
     cluster.processes[0]
         .take()
@@ -249,7 +236,7 @@ async fn reconnects_if_another_server_answers_for_membership() {
     let stop = Token::new();
     let replica = tokio::spawn(replica::run(settings, own, stop.clone()));
     let reconnected = connections.wait_for(|count| *count >= 3);
-    let reconnected = tokio::time::timeout(Duration::from_secs(30), reconnected).await;
+    let reconnected = tokio::time::timeout(DEADLINE, reconnected).await;
     reconnected.expect("three connections").expect("counted");
     stop.cancel();
     replica.await.expect("no panic").expect("a clean end");

@@ -3,13 +3,6 @@
 //!
 //! `make sim SEEDS=100000` runs more seeds, and `make sim SEED=42` shows one.
 
-#![allow(
-    clippy::unwrap_used,
-    clippy::expect_used,
-    clippy::print_stdout,
-    reason = "a test"
-)]
-
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -22,6 +15,8 @@ use simulator::{Options, run_seed};
 const SEEDS: u64 = 1_200;
 /// The number of seeds that run twice.
 const TWICE: u64 = 50;
+/// A run stops after this many violations, because more of them add no information.
+const VIOLATIONS_MAX: usize = 20;
 
 const FIVE: Options = Options {
     voters: Some(5),
@@ -43,6 +38,9 @@ fn run(seeds: std::ops::Range<u64>, options: &Options) -> (Counters, Vec<FailedR
             match result {
                 Ok(report) => seen.0.add(&report.counters),
                 Err(violation) => seen.1.push(*violation),
+            }
+            if seen.1.len() >= VIOLATIONS_MAX {
+                return;
             }
         }
     };

@@ -1,18 +1,12 @@
 //! The room `#cluster` on three replicas in one process.
 
-#![allow(
-    clippy::expect_used,
-    reason = "a test that meets the unexpected has failed"
-)]
-
-mod support;
-
 use std::time::Duration;
 
 use proto::v1 as pb;
 use proto::v1::notice::Kind as ClusterEvent;
-use support::{Cluster, eventually, person, post};
 use tonic::Code;
+
+use crate::support::{Cluster, eventually, person, post};
 
 /// The id of the room `#cluster`.
 const ROOM: u64 = u32::MAX as u64;

@@ -1,15 +1,9 @@
 //! Changes of a running cluster, and linearizable reads.
 
-#![allow(
-    clippy::expect_used,
-    reason = "a test that meets the unexpected has failed"
-)]
-
-mod support;
-
 use proto::v1 as pb;
-use support::{Cluster, bodies, eventually, person, post};
 use tonic::Code;
+
+use crate::support::{Cluster, bodies, eventually, person, post};
 
 async fn reconfigure(
     cluster: &Cluster,
@@ -45,12 +39,15 @@ async fn transfers_leadership_to_the_requested_node() {
             expected.push(body);
         }
     };
-    let transfer_leadership = async {
-        let mut admin = cluster.admin(before).await;
+    // The leader refuses for the moment if the target has missed its last heartbeat.
+    let transfer_leadership = eventually("transferred", async || {
+        let mut admin = cluster.admin(cluster.leader().await).await;
         let to = node(target);
-        let answer = admin.transfer_lead(pb::TransferLeadRequest { to }).await;
-        answer.expect("transferred");
-    };
+        match admin.transfer_lead(pb::TransferLeadRequest { to }).await {
+            Err(error) if error.code() == Code::Unavailable => None,
+            answer => Some(answer.expect("transferred")),
+        }
+    });
     tokio::join!(load, transfer_leadership);
     assert_eq!(cluster.leader().await, target);
     cluster.equal_logs().await;

@@ -1,0 +1,7 @@
+//! The real membership service against fake replicas.
+
+#![allow(clippy::expect_used, reason = "tests may panic")]
+
+mod bootstrap;
+mod fake_replica;
+mod reconfigure;

@@ -1,0 +1,11 @@
+//! The consensus core in the simulator: named faults, and random ones from many seeds.
+
+#![allow(
+    clippy::unwrap_used,
+    clippy::expect_used,
+    clippy::print_stdout,
+    reason = "a test"
+)]
+
+mod scenarios;
+mod seeds;
