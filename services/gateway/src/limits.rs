@@ -378,3 +378,20 @@ pub(crate) const DELIVERY_PAGE: u32 = 20;
 /// Events without a message for the program after which a gateway reports them: so many are read again after a
 /// restart.
 pub(crate) const DELIVERY_REPORT_EVENTS: u64 = 500;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// tests/faults shows that these timers end the waits. It cannot assert the durations, which
+    /// depend on the machine.
+    #[test]
+    fn timers_fit_the_promised_bounds() {
+        // A client gets an answer to every command.
+        assert!(SUBMIT_TIMEOUT + ROUTER_TICK < Duration::from_secs(5));
+        // The gateway leaves a paused leader after another one was elected.
+        assert!(POLL_INTERVAL + POLL_TIMEOUT < Duration::from_secs(1));
+        // A shutdown closes all sockets.
+        assert!(DRAIN_TIMEOUT + CLOSE_TIMEOUT <= Duration::from_secs(4));
+    }
+}

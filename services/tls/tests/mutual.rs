@@ -67,7 +67,7 @@ async fn serve(tls: &Mutual) -> Endpoint {
     tokio::spawn(server.serve_with_incoming(tls.incoming(listener)));
     Endpoint::from_shared(url)
         .expect("a URL")
-        .connect_timeout(Duration::from_secs(3))
+        .connect_timeout(Duration::from_secs(30))
 }
 
 async fn check(channel: Channel) -> Result<(), Status> {
@@ -282,14 +282,13 @@ async fn serves_while_idle_connections_are_open() {
                 .expect("connected"),
         );
     }
-    let started = Instant::now();
     call(&client, &endpoint, &[Role::Replica])
         .await
         .expect("served");
-    assert!(
-        started.elapsed() < Duration::from_secs(2),
-        "{:?}",
-        started.elapsed()
-    );
-    drop(idle);
+    // A server that waited for these handshakes would have closed one before it served the client.
+    for connection in idle {
+        let connection = connection.into_std().expect("a non-blocking socket");
+        let open = connection.peek(&mut [0]).expect_err("still open");
+        assert_eq!(open.kind(), std::io::ErrorKind::WouldBlock);
+    }
 }

@@ -28,6 +28,12 @@ const CLUSTERS_MAX: usize = 2;
 static CLUSTER_PERMITS: std::sync::LazyLock<Arc<Semaphore>> =
     std::sync::LazyLock::new(|| Arc::new(Semaphore::new(CLUSTERS_MAX)));
 
+/// Waits until one more cluster may run. A test that starts a cluster without [`Cluster`] holds the
+/// permit until that cluster has stopped. No test may wait for a second permit while it holds one.
+pub async fn permit() -> Result<OwnedSemaphorePermit> {
+    Ok(Arc::clone(&CLUSTER_PERMITS).acquire_owned().await?)
+}
+
 #[derive(Debug)]
 pub struct Replica {
     pub process: Process,
@@ -102,7 +108,7 @@ impl Cluster {
         replica_env: &[(&'static str, String)],
         gateway_env: &[(&'static str, String)],
     ) -> Result<Self> {
-        let permit = Arc::clone(&CLUSTER_PERMITS).acquire_owned().await?;
+        let permit = permit().await?;
         let directory = TempDir::new()?;
         let mut cluster = Self::spawn_in(directory, programs, permit, replicas, 0, replica_env)?;
         cluster.gateway_env = gateway_env.to_vec();
@@ -129,14 +135,14 @@ impl Cluster {
         gateways: usize,
         replica_env: &[(&'static str, String)],
     ) -> Result<Self> {
-        let permit = Arc::clone(&CLUSTER_PERMITS).acquire_owned().await?;
+        let permit = permit().await?;
         let directory = TempDir::new()?;
         Self::spawn_in(directory, None, permit, replicas, gateways, replica_env)
     }
 
     /// Like [`Cluster::spawn`], with the programs of another version from this directory.
     pub async fn spawn_of(programs: &Path, replicas: usize, gateways: usize) -> Result<Self> {
-        let permit = Arc::clone(&CLUSTER_PERMITS).acquire_owned().await?;
+        let permit = permit().await?;
         let directory = TempDir::new()?;
         Self::spawn_in(directory, Some(programs), permit, replicas, gateways, &[])
     }
@@ -144,7 +150,7 @@ impl Cluster {
     /// Starts a cluster on existing data, in the subdirectories `membership`, `replica1`,
     /// `replica2` and so on. Waits up to 60 s for a leader and a ready gateway.
     pub async fn start_from(directory: TempDir, replicas: usize) -> Result<Self> {
-        let permit = Arc::clone(&CLUSTER_PERMITS).acquire_owned().await?;
+        let permit = permit().await?;
         let cluster = Self::spawn_in(directory, None, permit, replicas, 1, &[])?;
         // Data of an older format is migrated first.
         match cluster.ready(Duration::from_secs(60)).await {

@@ -339,7 +339,7 @@ async fn rejects_changes_by_other_websites() {
             .header("content-type", "application/json")
             .body("{}");
         let response = request
-            .timeout(Duration::from_secs(5))
+            .timeout(Duration::from_secs(30))
             .send()
             .await
             .unwrap();

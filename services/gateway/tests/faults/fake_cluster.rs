@@ -33,6 +33,8 @@ mod state;
 use admin::FakeMembership;
 use state::State;
 
+use crate::client::SOON;
+
 /// How a replica handles commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OnSubmit {
@@ -46,8 +48,6 @@ pub(crate) enum OnSubmit {
     Overloaded(u32),
     /// Accepts commands and never answers.
     Silent,
-    /// Answers after this many milliseconds.
-    Slow(u64),
     /// Never reports a duplicate, as if two gateways had sent the first command at the same time.
     BothFirst,
 }
@@ -72,6 +72,8 @@ pub(crate) enum Held {
     Sessions,
     Credentials,
     History,
+    /// The leader holds a command back before it commits it.
+    Commands,
 }
 
 /// Three replicas and a membership service.
@@ -95,6 +97,8 @@ pub(crate) struct FakeCluster {
     pub(crate) held: watch::Sender<Held>,
     /// The rooms whose history was held back; 0 for other answers.
     pub(crate) held_answers: watch::Sender<BTreeSet<u64>>,
+    /// The number of commands that [`OnSubmit::Silent`] has left without an answer.
+    unanswered: watch::Sender<usize>,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -119,6 +123,7 @@ impl FakeCluster {
             heartbeats: Mutex::new(0),
             held: watch::channel(Held::Nothing).0,
             held_answers: watch::Sender::default(),
+            unanswered: watch::Sender::default(),
         });
         for node in 1..=3 {
             let replica = FakeReplica {
@@ -270,6 +275,20 @@ impl FakeCluster {
         page.unwrap().head.0
     }
 
+    /// Waits until silent replicas have received this many commands.
+    pub(crate) async fn wait_for_unanswered(&self, count: usize) {
+        let mut unanswered = self.unanswered.subscribe();
+        let received = unanswered.wait_for(|received| *received >= count);
+        tokio::time::timeout(SOON, received).await.unwrap().unwrap();
+    }
+
+    /// Waits until a replica holds something back.
+    pub(crate) async fn wait_until_held(&self) {
+        let mut held = self.held_answers.subscribe();
+        let holds = held.wait_for(|held| !held.is_empty());
+        tokio::time::timeout(SOON, holds).await.unwrap().unwrap();
+    }
+
     /// Waits while answers of this kind are held back.
     async fn hold(&self, kind: Held, about: u64) {
         let mut held = self.held.subscribe();
@@ -368,17 +387,20 @@ impl FakeReplica {
                     faults.on_submit = OnSubmit::Answer;
                 }
                 OnSubmit::Overloaded(more) => faults.on_submit = OnSubmit::Overloaded(more - 1),
-                OnSubmit::Answer | OnSubmit::Silent | OnSubmit::Slow(_) | OnSubmit::BothFirst => {}
+                OnSubmit::Answer | OnSubmit::Silent | OnSubmit::BothFirst => {}
             }
             now
         });
         match on_submit {
-            OnSubmit::Silent => return Ok(Vec::new()),
+            OnSubmit::Silent => {
+                self.cluster.unanswered.send_modify(|count| *count += 1);
+                return Ok(Vec::new());
+            }
             OnSubmit::Break => return Err(Status::unavailable("broken")),
             OnSubmit::Overloaded(_) => return refuse(Reason::Overloaded, 0),
-            OnSubmit::Slow(ms) => tokio::time::sleep(Duration::from_millis(ms)).await,
             OnSubmit::Answer | OnSubmit::CommitAndBreak | OnSubmit::BothFirst => {}
         }
+        self.cluster.hold(Held::Commands, 0).await;
         let mut outcome = self.cluster.submit(command);
         outcome.duplicate &= on_submit != OnSubmit::BothFirst;
         if on_submit == OnSubmit::CommitAndBreak {

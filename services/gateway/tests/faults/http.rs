@@ -249,8 +249,11 @@ async fn recognises_the_tag_of_a_file() {
     let url = format!("{}/favicon.svg", gateway.base);
     let response = reqwest::get(&url).await.unwrap();
     let Some(tag) = response.headers().get("etag") else {
-        // The page was not built.
         assert_eq!(response.status(), 404);
+        testkit::not_run(
+            "http::recognises_the_tag_of_a_file",
+            "the page is not built",
+        );
         return;
     };
     let tag = tag.to_str().unwrap();

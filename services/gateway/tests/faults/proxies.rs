@@ -7,9 +7,9 @@ use reqwest::header::HeaderMap;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
-use crate::client::{Gateway, cid};
+use crate::client::{Gateway, SOON, cid};
 use crate::fake_cluster::FakeCluster;
 
 /// Starts a gateway that trusts this machine as a proxy and allows one password attempt per minute
@@ -111,25 +111,27 @@ async fn keeps_idle_connections_of_proxies() {
         let options = Options {
             trusted_proxies: trusted,
             idle_timeout_ms: 100,
+            // Only the idle timeout can close the connection before the test gives up.
+            head_timeout_ms: 60_000,
             ..cluster.options()
         };
         let gateway = Gateway::start(options).await;
         let address = gateway.base.trim_start_matches("http://");
         let mut connection = TcpStream::connect(address).await.unwrap();
-        let request = format!("GET /health/live HTTP/1.1\r\nHost: {address}\r\n\r\n");
+        let head = format!("GET /health/live HTTP/1.1\r\nHost: {address}\r\n");
+        let first = format!("{head}\r\n");
+        connection.write_all(first.as_bytes()).await.unwrap();
         let mut answer = Vec::new();
-        for _ in 0..2 {
-            // The second write fails if the gateway has closed the connection.
-            let _ = connection.write_all(request.as_bytes()).await;
-            let read = async {
-                while connection
-                    .read_buf(&mut answer)
-                    .await
-                    .is_ok_and(|read| read > 0)
-                {}
-            };
-            let _ = timeout(Duration::from_millis(700), read).await;
+        let begun = connection.read_buf(&mut answer);
+        timeout(SOON, begun).await.unwrap().unwrap();
+        if answers == 2 {
+            // The connection stays idle for several times the timeout of other clients.
+            sleep(Duration::from_millis(700)).await;
+            let last = format!("{head}Connection: close\r\n\r\n");
+            connection.write_all(last.as_bytes()).await.unwrap();
         }
+        let closed = connection.read_to_end(&mut answer);
+        timeout(SOON, closed).await.unwrap().unwrap();
         let answer = String::from_utf8(answer).unwrap();
         assert_eq!(answer.matches("HTTP/1.1 200").count(), answers, "{answer}");
     }

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use serde_json::json;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use crate::client::{GENERAL, cid, start};
-use crate::fake_cluster::OnSubmit;
+use crate::fake_cluster::{Held, OnSubmit};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn acknowledges_a_message_and_reports_its_progress() {
@@ -83,7 +83,6 @@ async fn acknowledges_a_message_once_after_a_broken_stream() {
     // No second answer may follow for any of them.
     let id = cid();
     alice.send(GENERAL, &id, "last").await;
-    let mut acks = 0;
     alice
         .wait_for(|frame| {
             if frame["t"] == "ack" {
@@ -92,8 +91,6 @@ async fn acknowledges_a_message_once_after_a_broken_stream() {
             frame["t"] == "ack"
         })
         .await;
-    acks += 1;
-    assert_eq!(acks, 1);
     assert_eq!(
         cluster.bodies(GENERAL),
         ["CommitAndBreak", "Break", "Overloaded(3)", "last"]
@@ -107,11 +104,10 @@ async fn follows_a_new_leader_with_and_without_a_hint() {
     for (leader, hint) in [(2, true), (3, false), (1, false), (2, true)] {
         *cluster.hints.lock().unwrap() = hint;
         cluster.set_leader(leader);
-        let (id, begun) = (cid(), Instant::now());
+        let id = cid();
         alice.send(GENERAL, &id, &format!("led by {leader}")).await;
         let ack = alice.answer(&id).await;
         assert_eq!(ack["t"], "ack", "{ack}");
-        println!("leader {leader}, hint {hint}: {:?}", begun.elapsed());
     }
     assert_eq!(cluster.bodies(GENERAL).len(), 4);
 }
@@ -125,7 +121,7 @@ async fn keeps_the_order_of_messages_over_a_fail_over() {
     for (number, id) in ids.iter().enumerate() {
         alice.send(GENERAL, id, &number.to_string()).await;
     }
-    sleep(Duration::from_millis(50)).await;
+    cluster.wait_for_unanswered(ids.len()).await;
     cluster.fault(1, |faults| faults.down = true);
     cluster.set_leader(2);
     for id in &ids {
@@ -135,8 +131,10 @@ async fn keeps_the_order_of_messages_over_a_fail_over() {
     assert_eq!(cluster.bodies(GENERAL), wanted);
 }
 
+/// The stream to the old leader stays open, so a gateway that waited for it would answer with an
+/// error when the command expires.
 #[tokio::test(flavor = "multi_thread")]
-async fn leaves_a_paused_leader_within_a_second() {
+async fn leaves_a_paused_leader_before_the_command_expires() {
     let (cluster, gateway) = start().await;
     let mut alice = gateway.person("alice").await;
     // The replica stays connected but does not answer, like a paused process. Then another one
@@ -144,15 +142,9 @@ async fn leaves_a_paused_leader_within_a_second() {
     cluster.fault(1, |faults| faults.on_submit = OnSubmit::Silent);
     let id = cid();
     alice.send(GENERAL, &id, "to a stopped one").await;
-    sleep(Duration::from_millis(300)).await;
+    cluster.wait_for_unanswered(1).await;
     cluster.set_leader(3);
-    let begun = Instant::now();
     assert_eq!(alice.answer(&id).await["t"], "ack");
-    assert!(
-        begun.elapsed() < Duration::from_secs(1),
-        "{:?}",
-        begun.elapsed()
-    );
     assert_eq!(cluster.bodies(GENERAL), ["to a stopped one"]);
 }
 
@@ -172,11 +164,9 @@ async fn never_acknowledges_without_a_quorum() {
         (&error["code"], &error["temporary"]),
         (&json!("no_quorum"), &json!(true))
     );
+    // The gateway waits for an election before it gives up. A busy machine only adds to this time.
     let waited = begun.elapsed();
-    assert!(
-        waited > Duration::from_secs(4) && waited < Duration::from_secs(5),
-        "{waited:?}"
-    );
+    assert!(waited > Duration::from_secs(4), "{waited:?}");
     assert!(cluster.bodies(GENERAL).is_empty());
 
     cluster.set_quorum(true);
@@ -212,13 +202,17 @@ async fn reports_no_quorum_when_all_replicas_are_down() {
 async fn answers_a_repeated_message_on_a_new_socket() {
     let (cluster, gateway) = start().await;
     let mut alice = gateway.person("alice").await;
-    cluster.fault(1, |faults| faults.on_submit = OnSubmit::Slow(500));
+    cluster.held.send_replace(Held::Commands);
     let id = cid();
     alice.send(GENERAL, &id, "twice on its way").await;
-    sleep(Duration::from_millis(100)).await;
+    cluster.wait_until_held().await;
     alice.socket = None;
     alice.connect(&gateway).await;
     alice.send(GENERAL, &id, "twice on its way").await;
+    // Frames are handled in order, so both copies are in flight after this answer.
+    alice.write(json!({"t": "ping", "n": 1})).await;
+    alice.wait_for(|frame| frame["t"] == "pong").await;
+    cluster.held.send_replace(Held::Nothing);
     let ack = alice.answer(&id).await;
     assert_eq!(
         (&ack["t"], &ack["dup"]),

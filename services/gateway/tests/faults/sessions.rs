@@ -75,8 +75,7 @@ async fn does_not_cache_a_session_that_ends_during_the_lookup() {
     cluster.held.send_replace(Held::Sessions);
     let lookup = async { gateway.get("/api/v1/me", Some(&token)).await };
     let end = async {
-        let mut held = cluster.held_answers.subscribe();
-        held.wait_for(|held| !held.is_empty()).await.unwrap();
+        cluster.wait_until_held().await;
         revoke(&cluster, user);
         // When this message arrives, the gateway has followed the log past the end of the session.
         let seq = cluster.post(bob.user, GENERAL, "after it");
@@ -128,8 +127,7 @@ async fn sets_no_password_if_the_session_ends_during_the_request() {
         .header("content-type", "application/json")
         .body(body.to_string());
     let end = async {
-        let mut held = cluster.held_answers.subscribe();
-        held.wait_for(|held| !held.is_empty()).await.unwrap();
+        cluster.wait_until_held().await;
         revoke(&cluster, user);
         cluster.held.send_replace(Held::Nothing);
     };

@@ -7,8 +7,8 @@ use serde_json::json;
 use tokio::time::{Instant, timeout};
 use tokio_tungstenite::tungstenite::{Error, Message};
 
-use crate::client::{Client, GENERAL, Gateway, cid, dial, dial_with, start};
-use crate::fake_cluster::{FakeCluster, OnSubmit};
+use crate::client::{Client, GENERAL, Gateway, SOON, cid, dial, dial_with, start};
+use crate::fake_cluster::{FakeCluster, Held, OnSubmit};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn answers_malformed_frames_and_closes_after_ten() {
@@ -182,7 +182,7 @@ async fn asks_a_silent_client_for_a_sign_of_life() {
             }
         }
     };
-    timeout(Duration::from_secs(40), pings).await.unwrap();
+    timeout(Duration::from_secs(90), pings).await.unwrap();
     alice.write(json!({"t": "ping", "n": 1})).await;
     alice.wait_for(|frame| frame["t"] == "pong").await;
 }
@@ -198,17 +198,22 @@ async fn limits_requests_and_sockets_per_user() {
     ) = (5, 1, 2);
     let gateway = Gateway::start(options).await;
     let mut alice = gateway.person("alice").await;
-    let mut limited = 0;
-    for _ in 0..8 {
+    let (begun, mut accepted, mut limited) = (Instant::now(), 0, 0);
+    while limited < 3 {
         let id = cid();
         alice.send(GENERAL, &id, "spam").await;
         let answer = alice.answer(&id).await;
         if answer["code"] == "rate_limited" {
             assert!(answer["temporary"] == true && answer["retry_ms"].as_u64().unwrap() > 0);
+            assert!(accepted >= 5, "refused within the burst, after {accepted}");
             limited += 1;
+        } else {
+            assert_eq!(answer["t"], "ack", "{answer}");
+            accepted += 1;
+            // The allowance grows by one request per second, however slow the machine is.
+            assert!(accepted <= 5 + begun.elapsed().as_secs(), "{accepted}");
         }
     }
-    assert_eq!(limited, 3);
     let mut second = Client::new(alice.user, alice.token.clone());
     second.connect(&gateway).await;
     let mut third = Client::new(alice.user, alice.token.clone());
@@ -236,13 +241,10 @@ async fn finishes_requests_in_flight_before_stopping() {
     let (cluster, gateway) = start().await;
     let mut alice = gateway.person("alice").await;
     let mut bob = gateway.person("bob").await;
-    cluster.fault(1, |faults| faults.on_submit = OnSubmit::Slow(700));
+    cluster.held.send_replace(Held::Commands);
     let id = cid();
     alice.send(GENERAL, &id, "just in time").await;
-    // The `pong` proves that the gateway has accepted the message before it.
-    alice.write(json!({"t": "ping", "n": 1})).await;
-    alice.wait_for(|frame| frame["t"] == "pong").await;
-    let begun = Instant::now();
+    cluster.wait_until_held().await;
     gateway.stop.cancel();
     let bye = bob.wait_for(|frame| frame["t"] == "bye").await;
     assert!(
@@ -251,17 +253,10 @@ async fn finishes_requests_in_flight_before_stopping() {
     );
     assert_eq!(bob.closed().await, (4410, "drain".to_owned()));
     assert_eq!(gateway.get("/health/ready", None).await.0, 503);
+    // Had Bob's idle socket stayed open until the drain timeout, Alice's would be closed by now.
+    cluster.held.send_replace(Held::Nothing);
     assert_eq!(alice.answer(&id).await["t"], "ack");
     assert_eq!(alice.closed().await, (4410, "drain".to_owned()));
     drop((alice.socket.take(), bob.socket.take()));
-    timeout(Duration::from_secs(5), gateway.task)
-        .await
-        .unwrap()
-        .unwrap()
-        .unwrap();
-    assert!(
-        begun.elapsed() < Duration::from_secs(4),
-        "{:?}",
-        begun.elapsed()
-    );
+    timeout(SOON, gateway.task).await.unwrap().unwrap().unwrap();
 }

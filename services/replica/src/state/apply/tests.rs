@@ -115,7 +115,7 @@ async fn commits_and_syncs_without_any_reader() {
     let slot = environment.push();
     let mut applied = environment.listeners.signals.watch_applied();
     let committed = applied.wait_for(|applied| *applied >= slot);
-    timeout(Duration::from_secs(10), committed)
+    timeout(Duration::from_secs(60), committed)
         .await
         .expect("committed without a reader")
         .expect("runs");

@@ -41,14 +41,16 @@ fn endless(reader: &mut Reader) -> Result<(), machine::Error> {
 #[tokio::test]
 async fn frees_the_connection_of_an_abandoned_read() {
     let environment = Environment::new();
-    let (begun, begins) = mpsc::channel();
+    let (begun, mut begins) = tokio::sync::mpsc::channel(1);
     let read = environment.reads.read(0, move |reader| {
-        begun.send(()).expect("awaited");
+        begun.try_send(()).expect("awaited");
         endless(reader)
     });
-    let abandoned = timeout(Duration::from_millis(50), read).await;
-    assert!(abandoned.is_err());
-    begins.recv().expect("the read has begun");
+    // The read is abandoned as soon as it has begun.
+    tokio::select! {
+        _ = read => panic!("an endless read has ended"),
+        begun = begins.recv() => begun.expect("the read has begun"),
+    }
     environment.assert_read_succeeds().await;
 }
 

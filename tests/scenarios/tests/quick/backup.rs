@@ -17,7 +17,8 @@ const TIMEOUT: Duration = Duration::from_secs(40);
 /// Sent before the backup.
 const FIRST: &str = "before the backup";
 
-/// A cluster started by `chatterbox up`. Dropping it stops the cluster.
+/// A cluster started by `chatterbox up`. Dropping it stops the cluster. It runs under the permit of
+/// the [`Cluster`] that it succeeds, whose replicas are dead by then.
 struct Local {
     data: PathBuf,
     port: u16,
@@ -51,7 +52,6 @@ impl Drop for Local {
     fn drop(&mut self) {
         let data = self.data.display().to_string();
         if let Ok(program) = scenarios::process::binary("chatterctl") {
-            // A cluster that keeps running makes the next test fail that needs its ports.
             let _ = std::process::Command::new(program)
                 .args(["down", "--data", &data])
                 .output();
@@ -62,8 +62,7 @@ impl Drop for Local {
 /// Ports for a local cluster: the port of the gateway, which is followed by that of membership, and
 /// the first port of the replicas.
 fn choose_ports() -> (String, String) {
-    // Other tests take single ports from the same range: a gap keeps them apart.
-    let first = (0..24).map(|_| ports::free()).min().unwrap_or(12_000);
+    let first = ports::block(24);
     (first.to_string(), (first + 11).to_string())
 }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use scenarios::client::GENERAL;
 use scenarios::flow::{Flow, bodies};
 use scenarios::replacement::QUICK_REPLACEMENT;
@@ -15,7 +15,7 @@ const TIMEOUT: Duration = Duration::from_secs(40);
 /// A new node must then replace the dead one, receive the whole state, and commit messages as the
 /// leader.
 #[tokio::test(flavor = "multi_thread")]
-async fn replaces_a_dead_voter_by_a_new_node() -> Result<()> {
+async fn basic9_replaces_a_dead_voter_by_a_new_node() -> Result<()> {
     let mut cluster = Cluster::start(5).await?;
     cluster.set_membership(&QUICK_REPLACEMENT)?;
     let mut alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
@@ -77,10 +77,13 @@ async fn replaces_a_dead_voter_by_a_new_node() -> Result<()> {
 /// The leader dies under a load of 200 messages per second, and a warm standby replaces it. No
 /// message may be lost, duplicated or reordered.
 #[tokio::test(flavor = "multi_thread")]
-async fn replaces_a_dead_leader_under_load() -> Result<()> {
+async fn basic9_under_load_replaces_a_dead_leader() -> Result<()> {
     let mut cluster = Cluster::start(5).await?;
     cluster.set_membership(&QUICK_REPLACEMENT)?;
+    let mut reader = Client::sign_up(&cluster.gateway_urls[0], "reader").await?;
     let flow = Flow::start(&cluster.gateway_urls[0], 20, 10).await?;
+    // All users have joined, so every later event of the room is a message.
+    let first = wait_for_head(&reader, 0).await?;
     let (new, node) = cluster.warm_standby(TIMEOUT).await?;
     let dead = cluster.leader(TIMEOUT).await?;
     let old = cluster.status(dead).await?.node;
@@ -98,20 +101,39 @@ async fn replaces_a_dead_leader_under_load() -> Result<()> {
     for &index in &also {
         cluster.replicas[index].process.kill();
     }
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    // Each of the 20 users has one message in flight, so most of these are sent after the kills.
+    let before = wait_for_head(&reader, 0).await?;
+    wait_for_head(&reader, before + 100).await?;
     for &index in &also {
         cluster.replicas[index].process.restart()?;
     }
+    wait_for_head(&reader, first + 501).await?;
     let result = flow.end().await?;
     println!("{}", result.summary());
     ensure!(result.count() > 500, "{}", result.summary());
 
     let members = cluster.others(dead);
     cluster.equal_logs(&members, TIMEOUT).await?;
-    let mut reader = Client::sign_up(&cluster.gateway_urls[0], "reader").await?;
     reader
         .send_until_acked(GENERAL, "afterwards", TIMEOUT)
         .await?;
     result.check(&reader.whole_history(GENERAL).await?)?;
     Ok(())
+}
+
+/// Waits until the room has at least `count` events, and returns their number.
+async fn wait_for_head(reader: &Client, count: u64) -> Result<u64> {
+    let path = format!("/api/v1/rooms/{GENERAL}/events?after=0&limit=1");
+    let deadline = tokio::time::Instant::now() + TIMEOUT;
+    loop {
+        let page = reader.get(&path).await;
+        match page.and_then(|page| page["head"].as_u64().context("a head")) {
+            Ok(head) if head >= count => return Ok(head),
+            other => ensure!(
+                tokio::time::Instant::now() < deadline,
+                "fewer than {count} events: {other:?}"
+            ),
+        }
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
 }

@@ -1,5 +1,8 @@
 //! The protocol with three to five real replicas: normal operation, and the failure of single nodes
-//! at every step.
+//! at every step. The names begin with those of the original Chatterbox's tests, `TestGetServers` and
+//! `TestBasic1` to `TestBasic9`, so `cargo test basic6` runs one. docs/testing.md has the table.
+
+mod replacement;
 
 use std::time::Duration;
 
@@ -11,7 +14,7 @@ use scenarios::log::LogEntry;
 use scenarios::{Client, Cluster, Reply};
 use uuid::Uuid;
 
-const TIMEOUT: Duration = Duration::from_secs(15);
+const TIMEOUT: Duration = Duration::from_secs(40);
 
 fn batches(log: &[LogEntry]) -> usize {
     log.iter().filter(|entry| entry.kind == "Batch").count()
@@ -23,10 +26,30 @@ async fn sign_up(cluster: &Cluster, name: &str) -> Result<Client> {
     Ok(client)
 }
 
+/// Runs a test that holds only while one leader stays in office. A busy machine can cause an
+/// election at any time, so a failure after a change of the ballot is repeated on a new cluster,
+/// twice at most. A failure without one counts at once.
+async fn under_one_leader(test: impl AsyncFn(&Cluster) -> Result<()>) -> Result<()> {
+    let mut repeats = 0;
+    loop {
+        let cluster = Cluster::start(3).await?;
+        let ballot = async || {
+            let leader = cluster.leader(TIMEOUT).await?;
+            anyhow::Ok(cluster.until(leader, TIMEOUT, |_| true).await?.ballot)
+        };
+        let before = ballot().await?;
+        let result = test(&cluster).await;
+        if result.is_ok() || repeats == 2 || ballot().await? == before {
+            return result;
+        }
+        repeats += 1;
+    }
+}
+
 /// Membership must list every node with its address and id, suspect a silent one only while it is
 /// silent, and keep this knowledge over a restart.
 #[tokio::test(flavor = "multi_thread")]
-async fn membership_lists_and_suspects_nodes() -> Result<()> {
+async fn get_servers_lists_and_suspects_nodes() -> Result<()> {
     let mut cluster = Cluster::start(3).await?;
     let servers = cluster.servers().await?;
     ensure!(servers.formed && servers.servers.len() == 3, "{servers:?}");
@@ -84,9 +107,12 @@ async fn wait_suspected(cluster: &Cluster, index: usize, wanted: bool) -> Result
 
 /// Without a failure, all replicas store the same value at the leader's ballot.
 #[tokio::test(flavor = "multi_thread")]
-async fn commits_a_message_at_the_leaders_ballot() -> Result<()> {
-    let cluster = Cluster::start(3).await?;
-    let mut alice = sign_up(&cluster, "alice").await?;
+async fn basic1_commits_a_message_at_the_leaders_ballot() -> Result<()> {
+    under_one_leader(commits_at_the_leaders_ballot).await
+}
+
+async fn commits_at_the_leaders_ballot(cluster: &Cluster) -> Result<()> {
+    let mut alice = sign_up(cluster, "alice").await?;
     let reply = alice
         .send(GENERAL, Uuid::now_v7(), "hello", TIMEOUT)
         .await?;
@@ -107,7 +133,7 @@ async fn commits_a_message_at_the_leaders_ballot() -> Result<()> {
 /// The leader dies after sending its accepts. The next leader must commit this value before any
 /// newer one.
 #[tokio::test(flavor = "multi_thread")]
-async fn next_leader_commits_an_accepted_value_first() -> Result<()> {
+async fn basic2_next_leader_commits_an_accepted_value_first() -> Result<()> {
     let mut cluster = Cluster::start(3).await?;
     let mut alice = sign_up(&cluster, "alice").await?;
     let first = cluster.leader(TIMEOUT).await?;
@@ -145,7 +171,7 @@ async fn next_leader_commits_an_accepted_value_first() -> Result<()> {
 /// Two leaders propose for the same slot. The one with the lower ballot must be refused, and its
 /// value must not take effect.
 #[tokio::test(flavor = "multi_thread")]
-async fn refuses_a_proposal_with_a_lower_ballot() -> Result<()> {
+async fn basic3_refuses_a_proposal_with_a_lower_ballot() -> Result<()> {
     let cluster = Cluster::start(3).await?;
     let mut alice = sign_up(&cluster, "alice").await?;
     let old = cluster.leader(TIMEOUT).await?;
@@ -209,8 +235,8 @@ async fn overtaking_leader(cluster: &Cluster, old: usize) -> Result<usize> {
     let deadline = tokio::time::Instant::now() + TIMEOUT;
     loop {
         for index in cluster.others(old) {
-            let status = cluster.status(index).await?;
-            if status.role == "leader" && status.quorum_connected {
+            let status = cluster.status(index).await;
+            if status.is_ok_and(|status| status.role == "leader" && status.quorum_connected) {
                 return Ok(index);
             }
         }
@@ -225,7 +251,7 @@ async fn overtaking_leader(cluster: &Cluster, old: usize) -> Result<usize> {
 /// Messages must be committed while a node is down, and the node must catch up after its restart;
 /// first a follower, then the leader.
 #[tokio::test(flavor = "multi_thread")]
-async fn tolerates_the_death_of_any_node() -> Result<()> {
+async fn basic4_tolerates_the_death_of_any_node() -> Result<()> {
     let mut cluster = Cluster::start(3).await?;
     let mut alice = sign_up(&cluster, "alice").await?;
     let leader = cluster.leader(TIMEOUT).await?;
@@ -245,9 +271,12 @@ async fn tolerates_the_death_of_any_node() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn uses_one_slot_per_message() -> Result<()> {
-    let cluster = Cluster::start(3).await?;
-    let mut alice = sign_up(&cluster, "alice").await?;
+async fn basic5_uses_one_slot_per_message() -> Result<()> {
+    under_one_leader(uses_one_slot_per_message).await
+}
+
+async fn uses_one_slot_per_message(cluster: &Cluster) -> Result<()> {
+    let mut alice = sign_up(cluster, "alice").await?;
     let before = cluster.equal_logs(&cluster.all(), TIMEOUT).await?.len();
     for round in 1..=5 {
         let reply = alice
@@ -267,12 +296,14 @@ async fn uses_one_slot_per_message() -> Result<()> {
 /// With three of five nodes dead, nothing may be committed, and the client must get `no_quorum`.
 /// When a majority is back, the retry must take effect exactly once.
 #[tokio::test(flavor = "multi_thread")]
-async fn commits_nothing_without_a_majority() -> Result<()> {
+async fn basic6_commits_nothing_without_a_majority() -> Result<()> {
     let mut cluster = Cluster::start(5).await?;
     let mut alice = sign_up(&cluster, "alice").await?;
     alice
         .send_until_acked(GENERAL, "with five", TIMEOUT)
         .await?;
+    // A survivor that learned of this commit after the kills would seem to commit without a majority.
+    cluster.equal_logs(&cluster.all(), TIMEOUT).await?;
     let leader = cluster.leader(TIMEOUT).await?;
     let dead: Vec<usize> = [leader]
         .into_iter()
@@ -291,7 +322,7 @@ async fn commits_nothing_without_a_majority() -> Result<()> {
 
     let cid = Uuid::now_v7();
     let reply = alice
-        .send(GENERAL, cid, "without a quorum", Duration::from_secs(8))
+        .send(GENERAL, cid, "without a quorum", TIMEOUT)
         .await?;
     let no_quorum = Reply::Err {
         code: "no_quorum".to_owned(),
@@ -333,13 +364,13 @@ async fn commits_nothing_without_a_majority() -> Result<()> {
 
 /// The value is lost with the leader, so the client's retry must commit it.
 #[tokio::test(flavor = "multi_thread")]
-async fn survives_a_leader_that_dies_before_sending_accepts() -> Result<()> {
+async fn basic7_survives_a_leader_that_dies_before_sending_accepts() -> Result<()> {
     dies_at("before_send_accept").await
 }
 
 /// The value survives the leader, so the client's retry must find it committed.
 #[tokio::test(flavor = "multi_thread")]
-async fn survives_a_leader_that_dies_after_sending_accepts() -> Result<()> {
+async fn basic8_survives_a_leader_that_dies_after_sending_accepts() -> Result<()> {
     dies_at("after_send_accept").await
 }
 

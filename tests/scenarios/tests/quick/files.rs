@@ -129,19 +129,20 @@ async fn completes_an_upload_while_replicas_die() -> Result<()> {
     let leader = cluster.leader(TIMEOUT).await?;
     let follower = cluster.others(leader)[0];
     cluster.replicas[follower].process.kill();
+    let file = upload.id().to_owned();
     let continuing = upload.finish(&content);
     let killing = async {
-        tokio::time::sleep(Duration::from_millis(30)).await;
+        let goes_on = || chunks(&cluster.replicas[leader].data, &file) > 8;
+        until("the upload goes on without the follower", goes_on).await?;
         cluster.replicas[follower].process.restart()?;
         cluster.replicas[leader].process.kill();
-        tokio::time::sleep(Duration::from_millis(500)).await;
+        cluster.leader(TIMEOUT).await?;
         cluster.replicas[leader].process.restart()
     };
     let (continued, killed) = tokio::join!(continuing, killing);
     continued?;
     killed?;
     let seq = upload.send().await?;
-    let file = upload.id().to_owned();
     require_content(&alice, &file, &content).await?;
 
     // 8 before the interruption, and at least 14 after it.
@@ -203,7 +204,7 @@ async fn until(what: &str, holds: impl Fn() -> bool) -> Result<()> {
     let until = tokio::time::Instant::now() + TIMEOUT;
     while !holds() {
         ensure!(tokio::time::Instant::now() < until, "not in time: {what}");
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        tokio::time::sleep(Duration::from_millis(10)).await;
     }
     Ok(())
 }
@@ -240,7 +241,13 @@ async fn sends_files_from_a_script() -> Result<()> {
     let sending = send(&[small, large], "the night's results")?
         .stderr(std::process::Stdio::inherit())
         .spawn()?;
-    tokio::time::sleep(Duration::from_millis(300)).await;
+    let data = &cluster.replicas[leader].data;
+    let is_under_way = || {
+        let files = std::fs::read_dir(data.join("files")).into_iter().flatten();
+        let mut names = files.flatten().map(|file| file.file_name());
+        names.any(|name| chunks(data, &name.to_string_lossy()) > 2)
+    };
+    until("the large file is under way", is_under_way).await?;
     cluster.replicas[leader].process.kill();
     ensure!(sending.wait_with_output().await?.status.success());
 

@@ -3,15 +3,17 @@
 use std::io::Write as _;
 use std::time::Duration;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use scenarios::client::GENERAL;
 use scenarios::{Client, Cluster};
 use tokio::sync::watch;
-use tokio::time::{Instant, interval};
+use tokio::time::{Instant, interval, timeout};
 
 const TIMEOUT: Duration = Duration::from_secs(30);
 const KILLS: usize = 10;
 const WRITERS: usize = 5;
+/// The number of messages that are acknowledged before each kill, and again before the restart.
+const ACKS_PER_STEP: usize = 40;
 
 /// After ten kills of the leader, no acknowledged message may be lost, duplicated or reordered, and
 /// all logs must be equal. The pauses that clients experienced are only printed, because they
@@ -20,20 +22,26 @@ const WRITERS: usize = 5;
 async fn keeps_all_messages_over_ten_leader_kills() -> Result<()> {
     let mut cluster = Cluster::start(3).await?;
     let (stop, stopped) = watch::channel(false);
+    let acked = watch::Sender::new(0);
     let mut writers = Vec::new();
     for number in 0..WRITERS {
         let name = format!("writer{number}");
         let client = Client::sign_up(&cluster.gateway_urls[0], &name).await?;
-        writers.push(tokio::spawn(write(client, number, stopped.clone())));
+        let writer = write(client, number, stopped.clone(), acked.clone());
+        writers.push(tokio::spawn(writer));
     }
 
     let mut kills = Vec::new();
     for _ in 0..KILLS {
-        tokio::time::sleep(Duration::from_secs(1)).await;
+        wait_for_acks(&acked)
+            .await
+            .with_context(|| cluster.tails())?;
         let leader = cluster.leader(TIMEOUT).await?;
         cluster.replicas[leader].process.kill();
         kills.push(Instant::now());
-        tokio::time::sleep(Duration::from_secs(2)).await;
+        wait_for_acks(&acked)
+            .await
+            .with_context(|| cluster.tails())?;
         cluster.replicas[leader].process.restart()?;
         cluster.ready(TIMEOUT).await?;
     }
@@ -51,12 +59,22 @@ async fn keeps_all_messages_over_ten_leader_kills() -> Result<()> {
     Ok(())
 }
 
+/// Waits for [`ACKS_PER_STEP`] further acknowledgements.
+async fn wait_for_acks(acked: &watch::Sender<usize>) -> Result<()> {
+    let wanted = *acked.borrow() + ACKS_PER_STEP;
+    let mut acked = acked.subscribe();
+    let reached = timeout(TIMEOUT, acked.wait_for(|count| *count >= wanted)).await;
+    reached.context("the writers get no acknowledgements")??;
+    Ok(())
+}
+
 /// Sends ten messages per second until stopped. Returns each with the times of sending and of the
 /// acknowledgement.
 async fn write(
     mut client: Client,
     number: usize,
     stopped: watch::Receiver<bool>,
+    acked: watch::Sender<usize>,
 ) -> Result<Vec<(Instant, Instant, String)>> {
     let mut acks = Vec::new();
     let mut pace = interval(Duration::from_millis(100));
@@ -66,6 +84,7 @@ async fn write(
         let sent = Instant::now();
         client.send_until_acked(GENERAL, &body, TIMEOUT).await?;
         acks.push((sent, Instant::now(), body));
+        acked.send_modify(|count| *count += 1);
     }
     Ok(acks)
 }
@@ -126,7 +145,7 @@ fn print_gaps(kills: &[Instant], acks: &[(Instant, Instant, String)]) {
             // longest pause around the kill counts, which is what a user notices.
             let mut times: Vec<Instant> = next.map(|(_, acked, _)| *acked).collect();
             times.sort_unstable();
-            times.truncate(40);
+            times.truncate(ACKS_PER_STEP);
             let mut longest = times.first()?.duration_since(*killed);
             for pair in times.windows(2) {
                 longest = longest.max(pair[1].duration_since(pair[0]));

@@ -55,7 +55,7 @@ async fn keeps_everything_over_a_stop_of_all_processes() -> Result<()> {
         .chain([&mut cluster.membership])
         .collect();
     for process in processes {
-        let status = process.stop(Duration::from_secs(10))?;
+        let status = process.stop(TIMEOUT)?;
         ensure!(status.success(), "{status}: {}", process.output());
         process.restart()?;
     }

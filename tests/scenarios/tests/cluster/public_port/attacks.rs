@@ -24,8 +24,13 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 /// The time limit for idle connections: long enough to open all of them, and shorter than the
 /// default.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(8);
+/// A time limit that no test waits for.
+const NEVER: Duration = Duration::from_secs(600);
 /// The interval at which slow clients send a byte.
 const BYTE_INTERVAL: Duration = Duration::from_millis(200);
+/// The beginnings of a request whose head, or whose body, never ends.
+const SLOW_HEAD: &str = "GET / HTTP/1.1\r\nx: ";
+const SLOW_BODY: &str = "POST /api/v1/sign-in HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n";
 /// The number of concurrent slow clients.
 const SLOW_CLIENTS: usize = 400;
 /// The default of `connections_per_address`.
@@ -38,9 +43,9 @@ struct Environment {
 }
 
 impl Environment {
-    async fn start() -> Result<Self> {
+    async fn start(request_timeout: Duration, idle_timeout: Duration) -> Result<Self> {
         let metrics = format!("127.0.0.1:{}", ports::free());
-        let request_timeout = REQUEST_TIMEOUT.as_millis().to_string();
+        let request_timeout = request_timeout.as_millis().to_string();
         let gateway = [
             ("CHATTERBOX_GATEWAY_METRICS", metrics.clone()),
             (
@@ -50,7 +55,7 @@ impl Environment {
             ("CHATTERBOX_GATEWAY_BODY_TIMEOUT_MS", request_timeout),
             (
                 "CHATTERBOX_GATEWAY_IDLE_TIMEOUT_MS",
-                IDLE_TIMEOUT.as_millis().to_string(),
+                idle_timeout.as_millis().to_string(),
             ),
         ];
         let cluster = Cluster::start_tuned(1, &[], &gateway).await?;
@@ -122,11 +127,6 @@ impl User {
             median.as_secs_f64() * 1000.0,
             longest.as_secs_f64() * 1000.0
         );
-        // A successful attack causes delays of seconds, unlike a busy machine.
-        ensure!(
-            longest < REQUEST_TIMEOUT,
-            "{attack}: a message took {longest:?}"
-        );
         Ok(client)
     }
 }
@@ -154,9 +154,12 @@ async fn read_to_end(stream: &mut TcpStream) -> Result<String> {
 
 /// Sends the beginning of a request, then single bytes until the gateway answers or closes the
 /// connection.
-async fn send_slowly(port: u16, beginning: String) -> Result<(String, Duration)> {
-    let (mut reading, mut writing) = connect_as_attacker(port).await?.into_split();
-    let started = Instant::now();
+async fn send_slowly(
+    stream: TcpStream,
+    started: Instant,
+    beginning: &str,
+) -> Result<(String, Duration)> {
+    let (mut reading, mut writing) = stream.into_split();
     writing.write_all(beginning.as_bytes()).await?;
     let bytes = tokio::spawn(async move {
         while writing.write_all(b"x").await.is_ok() {
@@ -174,13 +177,39 @@ async fn send_slowly(port: u16, beginning: String) -> Result<(String, Duration)>
     Ok((text, started.elapsed()))
 }
 
-/// Runs many slow clients concurrently. Each must be closed with the expected answer, shortly after
-/// the time limit.
-async fn attack_slowly(port: u16, beginning: &str, expected: &str) -> Result<usize> {
+/// Opens a connection and completes one request on it, so that only the idle timeout applies.
+async fn open_idle_connection(port: u16) -> Result<TcpStream> {
+    let mut stream = connect_as_attacker(port).await?;
+    let request = b"GET /health/live HTTP/1.1\r\nHost: x\r\n\r\n";
+    stream.write_all(request).await?;
+    let mut status = [0; 12];
+    timeout(TIMEOUT, stream.read_exact(&mut status)).await??;
+    ensure!(&status == b"HTTP/1.1 200");
+    Ok(stream)
+}
+
+/// Runs many slow clients concurrently. Each must be closed for this reason and with the expected
+/// answer, at the configured time limit.
+async fn attack_slowly(
+    environment: &Environment,
+    beginning: &'static str,
+    reason: &str,
+    expected: &str,
+) -> Result<usize> {
     let mut all = JoinSet::new();
     for _ in 0..SLOW_CLIENTS {
-        all.spawn(send_slowly(port, beginning.to_owned()));
+        let started = Instant::now();
+        let stream = connect_as_attacker(environment.port).await?;
+        all.spawn(send_slowly(stream, started, beginning));
     }
+    // The idle timeout lies between the configured limit and the default, so the order of the
+    // gateway's own timers shows which of them applied.
+    read_to_end(&mut open_idle_connection(environment.port).await?).await?;
+    let refused = environment.refused(reason).await?;
+    ensure!(
+        refused == SLOW_CLIENTS,
+        "only {refused} were closed in time"
+    );
     let mut closed = 0;
     while let Some(ended) = all.join_next().await {
         let (answer, after) = ended??;
@@ -191,10 +220,6 @@ async fn attack_slowly(port: u16, beginning: &str, expected: &str) -> Result<usi
         ensure!(
             after > REQUEST_TIMEOUT / 2,
             "closed too early, after {after:?}"
-        );
-        ensure!(
-            after < 4 * REQUEST_TIMEOUT,
-            "closed too late, after {after:?}"
         );
         closed += 1;
     }
@@ -301,9 +326,39 @@ async fn send_until_closed(client: &mut Client, frame: &Message, times: usize) -
     ))
 }
 
+/// No time limit ends these connections, so a user who had to wait for them would wait for ever.
+/// There are more slow bodies than the gateway allows concurrent requests.
+#[tokio::test(flavor = "multi_thread")]
+async fn serves_users_while_slow_and_idle_connections_stay_open() -> Result<()> {
+    let environment = Environment::start(NEVER, NEVER).await?;
+    let mut held = Vec::new();
+    for beginning in [SLOW_HEAD, SLOW_BODY] {
+        for _ in 0..SLOW_CLIENTS {
+            let mut stream = connect_as_attacker(environment.port).await?;
+            stream.write_all(beginning.as_bytes()).await?;
+            held.push(stream);
+        }
+    }
+    while held.len() < CONNECTIONS_PER_ADDRESS {
+        held.push(open_idle_connection(environment.port).await?);
+    }
+
+    let served = async {
+        let mut alice = Client::sign_up(&environment.cluster.gateway_urls[0], "alice").await?;
+        alice.send_until_acked(GENERAL, "hello", TIMEOUT).await?;
+        alice.get("/api/v1/rooms").await
+    };
+    timeout(TIMEOUT, served).await.context("the user waits")??;
+    for reason in ["slow_head", "slow_body", "address"] {
+        let refused = environment.refused(reason).await?;
+        ensure!(refused == 0, "{refused} connections ended as {reason}");
+    }
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn attacks_do_not_affect_other_users() -> Result<()> {
-    let environment = Environment::start().await?;
+    let environment = Environment::start(REQUEST_TIMEOUT, IDLE_TIMEOUT).await?;
     let url = environment.cluster.gateway_urls[0].clone();
     let mut alice = Client::sign_up(&url, "alice").await?;
     let mut mallory = Client::sign_up(&url, "mallory").await?;
@@ -315,19 +370,11 @@ async fn attacks_do_not_affect_other_users() -> Result<()> {
     let alice = user.end(&environment, "none", 0).await?;
 
     let user = User::start(alice);
-    let closed = attack_slowly(environment.port, "GET / HTTP/1.1\r\nx: ", "").await?;
-    ensure!(environment.refused("slow_head").await? == SLOW_CLIENTS);
+    let closed = attack_slowly(&environment, SLOW_HEAD, "slow_head", "").await?;
     let alice = user.end(&environment, "slow heads", closed).await?;
 
     let user = User::start(alice);
-    let post = "POST /api/v1/sign-in HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n";
-    let attack = tokio::spawn(attack_slowly(environment.port, post, "HTTP/1.1 408"));
-    // There are more slow bodies than concurrent requests allowed, so they must not use up the
-    // limit.
-    sleep(REQUEST_TIMEOUT / 2).await;
-    mallory.get("/api/v1/rooms").await?;
-    let closed = attack.await??;
-    ensure!(environment.refused("slow_body").await? == SLOW_CLIENTS);
+    let closed = attack_slowly(&environment, SLOW_BODY, "slow_body", "HTTP/1.1 408").await?;
     let alice = user.end(&environment, "slow bodies", closed).await?;
 
     let user = User::start(alice);

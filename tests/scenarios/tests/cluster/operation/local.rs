@@ -9,18 +9,14 @@ use rustix::process::{Pid, Signal, kill_process};
 use scenarios::ports;
 use scenarios::process::binary;
 use serde_json::Value;
-use tokio::sync::{Mutex, MutexGuard};
-
-/// Clusters start one after the other, because port ranges that are chosen concurrently could
-/// overlap.
-static START_LOCK: Mutex<()> = Mutex::const_new(());
+use tokio::sync::OwnedSemaphorePermit;
 
 /// Ports of one cluster, of which the first is that of the gateway.
 const PORTS: u16 = 40;
 
 /// Dropping it stops the processes.
 pub(super) struct Local {
-    _start_lock: MutexGuard<'static, ()>,
+    _permit: OwnedSemaphorePermit,
     pub(super) directory: tempfile::TempDir,
     pub(super) port: u16,
 }
@@ -32,9 +28,8 @@ impl Local {
 
     /// Starts it with further arguments and variables.
     pub(super) async fn up_with(args: &[&str], env: &[(&str, &str)]) -> Result<Self> {
-        let lock = START_LOCK.lock().await;
         let local = Self {
-            _start_lock: lock,
+            _permit: scenarios::cluster::permit().await?,
             directory: tempfile::tempdir()?,
             port: ports::block(PORTS),
         };
