@@ -1,22 +1,30 @@
-//! Stores data of the current formats for `tests/real/upgrade.rs`. Run it before you change a
-//! format:
+//! Stores data of the current formats for `tests/quick/upgrade.rs`:
 //!
 //! ```text
-//! cargo build --workspace --features replica/failpoints && cargo run -p scenarios --bin fixture
+//! cargo build -p chatterbox && cargo run -p scenarios --features tools --bin fixture
 //! ```
 //!
-//! `fixture DIRECTORY` uses the programs in DIRECTORY.
+//! `fixture DIRECTORY` uses the programs in DIRECTORY. With those of release 2925fb2b, `--condemned`
+//! or `--quarantined` after it stores a cluster that the bugs of that release have stopped.
 
 #![allow(clippy::print_stdout, reason = "the output of a command")]
 
-use std::path::PathBuf;
+use std::path::Path;
 
-use anyhow::Result;
+use anyhow::{Result, bail};
+use scenarios::upgrade::{End, make, make_stopped};
 
 #[tokio::main]
 async fn main() -> Result<()> {
-    let programs = std::env::args_os().nth(1).map(PathBuf::from);
-    let path = scenarios::upgrade::make(programs.as_deref()).await?;
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    let args: Vec<&str> = args.iter().map(String::as_str).collect();
+    let path = match args[..] {
+        [] => make(None).await?,
+        [programs] => make(Some(Path::new(programs))).await?,
+        [programs, "--condemned"] => make_stopped(Path::new(programs), End::Condemned).await?,
+        [programs, "--quarantined"] => make_stopped(Path::new(programs), End::Quarantined).await?,
+        _ => bail!("usage: fixture [DIRECTORY [--condemned | --quarantined]]"),
+    };
     let bytes = std::fs::metadata(&path)?.len();
     println!("{}: {bytes} bytes", path.display());
     Ok(())

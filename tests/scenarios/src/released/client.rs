@@ -1,12 +1,13 @@
 //! A client as it could have been written on the day of the first release, from docs/protocol.md.
-//! It stays as it is, and shares nothing with the other clients of the tests.
+//! What it sends stays as it is, and it shares nothing with the other clients of the tests.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use futures_util::{SinkExt as _, StreamExt as _};
-use reqwest::Method;
+use reqwest::header::HeaderMap;
+use reqwest::{Method, RequestBuilder};
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
@@ -18,6 +19,21 @@ use uuid::Uuid;
 use super::{Names, shape};
 
 const WITHIN: Duration = Duration::from_secs(20);
+/// The headers of responses that programs read.
+const HEADERS: [&str; 12] = [
+    "accept-ranges",
+    "content-disposition",
+    "content-range",
+    "etag",
+    "location",
+    "tus-extension",
+    "tus-max-size",
+    "tus-resumable",
+    "tus-version",
+    "upload-expires",
+    "upload-length",
+    "upload-offset",
+];
 
 /// A person with a session and a socket.
 pub(super) struct Client {
@@ -112,6 +128,38 @@ impl Client {
         let answer = serde_json::from_slice(&text)?;
         self.note(&topic, &answer);
         Ok(answer)
+    }
+
+    /// Begins a request with the session, for [`Client::exchange`].
+    pub(super) fn http(&self, method: Method, path: &str) -> RequestBuilder {
+        let request = self.http.request(method, format!("{}{path}", self.base));
+        request.bearer_auth(&self.token)
+    }
+
+    /// Sends a request that must be answered with this status. Notes the media type, the headers
+    /// that programs read and, for JSON, the shape of the response.
+    pub(super) async fn exchange(
+        &mut self,
+        topic: &str,
+        status: u16,
+        request: RequestBuilder,
+    ) -> Result<(HeaderMap, Vec<u8>)> {
+        let response = request.timeout(WITHIN).send().await?;
+        let (found, headers) = (response.status().as_u16(), response.headers().clone());
+        let body = response.bytes().await?.to_vec();
+        let said = String::from_utf8_lossy(&body);
+        ensure!(found == status, "{topic}: {found} {said}");
+        let lines = self.names.entry(topic.to_owned()).or_default();
+        lines.insert(format!("status {status}"));
+        let known = HEADERS.iter().filter(|name| headers.contains_key(**name));
+        lines.extend(known.map(|name| format!("header {name}")));
+        let media_type = headers.get("content-type");
+        let media_type = media_type.and_then(|value| value.to_str().ok()?.split(';').next());
+        lines.extend(media_type.map(|media_type| format!("type {media_type}")));
+        if media_type == Some("application/json") {
+            shape::add(&serde_json::from_slice(&body)?, "", lines);
+        }
+        Ok((headers, body))
     }
 
     /// Opens the socket, and reads until all rooms are live.

@@ -1,4 +1,4 @@
-//! An operator's script, and what its commands say as JSON.
+//! The command line: an operator's script with what its commands say as JSON, and all flags.
 
 use std::path::Path;
 use std::process::Command;
@@ -7,20 +7,22 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use super::{Names, folder, shape};
+use super::{Names, RELEASES, folder, program, shape};
 use crate::ports;
 
-/// Those of two gateways, of membership and of three replicas, as the script spreads them.
+/// Those of two gateways, of membership and of three replicas, as the scripts spread them.
 const PORTS: u16 = 20;
 
-/// Runs the script with `chatterctl` of this directory, and returns the names in its JSON.
+/// Runs the script of a release with these programs, and returns the names in its JSON.
 ///
 /// # Errors
 /// When a command fails.
-pub fn operate(programs: &Path) -> Result<Names> {
+pub fn operate(release: &str, programs: Option<&Path>) -> Result<Names> {
+    let is_first = release == RELEASES[0];
+    let name = if is_first { "chatterctl" } else { "chatterbox" };
     let directory = TempDir::new()?;
-    let script = Command::new(folder().join("operate.sh"))
-        .arg(std::fs::canonicalize(programs.join("chatterctl"))?)
+    let script = Command::new(folder(release).join("operate.sh"))
+        .arg(program(programs, name)?)
         .arg(ports::block(PORTS).to_string())
         .current_dir(directory.path())
         .env_remove("CHATTERBOX_DATA")
@@ -42,4 +44,42 @@ pub fn operate(programs: &Path) -> Result<Names> {
         }
     }
     Ok(names)
+}
+
+/// Every command that `chatterbox --help` leads to, with its flags and their variables.
+///
+/// # Errors
+/// When a command has no help.
+pub fn flags(programs: Option<&Path>) -> Result<Names> {
+    let chatterbox = program(programs, "chatterbox")?;
+    let mut names = Names::new();
+    let mut commands = vec!["chatterbox".to_owned()];
+    while let Some(command) = commands.pop() {
+        let help = Command::new(&chatterbox)
+            .args(command.split(' ').skip(1))
+            .arg("--help")
+            .output()?;
+        ensure!(help.status.success(), "{command} --help: {help:?}");
+        let help = String::from_utf8(help.stdout)?;
+        commands.extend(subcommands(&help).map(|name| format!("{command} {name}")));
+        let lines = names.entry(command).or_default();
+        for line in help.lines().map(str::trim_start) {
+            let words = line.split([' ', ',', '[']).filter(|word| !word.is_empty());
+            let flags = words.take_while(|word| word.starts_with('-') && word.len() > 1);
+            lines.extend(flags.map(str::to_owned));
+            let variable = line.split_once("[env: ");
+            let variable = variable.and_then(|(_, rest)| rest.split(['=', ']']).next());
+            lines.extend(variable.map(str::to_owned));
+        }
+    }
+    Ok(names)
+}
+
+fn subcommands(help: &str) -> impl Iterator<Item = &str> {
+    let section = help.lines().skip_while(|line| *line != "Commands:").skip(1);
+    section
+        .take_while(|line| !line.is_empty())
+        .filter_map(|line| line.strip_prefix("  ")?.split(' ').next())
+        // A description that continues on the next line is indented further.
+        .filter(|name| !name.is_empty() && *name != "help")
 }

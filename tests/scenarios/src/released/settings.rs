@@ -15,7 +15,7 @@ const PROGRAMS: [&str; 3] = ["replica", "gateway", "membership"];
 ///
 /// # Errors
 /// When a program does not run, or lists nothing.
-pub fn of(programs: &Path) -> Result<Names> {
+pub fn of(programs: Option<&Path>) -> Result<Names> {
     let mut names = Names::new();
     for program in PROGRAMS {
         let help = run(programs, program, &["--help"], None)?;
@@ -52,7 +52,7 @@ fn parse(help: &str) -> BTreeSet<String> {
 ///
 /// # Errors
 /// When a program refuses one.
-pub fn accepts(programs: &Path, settings: &Names) -> Result<()> {
+pub fn accepts(programs: Option<&Path>, settings: &Names) -> Result<()> {
     for (program, settings) in settings {
         for setting in settings {
             let (flag, variable) = setting.split_once(' ').context("a flag and a variable")?;
@@ -75,12 +75,12 @@ pub fn accepts(programs: &Path, settings: &Names) -> Result<()> {
 }
 
 fn run(
-    programs: &Path,
+    programs: Option<&Path>,
     program: &str,
     args: &[&str],
     variable: Option<(&str, &str)>,
 ) -> Result<Output> {
-    Command::new(programs.join(program))
+    Command::new(super::program(programs, program)?)
         .args(args)
         .envs(variable)
         .output()

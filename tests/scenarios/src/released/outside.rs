@@ -1,0 +1,222 @@
+//! The servers that a gateway calls, on loopback: a program with webhooks and slash commands, a push
+//! service and a mail server.
+
+use std::collections::BTreeMap;
+use std::io::ErrorKind;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use anyhow::{Context as _, Result, ensure};
+use serde_json::{Value, json};
+use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::mpsc;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, timeout};
+
+/// The address of the page in links. Tests replace it by that of their gateway.
+const PUBLIC_URL: &str = "http://chat.invalid";
+/// The generator of P-256, which is a valid public key of a browser.
+const BROWSER_KEY: &str =
+    "BGsX0fLhLEJH-Lzm5WOkQPJ3A32BLeszoPShOUXYmMKWT-NC4v4af5uO5-tKfA-eFivOM1drMV7Oy7ZAaDe_UfU";
+const WITHIN: Duration = Duration::from_secs(30);
+/// How long another test may need a fixed address.
+const TURN_TIMEOUT: Duration = Duration::from_secs(120);
+const UNREAD_MAX: usize = 64;
+
+/// A request that a gateway has sent.
+#[derive(Debug)]
+pub struct Request {
+    pub path: String,
+    /// By their names in lower case.
+    pub headers: BTreeMap<String, String>,
+    pub body: Vec<u8>,
+}
+
+impl Request {
+    /// The fields of the body as a form.
+    ///
+    /// # Errors
+    /// When the body is no text.
+    pub fn form(&self) -> Result<BTreeMap<String, String>> {
+        let mut url = reqwest::Url::parse(PUBLIC_URL)?;
+        url.set_query(Some(std::str::from_utf8(&self.body)?));
+        Ok(url.query_pairs().into_owned().collect())
+    }
+}
+
+/// Answers each HTTP request with the text "answer of PATH", and accepts each mail, until it is
+/// dropped.
+#[derive(Debug)]
+pub struct Outside {
+    http: SocketAddr,
+    smtp: SocketAddr,
+    requests: mpsc::Receiver<Request>,
+    /// Received, but at another path than the test was waiting for.
+    passed_over: Vec<Request>,
+    mails: mpsc::Receiver<String>,
+    _servers: JoinSet<()>,
+}
+
+impl Outside {
+    /// Serves HTTP at host:port. Tests that need the same port take turns.
+    ///
+    /// # Errors
+    /// When the address is not on loopback, or stays in use.
+    pub async fn at(address: &str) -> Result<Self> {
+        let address: SocketAddr = address.parse()?;
+        ensure!(address.ip().is_loopback(), "{address} is not on loopback");
+        let deadline = Instant::now() + TURN_TIMEOUT;
+        let http = loop {
+            match TcpListener::bind(address).await {
+                Err(error) if error.kind() == ErrorKind::AddrInUse && Instant::now() < deadline => {
+                    sleep(Duration::from_millis(50)).await;
+                }
+                bound => break bound.with_context(|| format!("listen at {address}"))?,
+            }
+        };
+        let smtp = TcpListener::bind("127.0.0.1:0").await?;
+        let addresses = (http.local_addr()?, smtp.local_addr()?);
+        let (request_sender, requests) = mpsc::channel(UNREAD_MAX);
+        let (mail_sender, mails) = mpsc::channel(UNREAD_MAX);
+        let mut servers = JoinSet::new();
+        // A connection that breaks shows in the test as a request or a mail that does not arrive.
+        servers.spawn(async move {
+            while let Ok((stream, _)) = http.accept().await {
+                let _ = serve_http(stream, &request_sender).await;
+            }
+        });
+        servers.spawn(async move {
+            let mut connections = JoinSet::new();
+            while let Ok((stream, _)) = smtp.accept().await {
+                connections.spawn(serve_smtp(stream, mail_sender.clone()));
+            }
+        });
+        Ok(Self {
+            http: addresses.0,
+            smtp: addresses.1,
+            requests,
+            passed_over: Vec::new(),
+            mails,
+            _servers: servers,
+        })
+    }
+
+    /// The variables with which a gateway may call these servers.
+    pub fn gateway_settings(&self) -> Vec<(&'static str, String)> {
+        vec![
+            (
+                "CHATTERBOX_GATEWAY_OUTGOING_NETWORKS",
+                format!("{}/32", self.http.ip()),
+            ),
+            (
+                "CHATTERBOX_GATEWAY_SMTP_URL",
+                format!("smtp://{}", self.smtp),
+            ),
+            (
+                "CHATTERBOX_GATEWAY_MAIL_FROM",
+                "chat@chat.invalid".to_owned(),
+            ),
+            ("CHATTERBOX_GATEWAY_PUBLIC_URL", PUBLIC_URL.to_owned()),
+        ]
+    }
+
+    pub fn url(&self, path: &str) -> String {
+        format!("http://{}{path}", self.http)
+    }
+
+    /// The body of `PUT /me/push` for a browser whose notifications arrive at this path.
+    pub fn subscription(&self, path: &str) -> Value {
+        let keys = json!({"p256dh": BROWSER_KEY, "auth": "A".repeat(22)});
+        json!({"endpoint": self.url(path), "keys": keys})
+    }
+
+    /// Waits for the next request at a path.
+    ///
+    /// # Errors
+    /// When none arrives.
+    pub async fn request(&mut self, path: &str) -> Result<Request> {
+        loop {
+            if let Some(index) = self.passed_over.iter().position(|one| one.path == path) {
+                return Ok(self.passed_over.remove(index));
+            }
+            let next = timeout(WITHIN, self.requests.recv()).await.ok().flatten();
+            let next = next.with_context(|| format!("no request arrives at {path}"))?;
+            self.passed_over.push(next);
+        }
+    }
+
+    /// Waits for the next mail, and returns the path of its link.
+    ///
+    /// # Errors
+    /// When no mail with a link arrives.
+    pub async fn mailed_link(&mut self) -> Result<String> {
+        let mail = timeout(WITHIN, self.mails.recv()).await.ok().flatten();
+        // Quoted-printable breaks long lines with an equals sign.
+        path_of_link(&mail.context("no mail arrives")?.replace("=\n", ""))
+    }
+}
+
+/// The path of the first link to the page in a text.
+pub(super) fn path_of_link(text: &str) -> Result<String> {
+    let rest = text.split_once(PUBLIC_URL).map(|(_, rest)| rest);
+    let path = rest.and_then(|rest| rest.split_whitespace().next());
+    Ok(path
+        .with_context(|| format!("no link in {text}"))?
+        .to_owned())
+}
+
+async fn serve_http(stream: TcpStream, requests: &mpsc::Sender<Request>) -> Result<()> {
+    let mut stream = BufReader::new(stream);
+    let mut line = String::new();
+    stream.read_line(&mut line).await?;
+    let path = line.split(' ').nth(1).context("a path")?.to_owned();
+    let mut headers = BTreeMap::new();
+    loop {
+        line.clear();
+        stream.read_line(&mut line).await?;
+        let Some((name, value)) = line.split_once(':') else {
+            break;
+        };
+        headers.insert(name.to_ascii_lowercase(), value.trim().to_owned());
+    }
+    let mut body = vec![0; headers.get("content-length").context("a length")?.parse()?];
+    stream.read_exact(&mut body).await?;
+    let answer = json!({"text": format!("answer of {path}")}).to_string();
+    let response = format!(
+        "HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-type: application/json\r\n\
+         content-length: {}\r\n\r\n{answer}",
+        answer.len()
+    );
+    stream.write_all(response.as_bytes()).await?;
+    Ok(requests
+        .send(Request {
+            path,
+            headers,
+            body,
+        })
+        .await?)
+}
+
+async fn serve_smtp(stream: TcpStream, mails: mpsc::Sender<String>) -> Result<()> {
+    let (reader, mut writer) = stream.into_split();
+    let mut lines = BufReader::new(reader).lines();
+    writer.write_all(b"220 ready\r\n").await?;
+    while let Some(command) = lines.next_line().await? {
+        if command == "QUIT" {
+            writer.write_all(b"221 bye\r\n").await?;
+            break;
+        }
+        if command == "DATA" {
+            writer.write_all(b"354 go on\r\n").await?;
+            let mut mail = String::new();
+            while let Some(line) = lines.next_line().await?.filter(|line| line != ".") {
+                mail.push_str(&line);
+                mail.push('\n');
+            }
+            mails.send(mail).await?;
+        }
+        writer.write_all(b"250 ok\r\n").await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,226 @@
+//! Writes a fixture: runs a cluster, records what its people can read, and packs its data.
+
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, ensure};
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use tempfile::TempDir;
+use wire::Account;
+
+use super::conversation::{NAMES, PASSWORD, arrive, live, live_on};
+use super::{BACKUP, Formats, Person, REPLICAS, SEEN, SOON, Seen, answer, integrations};
+use crate::client::GENERAL;
+use crate::released::Outside;
+use crate::{Client, Cluster};
+
+/// A fixture lies in the repository for ever.
+const FIXTURE_BYTES_MAX: u64 = 400 * 1024;
+/// The replica whose state is older than its log.
+const LAGGING: usize = 2;
+/// What every person reads, below `/api/v1`.
+const PATHS: &[&str] = &[
+    "commands",
+    "me",
+    "me/notifications",
+    "me/sessions",
+    "mentions",
+    "people",
+    "reminders",
+    "rooms",
+    "rooms/1/files",
+    "rooms/1/members",
+    "rooms/1/pins",
+    "search?q=mistake",
+    "settings",
+    "threads",
+    "unread",
+];
+/// What only the owner may read.
+const OWNER_PATHS: &[&str] = &[
+    "audit?limit=200",
+    "bots",
+    "hooks",
+    "invitations",
+    "outgoing-hooks",
+    "storage",
+];
+
+/// Has a new cluster of these programs (`None`: those of the workspace) live through one of
+/// everything, stops it, and keeps its data: returns the path of the fixture.
+///
+/// # Errors
+/// When the cluster does not do what it should, or its data are larger than a fixture may be.
+pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
+    let mut outside = Outside::at(integrations::ADDRESS).await?;
+    let settings = outside.gateway_settings();
+    let mut cluster = Cluster::start_of(programs, REPLICAS, &[], &settings).await?;
+    let base = cluster.gateway_urls[0].clone();
+    let mut people = Vec::new();
+    for (name, password) in NAMES.iter().zip([Some(PASSWORD), Some(PASSWORD), None]) {
+        people.push(arrive(&base, name, password).await?);
+    }
+    let files = send_files(&mut people[2].0).await?;
+    let mut rooms = live(&mut people).await?;
+    let older = keep_state(&mut cluster).await?;
+    let tail = live_on(&base, &mut people).await?;
+    rooms.iter_mut().take(2).for_each(|rooms| rooms.push(tail));
+    let integrations = integrations::add(&base, &people, &mut outside).await?;
+    rooms[0].push(integrations.reminder_room);
+    let mut seen = Seen {
+        people: Vec::new(),
+        files,
+        integrations: Some(integrations),
+    };
+    for (index, (client, account)) in people.iter().enumerate() {
+        let paths = paths(client, index == 0).await?;
+        let mut person = read_view(client, account, NAMES[index], &rooms[index], &paths).await?;
+        person.password = (index < 2).then(|| PASSWORD.to_owned());
+        seen.people.push(person);
+    }
+    let backup = cluster.directory().join(BACKUP);
+    back_up(&cluster, programs, &backup).await?;
+    // A replica that had not applied the end of the log would be no less right, but another fixture.
+    cluster.equal_chains(&cluster.all(), SOON).await?;
+    cluster.stop()?;
+    put_back(&older, &cluster.replicas[LAGGING].data)?;
+    let path = Formats::of(&cluster.replicas[0].data)?.path();
+    pack(&cluster, &seen, &path)?;
+    Ok(path)
+}
+
+/// Sends a small file, and one of two chunks that compresses well.
+async fn send_files(client: &mut Client) -> Result<Vec<(String, String)>> {
+    let mut files = Vec::new();
+    for (name, content) in [
+        ("plan.txt", "What comes next".to_owned()),
+        ("long.txt", "A line of a long file.\n".repeat(46_000)),
+    ] {
+        let id = client.send_file(GENERAL, name, content.as_bytes()).await?;
+        files.push((id, content));
+    }
+    Ok(files)
+}
+
+/// The backup is written by the same version as the rest.
+async fn back_up(cluster: &Cluster, programs: Option<&Path>, to: &Path) -> Result<()> {
+    let output = tokio::process::Command::new(crate::released::program(programs, "chatterctl")?)
+        .arg("backup")
+        .arg(to)
+        .args(["--membership", &cluster.membership_url])
+        .output()
+        .await?;
+    ensure!(output.status.success(), "backup: {output:?}");
+    Ok(())
+}
+
+/// A copy of one replica's state as it is now.
+async fn keep_state(cluster: &mut Cluster) -> Result<TempDir> {
+    cluster.equal_chains(&cluster.all(), SOON).await?;
+    let replica = &mut cluster.replicas[LAGGING];
+    replica.process.stop(SOON)?;
+    let kept = TempDir::new()?;
+    for file in state_files(&replica.data)? {
+        let name = file.file_name().context("a name")?;
+        std::fs::copy(&file, kept.path().join(name))?;
+    }
+    replica.process.restart()?;
+    cluster
+        .until(LAGGING, SOON, |status| {
+            status.admitted && status.leader != 0
+        })
+        .await?;
+    Ok(kept)
+}
+
+/// The state goes back to the copy, as after a loss of power: the tail of the log has the rest.
+fn put_back(kept: &TempDir, data: &Path) -> Result<()> {
+    for file in state_files(data)? {
+        std::fs::remove_file(file)?;
+    }
+    for file in state_files(kept.path())? {
+        let name = file.file_name().context("a name")?;
+        std::fs::copy(&file, data.join(name))?;
+    }
+    Ok(())
+}
+
+fn state_files(directory: &Path) -> Result<Vec<PathBuf>> {
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(directory)? {
+        let entry = entry?;
+        let is_state = entry.file_name().to_string_lossy().starts_with("state.db");
+        files.extend(is_state.then(|| entry.path()));
+    }
+    ensure!(!files.is_empty(), "{} has no state", directory.display());
+    Ok(files)
+}
+
+async fn paths(client: &Client, is_owner: bool) -> Result<Vec<String>> {
+    let own = if is_owner { OWNER_PATHS } else { &[] };
+    let mut paths: Vec<String> = PATHS.iter().chain(own).map(|&path| path.into()).collect();
+    let history = client.whole_history(GENERAL).await?;
+    let first = history.iter().find(|event| event["replies"].is_u64());
+    let first = first.context("a message with a reply")?;
+    for what in ["replies", "versions"] {
+        paths.push(format!("rooms/1/messages/{}/{what}", first["seq"]));
+    }
+    Ok(paths)
+}
+
+/// Records the histories of these rooms and the answers at these paths, without a password.
+pub(super) async fn read_view(
+    client: &Client,
+    account: &Account,
+    name: &str,
+    rooms: &[u64],
+    paths: &[String],
+) -> Result<Person> {
+    let mut histories = Vec::new();
+    for room in rooms {
+        histories.push((*room, client.whole_history(*room).await?));
+    }
+    let mut answers = Vec::new();
+    for path in paths {
+        let path = format!("/api/v1/{path}");
+        let answer = answer(client, &path).await?;
+        answers.push((path, answer));
+    }
+    Ok(Person {
+        name: name.to_owned(),
+        password: None,
+        user: account.user,
+        token: account.token.clone(),
+        answers,
+        histories,
+    })
+}
+
+pub(super) fn pack(cluster: &Cluster, seen: &Seen, path: &Path) -> Result<()> {
+    let root = cluster.directory();
+    let gzip = GzEncoder::new(File::create(path)?, Compression::best());
+    let mut archive = tar::Builder::new(gzip);
+    archive.mode(tar::HeaderMode::Deterministic);
+    for entry in std::fs::read_dir(root)? {
+        let entry = entry?;
+        // The files beside them are what the processes printed.
+        if entry.file_type()?.is_dir() {
+            archive.append_dir_all(entry.file_name(), entry.path())?;
+        }
+    }
+    let text = serde_json::to_vec_pretty(seen)?;
+    let mut header = tar::Header::new_gnu();
+    header.set_size(u64::try_from(text.len())?);
+    header.set_mode(0o644);
+    header.set_cksum();
+    archive.append_data(&mut header, SEEN, text.as_slice())?;
+    archive.into_inner()?.finish()?;
+    let bytes = std::fs::metadata(path)?.len();
+    ensure!(
+        bytes <= FIXTURE_BYTES_MAX,
+        "{} has {bytes} bytes, more than {FIXTURE_BYTES_MAX}: let people do less in it",
+        path.display()
+    );
+    Ok(())
+}

@@ -1,0 +1,110 @@
+//! The people of a fixture come back: they see what they saw, sign in and write.
+
+use anyhow::{Context, Result, ensure};
+use scenarios::upgrade::{self, Person, Seen, says_all};
+use scenarios::{Client, Reply};
+use serde_json::Value;
+use wire::Account;
+
+use super::SOON;
+
+pub(super) fn with_session(base: &str, person: &Person) -> Client {
+    let account = Account {
+        user: person.user,
+        token: person.token.clone(),
+    };
+    Client::with(base, account)
+}
+
+/// Leaves what a backup of this slot contains. The backups of the older fixtures lack the last
+/// events, and then the recorded answers are not theirs.
+pub(super) fn forget_after(seen: &mut Seen, slot: u64) {
+    let is_later = |event: &Value| event["slot"].as_u64() > Some(slot);
+    let histories = seen.people.iter().flat_map(|person| &person.histories);
+    if !histories.flat_map(|(_, events)| events).any(is_later) {
+        return;
+    }
+    for person in &mut seen.people {
+        person.answers.clear();
+        person.histories.retain_mut(|(_, events)| {
+            events.retain(|event| !is_later(event));
+            !events.is_empty()
+        });
+    }
+}
+
+/// The stored sessions get the same answers, histories and files.
+pub(super) async fn see_all(base: &str, seen: &Seen) -> Result<()> {
+    for person in &seen.people {
+        sees_all(&with_session(base, person), person).await?;
+    }
+    let owner = with_session(base, &seen.people[0]);
+    for (id, then) in &seen.files {
+        let now = owner.file(id).await?;
+        ensure!(
+            now.as_deref() == Ok(then.as_bytes()),
+            "file {id} has changed"
+        );
+    }
+    Ok(())
+}
+
+async fn sees_all(client: &Client, person: &Person) -> Result<()> {
+    for (path, then) in &person.answers {
+        let now = upgrade::answer(client, path).await?;
+        says_all(then, &now, &format!("{}: {path}", person.name))?;
+    }
+    for (room, then) in &person.histories {
+        let now = client.whole_history(*room).await?;
+        let files = now.iter().filter_map(|event| event["files"].as_array());
+        for file in files.flatten() {
+            let content = client.file(file["id"].as_str().context("an id")?).await?;
+            let size = content.as_ref().map(Vec::len).unwrap_or_default();
+            ensure!(file["size"] == size, "{file}: {size} bytes");
+        }
+        let place = format!("{}: room {room}", person.name);
+        let then = Value::Array(then.clone());
+        says_all(&then, &Value::Array(now), &place)?;
+    }
+    Ok(())
+}
+
+/// Everyone signs in, or without a password uses the stored session, and writes in each room.
+pub(super) async fn go_on(base: &str, seen: &Seen) -> Result<()> {
+    for person in &seen.people {
+        let mut client = match &person.password {
+            Some(password) => {
+                let bases = [base.to_owned()];
+                Client::with(
+                    base,
+                    Account::sign_in(&bases, &person.name, password, SOON).await?,
+                )
+            }
+            None => with_session(base, person),
+        };
+        ensure!(client.user == person.user, "{} is another", person.name);
+        for (room, history) in &person.histories {
+            goes_on(&mut client, *room, history).await?;
+        }
+    }
+    Ok(())
+}
+
+/// A message gets the number after what is there; an archived room takes none.
+async fn goes_on(client: &mut Client, room: u64, history: &[Value]) -> Result<()> {
+    let archived = history
+        .last()
+        .is_some_and(|last| last["kind"] == "archived");
+    if archived {
+        return Ok(());
+    }
+    let reply = client
+        .send_until_acked(room, "and on it goes", SOON)
+        .await?;
+    let head = u64::try_from(history.len())?;
+    ensure!(
+        matches!(reply, Reply::Ack { seq, dup: false, .. } if seq > head),
+        "room {room} had {head} events: {reply:?}"
+    );
+    Ok(())
+}
