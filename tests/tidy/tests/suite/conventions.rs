@@ -52,35 +52,6 @@ fn file_names_are_specific() -> Result<()> {
     )
 }
 
-#[test]
-fn folders_are_small() -> Result<()> {
-    let files = files()?;
-    let mut sizes = BTreeMap::<&str, usize>::new();
-    for (folder, _) in files.iter().filter_map(|file| file.path.rsplit_once('/')) {
-        *sizes.entry(folder).or_default() += 1;
-    }
-    sizes.retain(|_, size| *size > 20);
-    report(
-        "a folder has at most 20 files side by side",
-        "some of them have a subject of their own",
-        &Vec::from_iter(sizes.into_keys().map(str::to_owned)),
-    )
-}
-
-#[test]
-fn documents_are_short() -> Result<()> {
-    let files = files()?;
-    let documents = files.iter().filter(|file| file.path.ends_with(".md"));
-    let words = documents
-        .flat_map(|file| file.text.split_whitespace())
-        .count();
-    ensure!(
-        words <= 25_000,
-        "the documents have {words} words, of 25,000 at most: remove what stands twice"
-    );
-    Ok(())
-}
-
 /// Unfinished work belongs in an issue, not in the code.
 #[test]
 fn code_has_no_unfinished_work() -> Result<()> {

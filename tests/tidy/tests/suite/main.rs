@@ -1,0 +1,5 @@
+//! Checks of the repository itself: its conventions, its build, and the scripts that run the tests.
+
+mod conventions;
+mod features;
+mod tiers;
