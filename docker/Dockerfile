@@ -39,6 +39,7 @@ ENV CARGO_PROFILE_RELEASE_DEBUG=false \
 # download rustfmt and clippy needlessly. The test crates are copied only because Cargo reads the
 # manifest of every workspace member.
 COPY Cargo.toml Cargo.lock ./
+COPY .cargo .cargo
 COPY proto proto
 COPY tests tests
 COPY services services

@@ -14,7 +14,6 @@
 
 pub mod access;
 mod connector;
-#[cfg(feature = "authority")]
 mod directory;
 mod expiry;
 mod identity;
@@ -28,7 +27,6 @@ mod public;
 mod server_verifier;
 mod trust;
 
-#[cfg(feature = "authority")]
 pub mod authority;
 
 pub use expiry::{Expiry, certificate_days_left, expiry};

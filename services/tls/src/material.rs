@@ -89,7 +89,6 @@ impl Files {
     }
 }
 
-#[cfg(feature = "authority")]
 impl Files {
     /// Whether the certificate is valid, but issued by none of `authorities`, which are PEM.
     pub(crate) fn is_foreign_to(&self, authorities: &str) -> bool {

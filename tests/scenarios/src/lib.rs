@@ -1,7 +1,7 @@
 //! Real clusters for tests: the programs run as child processes on loopback, each with its own data
 //! directory, and clients use the public protocol.
 //!
-//! The programs are those beside the test in the target directory. `make test` builds them with the
+//! The program is the one beside the test in the target directory. `cargo test` builds it with the
 //! feature `failpoints`.
 
 pub mod bulk_load;
@@ -9,7 +9,6 @@ pub mod client;
 pub mod cluster;
 pub mod flow;
 pub mod log;
-pub mod ports;
 pub mod process;
 pub mod released;
 pub mod replacement;
@@ -17,3 +16,6 @@ pub mod upgrade;
 
 pub use client::{Client, Reply};
 pub use cluster::Cluster;
+pub use testkit::ports;
+
+use sqlite as _;

@@ -1,6 +1,7 @@
 //! A child process that runs a program of the workspace and never outlives the test.
 
 use std::fs::File;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
@@ -30,23 +31,46 @@ pub struct Process {
     child: Option<Child>,
 }
 
-/// The path of a program of the workspace. Fails if it has not been built.
+/// The names under which `chatterbox` is one of its parts.
+const PARTS: [&str; 4] = ["replica", "gateway", "membership", "chatterctl"];
+
+/// The path of a program of the workspace. Fails if it has not been built. The parts of `chatterbox` are
+/// links to it, as in the packages, and share a directory.
 pub fn binary(name: &str) -> Result<PathBuf> {
+    if !PARTS.contains(&name) {
+        return built(name);
+    }
+    let links = built("chatterbox")?.with_file_name("parts");
+    std::fs::create_dir_all(&links)?;
+    for part in PARTS {
+        match std::os::unix::fs::symlink("../chatterbox", links.join(part)) {
+            Err(error) if error.kind() != ErrorKind::AlreadyExists => {
+                return Err(error).with_context(|| format!("link {part} in {}", links.display()));
+            }
+            _ => {}
+        }
+    }
+    Ok(links.join(name))
+}
+
+/// The library of `tests/interpose`, for `LD_PRELOAD`.
+pub fn interpose_library() -> Result<PathBuf> {
+    built("libinterpose.so")
+}
+
+/// Finds a file of Cargo's in the profile of this program.
+fn built(name: &str) -> Result<PathBuf> {
     let own = std::env::current_exe()?;
     // Tests are in target/PROFILE/deps, programs in target/PROFILE.
-    let places = own.ancestors().skip(1).take(2);
-    let beside = own.with_file_name(name);
-    let path = places
-        .map(|place| place.join(name))
-        .find(|path| path.exists())
-        .unwrap_or(beside);
-    if !path.exists() {
-        bail!(
-            "{} is missing: run `cargo build --workspace --features replica/failpoints` first",
-            path.display()
-        );
-    }
-    Ok(path)
+    let mut places = own.ancestors().skip(1).take(2);
+    let found = places.find_map(|place| {
+        let paths = [place.join("deps").join(name), place.join(name)];
+        paths.into_iter().find(|path| path.exists())
+    });
+    found.with_context(|| {
+        let own = own.display();
+        format!("{name} is missing beside {own}: run `cargo test --no-run` first")
+    })
 }
 
 /// Runs `chatterctl`. Returns its output and whether it succeeded.

@@ -181,7 +181,9 @@ impl Socket {
             "sec-websocket-protocol",
             HeaderValue::from_static("chatterbox.v1.json"),
         );
-        let (stream, _) = connect_async_with_config(request, Some(socket_config()), false).await?;
+        // On the heap: the handshake has 16 KiB, which the future of every caller would contain.
+        let handshake = connect_async_with_config(request, Some(socket_config()), false);
+        let (stream, _) = Box::pin(handshake).await?;
         Ok(Self { stream })
     }
 

@@ -30,7 +30,7 @@ impl Programs {
             if !path.exists() {
                 bail!(
                     "{} is missing: it must be in the directory of chatterctl; use `chatterbox`, \
-                     which includes it, or build it with `cargo build --workspace`",
+                     which includes it, or build it with `cargo build -p chatterbox`",
                     path.display()
                 );
             }

@@ -11,7 +11,7 @@ use std::process::Stdio;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use scenarios::ports;
-use scenarios::process::{Process, Spec, binary};
+use scenarios::process::{Process, Spec, binary, interpose_library};
 use tokio::task::{JoinHandle, block_in_place};
 
 use self::network::Network;
@@ -121,12 +121,7 @@ fn node(
 impl Local {
     /// Starts the processes, with their files and logs under `root`. Does not wait for a leader.
     pub async fn start(root: &Path, size: Size, membership_env: &[(&str, String)]) -> Result<Self> {
-        let library = binary("replica")?.with_file_name("libinterpose.so");
-        ensure!(
-            library.exists(),
-            "{} is missing: run `cargo build -p interpose` first",
-            library.display()
-        );
+        let library = interpose_library()?;
         let network = Network::new();
         let (port, membership_proxy) = (ports::free(), ports::free());
         let mut env = vec![

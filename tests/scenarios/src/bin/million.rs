@@ -1,7 +1,7 @@
 //! Measures how log, state and memory grow with the history, on real processes:
 //!
 //! ```text
-//! cargo build --release && cargo run --release -p scenarios --bin million -- [MESSAGES] [BYTES] [fill]
+//! make programs && cargo run --release -p scenarios --features tools --bin million -- [MESSAGES] [BYTES] [fill]
 //! ```
 //!
 //! 1. Fills a room of a cluster of three with MESSAGES (1,000,000) of BYTES (128) each, and reports

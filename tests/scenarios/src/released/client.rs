@@ -169,7 +169,7 @@ impl Client {
         let headers = request.headers_mut();
         headers.insert("authorization", format!("Bearer {}", self.token).parse()?);
         headers.insert("sec-websocket-protocol", "chatterbox.v1.json".parse()?);
-        self.socket = Some(connect_async(request).await?.0);
+        self.socket = Some(Box::pin(connect_async(request)).await?.0);
         let start = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": {}, "focus": 1});
         self.write(&start).await?;
         let ready = self.until(|frame| frame["t"] == "ready").await?;

@@ -1,5 +1,5 @@
 //! Sends thousands of frames and requests that were valid before a random change. `FUZZ_SEED=7
-//! cargo test --test real fuzzed` uses another seed.
+//! cargo test -p scenarios --test cluster fuzzed` uses another seed.
 
 #![allow(clippy::print_stdout, reason = "the number of tested inputs")]
 

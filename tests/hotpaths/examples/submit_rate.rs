@@ -2,7 +2,7 @@
 //! without a gateway.
 //!
 //! ```text
-//! cargo run --release -p replica --example submit_rate -- http://127.0.0.1:1061,… 64 5
+//! cargo run --release -p hotpaths --example submit_rate -- http://127.0.0.1:1061,… 64 5
 //! ```
 //!
 //! The arguments are the addresses of the replicas, the number of clients with one pending message

@@ -1,21 +1,15 @@
-//! Scenarios with real processes and real disks, grouped by subject into one test binary.
+//! The scenarios of `make test-cluster`: real processes and real disks, grouped by subject.
+//! `cargo test` leaves them out; `cargo test -p scenarios --test cluster NAME` runs some.
 
-mod promises;
-mod upgrade;
 mod versions;
 
 mod replication {
-    mod consensus;
-    mod failover;
-    mod files;
     mod liveness;
-    mod restart;
     mod snapshots;
     pub(crate) mod under_load;
 }
 
 mod membership {
-    mod automatic_replacement;
     mod operator;
     mod policy;
     mod two_services;
@@ -38,7 +32,6 @@ mod public_port {
 
 mod operation {
     mod authority;
-    mod backup;
     mod idle;
     mod local;
     mod local_metrics;

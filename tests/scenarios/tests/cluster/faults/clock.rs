@@ -6,7 +6,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context, Result, ensure};
 use scenarios::client::GENERAL;
-use scenarios::process::binary;
+use scenarios::process::interpose_library;
 use scenarios::{Client, Cluster};
 
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -25,7 +25,7 @@ fn shift(file: &Path, offset_ms: i64) -> Result<()> {
 
 /// Restarts a replica with a clock that `file` shifts.
 fn use_clock(cluster: &mut Cluster, index: usize, file: &Path) -> Result<()> {
-    let library = binary("replica")?.with_file_name("libinterpose.so");
+    let library = interpose_library()?;
     let replica = &mut cluster.replicas[index].process;
     replica.stop(TIMEOUT)?;
     for (name, path) in [("LD_PRELOAD", &*library), ("INTERPOSE_CLOCK", file)] {

@@ -1,4 +1,4 @@
-//! Measures how fast messages are applied: `cargo run --release -p machine --example apply_rate`.
+//! Measures how fast messages are applied: `cargo run --release -p hotpaths --example apply_rate`.
 //!
 //! Applies 128-byte messages of 100 users in 20 rooms, in batches (slots) of 1, 64 and 1,000, with
 //! one batch or eight per call. Prints the median over several rounds: time per message in

@@ -1,5 +1,5 @@
 //! Measures how fast this disk commits:
-//! `cargo run --release -p wal --example commit_rate -- [DIR]`.
+//! `cargo run --release -p hotpaths --example commit_rate -- [DIR]`.
 //!
 //! As in a replica, each request is a row of 128 bytes and the commit index. The number of
 //! outstanding requests varies, and the writer groups those that are queued. Each measurement is

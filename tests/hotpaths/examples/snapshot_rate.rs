@@ -1,4 +1,4 @@
-//! Measures what a snapshot costs: `cargo run --release -p machine --example snapshot_rate
+//! Measures what a snapshot costs: `cargo run --release -p hotpaths --example snapshot_rate
 //! [MESSAGES]`.
 //!
 //! Builds a state with 128-byte messages (1,000,000 by default) and makes a snapshot of it while a

@@ -1,0 +1,10 @@
+//! The scenarios of `make test`: real processes and real disks on the main job of the product.
+
+mod backup;
+mod classic;
+mod failover;
+mod files;
+mod product;
+mod promises;
+mod restart;
+mod upgrade;
