@@ -4,8 +4,8 @@
 #
 #   api.sh [OPTION…]     options of `schemathesis run`, such as --seed 7 or --include-path /search
 #
-# Needs Python and PyPI; with WHERE_POSSIBLE=1 it succeeds with a message if one is missing. It starts the
-# programs in target/debug, and sends nothing to other hosts.
+# Needs Python and PyPI; with WHERE_POSSIBLE=1 it succeeds with a message if one is missing. It starts
+# target/debug/chatterbox, and sends nothing to other hosts.
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -14,22 +14,19 @@ cd "$(dirname "$0")/.."
 PORT=${PORT:-1350}
 SECONDS_MAX=${SECONDS_MAX:-40}
 URL=http://127.0.0.1:$PORT/api/v1
-chatterctl=$PWD/target/debug/chatterctl
+program=$PWD/target/debug/chatterbox
 venv=$PWD/target/api-venv
-[ -x "$chatterctl" ] || fail "$chatterctl is missing: cargo build $FEATURES"
+[ -x "$program" ] || fail "$program is missing: cargo test --no-run"
 work=$(mktemp -d)
 stop() {
-    "$chatterctl" down --data "$work/data" >/dev/null 2>&1 || true
+    "$program" down --data "$work/data" >/dev/null 2>&1 || true
     rm -rf "$work"
 }
 trap stop EXIT
 trap 'exit 1' HUP INT TERM
 
-# In a subshell, because a missing package ends it.
-if ! (PIP_RETRIES=1 PIP_TIMEOUT=10 python_venv "$venv" schemathesis==4.32.5) >"$work/log" 2>&1; then
-    tail -n 3 "$work/log"
-    impossible "Schemathesis cannot be installed: it needs Python 3.10 with venv, and PyPI or a mirror of it"
-fi
+need curl
+python_venv "$venv" schemathesis==4.32.5
 
 # The limits protect a gateway from what this test does.
 start() {
@@ -39,7 +36,7 @@ start() {
         CHATTERBOX_GATEWAY_SIGN_INS_PER_MINUTE=100000 \
         CHATTERBOX_GATEWAY_SIGN_INS_PER_MINUTE_ADDRESS=100000 \
         CHATTERBOX_GATEWAY_REQUESTS_PER_SECOND_ADDRESS=100000 \
-        "$chatterctl" up --replicas 1 --gateways 1 --port "$PORT" --data "$work/data"
+        "$program" up --replicas 1 --gateways 1 --port "$PORT" --data "$work/data"
 }
 
 sign_up() {

@@ -15,7 +15,7 @@ cd "$(dirname "$0")/.."
 
 docker/cluster.sh need cargo cc || exit 1
 # etcd's client is generated from its protocol buffers.
-need_protoc
+has_protoc || tests/setup.sh bench
 
 OUT=${OUT:-target/bench}
 

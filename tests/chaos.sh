@@ -11,13 +11,14 @@ cd "$(dirname "$0")/.."
 
 docker/cluster.sh need cargo cc || exit 1
 
-# The development build has debug assertions, and `make test` has already built it.
+# The development build has debug assertions, and `make test` has already built most of it.
 PROFILE=${PROFILE:-dev}
 case $PROFILE in
     dev) directory=debug ;;
     *) directory=$PROFILE ;;
 esac
-build_programs --profile "$PROFILE"
+# With the tests, whose features are those of `make test`, failpoints included.
+cargo build --locked --profile "$PROFILE" -p chatterbox -p chaos -p interpose --bins --tests
 
 set -- target/"$directory"/chaos
 for setting in "mode ${MODE:-}" "minutes ${MINUTES:-}" "seed ${SEED:-}" "faults ${FAULTS:-}" \

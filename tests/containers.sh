@@ -4,36 +4,29 @@
 #
 #   containers.sh [PROGRAM]     puts this program into the image instead of compiling one
 #
-# Needs a Docker engine; as root on Debian it installs and starts one. Base images that cannot be
-# pulled are replaced by fake images (tests/standins.sh). With WHERE_POSSIBLE=1 it succeeds with a
-# message if neither is possible.
+# Needs a running Docker engine and the base images; where they cannot be pulled, tests/standins.sh makes
+# fake ones. With WHERE_POSSIBLE=1 it succeeds with a message if one is missing. The image is called
+# chatterbox:test, so that the one of `make up` stays as it is.
 set -eu
 
 cd "$(dirname "$0")/.."
 . tests/tools.sh
 
-IMAGE=chatterbox:local
+IMAGE=chatterbox:test
+export CHATTERBOX_IMAGE="$IMAGE"
 # Compressed, as registries store it and nodes pull it.
 SIZE_MAX_MB=40
 PROJECT=chatterbox-test
 RESTORED=chatterbox-test-restored
 PORT=${PORT:-1150}
 work=$(mktemp -d)
-engine=
-
-as_root() {
-    if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
-}
 
 cleanup() {
     [ -n "${KEEP:-}" ] || {
         compose "$PROJECT" --profile operator down --volumes >/dev/null 2>&1 || true
         compose "$RESTORED" --profile operator down --volumes >/dev/null 2>&1 || true
     }
-    # Only stops the engine that this script started.
-    [ -z "$engine" ] || kill "$engine"
-    # The backup belongs to the user of the containers.
-    rm -rf "$work" 2>/dev/null || as_root rm -rf "$work"
+    rm -rf "$work"
 }
 trap cleanup EXIT
 # Without this, a signal would end the script without its cleanup.
@@ -52,40 +45,17 @@ container() {
         --filter "label=com.docker.compose.service=$2" --filter label=com.docker.compose.oneoff=False
 }
 
-answers() { docker version --format '{{.Server.Version}}' >/dev/null 2>&1; }
-
-start_engine() {
-    have docker || { have apt-get && [ "$(id -u)" = 0 ]; } ||
-        impossible "Docker is not installed (https://docs.docker.com/engine/install/)"
-    need_package docker docker.io iptables
-    docker compose version >/dev/null 2>&1 || need_package docker-compose docker-compose
-    answers && return 0
-    [ "$(id -u)" = 0 ] ||
-        impossible "no Docker engine answers: start it (systemctl start docker)"
-    # A machine may have the client alone.
-    (need_package dockerd docker.io iptables) || impossible "the Docker engine cannot be installed"
-    dockerd >"$work/dockerd.log" 2>&1 &
-    engine=$!
-    waited=0
-    until answers; do
-        kill -0 "$engine" 2>/dev/null || {
-            engine=
-            tail "$work/dockerd.log"
-            impossible "dockerd does not start"
-        }
-        [ "$waited" -lt 60 ] || impossible "dockerd does not answer after $waited s"
-        sleep 1
-        waited=$((waited + 1))
-    done
+require_engine() {
+    need docker
+    docker compose version >/dev/null 2>&1 || need docker-compose
+    docker version >/dev/null 2>&1 || impossible "no Docker engine answers (systemctl start docker)"
 }
 
-# Uses local images, then those of a registry, then fake images.
 base_images() {
-    sed -n 's/^ARG [A-Z]*_IMAGE=//p' docker/Dockerfile | while read -r name; do
-        docker image inspect "$name" >/dev/null 2>&1 && continue
-        timeout 300 docker pull --quiet "$name" || { print "$name cannot be pulled: using a fake image"; break; }
+    for name in $(sed -n -E 's/^ARG (NODE|RUST|RUNTIME)_IMAGE=//p' docker/Dockerfile); do
+        docker image inspect "$name" >/dev/null 2>&1 || timeout 300 docker pull --quiet "$name" ||
+            impossible "$name cannot be pulled (tests/standins.sh makes a fake one)"
     done
-    tests/standins.sh || impossible "the base images can neither be pulled nor made"
 }
 
 # An engine in a chroot starts containers, but a second process sees the files of the machine. It
@@ -110,7 +80,8 @@ use_program() {
 
 # Checks size, labels, user, programs, and that there is no shell.
 check_image() {
-    bytes=$(docker save "$IMAGE" | gzip | wc -c)
+    docker save --output "$work/image.tar" "$IMAGE"
+    bytes=$(gzip <"$work/image.tar" | wc -c)
     print "$IMAGE: $((bytes / 1000000)) MB compressed, limit $SIZE_MAX_MB MB"
     [ "$bytes" -le $((SIZE_MAX_MB * 1000000)) ] || fail "the image is too large"
     for label in title version revision created licenses; do
@@ -184,8 +155,9 @@ backup_and_restore() {
     compose "$PROJECT" run --name "$PROJECT-backup" operator backup /data/backup-1
     docker cp "$PROJECT-backup:/data/backup-1" "$work/backup-1"
     docker rm "$PROJECT-backup" >/dev/null
-    (cd "$work/backup-1" && sha256sum --quiet -c SHA256SUMS)
-    as_root chown -R 65532:65532 "$work/backup-1"
+    in_directory "$work/backup-1" sha256sum --quiet -c SHA256SUMS
+    # For the user of the containers. Unlike the manual's `chown`, this needs no root.
+    chmod -R a+rX "$work/backup-1"
     CHATTERBOX_PUBLISH=$((PORT + 1)) compose "$RESTORED" up --no-start
     docker run --rm -v "$work/backup-1:/backup:ro" -v "${RESTORED}_replica-1:/r1" \
         -v "${RESTORED}_replica-2:/r2" -v "${RESTORED}_replica-3:/r3" "$IMAGE" \
@@ -196,7 +168,7 @@ backup_and_restore() {
         'Ana: before the crash' 'Ben: two of three' 'Cem: three again' 'Dora: after the restore'
 }
 
-step "engine" start_engine
+step "engine" require_engine
 chmod 755 "$work"
 step "base images" base_images
 step "processes in containers" require_exec

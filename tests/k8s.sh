@@ -9,38 +9,27 @@ set -eu
 cd "$(dirname "$0")/.."
 . tests/tools.sh
 
-if ! have kubectl; then
-    print "skipped: kubectl is not installed (https://kubernetes.io/docs/tasks/tools/)"
-    exit 0
-fi
+need kubectl
 
-programs=target/debug
-[ -x "$programs/replica" ] || fail "$programs/replica is missing: cargo build $FEATURES"
+[ -x target/debug/chatterbox ] || fail "target/debug/chatterbox is missing: cargo test --no-run"
+# As in the image. The sandbox of a pod can read this directory and nothing else of target/.
+bin=target/k8s-bin
+rm -rf "$bin"
+mkdir -p "$bin"
+cp target/debug/chatterbox "$bin/"
+for part in replica gateway membership chatterctl; do
+    ln -s chatterbox "$bin/$part"
+done
 venv=target/k8s-venv
 # shellcheck disable=SC2046
 python_venv "$venv" $(grep -v '^#' tests/k8s/requirements.txt)
 python() { PYTHONDONTWRITEBYTECODE=1 "$venv/bin/python" "$@"; }
 
-python tests/k8s/check.py "$programs"
+python tests/k8s/check.py "$bin"
 [ "${1:-}" != check ] || exit 0
 
-if [ "$(id -u)" != 0 ]; then
-    print "skipped: only root can create the network namespaces of the pods"
-    exit 0
-fi
-need_package ip iproute2
-need_package bwrap bubblewrap
-need_package setpriv util-linux
-need_package unshare util-linux
-# The sandbox of a pod can read this directory and nothing else of target/.
-bin=target/k8s-bin
-rm -rf "$bin"
-mkdir -p "$bin"
-# As in the image.
-cp "$programs/chatterbox" "$bin/"
-for part in replica gateway membership chatterctl; do
-    ln -s chatterbox "$bin/$part"
-done
+[ "$(id -u)" = 0 ] || impossible "only root can create the network namespaces of the pods"
+need ip bwrap setpriv unshare
 # In the temporary directory, because the user of a pod needs access.
 data=$(mktemp -d)
 chmod 755 "$data"

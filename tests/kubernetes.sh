@@ -2,8 +2,8 @@
 # The manual for Kubernetes, followed on a real one: a single node in a network namespace, with its own
 # containerd. Chats, restarts all pods, changes from `dev` to `prod`, makes a backup and returns to it.
 #
-# Needs root, the image (`make images`) and a running Docker engine to export it. Takes two minutes.
-# Missing programs come from Debian and, by micromamba, from conda-forge.
+# Needs root, the programs of `make setup`, the image (`make images`, or CHATTERBOX_IMAGE) and a running
+# Docker engine to export it. Takes two minutes.
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -12,26 +12,18 @@ cd "$(dirname "$0")/.."
 IP=10.99.0.1
 PODS=10.244.0.0/24
 NAMESPACE=cbtest-kubernetes
-[ "$(id -u)" = 0 ] || fail "only root can start containers"
+IMAGE=${CHATTERBOX_IMAGE:-chatterbox:local}
+[ "$(id -u)" = 0 ] || impossible "only root can start containers"
+# Before the machine's own, because kubectl must match the version of the server.
+PATH=$PWD/target/tools/bin:$PATH
+need docker containerd iptables conntrack busybox /usr/lib/cni/bridge kubelet etcd coredns
+docker image inspect "$IMAGE" >/dev/null 2>&1 || impossible "no Docker engine has the image $IMAGE (make images)"
 work=$(mktemp -d /var/tmp/kubernetes.XXXXXX)
 socket=$work/containerd.sock
 # Five minutes for a pod would only hide a failure.
 export READY_SECONDS=90
 
 # --- A cluster of one node ----------------------------------------------------------------------
-
-need_programs() {
-    need_package containerd containerd
-    need_package iptables iptables
-    need_package conntrack conntrack
-    need_package busybox busybox-static
-    [ -x /usr/lib/cni/bridge ] || install_for "the network plugin" containernetworking-plugins
-    PATH=$PWD/target/kubernetes/bin:$PATH
-    have kubelet && have coredns && return 0
-    have micromamba || fail "kubelet is missing, and so is micromamba, which could install it"
-    micromamba create --quiet --yes --prefix target/kubernetes --channel conda-forge \
-        kubernetes-server kubernetes-client etcd coredns
-}
 
 export KUBECONFIG=$work/super-admin.conf
 inside() { nsenter "--net=/run/netns/$NAMESPACE" "$@"; }
@@ -172,10 +164,13 @@ load_images() {
     mkdir -p "$work/busybox/bin"
     cp "$(command -v busybox)" "$work/busybox/bin/"
     for name in $(busybox --list); do ln -s busybox "$work/busybox/bin/$name" 2>/dev/null || true; done
-    tar -c -C "$work/busybox" . | docker import --change 'ENV PATH=/bin' --change 'CMD ["sleep", "999999999"]' - pause:local
-    docker tag pause:local busybox:1.37
-    docker save chatterbox:local pause:local busybox:1.37 >"$work/images.tar"
+    tar -c -C "$work/busybox" . | docker import --change 'ENV PATH=/bin' --change 'CMD ["sleep", "999999999"]' - chatterbox:pause
+    docker save "$IMAGE" chatterbox:pause >"$work/images.tar"
+    docker rmi chatterbox:pause
     containers images import "$work/images.tar"
+    # Only this node gets the names of the manifests: the machine's own images keep theirs.
+    containers images tag docker.io/library/chatterbox:pause docker.io/library/pause:local docker.io/library/busybox:1.37
+    [ "$IMAGE" = chatterbox:local ] || containers images tag "docker.io/library/$IMAGE" docker.io/library/chatterbox:local
 }
 
 make_disks() {
@@ -247,14 +242,12 @@ back_up_and_restore() {
     holds "$(chat Eve 'after the restore')" 'Ana: hello' 'Cem: with TLS' 'Eve: after the restore'
 }
 
-need_programs
-docker image inspect chatterbox:local >/dev/null || fail "the image is missing: make images"
 trap cleanup EXIT
 trap 'exit 143' INT TERM
 mkdir "$work/checkout"
 cp -r k8s "$work/checkout/"
 # Issues the certificates.
-id=$(docker create chatterbox:local)
+id=$(docker create "$IMAGE")
 program=$work/chatterbox
 docker cp "$id:/usr/local/bin/chatterbox" "$program"
 docker rm "$id" >/dev/null

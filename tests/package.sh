@@ -8,7 +8,7 @@
 # WHERE_POSSIBLE=1 it succeeds with a message where git or PyPI is missing.
 set -eu
 
-# Each part runs as a process of its own, because `step` would ignore a failed command in a function.
+# Each part runs as a process of its own, with its own traps; one of them in another view of the machine.
 PART=${PART:-all}
 PORT=${PORT:-1250}
 if [ "$PART" = all ]; then
@@ -175,6 +175,8 @@ test_machine() {
     }
     if have systemd-analyze; then
         systemd-analyze verify /lib/systemd/system/chatterbox*.service /lib/systemd/system/chatterbox*.timer
+    else
+        not_run "the units of the .deb" "systemd-analyze is missing"
     fi
     ctl up --port "$PORT"
     has "$(chat chatterbox Ana 'from the package')" 'Ana: from the package'
@@ -197,10 +199,9 @@ test_machine() {
 # Runs this script in a copy-on-write view of the machine, whose changes are kept in memory.
 test_debian() {
     if ! have dpkg-deb || [ "$(id -u)" != 0 ]; then
-        print "skipped: the .deb can only be installed by root on Debian"
+        not_run "the .deb" "only root on Debian can install it"
         return 0
     fi
-    need_package runuser util-linux
     mkdir "$work/view"
     # shellcheck disable=SC2016
     unshare --mount --pid --fork --kill-child sh -euc '
@@ -211,10 +212,11 @@ test_debian() {
             -o "lowerdir=/,upperdir=$view/changes,workdir=$view/work" "$view/root" || exit 77
         mount -t proc proc "$view/root/proc"
         mount --rbind /dev "$view/root/dev"
+        [ -z "${NOT_RUN_FILE:-}" ] || mount --bind "$NOT_RUN_FILE" "$view/root$NOT_RUN_FILE"
         exec chroot "$view/root" env WORK="$1" PART=machine sh "$1/package.sh"' view "$work" || {
         code=$?
         [ "$code" = 77 ] || return "$code"
-        print "skipped: this machine has no overlay file systems"
+        not_run "the .deb" "this machine has no overlay file systems"
     }
 }
 
@@ -225,9 +227,8 @@ case $PART in
     machine) test_machine ;;
     all)
         need_repository
-        (python_venv target/s3-venv 'moto[s3]==5.2.7' flask flask-cors) ||
-            impossible "the server for S3 cannot be installed from PyPI"
-        need_package curl curl
+        need curl
+        python_venv target/s3-venv 'moto[s3]==5.2.7' flask flask-cors
         SERVER=$PWD/target/s3-venv/bin/moto_server
         export SERVER
         # part NAME

@@ -15,8 +15,8 @@ image_of() { sed -n "s/^ARG $1_IMAGE=//p" docker/Dockerfile; }
 NODE=$(image_of NODE)
 RUST=$(image_of RUST)
 RUNTIME=$(image_of RUNTIME)
-SUITE=bookworm
-BASE=chatterbox-standin:$SUITE
+RELEASE=bookworm
+BASE=chatterbox-standin:$RELEASE
 
 missing() { ! docker image inspect "$1" >/dev/null 2>&1; }
 
@@ -28,11 +28,11 @@ copy_authorities() {
 }
 
 make_base() {
-    need_package debootstrap debootstrap
+    have debootstrap || fail "debootstrap is missing: make setup"
     mirror=$(cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null |
         sed -n 's/^URIs: *\([^ ]*\).*/\1/p; s/^deb *\(\[[^]]*\] *\)\{0,1\}\(http[^ ]*\).*/\2/p' | head -n 1)
     debootstrap --variant=minbase --include=ca-certificates,gcc,libc6-dev,pkg-config,make \
-        "$SUITE" "$work/base" ${mirror:+"$mirror"}
+        "$RELEASE" "$work/base" ${mirror:+"$mirror"}
     copy_authorities "$work/base"
     tar -c -C "$work/base" . | docker import \
         --change 'ENV SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt' \

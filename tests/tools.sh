@@ -1,16 +1,12 @@
-# Shared functions of the test scripts, which source this file from the repository's root: timed
-# steps, installation of missing tools, and a copy of the sources for tests that modify them.
+# Shared functions of the test scripts, which source this file from the repository's root: steps,
+# reports of what cannot run, and a copy of the sources for tests that modify them.
+# shellcheck shell=sh
 
-# Failpoints stop a process at the worst moment; only tests compile them in. All Cargo commands use
-# the same features, because different ones would compile the dependencies again.
-# shellcheck disable=SC2034
-FEATURES="--workspace --locked --features replica/failpoints"
+# `make setup` puts the programs that Debian lacks here. Servers are in sbin, which users may not search.
+PATH=$PATH:$PWD/target/tools/bin:/usr/sbin
 
-# build_programs OPTION…: builds the programs together with their tests, whose dependencies add
-# features: without them, twelve crates are built twice. `--lib` is for tests/interpose, whose library
-# no program links. $FEATURES is several words.
-# shellcheck disable=SC2086
-build_programs() { cargo build $FEATURES --lib --bins --tests "$@"; }
+# Builds what `cargo test` runs, and with it target/debug/chatterbox.
+build_tests() { cargo test --locked --no-run "$@"; }
 
 # The load generator is a workspace of its own (tests/load/Cargo.toml). It shares the target
 # directory, because it starts the programs that it measures from there.
@@ -21,39 +17,50 @@ print() { printf '%s\n' "$*"; }
 fail() { printf '\nerror: %s\n' "$*" >&2; exit 1; }
 have() { command -v "$1" >/dev/null 2>&1; }
 
-# impossible REASON…: ends a suite that this machine cannot run; with WHERE_POSSIBLE=1 as a success.
+# not_run WHAT REASON: reports a part that this machine cannot run. A tier lists these at its end
+# (tests/tiers/report.sh); the Rust and browser tests append to the same file.
+not_run() {
+    print "not run: $1: $2"
+    [ -z "${NOT_RUN_FILE:-}" ] || print "$1: $2" >>"$NOT_RUN_FILE"
+}
+
+# The exit status of a suite that cannot run at all.
+IMPOSSIBLE=77
+
+# impossible REASON…: ends a suite that this machine cannot run. A tier lists it as not run. A script
+# that was started by itself fails, unless WHERE_POSSIBLE=1.
 impossible() {
+    if [ -n "${SUITE:-}" ]; then
+        not_run "$SUITE" "$*"
+        exit "$IMPOSSIBLE"
+    fi
     [ -n "${WHERE_POSSIBLE:-}" ] || fail "$*"
-    print "skipped: $*"
+    print "not run: $*"
     exit 0
 }
 
-# step NAME COMMAND…: runs the command under a heading and records its duration. With KEEP_GOING=1 a
-# failure is recorded instead of returned, and `report_steps` fails at the end. Scripts that a step
-# starts must not inherit that: their own steps build on each other.
-keep_going=${KEEP_GOING:-}
-unset KEEP_GOING
+# need PROGRAM…: ends the suite as not run if one is missing.
+need() {
+    for needed in "$@"; do
+        have "$needed" || impossible "$needed is missing (make setup)"
+    done
+}
+
+# step NAME COMMAND…: runs a part of a script under a heading, and records its duration. The first
+# command that fails ends the script, also inside a function. That is why the command stands alone:
+# under `if`, `!`, `&&` or `||` the shell would ignore `set -e` in everything that it calls.
 TIMES=
-FAILED_STEPS=
 step() {
     step_name=$1
     shift
     printf '\n=== %s\n' "$step_name"
     step_began=$(date +%s)
-    if ! "$@"; then
-        printf '\nFAILED: %s\n' "$step_name" >&2
-        [ -n "$keep_going" ] || return 1
-        FAILED_STEPS="$FAILED_STEPS
-  $step_name"
-    fi
+    "$@"
     TIMES="$TIMES$(printf '%5d s  %s' $(($(date +%s) - step_began)) "$step_name")
 "
 }
 
-report_steps() {
-    printf '\n%s' "$TIMES"
-    [ -z "$FAILED_STEPS" ] || fail "these steps failed:$FAILED_STEPS"
-}
+report_steps() { printf '\n%s' "$TIMES"; }
 
 # holds OUTPUT LINE…: fails unless the output contains each line once.
 holds() {
@@ -61,36 +68,8 @@ holds() {
     shift
     for line in "$@"; do
         times=$(print "$text" | grep -cF "$line" || true)
-        [ "$times" = 1 ] || { print "$text"; fail "“$line” appears $times times"; }
+        [ "$times" = 1 ] || { print "$text"; fail "'$line' appears $times times"; }
     done
-}
-
-# need_package PROGRAM PACKAGES…: installs the packages if the program is missing and this user may
-# (root on Debian); otherwise fails with the command to run.
-need_package() {
-    program=$1
-    shift
-    have "$program" && return 0
-    install_for "$program" "$@"
-    have "$program" || fail "$program is still missing after installing $*"
-}
-
-# install_for NAME PACKAGES…: the same for something that is not a program.
-install_for() {
-    program=$1
-    shift
-    if have apt-get && [ "$(id -u)" = 0 ]; then
-        print "$program is missing; installing $*"
-        apt_log=$(mktemp)
-        if ! { apt-get update && DEBIAN_FRONTEND=noninteractive \
-            apt-get install -y --no-install-recommends "$@"; } >"$apt_log" 2>&1; then
-            tail -n 20 "$apt_log"
-            fail "$program is missing, and apt-get could not install $*"
-        fi
-        rm -f "$apt_log"
-    else
-        fail "$program is missing. On Debian: apt-get install $*"
-    fi
 }
 
 # python_venv DIRECTORY PACKAGE…: a Python environment with these packages, kept for the next run.
@@ -98,13 +77,12 @@ python_venv() {
     venv=$1
     shift
     [ "$(cat "$venv/packages" 2>/dev/null)" != "$*" ] || return 0
-    need_package python3 python3 python3-venv
-    python3 -c 'import ensurepip' 2>/dev/null || install_for "Python's venv" python3-venv
+    python3 -c 'import ensurepip' 2>/dev/null || impossible "Python with venv is missing (make setup)"
     rm -rf "$venv"
-    # Joined, because the shell ignores `set -e` where the caller checks the result.
-    python3 -m venv "$venv" &&
-        "$venv/bin/pip" install --quiet --disable-pip-version-check "$@" &&
-        print "$*" >"$venv/packages"
+    python3 -m venv "$venv"
+    "$venv/bin/pip" install --quiet --disable-pip-version-check --retries 1 "$@" ||
+        impossible "$* cannot be installed from PyPI"
+    print "$*" >"$venv/packages"
 }
 
 # Whether protoc is installed with the definitions that come with it: Debian has two packages.
@@ -117,8 +95,6 @@ has_protoc() {
     [ -n "$found" ]
 }
 
-need_protoc() { has_protoc || install_for protoc protobuf-compiler libprotobuf-dev; }
-
 need_repository() {
     git rev-parse --git-dir >/dev/null 2>&1 || impossible "these sources are not in a git repository"
 }
@@ -130,6 +106,8 @@ copy_tracked() {
     shift
     rm -rf "$copy"
     mkdir -p "$copy"
+    # The inner shell expands its own arguments.
+    # shellcheck disable=SC2016
     git ls-files -z --cached --others --exclude-standard -- "$@" |
         xargs -0 -I FILE sh -c '[ ! -e "$1" ] || cp --parents "$1" "$2"' copy FILE "$copy"
     git -C "$copy" init --quiet
@@ -138,9 +116,9 @@ copy_tracked() {
         commit --quiet --message copy
 }
 
-find_chromium() {
-    for name in chromium chromium-browser google-chrome google-chrome-stable; do
-        have "$name" && { command -v "$name"; return 0; }
+has_chromium() {
+    for name in "${CHROMIUM:-}" chromium chromium-browser google-chrome google-chrome-stable; do
+        ! have "$name" || return 0
     done
     return 1
 }
@@ -151,5 +129,8 @@ npm_packages() { ${MAKE:-make} --no-print-directory "$1/node_modules/.package-lo
 in_directory() {
     directory=$1
     shift
-    (cd "$directory" && "$@")
+    (
+        cd "$directory" || exit
+        "$@"
+    )
 }

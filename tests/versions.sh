@@ -1,6 +1,6 @@
 #!/bin/sh
 # `make test-versions`: runs programs of another version and of this one in one cluster, and
-# upgrades them one by one under load (tests/scenarios/tests/real/versions.rs). It builds the
+# upgrades them one by one under load (tests/scenarios/tests/cluster/versions.rs). It builds the
 # programs of revision FROM below target/, which takes as long as a first build; `make test` leaves
 # it out for that reason.
 set -eu
@@ -16,10 +16,20 @@ rm -rf "$OLD/source"
 mkdir -p "$OLD/source"
 git archive "$revision" | tar -x -C "$OLD/source"
 
-step "programs of $FROM" in_directory "$OLD/source" \
-    env CARGO_TARGET_DIR="$OLD/target" cargo build --locked -p replica -p gateway -p membership
-step "programs of the work tree" build_programs
-# shellcheck disable=SC2086
+# The first release has a program for each service; later ones have one for all.
+build_old() {
+    export CARGO_TARGET_DIR="$OLD/target"
+    rm -f "$OLD/target/debug/replica" "$OLD/target/debug/gateway" "$OLD/target/debug/membership"
+    if [ -d services/chatterbox ]; then
+        cargo build --locked -p chatterbox
+        for part in replica gateway membership; do ln -s chatterbox "$OLD/target/debug/$part"; done
+    else
+        cargo build --locked -p replica -p gateway -p membership
+    fi
+}
+
+step "programs of $FROM" in_directory "$OLD/source" build_old
+step "program of the work tree" build_tests -p chatterbox
 step "both in one cluster" env CHATTERBOX_OLD_PROGRAMS="$OLD/target/debug" \
-    cargo test $FEATURES --test real -- --ignored --exact versions::two_versions_are_one_cluster
-printf '\n%s' "$TIMES"
+    cargo test --locked -p scenarios --test cluster -- --ignored --exact versions::two_versions_are_one_cluster
+report_steps

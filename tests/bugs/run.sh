@@ -1,9 +1,9 @@
 #!/bin/sh
 # `make zoo`: plants known bugs into a copy of the sources, one at a time, and checks that the test
-# that protects against each fails. ONLY=001,061 selects some; the copy is in target/zoo.
+# of `make test` that protects against each fails. ONLY=001,061 selects some; the copy is in target/zoo.
 #
-# A patch begins with `# bug:` (what is wrong), `# run:` (`simulator`, or the arguments of
-# `cargo test`) and `# expect:` (what may find it: invariants of the simulator or names of tests),
+# A patch begins with `# bug:` (what is wrong), `# run:` (the arguments of `cargo test` that select
+# a part of the quick tier) and `# expect:` (what may find it: invariants of the simulator or names of tests),
 # and continues as `git diff` writes it.
 set -eu
 
@@ -11,7 +11,6 @@ cd "$(dirname "$0")/../.."
 . tests/tools.sh
 COPY=$PWD/target/zoo/copy
 export CARGO_TARGET_DIR="$PWD/target/zoo/target"
-export CARGO_PROFILE_SIM_INCREMENTAL=true CARGO_PROFILE_SIM_CODEGEN_UNITS=16
 FAILED=0
 
 header() { sed -n "s/^# $1: //p" "$2"; }
@@ -26,19 +25,12 @@ is_selected() {
 # so both have a limit.
 detect() {
     cd "$COPY"
-    if [ "$1" = simulator ]; then
-        build="build --profile sim -p simulator --bin sim"
-        command="$CARGO_TARGET_DIR/sim/sim --seeds ${SEEDS:-1000} --start 0 --stop-at-first"
-    else
-        build="test ${1%% -- *} --no-run"
-        command="cargo test --locked $1"
-    fi
-    # $build and $command are several words.
+    # $1 is several words.
     # shellcheck disable=SC2086
-    cargo $build --locked --quiet >"$COPY/../log" 2>&1 || { echo unbuilt; return; }
+    cargo test $1 --no-run --quiet >"$COPY/../log" 2>&1 || { echo unbuilt; return; }
     status=0
     # shellcheck disable=SC2086
-    (ulimit -v 4194304; exec timeout 300 $command) >"$COPY/../log" 2>&1 || status=$?
+    (ulimit -v 4194304; exec timeout 300 cargo test $1) >"$COPY/../log" 2>&1 || status=$?
     [ "$status" -ne 0 ] || return 0
     found=$(sed -n -e 's/^VIOLATION .* invariant=\([^ ]*\) .*/\1/p' \
         -e 's/^test \(.*::\)\{0,1\}\([^ ]*\) \.\.\. FAILED$/\2/p' "$COPY/../log" | sort -u | paste -sd' ' -)
@@ -55,6 +47,8 @@ is_expected() {
 }
 
 copy_tracked "$COPY" . ':!web' ':!docs' ':!tests/browser'
+# Without the crate that gives every test the dependencies of all: these tests need few of them.
+git -C "$COPY" ls-files -z '*Cargo.toml' | (cd "$COPY" && xargs -0 sed -i '/^unify = { workspace/d')
 
 print "Without a bug, every test has to pass:"
 for patch in tests/bugs/*.patch; do
@@ -79,6 +73,6 @@ for patch in tests/bugs/*.patch; do
         print "$name: NOT FOUND by $expected: ${found:-every test passed}"
         FAILED=1
     fi
-    git -C "$COPY" checkout --quiet -- .
+    git -C "$COPY" apply --reverse "$PWD/$patch"
 done
 exit "$FAILED"

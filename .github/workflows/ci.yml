@@ -1,0 +1,49 @@
+# The targets of .ci/run for every change, and the heavier tiers every night.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
+
+env:
+  CARGO_INCREMENTAL: "0"
+  KEEP_GOING: "1"
+
+jobs:
+  make:
+    name: make ${{ matrix.target }}
+    strategy:
+      fail-fast: false
+      matrix:
+        target: >-
+          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
+          && '["test", "lint"]' || '["test-browser", "test-cluster"]') }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    # Debian, whose packages `make setup` knows. Some tests mount a small disk to fill it.
+    container:
+      image: rust:1.95-bookworm
+      options: --init --cap-add SYS_ADMIN --security-opt apparmor=unconfined
+    env:
+      TARGET: ${{ matrix.target }}
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        if: matrix.target == 'lint'
+      - run: make setup FOR="${TARGET#test-}"
+      - run: make "$TARGET"

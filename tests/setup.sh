@@ -1,0 +1,109 @@
+#!/bin/sh
+# `make setup`: installs what the tiers of tests need beyond Rust, Node.js and a C compiler. It is the only
+# command of the tests that changes the machine, and it says what it installs.
+#
+#   setup.sh [TIER…]     test, lint, browser, cluster, install, verify or bench; by default all
+#
+# Packages come from Debian, by sudo unless this user is root. Programs that Debian lacks come from
+# conda-forge into target/tools, if micromamba is installed.
+set -eu
+
+cd "$(dirname "$0")/.."
+. tests/tools.sh
+
+debian='' conda=''
+
+# from_debian PROGRAM PACKAGE…: notes the packages if the program is missing.
+from_debian() {
+    have "$1" && return 0
+    shift
+    debian="$debian $*"
+}
+
+# from_conda PROGRAM PACKAGE…: the same for conda-forge.
+from_conda() {
+    have "$1" && return 0
+    shift
+    conda="$conda $*"
+}
+
+python_with_venv() { python3 -c 'import ensurepip' 2>/dev/null || debian="$debian python3 python3-venv"; }
+
+needs_test() {
+    from_debian curl curl
+    # The headless shell needs a third less CPU, but has no notifications.
+    has_chromium || debian="$debian chromium chromium-headless-shell fonts-liberation"
+}
+
+needs_lint() {
+    python_with_venv
+    from_debian shellcheck shellcheck
+    from_conda actionlint actionlint
+}
+
+needs_browser() {
+    needs_test
+    from_debian prometheus-alertmanager prometheus-alertmanager
+}
+
+needs_cluster() { python_with_venv; }
+
+needs_install() {
+    python_with_venv
+    for package in nginx haproxy caddy apache2 debootstrap conntrack iptables containerd; do
+        from_debian "$package" "$package"
+    done
+    from_debian promtool prometheus
+    from_debian ip iproute2
+    from_debian bwrap bubblewrap
+    from_debian busybox busybox-static
+    from_debian /usr/lib/cni/bridge containernetworking-plugins
+    from_debian dockerd docker.io
+    docker compose version >/dev/null 2>&1 || from_debian docker-compose docker-compose
+    from_conda traefik traefik
+    from_conda kubelet kubernetes-server kubernetes-client etcd coredns
+}
+
+needs_bench() { has_protoc || debian="$debian protobuf-compiler libprotobuf-dev"; }
+
+needs_verify() {
+    needs_lint
+    needs_bench
+    from_debian valgrind valgrind
+    from_debian promtool prometheus
+    from_conda cargo-deny cargo-deny
+    from_conda kubectl kubernetes-client
+}
+
+as_root() {
+    if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
+}
+
+install_from_debian() {
+    have apt-get || fail "this is not Debian; install what corresponds to these packages: $*"
+    print "Installing from Debian: $*"
+    as_root apt-get update --quiet=2
+    # RUNLEVEL=1 keeps the packages from starting their servers: the tests start their own.
+    as_root env RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive \
+        apt-get install --yes --quiet=2 --no-install-recommends "$@"
+}
+
+install_from_conda() {
+    have micromamba || fail "micromamba is missing (https://mamba.readthedocs.io); install it, or these programs: $*"
+    print "Installing from conda-forge into target/tools: $*"
+    if [ -d target/tools/conda-meta ]; then action=install; else action=create; fi
+    micromamba "$action" --quiet --yes --prefix "$PWD/target/tools" --channel conda-forge "$@"
+}
+
+[ $# -gt 0 ] || set -- test lint browser cluster install verify
+for tier in "$@"; do
+    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, browser, cluster, install, verify or bench"
+    "needs_$tier"
+done
+# The lists are several words.
+# shellcheck disable=SC2086
+{
+    [ -z "$debian" ] || install_from_debian $debian
+    [ -z "$conda" ] || install_from_conda $conda
+}
+print "All is installed for: $*"

@@ -1,0 +1,65 @@
+# `make lint`: the formatters, linters and type checks that decide about a change.
+# shellcheck shell=sh
+
+# new_files PATTERN: the files whose path matches, except those that are older than their linter.
+new_files() {
+    git ls-files --cached --others --exclude-standard | grep -E "$1" | grep -vxFf tests/lint/exempt.txt |
+        while read -r file; do
+            [ ! -f "$file" ] || print "$file"
+        done
+}
+
+# check_new PATTERN COMMAND…: runs the command on these files, if there are any.
+check_new() {
+    files=$(new_files "$1")
+    shift
+    print "$(print "$files" | grep -c . || true) files"
+    [ -z "$files" ] || print "$files" | tr '\n' '\0' | xargs -0 "$@"
+}
+
+lint_format() {
+    cargo fmt --version >/dev/null || impossible "rustfmt is missing (rustup component add rustfmt)"
+    cargo fmt --all --check
+    cargo fmt --manifest-path tests/load/Cargo.toml --check
+}
+
+lint_rust() {
+    cargo clippy --version >/dev/null || impossible "clippy is missing (rustup component add clippy)"
+    cargo clippy --locked --workspace --all-targets --all-features -- --deny warnings
+}
+
+lint_types() {
+    npm_packages web
+    in_directory web npm run check
+}
+
+lint_scripts() {
+    npm_packages tests/lint
+    check_new '\.(ts|tsx|js|mjs|css)$' tests/lint/node_modules/.bin/biome ci --colors=off --config-path tests/lint --error-on-warnings
+}
+
+lint_shell() {
+    need shellcheck
+    check_new '\.sh$|^\.ci/run$' shellcheck --external-sources
+}
+
+lint_python() {
+    python_venv target/lint-venv ruff==0.17.8
+    check_new '\.py$' target/lint-venv/bin/ruff check --no-cache
+    check_new '\.py$' target/lint-venv/bin/ruff format --no-cache --check --line-length 110
+}
+
+lint_workflows() {
+    need actionlint
+    actionlint .github/workflows/*.yml
+}
+
+tier_lint() {
+    suite "lint: rustfmt" lint_format
+    suite "lint: types of the page" lint_types
+    suite "lint: Biome" lint_scripts
+    suite "lint: ShellCheck" lint_shell
+    suite "lint: ruff" lint_python
+    suite "lint: actionlint" lint_workflows
+    suite "lint: clippy" lint_rust
+}

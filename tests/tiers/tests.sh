@@ -1,0 +1,75 @@
+# The tiers of tests: which suites each one runs. Nothing is compiled while tests run, because a
+# compiler that takes the cores makes replicas miss their heartbeats.
+# shellcheck shell=sh
+
+# Most tests wait for processes and timers, so the cores serve twice as many.
+RUST_TEST_THREADS=${RUST_TEST_THREADS:-$(($(getconf _NPROCESSORS_ONLN) * 2))}
+export RUST_TEST_THREADS
+
+build() {
+    suite "page: build" "${MAKE:-make}" --no-print-directory page
+    suite "rust: build" build_tests
+}
+
+# in_chromium SCRIPT: runs a script of tests/browser/package.json.
+in_chromium() {
+    has_chromium || impossible "Chromium is missing (make setup)"
+    npm_packages tests/browser
+    in_directory tests/browser npm run "$1"
+}
+
+# `make test`: for every change.
+tier_quick() {
+    has_chromium || print "Chromium is missing, so the walks in the browser will not run; 'make setup' installs it."
+    build
+    suite "page: unit tests" in_directory web npm test
+    suite "page: size" in_directory web npm run budget
+    suite "rust: services, protocol, storage and real clusters" cargo test --locked --no-fail-fast
+    suite "browser: walks" in_chromium walks
+}
+
+# `make test-browser`: after a change of the page or the gateway.
+tier_browser() {
+    build
+    suite "browser: all features" in_chromium test
+}
+
+# The crates of the workspace that `cargo test` leaves out, with the options of Cargo that follow. The
+# model checker has its own command, because it gives the protocol core a feature.
+test_tools() { cargo test --locked -p scenarios -p chaos -p checker -p workload -p interpose "$@"; }
+
+# `make test-cluster`: after a change of the replica, membership, the gateway or the protocol.
+tier_cluster() {
+    build
+    suite "cluster: build" test_tools --no-run
+    suite "cluster: scenarios and the tools of chaos" test_tools --no-fail-fast -- --skip public_port::proxies
+    suite "model: small worlds" cargo test --locked -p model
+    # Ten kinds of faults in 100 s. Fails if fewer than six of them were injected or no voter was replaced.
+    suite "chaos: faults under load" env MODE=local MINUTES=1.6 SEED=3 CLIENTS=20 \
+        AT_LEAST_KINDS=6 AT_LEAST_REPLACED=1 \
+        FAULTS=kill-leader,pause,partition-one,partition-halves,loss,restart,replace,power-one,power-all,gateway \
+        tests/chaos.sh
+    suite "HTTP API: answers as described" tests/api.sh
+}
+
+# `make test-install`: after a change of packages, image, manifests or Cargo.lock.
+tier_install() {
+    build
+    suite "proxies: the manual's configurations" cargo test --locked -p scenarios --test cluster public_port::proxies
+    suite "alerts" tests/observe.sh
+    suite "kubernetes: manifests" tests/k8s.sh check
+    suite "kubernetes: pods, without a cluster" tests/k8s.sh
+    suite "packages: cargo install, archive and .deb" tests/package.sh
+    suite "containers: image and cluster" env OPT_LEVEL=0 tests/containers.sh target/installed/bin/chatterbox
+    suite "kubernetes: a real node" env CHATTERBOX_IMAGE=chatterbox:test tests/kubernetes.sh
+}
+
+# `make test-all`: before a release.
+tier_all() {
+    tier_quick
+    tier_browser
+    tier_cluster
+    tier_install
+    tier_verify
+    printf '\nThese have commands of their own: make zoo, make test-versions FROM=TAG, make bench.\n'
+}
