@@ -8,6 +8,8 @@ PORT ?= 1050
 # compose: containers. local: processes on this machine. auto: containers if a Docker engine
 # answers.
 MODE ?= auto
+# The build that `make up` starts as processes: quick or release.
+BUILD ?= quick
 # The data directory of the local cluster.
 DATA ?= data
 # The Kubernetes overlay: dev or prod.
@@ -20,7 +22,7 @@ SIM = $(if $(SEED),--seed $(SEED),--seeds $(SEEDS) --start $(SEED_START))
 # A value as one word of the shell, also with an apostrophe in it.
 quoted = '$(subst ','\'',$(1))'
 CLUSTER = MODE=$(call quoted,$(MODE)) PORT=$(call quoted,$(PORT)) DATA=$(call quoted,$(DATA)) \
-	docker/cluster.sh
+	BUILD=$(call quoted,$(BUILD)) docker/cluster.sh
 
 SHELL := /bin/sh
 .DEFAULT_GOAL := help
@@ -38,8 +40,8 @@ WEB_SOURCES := $(shell find web -type f -not -path 'web/node_modules/*' \
 help: ## Show this list
 	@awk 'BEGIN { FS = ":.*## " } \
 		/^##@ / { printf "\n%s\n", substr($$0, 5) } \
-		/^[a-z0-9-]+:.*## / { printf "  make %-9s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
-	@printf '\nSettings: MODE=auto|compose|local  PORT=%s  DATA=%s\n' '$(PORT)' $(call quoted,$(DATA))
+		/^[a-z0-9-]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@printf '\nSettings: MODE=auto|compose|local  BUILD=quick|release  PORT=%s  DATA=%s\n' '$(PORT)' $(call quoted,$(DATA))
 
 .PHONY: up
 up: ## Build, start the cluster and wait until it is ready
@@ -86,8 +88,32 @@ k8s-roll: ## Restart all pods one by one, the leader last
 ##@ Develop
 
 .PHONY: test
-test: ## Run all tests: page, Rust, real processes, browser
-	@tests/run.sh
+test: ## Run the quick tests of the whole product; installs nothing
+	@tests/run.sh quick
+
+.PHONY: lint
+lint: ## Check formats, lints and types
+	@tests/run.sh lint
+
+.PHONY: setup
+setup: ## Install what the linters and the heavier tests need: FOR="lint browser" for some only
+	@tests/setup.sh $(FOR)
+
+.PHONY: test-browser
+test-browser: ## Test every feature of the page in Chromium
+	@tests/run.sh browser
+
+.PHONY: test-cluster
+test-cluster: ## Test clusters under faults, the model and the HTTP API
+	@tests/run.sh cluster
+
+.PHONY: test-install
+test-install: ## Test packages, image, proxies and Kubernetes
+	@tests/run.sh install
+
+.PHONY: test-all
+test-all: ## Run all tiers of tests and `verify`, as before a release
+	@tests/run.sh all
 
 .PHONY: sbom
 sbom: ## List the components of the image as CycloneDX in target/sbom; needs cargo-cyclonedx
@@ -103,7 +129,7 @@ test-versions: ## Test a rolling upgrade from another revision: FROM=HEAD~1
 
 .PHONY: sim
 sim: ## Simulate clusters: SEED=42 replays one, SEEDS=100000 SEED_START=0 runs many
-	@cargo run --quiet --locked --profile sim -p simulator --bin sim -- $(SIM)
+	@cargo run --quiet --locked --profile sim -p simulator --features tools --bin sim -- $(SIM)
 
 .PHONY: model
 model: ## Check the protocol core exhaustively in small clusters: WORLD=seal checks one
@@ -127,12 +153,11 @@ bench: ## Compare with etcd, RabbitMQ, NATS and mosquitto: QUICK=1, SERIES=commi
 
 .PHONY: verify
 verify: ## Run every check that only reads: format, lints, docs, dependencies, types
-	@tests/verify.sh
+	@tests/run.sh verify
 
 .PHONY: fix
 fix: ## Apply the formatter and the automatic fixes of the lints
-	cargo clippy --fix --allow-dirty --allow-staged --workspace --all-targets --locked \
-		--features replica/failpoints
+	cargo clippy --fix --allow-dirty --allow-staged --workspace --all-targets --all-features --locked
 	cargo fmt --all
 
 ##@ Build
@@ -158,7 +183,8 @@ images: ## Build the container image chatterbox:local
 
 .PHONY: clean
 clean: ## Remove build output and keep the data of the cluster
-	rm -rf target web/dist web/node_modules tests/browser/node_modules tests/browser/output
+	rm -rf target web/dist web/node_modules tests/browser/node_modules tests/browser/output \
+		tests/lint/node_modules
 
 .PHONY: wipe
 wipe: ## Stop the cluster and delete its data, after a confirmation

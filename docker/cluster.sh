@@ -4,7 +4,7 @@
 #
 #   cluster.sh up | demo | down | status | logs | images | wipe | need PROGRAM… | compose WORD…
 #
-# MODE=auto|compose|local   PORT=1050   DATA=data   READY_SECONDS=120
+# MODE=auto|compose|local   BUILD=quick|release   PORT=1050   DATA=data   READY_SECONDS=120
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -15,7 +15,10 @@ DATA=${DATA:-data}
 READY_SECONDS=${READY_SECONDS:-120}
 PROJECT=${COMPOSE_PROJECT_NAME:-chatterbox}
 IMAGE=${CHATTERBOX_IMAGE:-chatterbox:local}
-PROGRAM=target/release/chatterbox
+BUILD=${BUILD:-quick}
+# The link that `up` leaves to the build that it has started, or else the build of `make programs`.
+PROGRAM=target/bin/chatterbox
+[ -x "$PROGRAM" ] || PROGRAM=target/release/chatterbox
 SCHEME=http
 [ -z "${CHATTERBOX_CERTIFICATE:-}" ] || SCHEME=https
 
@@ -28,15 +31,24 @@ have() { command -v "$1" >/dev/null 2>&1; }
 
 # --- Prerequisites ----------------------------------------------------------------------------
 
+node_is_recent() {
+    node -e 'const [major, minor] = process.versions.node.split(".").map(Number);
+        process.exit(major > 20 || (major === 20 && minor >= 19) ? 0 : 1)'
+}
+
 # Lists all missing programs and how to install them before it fails.
 need() {
     missing=0
     for program in "$@"; do
+        if [ "$program" = node ] && have node && ! node_is_recent; then
+            missing=1
+            print "too old: node $(node --version). Install Node.js 20.19 or newer: https://nodejs.org"
+        fi
         have "$program" && continue
         missing=1
         case $program in
             cargo) print "missing: cargo. Install Rust: https://rustup.rs" ;;
-            node | npm) print "missing: $program. Install Node.js 20 or newer: https://nodejs.org" ;;
+            node | npm) print "missing: $program. Install Node.js 20.19 or newer: https://nodejs.org" ;;
             cc) print "missing: cc, to compile SQLite. Debian: apt-get install gcc libc6-dev" ;;
             *) print "missing: $program" ;;
         esac
@@ -160,15 +172,54 @@ up_compose() {
 
 # --- Local processes --------------------------------------------------------------------------
 
-build_local() {
+# Fails before the build, which takes minutes, on what would otherwise be found after it.
+check_local() {
+    case $BUILD in
+        quick | release) ;;
+        *) fail "BUILD is '$BUILD'; it must be quick or release" ;;
+    esac
     need cargo node npm cc ||
         fail "cannot build here; with a Docker engine, 'make up' needs none of these"
-    ${MAKE:-make} --no-print-directory programs
+    # With data, the port may belong to this very cluster.
+    [ -d "$DATA" ] || node -e 'require("node:net").createServer().on("error", () => process.exit(1))
+        .listen(Number(process.argv[1]), "127.0.0.1", () => process.exit(0))' -- "$PORT" 2>/dev/null ||
+        fail "port $PORT cannot be used; choose another one: make up PORT=1060"
+}
+
+# link_program DIRECTORY: links the program and its parts to the build.
+link_program() {
+    mkdir -p "$1"
+    ln -sf "../$BUILD/chatterbox" "$1/chatterbox"
+    for part in replica gateway membership chatterctl; do
+        ln -sf chatterbox "$1/$part"
+    done
+}
+
+build_local() {
+    check_local
+    print "[1/3] Building the page …"
+    ${MAKE:-make} --no-print-directory --silent page
+    print "[2/3] Compiling the $BUILD build of the program (minutes the first time) …"
+    cargo build --locked --profile "$BUILD" -p chatterbox
+    PROGRAM=target/bin/chatterbox
+    link_program target/bin
+    # Scripts call target/release/chatterbox after `make up`. A release build there is left alone.
+    if [ "$BUILD" = release ]; then
+        ${MAKE:-make} --no-print-directory --silent programs
+    elif [ -L target/release/chatterbox ] || [ ! -e target/release/chatterbox ]; then
+        link_program target/release
+    fi
 }
 
 up_local() {
+    print "[3/3] Starting the cluster …"
     # Prints its own next steps.
     "$PROGRAM" up --data "$DATA" --port "$PORT"
+    [ "$BUILD" = release ] || cat <<TEXT
+
+This is the quick build: a message costs it up to twice the CPU time. For a team, or to measure:
+  make down && make up MODE=local BUILD=release
+TEXT
 }
 
 # --- Commands ---------------------------------------------------------------------------------
