@@ -37,6 +37,7 @@ pub fn reinstate(state: &Path, at_least: Slot) -> Result<bool, Error> {
 }
 
 fn is_whole(aside: &Path, at_least: Slot) -> Result<bool, Error> {
+    condemned::require_not_condemned(aside)?;
     // Only reads, so that a file that stays aside is unchanged for its analysis.
     let reader = open::open_reader(aside)?;
     let applied = schema::read_applied(&reader).map_err(|error| error.at("read", aside))?;

@@ -24,7 +24,11 @@ const CONDEMNED: &str = ".condemned";
 /// reader, a check or [`crate::snapshot::make()`] have to call it. The state itself is not touched
 /// and may stay open.
 pub fn condemn(state: &Path, why: &Error) -> Result<(), Error> {
-    durable::write_checked(&with_suffix(state, CONDEMNED), why.to_string().as_bytes())
+    let why = why.to_string();
+    // The first mark outlasts [`set_aside`], and keeps [`crate::snapshot::reinstate()`] from taking
+    // the file back. The release whose verdicts that function corrects does not write it.
+    durable::write_checked(&with_suffix(&aside(state), CONDEMNED), why.as_bytes())?;
+    durable::write_checked(&with_suffix(state, CONDEMNED), why.as_bytes())
 }
 
 /// Returns [`Error::Damaged`] if [`condemn`] has marked the state.

@@ -3,8 +3,9 @@
 use std::path::PathBuf;
 
 use machine::snapshot::{reinstate, set_aside};
-use machine::{Machine, Reader};
-use paxos::ids::Slot;
+use machine::{Error, Machine, Reader};
+use paxos::entry::{Entry, EntryKind};
+use paxos::ids::{Ballot, Slot, Timestamp};
 use proto::v1::{AddReminder, SendReminder, command::Body};
 use tempfile::TempDir;
 
@@ -51,6 +52,35 @@ fn leaves_aside_a_state_that_was_moved_for_another_reason() {
     let (_directory, path, slot) = moved_aside(ANN);
     assert!(!reinstate(&path, slot).unwrap());
     assert_eq!(Machine::open(&path).unwrap().applied().slot, Slot::GENESIS);
+}
+
+/// No check finds a row that only contradicts a later entry, so the verdict itself has to stand.
+#[test]
+fn leaves_aside_a_state_that_this_program_has_condemned() {
+    let (directory, path, slot) = moved_aside(BOT);
+    assert!(reinstate(&path, slot).unwrap());
+    let stray = "INSERT INTO members (room, user, joined_seq, joined_ms) VALUES (1, 3, 0, 0)";
+    let connection = rusqlite::Connection::open(&path).unwrap();
+    connection.execute_batch(stray).unwrap();
+    drop(connection);
+    check_for_damage(&mut Reader::open(&path).unwrap()).unwrap();
+    let mut machine = Machine::open(&path).unwrap();
+    let payload = machine::encode_batch(vec![sign_up(5, "Ben", 5)]);
+    let (chain, now) = (machine.applied().chain, Timestamp(1 << 41));
+    let entry = Entry::new(
+        chain,
+        slot.next(),
+        Ballot::ZERO,
+        EntryKind::Batch,
+        now,
+        payload,
+    );
+    let error = machine.apply(&[entry]).unwrap_err();
+    assert!(matches!(error, Error::Damaged { .. }), "{error}");
+    drop(machine);
+    set_aside(&path).unwrap();
+    assert!(!reinstate(&path, slot).unwrap());
+    assert!(directory.path().join("state.db.damaged").exists());
 }
 
 #[test]
