@@ -27,7 +27,7 @@ fn library() -> Result<PathBuf> {
         "{} is missing: cargo build -p interpose --lib",
         library.display()
     );
-    Ok(library)
+    Ok(testkit::preloadable(&library)?)
 }
 
 /// Runs one test of this program in a child process with the library.

@@ -55,7 +55,7 @@ pub fn binary(name: &str) -> Result<PathBuf> {
 
 /// The library of `tests/interpose`, for `LD_PRELOAD`.
 pub fn interpose_library() -> Result<PathBuf> {
-    built("libinterpose.so")
+    Ok(testkit::preloadable(&built("libinterpose.so")?)?)
 }
 
 /// Finds a file of Cargo's in the profile of this program.

@@ -3,7 +3,9 @@
 
 mod not_run;
 pub mod ports;
+mod preload;
 mod small_disk;
 
 pub use not_run::not_run;
+pub use preload::preloadable;
 pub use small_disk::SmallDisk;
