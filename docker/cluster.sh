@@ -198,7 +198,9 @@ link_program() {
 build_local() {
     check_local
     print "[1/3] Building the page …"
-    ${MAKE:-make} --no-print-directory --silent page
+    # The list of the page's files would push everything else off the screen.
+    output=$(${MAKE:-make} --no-print-directory --silent page 2>&1) || fail "the page cannot be built:
+$output"
     print "[2/3] Compiling the $BUILD build of the program (minutes the first time) …"
     cargo build --locked --profile "$BUILD" -p chatterbox
     PROGRAM=target/bin/chatterbox

@@ -1,3 +1,4 @@
+#!/bin/sh
 # Tests the alerts of docker/observe with promtool: their syntax, when each of them fires, and that
 # every runbook exists. tests/scenarios/tests/cluster/operation/metrics.rs checks that the metrics in
 # alerts and dashboards are served.

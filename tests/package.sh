@@ -11,11 +11,21 @@ set -eu
 # Each part runs as a process of its own, with its own traps; one of them in another view of the machine.
 PART=${PART:-all}
 PORT=${PORT:-1250}
+binary=${1:-target/installed/bin/chatterbox}
+
+# A part that has failed leaves its cluster running.
+clean_up() {
+    for data in "$work/installed" "$work/chat of the team"; do
+        [ ! -d "$data" ] || "$binary" down --data "$data" >/dev/null 2>&1 || true
+    done
+    rm -rf "$work"
+}
+
 if [ "$PART" = all ]; then
     cd "$(dirname "$0")/.."
     . tests/tools.sh
     work=$(mktemp -d)
-    trap 'rm -rf "$work"' EXIT
+    trap clean_up EXIT
     chmod 755 "$work"
     cp tests/package.sh tests/tools.sh "$work/"
 else
@@ -23,7 +33,6 @@ else
     # shellcheck source=tests/tools.sh
     . "$work/tools.sh"
 fi
-binary=${1:-target/installed/bin/chatterbox}
 
 # package VERSION: makes the packages in $work/VERSION.
 package() { OUT="$work/$1" VERSION="$1" services/chatterbox/package/build.sh "$binary" >/dev/null; }

@@ -1,8 +1,8 @@
 #!/bin/sh
-# `make setup`: installs what the tiers of tests need beyond Rust, Node.js and a C compiler. It is the only
-# command of the tests that changes the machine, and it says what it installs.
+# `make setup`: installs what the tiers of tests need beyond Rust, Node.js and a C compiler. No tier changes
+# the machine itself; besides this script only `make bench` does.
 #
-#   setup.sh [TIER…]     test, lint, browser, cluster, install, verify or bench; by default all
+#   setup.sh [TIER…]     test, lint, browser, cluster, install, verify, bench or all (the default)
 #
 # Packages come from Debian, by sudo unless this user is root. Programs that Debian lacks come from
 # conda-forge into target/tools, if micromamba is installed.
@@ -10,6 +10,11 @@ set -eu
 
 cd "$(dirname "$0")/.."
 . tests/tools.sh
+
+# Debian asks this program whether a package may start its server.
+POLICY=/usr/sbin/policy-rc.d
+# Packages that enable a server on a port of the machine.
+SERVERS="nginx haproxy caddy apache2 prometheus prometheus-alertmanager"
 
 debian='' conda=''
 
@@ -75,6 +80,8 @@ needs_verify() {
     from_conda kubectl kubernetes-client
 }
 
+needs_all() { for each in test lint browser cluster install verify; do "needs_$each"; done; }
+
 as_root() {
     if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
 }
@@ -83,27 +90,38 @@ install_from_debian() {
     have apt-get || fail "this is not Debian; install what corresponds to these packages: $*"
     print "Installing from Debian: $*"
     as_root apt-get update --quiet=2
-    # RUNLEVEL=1 keeps the packages from starting their servers: the tests start their own.
-    as_root env RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive \
-        apt-get install --yes --quiet=2 --no-install-recommends "$@"
+    # The tests start their own servers, so the packages must start none, now or with the machine.
+    if [ ! -e "$POLICY" ]; then
+        trap 'as_root rm -f "$POLICY"' EXIT
+        trap 'exit 130' HUP INT TERM
+        printf '#!/bin/sh\nexit 101\n' | as_root tee "$POLICY" >/dev/null
+        as_root chmod 755 "$POLICY"
+    fi
+    as_root env DEBIAN_FRONTEND=noninteractive apt-get install --yes --quiet=2 --no-install-recommends "$@"
+    have systemctl || return 0
+    for package in "$@"; do
+        case " $SERVERS " in *" $package "*) as_root systemctl --quiet disable "$package" ;; esac
+    done
 }
 
 install_from_conda() {
-    have micromamba || fail "micromamba is missing (https://mamba.readthedocs.io); install it, or these programs: $*"
     print "Installing from conda-forge into target/tools: $*"
     if [ -d target/tools/conda-meta ]; then action=install; else action=create; fi
     micromamba "$action" --quiet --yes --prefix "$PWD/target/tools" --channel conda-forge "$@"
 }
 
-[ $# -gt 0 ] || set -- test lint browser cluster install verify
+[ $# -gt 0 ] || set -- all
 for tier in "$@"; do
-    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, browser, cluster, install, verify or bench"
+    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, browser, cluster, install, verify, bench or all"
     "needs_$tier"
 done
 # The lists are several words.
 # shellcheck disable=SC2086
 {
     [ -z "$debian" ] || install_from_debian $debian
-    [ -z "$conda" ] || install_from_conda $conda
+    [ -z "$conda" ] || ! have micromamba || install_from_conda $conda
 }
-print "All is installed for: $*"
+if [ -n "$conda" ] && ! have micromamba; then
+    print "Not installed, because micromamba is missing (https://mamba.readthedocs.io):$conda"
+fi
+print "Done. A tier lists at its end what it still cannot run."

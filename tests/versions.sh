@@ -1,7 +1,7 @@
 #!/bin/sh
 # `make test-versions`: runs programs of another version and of this one in one cluster, and
 # upgrades them one by one under load (tests/scenarios/tests/cluster/versions.rs). It builds the
-# programs of revision FROM below target/, which takes as long as a first build; `make test` leaves
+# programs of revision FROM below target/, which takes as long as a first build; the tiers leave
 # it out for that reason.
 set -eu
 

@@ -11,6 +11,7 @@ new_files() {
 
 # check_new PATTERN COMMAND…: runs the command on these files, if there are any.
 check_new() {
+    need_repository
     files=$(new_files "$1")
     shift
     print "$(print "$files" | grep -c . || true) files"

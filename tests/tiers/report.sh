@@ -10,13 +10,15 @@ begin_report() {
     touch "$results/started" "$results/passed" "$results/failed" "$NOT_RUN_FILE"
 }
 
+has_failed() { [ -s "$results/failed" ]; }
+
 # suite NAME COMMAND…: runs the command, unless an earlier tier of this run has.
 suite() {
     suite_name=$1
     shift
     ! grep -qxF "$suite_name" "$results/started" || return 0
     print "$suite_name" >>"$results/started"
-    if [ -s "$results/failed" ] && [ -z "${KEEP_GOING:-}" ]; then
+    if has_failed && [ -z "${KEEP_GOING:-}" ]; then
         print "$suite_name: an earlier suite failed (KEEP_GOING=1 goes on)" >>"$NOT_RUN_FILE"
         return 0
     fi
@@ -59,7 +61,7 @@ end_report() {
     list "Not run:" "$NOT_RUN_FILE"
     printf '\n%s passed, %s failed, %s not run.\n' \
         "$(count "$results/passed")" "$(count "$results/failed")" "$(count "$NOT_RUN_FILE")"
-    [ ! -s "$results/failed" ] || exit 1
+    ! has_failed || exit 1
     if [ -n "${CI:-}" ] && [ -s "$NOT_RUN_FILE" ]; then
         fail "in CI every test of the tier has to run; 'make setup' installs what they need"
     fi

@@ -7,6 +7,7 @@ RUST_TEST_THREADS=${RUST_TEST_THREADS:-$(($(getconf _NPROCESSORS_ONLN) * 2))}
 export RUST_TEST_THREADS
 
 build() {
+    [ "$(uname)" = Linux ] || fail "the tests need Linux: they simulate disks and clocks by replacing calls of its C library"
     suite "page: build" "${MAKE:-make}" --no-print-directory page
     suite "rust: build" build_tests
 }
@@ -38,11 +39,18 @@ tier_browser() {
 # model checker has its own command, because it gives the protocol core a feature.
 test_tools() { cargo test --locked -p scenarios -p chaos -p checker -p workload -p interpose "$@"; }
 
+# one_ignored_test SELECTION…: Cargo alone would also succeed if a new name left nothing to run.
+one_ignored_test() {
+    holds "$(cargo test --locked "$@" -- --ignored --list)" ': test'
+    cargo test --locked "$@" -- --ignored
+}
+
 # `make test-cluster`: after a change of the replica, membership, the gateway or the protocol.
 tier_cluster() {
     build
     suite "cluster: build" test_tools --no-run
     suite "cluster: scenarios and the tools of chaos" test_tools --no-fail-fast -- --skip public_port::proxies
+    suite "gateway: a silent client" one_ignored_test -p gateway --test faults asks_a_silent_client
     suite "model: small worlds" cargo test --locked -p model
     # Ten kinds of faults in 100 s. Fails if fewer than six of them were injected or no voter was replaced.
     suite "chaos: faults under load" env MODE=local MINUTES=1.6 SEED=3 CLIENTS=20 \
@@ -50,6 +58,12 @@ tier_cluster() {
         FAULTS=kill-leader,pause,partition-one,partition-halves,loss,restart,replace,power-one,power-all,gateway \
         tests/chaos.sh
     suite "HTTP API: answers as described" tests/api.sh
+}
+
+# Removes the image of an earlier run first, or Kubernetes would be tested with it if this suite fails.
+containers() {
+    docker rmi chatterbox:test >/dev/null 2>&1 || true
+    OPT_LEVEL=0 tests/containers.sh target/installed/bin/chatterbox
 }
 
 # `make test-install`: after a change of packages, image, manifests or Cargo.lock.
@@ -60,7 +74,7 @@ tier_install() {
     suite "kubernetes: manifests" tests/k8s.sh check
     suite "kubernetes: pods, without a cluster" tests/k8s.sh
     suite "packages: cargo install, archive and .deb" tests/package.sh
-    suite "containers: image and cluster" env OPT_LEVEL=0 tests/containers.sh target/installed/bin/chatterbox
+    suite "containers: image and cluster" containers
     suite "kubernetes: a real node" env CHATTERBOX_IMAGE=chatterbox:test tests/kubernetes.sh
 }
 

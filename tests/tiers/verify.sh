@@ -56,9 +56,8 @@ instructions() {
 }
 
 tier_verify() {
-    # These checks do not depend on each other.
-    KEEP_GOING=1
-    export KEEP_GOING
+    # These checks do not depend on each other, but an earlier tier's failure still ends the run.
+    has_failed || export KEEP_GOING=1
     tier_lint
     suite "benchmark: lints" benchmark_lints
     suite "rust: documentation" documentation
