@@ -62,5 +62,7 @@ tier_lint() {
     suite "lint: ShellCheck" lint_shell
     suite "lint: ruff" lint_python
     suite "lint: actionlint" lint_workflows
+    # The benchmark uses crates of the workspace, but has a lock file of its own.
+    suite "lint: the benchmark's lock file" cargo update --quiet --workspace --locked --manifest-path tests/load/Cargo.toml
     suite "lint: clippy" lint_rust
 }
