@@ -8,8 +8,9 @@ PORT ?= 1050
 # compose: containers. local: processes on this machine. auto: containers if a Docker engine
 # answers.
 MODE ?= auto
-# The build that `make up` starts as processes: quick or release.
-BUILD ?= quick
+# The build that `make up` starts as processes: quick or release. Not from the environment, in which
+# cross compilers use this name.
+BUILD := quick
 # The data directory of the local cluster.
 DATA ?= data
 # The Kubernetes overlay: dev or prod.

@@ -46,7 +46,8 @@ secrets() {
 
 unused_dependencies() {
     have cargo-machete || impossible "cargo-machete is missing (cargo install --locked cargo-machete)"
-    cargo machete
+    # tests/unify uses none of its dependencies, on purpose.
+    git ls-files '*/Cargo.toml' | sed '/^tests.unify/d; s/.Cargo.toml$//' | xargs cargo machete
 }
 
 # Counts instructions, which do not depend on the load of the machine as time does.
