@@ -19,7 +19,7 @@ pub const MIGRATED_ROWS: i64 = 1000;
 /// The highest batch version that this program understands. It writes this version once all voters
 /// understand it. Version 8 introduced the rules of rules.rs, version 9 files, version 10 notifications,
 /// version 11 the audit log and requests to other programs.
-pub const BATCH_VERSION: u32 = 11;
+pub const BATCH_VERSION: u32 = 12;
 /// The highest batch version that the first release understands.
 pub const BATCH_VERSION_RELEASED: u32 = 7;
 /// The version of `RegisterNode` payloads that this program writes, and the highest that it reads.

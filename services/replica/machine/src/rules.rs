@@ -38,6 +38,12 @@ impl Rules {
         self.0 >= 11
     }
 
+    /// Whether the rules of batch version 12 apply: rights end with what they were made from, and nobody
+    /// signs in as a bot.
+    pub(crate) const fn include_version_12(self) -> bool {
+        self.0 >= 12
+    }
+
     /// Whether every voter has understood the newest version, and with it all kinds of commands.
     pub(crate) const fn are_newest(self) -> bool {
         self.0 >= limits::BATCH_VERSION
