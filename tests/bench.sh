@@ -14,41 +14,13 @@ cd "$(dirname "$0")/.."
 . tests/tools.sh
 
 docker/cluster.sh need cargo cc || exit 1
-# etcd's client is generated from its protocol buffers.
-has_protoc || tests/setup.sh bench
+# The other systems, and protoc, with which etcd's client is generated.
+if [ "$(id -u)" = 0 ] || ! has_protoc; then
+    tests/setup.sh bench || has_protoc
+fi
+print "A system that is not installed is left out; 'make setup FOR=bench' installs them all."
 
 OUT=${OUT:-target/bench}
-
-# Installs the other systems from Debian. Those that cannot be installed are left out of the run.
-peers() {
-    missing=
-    for pair in etcd:etcd-server nats-server:nats-server mosquitto:mosquitto \
-        rabbitmqctl:rabbitmq-server; do
-        have "${pair%%:*}" || [ -x "/usr/sbin/${pair%%:*}" ] || missing="$missing ${pair#*:}"
-    done
-    [ -n "$missing" ] || return 0
-    if ! have apt-get || [ "$(id -u)" != 0 ]; then
-        print "not installed and therefore not compared; on Debian: apt-get install$missing"
-        return 0
-    fi
-    print "installing$missing"
-    # Keeps the packages from starting their servers: the run starts its own, with its own data.
-    policy=/usr/sbin/policy-rc.d
-    if [ ! -e "$policy" ]; then
-        printf '#!/bin/sh\nexit 101\n' >"$policy"
-        chmod 755 "$policy"
-        trap 'rm -f "$policy"' EXIT
-    fi
-    log=$(mktemp)
-    # shellcheck disable=SC2086
-    { apt-get update && DEBIAN_FRONTEND=noninteractive \
-        apt-get install -y --no-install-recommends $missing; } >"$log" 2>&1 || {
-        tail -n 20 "$log"
-        print "apt-get could not install$missing; they are not compared"
-    }
-    rm -f "$log"
-}
-peers
 
 # Ten thousand connections need ten thousand open files, here and in the server.
 ulimit -n "$(ulimit -H -n)" || print "the limit of open files stays at $(ulimit -n)"

@@ -1,6 +1,6 @@
 #!/bin/sh
 # `make setup`: installs what the tiers of tests need beyond Rust, Node.js and a C compiler. No tier changes
-# the machine itself; besides this script only `make bench` does.
+# the machine itself; only `make bench` calls this script.
 #
 #   setup.sh [TIER…]     test, lint, browser, cluster, install, verify, bench or all (the default)
 #
@@ -14,7 +14,7 @@ cd "$(dirname "$0")/.."
 # Debian asks this program whether a package may start its server.
 POLICY=/usr/sbin/policy-rc.d
 # Packages that enable a server on a port of the machine.
-SERVERS="nginx haproxy caddy apache2 prometheus prometheus-alertmanager"
+SERVERS="nginx haproxy caddy apache2 prometheus prometheus-alertmanager nats-server mosquitto rabbitmq-server etcd-server"
 
 debian='' conda=''
 
@@ -69,11 +69,19 @@ needs_install() {
     from_conda kubelet kubernetes-server kubernetes-client etcd coredns
 }
 
-needs_bench() { has_protoc || debian="$debian protobuf-compiler libprotobuf-dev"; }
+protoc_with_imports() { has_protoc || debian="$debian protobuf-compiler libprotobuf-dev"; }
+
+needs_bench() {
+    protoc_with_imports
+    from_debian etcd etcd-server
+    from_debian nats-server nats-server
+    from_debian mosquitto mosquitto
+    from_debian rabbitmqctl rabbitmq-server
+}
 
 needs_verify() {
     needs_lint
-    needs_bench
+    protoc_with_imports
     from_debian valgrind valgrind
     from_debian promtool prometheus
     from_conda cargo-deny cargo-deny
@@ -100,7 +108,9 @@ install_from_debian() {
     as_root env DEBIAN_FRONTEND=noninteractive apt-get install --yes --quiet=2 --no-install-recommends "$@"
     have systemctl || return 0
     for package in "$@"; do
-        case " $SERVERS " in *" $package "*) as_root systemctl --quiet disable "$package" ;; esac
+        # Each service has the name of its package, except etcd.
+        if [ "$package" = etcd-server ]; then service=etcd; else service=$package; fi
+        case " $SERVERS " in *" $package "*) as_root systemctl --quiet disable "$service" ;; esac
     done
 }
 

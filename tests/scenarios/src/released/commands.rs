@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use super::{Names, RELEASES, folder, program, shape};
 use crate::ports;
 
-/// Those of two gateways, of membership and of three replicas, as the scripts spread them.
+/// The ports that a script spreads its two gateways, membership and three replicas over.
 const PORTS: u16 = 20;
 
 /// Runs the script of a release with these programs, and returns the names in its JSON.

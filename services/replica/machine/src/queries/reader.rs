@@ -133,6 +133,11 @@ impl Reader {
         damage::check_all(&self.connection, &self.path)
     }
 
+    /// [`Reader::check`], and [`Reader::check_events`] for all events.
+    pub fn check_deeply(&mut self) -> Result<(), Error> {
+        damage::check_deeply(&self.connection, &self.path)
+    }
+
     pub(crate) fn read<T>(
         &mut self,
         query: impl FnOnce(&Connection) -> Result<T, StorageError>,

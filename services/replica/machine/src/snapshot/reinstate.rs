@@ -11,9 +11,9 @@ use std::path::Path;
 
 use paxos::ids::Slot;
 
+use crate::Error;
 use crate::snapshot::install;
 use crate::storage::{condemned, damage, durable, open, schema};
-use crate::{CheckCursor, Error};
 
 /// Replaces `state` by the file that was moved aside, if that release did so for this reason, if it
 /// contains the slot `at_least`, and if it passes every check. Returns whether it did. No process
@@ -50,13 +50,6 @@ fn is_whole(aside: &Path, at_least: Slot) -> Result<bool, Error> {
     }
     drop(reader);
     let writer = open::open_writer(aside)?;
-    damage::check_all(&writer, aside)?;
-    let mut from = CheckCursor::default();
-    loop {
-        from = damage::check_rows(&writer, from, u32::MAX)
-            .map_err(|error| error.at("check", aside))?;
-        if from == CheckCursor::default() {
-            return Ok(true);
-        }
-    }
+    damage::check_deeply(&writer, aside)?;
+    Ok(true)
 }

@@ -185,6 +185,18 @@ pub(crate) fn check_all(connection: &Connection, path: &Path) -> Result<(), Erro
     require_events_intact(connection).map_err(|error| error.at("check", path))
 }
 
+/// The full check, and a whole pass of the background check.
+pub(crate) fn check_deeply(connection: &Connection, path: &Path) -> Result<(), Error> {
+    check_all(connection, path)?;
+    let mut from = CheckCursor::default();
+    loop {
+        from = check_rows(connection, from, u32::MAX).map_err(|error| error.at("check", path))?;
+        if from == CheckCursor::default() {
+            return Ok(());
+        }
+    }
+}
+
 fn require_events_intact(connection: &Connection) -> Result<(), StorageError> {
     for table in TABLES {
         if !EVENT_TABLES.contains(&table.name) {

@@ -9,7 +9,7 @@ use paxos::ids::{Ballot, Slot, Timestamp};
 use proto::v1::{AddReminder, SendReminder, command::Body};
 use tempfile::TempDir;
 
-use crate::support::{Log, check_for_damage, command, sign_up};
+use crate::support::{Log, command, sign_up};
 
 const ANN: u64 = 1;
 const BOT: u64 = 2;
@@ -43,7 +43,7 @@ fn takes_back_the_state_that_stopped_at_a_reminder_of_the_bot() {
     assert!(!reinstate(&path, slot.next()).unwrap(), "it is too old");
     assert!(reinstate(&path, slot).unwrap());
     assert_eq!(Machine::open(&path).unwrap().applied().slot, slot);
-    check_for_damage(&mut Reader::open(&path).unwrap()).unwrap();
+    Reader::open(&path).unwrap().check_deeply().unwrap();
     assert!(!reinstate(&path, slot).unwrap(), "nothing is aside");
 }
 
@@ -63,7 +63,7 @@ fn leaves_aside_a_state_that_this_program_has_condemned() {
     let connection = rusqlite::Connection::open(&path).unwrap();
     connection.execute_batch(stray).unwrap();
     drop(connection);
-    check_for_damage(&mut Reader::open(&path).unwrap()).unwrap();
+    Reader::open(&path).unwrap().check_deeply().unwrap();
     let mut machine = Machine::open(&path).unwrap();
     let payload = machine::encode_batch(vec![sign_up(5, "Ben", 5)]);
     let (chain, now) = (machine.applied().chain, Timestamp(1 << 41));

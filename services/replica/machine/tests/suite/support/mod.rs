@@ -9,7 +9,7 @@ pub mod workspace;
 use std::path::PathBuf;
 
 use bytes::Bytes;
-use machine::{AppliedEntry, CheckCursor, Machine, Reader};
+use machine::{AppliedEntry, Machine};
 use paxos::config::Seal;
 use paxos::entry::{Chain, Entry, EntryKind};
 use paxos::ids::{Ballot, Epoch, NodeId, Slot, Timestamp};
@@ -202,19 +202,7 @@ impl Drop for Fixture {
         // A test closes the state by putting an empty machine in its place.
         let is_closed = self.machine.applied().slot == Slot::GENESIS;
         if !is_closed && !std::thread::panicking() {
-            check_for_damage(&mut self.machine.reader().unwrap()).unwrap();
-        }
-    }
-}
-
-/// Runs the full check and the replica's background check.
-pub fn check_for_damage(reader: &mut Reader) -> Result<(), machine::Error> {
-    reader.check()?;
-    let mut from = CheckCursor::default();
-    loop {
-        from = reader.check_events(from, 1000)?;
-        if from == CheckCursor::default() {
-            return Ok(());
+            self.machine.reader().unwrap().check_deeply().unwrap();
         }
     }
 }

@@ -6,7 +6,7 @@ use proto::v1::{
     command::Body, outcome, room_event,
 };
 
-use crate::support::{Fixture, check_for_damage, command, room_effects, sign_up};
+use crate::support::{Fixture, command, room_effects, sign_up};
 
 const ANN: u64 = 1;
 const BEN: u64 = 2;
@@ -79,7 +79,7 @@ fn with_bot() -> Fixture {
 #[test]
 fn leaves_a_state_that_is_not_damaged() {
     let fixture = with_bot();
-    check_for_damage(&mut fixture.machine.reader().unwrap()).unwrap();
+    fixture.machine.reader().unwrap().check_deeply().unwrap();
 }
 
 #[test]
