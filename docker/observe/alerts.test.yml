@@ -34,6 +34,29 @@ tests:
       - {eval_time: 9m, alertname: ChatterboxReplicaBehind, exp_alerts: []}
       - {eval_time: 9m, alertname: ChatterboxSlow, exp_alerts: []}
       - {eval_time: 9m, alertname: ChatterboxLeadChangesHands, exp_alerts: []}
+  - name: a bug, and a replica that stays in trouble while another one resolves it
+    interval: 5s
+    input_series:
+      - {series: 'chatterbox_replica_bugs{instance="a"}', values: "0x60 1x61"}
+      - {series: 'chatterbox_replica_bugs{instance="b"}', values: "0x60 1x61"}
+      - {series: 'chatterbox_replica_in_trouble{instance="a"}', values: "1x121"}
+      - {series: 'chatterbox_replica_in_trouble{instance="b"}', values: "0x100 1x21"}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: ChatterboxBug, exp_alerts: []}
+      - eval_time: 9m
+        alertname: ChatterboxBug
+        exp_alerts:
+          - exp_labels: {severity: ticket}
+            exp_annotations:
+              summary: Something fails alike on a majority of the replicas, which is a bug; the chat goes on
+              runbook: docs/runbooks/bug.md
+      - eval_time: 9m
+        alertname: ChatterboxReplicaInTrouble
+        exp_alerts:
+          - exp_labels: {severity: page, instance: a}
+            exp_annotations:
+              summary: a cannot apply an entry or has a damaged state, and has not resolved that
+              runbook: docs/runbooks/bug.md
   - name: no leader
     interval: 5s
     input_series:

@@ -22,6 +22,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is in quarantine because its files must not be used"
           runbook: docs/runbooks/replica-quarantined.md
+      - alert: ChatterboxReplicaInTrouble
+        expr: chatterbox_replica_in_trouble == 1
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} cannot apply an entry or has a damaged state, and has not resolved that"
+          runbook: docs/runbooks/bug.md
+      - alert: ChatterboxBug
+        expr: max(chatterbox_replica_bugs) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: Something fails alike on a majority of the replicas, which is a bug; the chat goes on
+          runbook: docs/runbooks/bug.md
       - alert: ChatterboxDiskFull
         expr: chatterbox_replica_no_space == 1
         labels: {severity: page}

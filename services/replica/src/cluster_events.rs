@@ -10,9 +10,10 @@
 
 mod observer;
 
-use proto::v1::SubmitResponse;
+use paxos::status::RoleName;
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::submit_response::Kind;
+use proto::v1::{SubmitResponse, outcome};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
@@ -21,6 +22,9 @@ use crate::driver::pending_requests::{Key, ReplyStream, Submission};
 use crate::lifecycle::stage::Member;
 use crate::limits::CLUSTER_EVENT_TIMEOUT;
 use observer::Observer;
+
+/// The first version of batches whose programs know the events about bugs.
+const BATCH_VERSION_BUG_EVENTS: u32 = 12;
 
 /// An event that was submitted and has no result yet.
 struct Pending {
@@ -33,36 +37,63 @@ struct Pending {
 pub(crate) async fn post(member: &Member) {
     let mut observer = Observer::default();
     let mut pending: Option<Pending> = None;
+    // If an event about a bug fails itself, that is a new bug, whose event would fail again.
+    let mut posts_bugs = true;
     loop {
         let status = member.driver.next_status().await;
         observer.observe(member.now(), &status);
         if let Some(posted) = &mut pending {
-            match is_applied(posted) {
-                None => continue,
-                Some(true) => observer.note_posted(&posted.event),
-                Some(false) => {}
+            match result_of(posted) {
+                Posting::Open => continue,
+                Posting::Applied { is_refused } => {
+                    observer.note_posted(&posted.event);
+                    member.findings.note_posted(&posted.event);
+                    let is_bug = matches!(
+                        posted.event,
+                        ClusterEvent::Skipped(_) | ClusterEvent::Finding(_)
+                    );
+                    posts_bugs &= !(is_bug && is_refused);
+                }
+                Posting::Lost => {}
             }
             pending = None;
         }
         let reports = member.reported_voters.get();
-        if let Some(event) = observer.next_event(member.now(), &status, &reports) {
+        let may_post_bugs = posts_bugs
+            && status.role == RoleName::Leader
+            && member.signals.has_rules(BATCH_VERSION_BUG_EVENTS);
+        let event = observer.next_event(member.now(), &status, &reports);
+        let event = event.or_else(|| member.findings.next_event().filter(|_| may_post_bugs));
+        if let Some(event) = event {
             pending = submit(member, event).await;
         }
     }
 }
 
-/// `None` while the result is open. After `false` the observer decides again whether the event is
-/// still true; a second copy of an event has no effect.
-fn is_applied(pending: &mut Pending) -> Option<bool> {
+/// What has become of a submitted event.
+enum Posting {
+    Open,
+    Applied {
+        is_refused: bool,
+    },
+    /// The observer decides again whether the event is still true; a second copy has no effect.
+    Lost,
+}
+
+fn result_of(pending: &mut Pending) -> Posting {
     let is_late = pending.since.elapsed() >= CLUSTER_EVENT_TIMEOUT;
     match pending.responses.try_recv() {
         Ok(responses) => {
-            let is_outcome =
-                |response: &SubmitResponse| matches!(response.kind, Some(Kind::Outcome(_)));
-            Some(responses.iter().any(is_outcome))
+            let applied = |response: &SubmitResponse| match &response.kind {
+                Some(Kind::Outcome(applied)) => Some(Posting::Applied {
+                    is_refused: matches!(applied.result, Some(outcome::Result::Refusal(_))),
+                }),
+                _ => None,
+            };
+            responses.iter().find_map(applied).unwrap_or(Posting::Lost)
         }
-        Err(mpsc::error::TryRecvError::Empty) if !is_late => None,
-        Err(_) => Some(false),
+        Err(mpsc::error::TryRecvError::Empty) if !is_late => Posting::Open,
+        Err(_) => Posting::Lost,
     }
 }
 

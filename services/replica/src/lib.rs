@@ -25,6 +25,7 @@ mod process;
 // From the network to the state.
 mod rpc;
 
+mod diagnosis;
 mod driver;
 
 mod peers;

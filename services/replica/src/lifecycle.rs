@@ -7,6 +7,8 @@ pub(crate) mod service;
 
 pub(crate) mod stage;
 
+pub(crate) mod rebuilds;
+
 // How it ends.
 pub(crate) mod fatal;
 pub(crate) mod quarantine;

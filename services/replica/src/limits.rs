@@ -289,6 +289,43 @@ pub const SCRUB_EVENTS: u32 = 2048;
 pub const SCRUB_EVENTS_PAUSE: Duration = Duration::from_secs(10);
 /// From the beginning of one pass over all events to that of the next, at least.
 pub const SCRUB_EVENTS_INTERVAL: Duration = Duration::from_hours(24);
+
+// Telling a bug from a bad disk.
+
+/// How long a voter may take to say how a failing step went there.
+pub const FAILURE_ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a majority that fails alike waits for a voter that has not reached the step.
+pub const FAILURE_PATIENCE: Duration = Duration::from_secs(2);
+/// The pause before the voters are asked again. It doubles …
+pub const FAILURE_RETRY_DELAY_MIN: Duration = Duration::from_millis(10);
+/// … up to this.
+pub const FAILURE_RETRY_DELAY_MAX: Duration = Duration::from_millis(500);
+/// How long the speed of the log is measured before states are compared, …
+pub const COMPARE_SPEED_INTERVAL: Duration = Duration::from_millis(100);
+/// … and how many such intervals ahead the compared slot lies.
+pub const COMPARE_AHEAD_INTERVALS: u64 = 3;
+/// How long a voter may take to hash its state. It needs about a second per million messages.
+pub const COMPARE_ANSWER_TIMEOUT: Duration = Duration::from_secs(300);
+/// Comparisons in which a replica waits for silent voters, although another one differs from it.
+pub const COMPARE_PATIENT_ROUNDS: u32 = 5;
+/// The longest pause before states are compared again. It doubles …
+pub const COMPARE_RETRY_DELAY_MIN: Duration = Duration::from_millis(500);
+/// … up to this.
+pub const COMPARE_RETRY_DELAY_MAX: Duration = Duration::from_mins(1);
+/// How long reports of damage are ignored after a majority had the same state. It doubles …
+pub const SHARED_FINDING_PAUSE_MIN: Duration = Duration::from_mins(1);
+/// … up to this.
+pub const SHARED_FINDING_PAUSE_MAX: Duration = Duration::from_hours(1);
+/// How long status and metrics show a bug: longer than from one daily check to the next.
+pub const BUG_REPORTED_FOR: Duration = Duration::from_hours(25);
+/// Bugs that the status lists, and events about them that wait to be posted.
+pub const BUGS_KEPT_MAX: usize = 16;
+/// The time from one rebuild of the state to the second. It doubles with each further one …
+pub const REBUILD_DELAY_MIN: Duration = Duration::from_secs(5);
+/// … up to this, …
+pub const REBUILD_DELAY_MAX: Duration = Duration::from_hours(1);
+/// … and starts over after this time without a rebuild.
+pub const REBUILDS_FORGOTTEN_AFTER: Duration = Duration::from_hours(24);
 /// How often unused streams, requests and snapshots are removed.
 pub const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 

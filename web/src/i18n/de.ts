@@ -473,6 +473,10 @@ export const de: Words = {
       `${node} hat ${gap === undefined ? "" : `nach ${gap} `}die Leitung übernommen (Ballot ${ballot})`,
     silent: (node, time) => `${node} antwortet seit ${time} nicht`,
     heard: (node, time) => `${node} ist ${time === undefined ? "" : `nach ${time} `}wieder da`,
+    skipped: (slot) =>
+      `Die Server haben wegen eines Programmfehlers einen Schritt in Slot ${slot} ausgelassen. Der Chat läuft weiter; sag einem Admin Bescheid.`,
+    finding:
+      "Eine Prüfung scheitert auf den meisten Servern gleich, was auf einen Programmfehler deutet. Der Chat läuft weiter; sag einem Admin Bescheid.",
     replaced: (added, removed, count) =>
       `${added} ${count === 1 ? "ersetzt" : "ersetzen"} ${removed}`,
     added: (nodes, count) => `${nodes} ${count === 1 ? "ist" : "sind"} dazugekommen`,

@@ -470,6 +470,10 @@ export const en = {
     added: (nodes: string, count: number) => `${nodes} ${count === 1 ? "was" : "were"} added`,
     removed: (nodes: string, count: number) => `${nodes} ${count === 1 ? "was" : "were"} removed`,
     unchanged: "The set of servers is unchanged",
+    skipped: (slot: number) =>
+      `The servers left out a step in slot ${slot} because of a bug. The chat goes on; tell an administrator.`,
+    finding:
+      "A check fails alike on most servers, which points to a bug. The chat goes on; tell an administrator.",
     voters: (change: string, epoch: number, voters: string) =>
       `${change} (epoch ${epoch}: ${voters})`,
   },

@@ -29,6 +29,11 @@ const cases: [ClusterEvent, string, string][] = [
     "r2 is back after 34 s",
     "r2 ist nach 34 s wieder da",
   ],
+  [
+    { what: "skipped", slot: 2048 },
+    "The servers left out a step in slot 2048 because of a bug. The chat goes on; tell an administrator.",
+    "Die Server haben wegen eines Programmfehlers einen Schritt in Slot 2048 ausgelassen. Der Chat läuft weiter; sag einem Admin Bescheid.",
+  ],
   [{ what: "heard", node: 2 }, "r2 is back", "r2 ist wieder da"],
   [
     { what: "voters", epoch: 3, voters: [1, 3, 1030], added: [1030], removed: [2] },

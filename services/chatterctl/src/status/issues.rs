@@ -39,6 +39,15 @@ pub(crate) async fn explain(address: &str, error: anyhow::Error) -> anyhow::Erro
     }
 }
 
+/// Something that failed alike on a majority. The chat goes on, so it is not severe.
+pub(super) fn bug(text: &str) -> Issue {
+    Issue {
+        message: format!("bug: {text}"),
+        remedy: "please report it: docs/runbooks/bug.md".to_owned(),
+        severe: false,
+    }
+}
+
 /// A local cluster whose supervisor died.
 pub(super) fn no_supervisor() -> Issue {
     Issue {

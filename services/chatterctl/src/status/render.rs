@@ -110,6 +110,11 @@ fn notes(replica: &Replica) -> Vec<String> {
         }
         notes.push(note);
     }
+    if let Some(trouble) = &replica.trouble {
+        notes.push(format!(
+            "{label}: {trouble}\n  to do: if this lasts, see docs/runbooks/bug.md"
+        ));
+    }
     if replica.no_space {
         notes.push(format!(
             "{label}: its disk is nearly full, it accepts nothing new\n  to do: free some space \

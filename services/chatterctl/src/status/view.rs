@@ -1,11 +1,11 @@
 //! The content of `status`, and whether there is a quorum. Pure.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use proto::v1;
 use serde::Serialize;
 
-use super::issues::Issue;
+use super::issues::{self, Issue};
 
 /// The field names are those of the JSON output, unless renamed.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -25,7 +25,8 @@ pub(crate) struct View {
     pub(crate) epoch: u64,
     /// Names of the voters of this epoch.
     pub(crate) voter_names: Vec<String>,
-    /// Number of voters in the configuration, and how many of them are up.
+    /// Number of voters in the configuration, and how many of them are up. With a quorum, only those
+    /// count that could vote now.
     pub(crate) voters: usize,
     pub(crate) up: usize,
     pub(crate) membership: Membership,
@@ -78,6 +79,9 @@ pub(crate) struct Replica {
     pub(crate) no_space: bool,
     /// Damaged undecided rows that are not repaired yet.
     pub(crate) damaged_slots: u64,
+    /// A failure or damage that it has not resolved yet.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) trouble: Option<String>,
     /// Why it does not take part, and what the operator should do.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) why: Option<String>,
@@ -99,6 +103,10 @@ struct Detail {
     epoch: u64,
     voters: Vec<u64>,
     quorum_connected: bool,
+    /// Whether it is a member whose disk a majority has admitted.
+    admitted: bool,
+    /// What it has lately found to fail alike on a majority.
+    bugs: Vec<String>,
     /// Addresses of other replicas.
     peers: Vec<String>,
     /// (epoch, round, node), for ordering.
@@ -160,6 +168,7 @@ impl Replica {
             suspected,
             no_space: status.no_space,
             damaged_slots: status.damaged_slots,
+            trouble: non_empty(status.trouble),
             why: non_empty(status.why),
             remedy: non_empty(status.remedy),
             version: Some(status.version),
@@ -171,6 +180,8 @@ impl Replica {
                 epoch: status.epoch,
                 voters: status.voters,
                 quorum_connected: status.quorum_connected,
+                admitted: member && status.admitted,
+                bugs: status.bugs,
                 peers: {
                     let peers = status.peers.into_iter().map(|peer| peer.address);
                     let learners = status.learners.into_iter().map(|learner| learner.address);
@@ -206,6 +217,11 @@ impl Replica {
     /// Whether it responds and takes part in the protocol.
     fn takes_part(&self) -> bool {
         self.is_reachable() && self.why.is_none()
+    }
+
+    /// Whether the cluster could rely on its vote if another voter failed now.
+    fn could_vote(&self) -> bool {
+        self.detail.admitted && !self.no_space && self.damaged_slots == 0 && self.trouble.is_none()
     }
 }
 
@@ -301,7 +317,13 @@ impl View {
             .iter()
             .filter(|replica| detail.voters.contains(&replica.node));
         let taking_part: Vec<_> = named.filter(|replica| replica.takes_part()).collect();
-        let up = taking_part.len();
+        // Without a quorum no replica can be admitted, and the operator needs to know which ones run.
+        let up = match leader {
+            Some(_) => taking_part.iter().filter(|one| one.could_vote()).count(),
+            None => taking_part.len(),
+        };
+        let bugs: BTreeSet<&String> = replicas.iter().flat_map(|one| &one.detail.bugs).collect();
+        let issues = bugs.into_iter().map(|text| issues::bug(text)).collect();
         let full = taking_part.iter().filter(|one| one.no_space).count();
         let voter_names = detail.voters.iter().map(|node| name(*node)).collect();
         let voters = match detail.voters.len() {
@@ -331,7 +353,7 @@ impl View {
             membership,
             replicas,
             gateways,
-            issues: Vec::new(),
+            issues,
             metrics: BTreeMap::new(),
             unknown: false,
         }
@@ -391,6 +413,7 @@ pub(super) mod tests {
             decided: applied,
             applied,
             quorum_connected: true,
+            admitted: true,
             uptime_ms: 61_000,
             log_bytes: 1536,
             version: "0.1.0".to_owned(),
@@ -464,7 +487,7 @@ pub(super) mod tests {
     #[test]
     fn reports_that_the_disks_of_a_majority_are_full() {
         for (full, summary, writable) in [
-            (1, "3 of 3 replicas · one may fail", true),
+            (1, "2 of 3 replicas · none may fail", true),
             (
                 2,
                 "read-only: the disks of 2 of 3 replicas are nearly full",
@@ -486,6 +509,25 @@ pub(super) mod tests {
         // The leader reaches a majority, but this program reaches only the leader.
         let view = view([None, Some(("leader", 5)), None]);
         assert!(view.writable, "{}", view.summary);
+    }
+
+    #[test]
+    fn counts_only_replicas_that_could_vote() {
+        let changes: [fn(&mut v1::GetStatusResponse); 5] = [
+            |status| status.set_phase(v1::get_status_response::Phase::Starting),
+            |status| status.set_phase(v1::get_status_response::Phase::Stopping),
+            |status| status.admitted = false,
+            |status| status.damaged_slots = 1,
+            |status| status.trouble = "state.db seems damaged".to_owned(),
+        ];
+        for change in changes {
+            let mut all = [(1, "follower"), (2, "leader"), (3, "follower")]
+                .map(|(node, role)| status(node, role, 5));
+            change(&mut all[2]);
+            let replicas = all.map(|status| Replica::new(String::new(), None, Ok(status)));
+            let view = View::judge(Membership::default(), replicas.into(), Vec::new());
+            assert_eq!(view.summary, "2 of 3 replicas · none may fail", "{view:?}");
+        }
     }
 
     #[test]

@@ -56,4 +56,13 @@ pub enum ClusterEvent {
         added: Vec<NodeId>,
         removed: Vec<NodeId>,
     },
+    /// A request, or other work for a slot, failed alike on a majority and was left out.
+    #[serde(rename = "skipped")]
+    StepSkipped {
+        #[cfg_attr(test, ts(type = "number"))]
+        slot: u64,
+    },
+    /// A check reports damage in data that a majority has alike.
+    #[serde(rename = "finding")]
+    SharedFinding,
 }

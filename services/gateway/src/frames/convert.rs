@@ -148,6 +148,8 @@ fn cluster_event(event: v1::Notice) -> Option<ClusterEvent> {
             added: nodes(changed.added),
             removed: nodes(changed.removed),
         },
+        v1::notice::Kind::Skipped(step) => ClusterEvent::StepSkipped { slot: step.slot },
+        v1::notice::Kind::Finding(_) => ClusterEvent::SharedFinding,
     })
 }
 

@@ -16,6 +16,7 @@ use crate::commands::nodes;
 use crate::commands::producers::SequencePosition;
 use crate::context::{Answer, Context, command_outcome};
 use crate::error::{CommandError, StorageError};
+use crate::failure::{self, Part, Steps};
 use crate::ids::{EventId, UserId};
 use crate::permissions::Permission;
 use crate::refusal::CommandRefusal;
@@ -33,7 +34,8 @@ pub fn understands(command: &Command) -> bool {
 }
 
 /// Whether the programs of the first release understand the command, too. Any other may be proposed
-/// only after [`crate::Machine::has_newest_rules`], or it would stop a replica of that release.
+/// only once [`crate::Machine::rules_version`] has reached [`limits::BATCH_VERSION_ALL_COMMANDS`], or
+/// it would stop a replica of that release.
 #[must_use]
 pub const fn is_released(command: &Command) -> bool {
     match &command.body {
@@ -87,24 +89,31 @@ pub fn encode_batch_for(commands: Vec<Command>, current: bool) -> Bytes {
 pub(crate) fn apply_entry(
     connection: &Connection,
     cache: &mut Cache,
+    steps: &Steps,
     entry: &Entry,
     active: Option<&Configuration>,
 ) -> Result<AppliedEntry, StorageError> {
     let (slot, timestamp) = (entry.slot, entry.timestamp);
     let (mut commands, mut registration) = (Vec::new(), None);
     let mut rules = cache.rules(connection)?;
+    // The rules advance in any case, so a failure there must not count as one of this part.
+    let does_its_part = || steps.begin(slot, Part::Entry).map(|skipped| skipped == 0);
     match entry.kind {
         EntryKind::Batch => {
             let batch = decode_batch(entry)?;
             let before = rules;
             rules = rules::advance(connection, before, batch.version)?;
-            if rules.include_version_8() && !before.include_version_8() {
+            if rules.include_version_8() && !before.include_version_8() && does_its_part()? {
                 names::fold_stored_names(connection)?;
             }
             cache.set_rules(rules);
             commands = batch.commands;
         }
-        EntryKind::RegisterNode => registration = Some(nodes::register(connection, entry)?),
+        EntryKind::RegisterNode => {
+            if does_its_part()? {
+                registration = Some(nodes::register(connection, entry)?);
+            }
+        }
         // A `Seal` changes the configuration (epochs.rs) and makes a cluster event, below. The
         // others do not change the state.
         EntryKind::Noop | EntryKind::Seal | EntryKind::Ready => {}
@@ -124,17 +133,28 @@ pub(crate) fn apply_entry(
         effects: Vec::new(),
         file_changes: Vec::new(),
     };
-    if let (EntryKind::Seal, Some(next)) = (entry.kind, active) {
+    if let (EntryKind::Seal, Some(next)) = (entry.kind, active)
+        && does_its_part()?
+    {
         context.voters_changed(next)?;
     }
     let mut outcomes = Vec::with_capacity(commands.len());
     for (index, command) in commands.into_iter().enumerate() {
-        outcomes.push(context.command(index, command)?);
+        let skipped = steps.begin(slot, Part::Command(index as u32))?;
+        outcomes.push(context.command(index, command, skipped)?);
     }
-    if rules.include_version_8() {
-        context.erase_next_texts()?;
+    if steps.begin(slot, Part::Upkeep)? == 0 && !context.is_upkeep_paused()? {
+        if rules.include_version_8() {
+            context.erase_next_texts()?;
+        }
+        context.delete_expired_uploads()?;
     }
-    context.delete_expired_uploads()?;
+    if steps.begin(slot, Part::Report)? == 0 {
+        for step in steps.skipped_at(slot) {
+            context.report_skipped(step)?;
+        }
+    }
+    failure::end_step();
     let (effects, file_changes) = (context.effects, context.file_changes);
     Ok(AppliedEntry {
         slot,
@@ -163,7 +183,14 @@ fn decode_batch(entry: &Entry) -> Result<Batch, Error> {
 }
 
 impl Context<'_> {
-    fn command(&mut self, index: usize, command: Command) -> Result<Outcome, StorageError> {
+    /// `skipped`: how often the command has failed. After once it is refused like any other; after
+    /// twice not even the refusal is stored.
+    fn command(
+        &mut self,
+        index: usize,
+        command: Command,
+        skipped: u32,
+    ) -> Result<Outcome, StorageError> {
         let slot = self.slot;
         let Command {
             cid,
@@ -182,6 +209,10 @@ impl Context<'_> {
             // Without a valid cid no answer can be stored, and none is needed: the refusal is
             // always the same.
             let refusal = outcome::Result::Refusal(CommandRefusal::CidLength.to_wire());
+            return Ok(command_outcome(&cid, author, slot, false, refusal));
+        }
+        if skipped > 1 {
+            let refusal = outcome::Result::Refusal(CommandRefusal::Skipped.to_wire());
             return Ok(command_outcome(&cid, author, slot, false, refusal));
         }
         let position = SequencePosition::of(sender_session, sender_seq);
@@ -204,6 +235,7 @@ impl Context<'_> {
         let outcome = match first {
             Some(first) => command_outcome(&cid, author, first.slot, true, first.result),
             None => {
+                let body = (skipped == 0).then_some(body);
                 let result = self.execute_new(index, author, &cid, body, retention, expected)?;
                 command_outcome(&cid, author, slot, false, result)
             }
@@ -225,18 +257,23 @@ impl Context<'_> {
     }
 
     /// Executes a command for the first time, and stores the answer unless it is the `expected` one.
+    /// `body` is `None` if the command is skipped.
     fn execute_new(
         &mut self,
         index: usize,
         author: UserId,
         cid: &[u8],
-        body: command::Body,
+        body: Option<command::Body>,
         retention: Retention,
         expected: Option<EventId>,
     ) -> Result<outcome::Result, StorageError> {
         let slot = self.slot;
         let effects_before = self.effects.len();
-        let result = match self.execute(index, author, cid, body) {
+        let executed = match body {
+            Some(body) => self.execute(index, author, cid, body),
+            None => Err(CommandRefusal::Skipped.into()),
+        };
+        let result = match executed {
             Ok(answer) if expected.is_some() => {
                 assert_eq!(answer.event, expected, "a message is the next event");
                 answer.result
@@ -313,7 +350,11 @@ impl Context<'_> {
             command::Body::PostNotice(command) => self.post_cluster_event(author, cid, command),
             command::Body::EditMessage(command) => self.edit_message(author, command),
             command::Body::DeleteMessage(command) => self.delete_message(author, command),
-            command::Body::AddReaction(command) => self.add_reaction(author, command),
+            command::Body::AddReaction(command) => {
+                // Only in builds for tests, which plant a panic here.
+                fail::fail_point!("before_reaction");
+                self.add_reaction(author, command)
+            }
             command::Body::RemoveReaction(command) => self.remove_reaction(author, command),
             command::Body::PinMessage(command) => self.pin_message(author, command),
             command::Body::UnpinMessage(command) => self.unpin_message(author, command),

@@ -29,3 +29,4 @@ pub(crate) mod producers;
 pub(crate) mod cluster_events;
 pub(crate) mod epochs;
 pub(crate) mod nodes;
+pub(crate) mod skipped;

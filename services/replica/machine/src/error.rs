@@ -10,13 +10,14 @@ use std::path::{Path, PathBuf};
 use paxos::entry::Chain;
 use paxos::ids::{Epoch, Slot};
 
+use crate::failure::{Failure, Step};
 use crate::limits;
 use crate::refusal::CommandRefusal;
 
 /// Why the state machine cannot be used, or cannot continue.
 ///
-/// An error of [`crate::Machine`] stops the replica; a command that is merely invalid gets a
-/// `Refusal` instead. An error of [`crate::snapshot`] ends the operation and leaves the state as it
+/// An error of [`crate::Machine`] stops the replica, unless it is [`Error::Failed`]; a command that
+/// is merely invalid gets a `Refusal` instead. An error of [`crate::snapshot`] ends the operation and leaves the state as it
 /// was.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
@@ -61,6 +62,10 @@ pub enum Error {
          analysis (not log.db) and start the replica again: it rebuilds its state"
     )]
     Damaged { path: PathBuf, found: String },
+    /// A step of an entry fails, because of a bug or because this file is damaged. Only other replicas
+    /// can tell which.
+    #[error("{0}")]
+    Failed(Failure),
     /// Another process wrote to the file while this one had it open.
     #[error(
         "{path} is at slot {found}, but this process left it at slot {expected}: another process \
@@ -256,6 +261,29 @@ pub(crate) enum StorageError {
 }
 
 impl StorageError {
+    /// As [`StorageError::at`], for an error in this step. What a bug can cause becomes a [`Failure`].
+    pub(crate) fn in_step(self, step: Step, path: &Path) -> Error {
+        use rusqlite::ErrorCode as Code;
+        let what = match &self {
+            Self::Damaged(found) => found.clone(),
+            Self::Other(error @ Error::Unnumberable { .. }) => error.to_string(),
+            Self::Sqlite(source) => match source.sqlite_error_code() {
+                // `Unknown` is SQLite's code for a wrong statement.
+                None
+                | Some(
+                    Code::ConstraintViolation
+                    | Code::TooBig
+                    | Code::TypeMismatch
+                    | Code::ParameterOutOfRange
+                    | Code::Unknown,
+                ) => source.to_string(),
+                Some(_) => return self.at("write", path),
+            },
+            Self::Other(_) => return self.at("write", path),
+        };
+        Error::Failed(Failure::new(step, &what))
+    }
+
     pub(crate) fn at(self, doing: &'static str, path: &Path) -> Error {
         match self {
             Self::Sqlite(source) => Error::sqlite(doing, path, source),

@@ -7,8 +7,8 @@
 //!    entries that are decided **and** durable in `log.db` (rule D5 in `docs/consensus.md`).
 //! 2. A command is acknowledged only after [`Machine::apply`] or [`Machine::advance`] has returned.
 //!    After `advance`, a read that must see the result waits for [`Machine::commit`].
-//! 3. An [`Error`] of the machine stops the replica. No entry is ever skipped, and no call is
-//!    applied in part.
+//! 3. An [`Error`] of the machine stops the replica, and no call is applied in part. The exception is
+//!    a [`Failure`] that a majority shares: all replicas [`Machine::skip`] that step.
 //! 4. Log rows up to a slot are deleted only once the state of that slot is durable: after
 //!    [`Machine::checkpoint_durable`], or after a [`Flusher::sync`] that began after the
 //!    [`Machine::commit`] of that slot.
@@ -26,6 +26,7 @@
 pub mod limits;
 
 mod error;
+mod failure;
 mod ids;
 mod refusal;
 
@@ -55,6 +56,7 @@ pub use apply::{encode_batch, encode_batch_for, is_released, understands};
 pub use commands::cluster_events::command as cluster_event_command;
 pub use commands::nodes::{Node, Registered, Registration, encode_register_node};
 pub use error::Error;
+pub use failure::{Failure, Part, Step, note_panic};
 pub use ids::{FileId, ProducerSessionId, RoomId, Seq, UserId};
 pub use machine::Machine;
 pub use queries::directory::{AccountKey, Credentials, SessionInfo, SessionUser, Settings};

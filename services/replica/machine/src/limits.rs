@@ -18,10 +18,18 @@ pub const FORMAT_VERSION_OLDEST: i32 = 7;
 pub const MIGRATED_ROWS: i64 = 1000;
 /// The highest batch version that this program understands. It writes this version once all voters
 /// understand it. Version 8 introduced the rules of rules.rs, version 9 files, version 10 notifications,
-/// version 11 the audit log and requests to other programs.
+/// version 11 the audit log and requests to other programs, version 12 rights that end with their origin.
 pub const BATCH_VERSION: u32 = 12;
 /// The highest batch version that the first release understands.
 pub const BATCH_VERSION_RELEASED: u32 = 7;
+/// The lowest batch version whose programs understand every kind of command.
+pub const BATCH_VERSION_ALL_COMMANDS: u32 = 11;
+/// For how many slots upkeep rests after it was skipped.
+pub const UPKEEP_PAUSE_SLOTS: u64 = 10_000;
+/// The length to which the text of a failure is cut.
+pub const FAILURE_CHARS_MAX: usize = 200;
+/// Panics that are remembered: more than one entry has steps.
+pub const PANICS_KEPT_MAX: usize = 2 * paxos::limits::BATCH_COMMANDS_MAX + 3;
 /// The version of `RegisterNode` payloads that this program writes, and the highest that it reads.
 pub const REGISTER_NODE_VERSION: u32 = 1;
 

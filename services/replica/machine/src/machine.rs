@@ -19,6 +19,7 @@ use crate::applied::{Applied, AppliedEntry};
 use crate::apply::apply_entry;
 use crate::commands::{cluster_events, epochs};
 use crate::error::StorageError;
+use crate::failure::{self, Step, Steps};
 use crate::ids::EventId;
 use crate::queries::hash;
 use crate::queries::hash::StateHash;
@@ -39,6 +40,7 @@ pub struct Machine {
     committed: Applied,
     /// Rows as of `applied`.
     cache: Cache,
+    steps: Steps,
     /// A transaction is open: readers do not see its entries yet.
     in_transaction: bool,
     /// The last call failed. SQLite may report the error of a checkpoint after the commit has
@@ -58,6 +60,7 @@ impl Machine {
         let applied = read_applied(&connection, &path)?;
         tracing::info!(path = %path.display(), slot = %applied.slot, "state opened");
         Ok(Self {
+            steps: Steps::open(&path, applied.slot)?,
             connection,
             path,
             committed: applied.clone(),
@@ -83,7 +86,10 @@ impl Machine {
     ///
     /// # Errors
     ///
-    /// Any error must stop the replica: the entries do not continue the prefix ([`Error::Gap`],
+    /// After [`Error::Failed`] the entries may be passed again, together with those of the open
+    /// transaction, which is rolled back: see [`Machine::skip`].
+    ///
+    /// Any other error must stop the replica: the entries do not continue the prefix ([`Error::Gap`],
     /// [`Error::Diverged`], [`Error::EpochOutOfOrder`]), this program does not understand them, or
     /// the disk failed. Nothing of the transaction is applied. After a disk error the whole
     /// transaction may be; the file shows which. After [`Error::Damaged`] the file cannot be opened
@@ -127,6 +133,12 @@ impl Machine {
         self.guarded(|machine| machine.apply_all(entries, follows))
     }
 
+    /// Leaves out a step that has failed, when its entry is applied again. A command is then refused.
+    /// All replicas must skip the same steps.
+    pub fn skip(&mut self, step: Step) {
+        self.steps.skip(step);
+    }
+
     /// Commits the open transaction, if there is one, so that readers see everything that is
     /// applied.
     pub fn commit(&mut self) -> Result<(), Error> {
@@ -142,6 +154,7 @@ impl Machine {
         })?;
         self.committed = self.applied.clone();
         self.cache.trim();
+        self.steps.forget_up_to(self.committed.slot);
         Ok(())
     }
 
@@ -165,11 +178,11 @@ impl Machine {
         Flusher::open(&self.path)
     }
 
-    /// Whether commands that the first release does not know may be proposed (apply.rs).
-    pub fn has_newest_rules(&mut self) -> Result<bool, Error> {
+    /// The highest version of an applied batch. All voters have understood it (rules.rs).
+    pub fn rules_version(&mut self) -> Result<u32, Error> {
         let rules = self.cache.rules(&self.connection);
         let rules = rules.map_err(|source| Error::sqlite("read", &self.path, source))?;
-        Ok(rules.are_newest())
+        Ok(rules.version())
     }
 
     /// The voters that cluster events report on, by id. An unreachable voter has the slot that
@@ -209,7 +222,10 @@ impl Machine {
         self.failed = true;
         let done = work(self).map_err(|error| {
             self.roll_back();
-            let error = error.at("write", &self.path);
+            let error = match failure::end_step() {
+                Some(step) => error.in_step(step, &self.path),
+                None => error.at("write", &self.path),
+            };
             self.record_damage(&error);
             error
         })?;
@@ -237,6 +253,7 @@ impl Machine {
         if !self.in_transaction {
             self.begin()?;
         }
+        self.steps.enter_thread();
         let mut results = Vec::with_capacity(entries.len());
         for entry in entries {
             require_continues(&self.applied, entry, &mut follows)?;
@@ -244,6 +261,7 @@ impl Machine {
             results.push(apply_entry(
                 &self.connection,
                 &mut self.cache,
+                &self.steps,
                 entry,
                 configuration.as_ref(),
             )?);

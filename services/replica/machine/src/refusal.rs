@@ -160,6 +160,10 @@ command_refusals! {
         "words: must be at most {} words of {} characters",
         limits::TRIGGER_WORDS_MAX, limits::TRIGGER_WORD_CHARS_MAX;
     DeliveryClaimed = 75, Forbidden, "another gateway sends these messages";
+    // Its code is one that no client retries.
+    Skipped = 76, BadRequest,
+        "a bug in the server keeps this request from being carried out; nothing was changed: \
+         tell an administrator";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -220,7 +224,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=75).collect();
+        let expected: Vec<u64> = (1..=76).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -229,7 +233,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 76] {
+        for unknown in [0, 77] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

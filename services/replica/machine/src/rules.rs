@@ -44,9 +44,8 @@ impl Rules {
         self.0 >= 12
     }
 
-    /// Whether every voter has understood the newest version, and with it all kinds of commands.
-    pub(crate) const fn are_newest(self) -> bool {
-        self.0 >= limits::BATCH_VERSION
+    pub(crate) const fn version(self) -> u32 {
+        self.0
     }
 }
 

@@ -26,7 +26,7 @@ mod new_cluster;
 mod reinstate;
 
 pub use crate::queries::files::chunks_of_copy;
-pub use crate::storage::condemned::{condemn, set_aside};
+pub use crate::storage::condemned::{condemn, is_condemned, set_aside};
 pub use install::install;
 pub use make::{Chunk, Snapshot, discard, make};
 pub use manifest::Manifest;

@@ -4,9 +4,9 @@
 //! nothing, and no queue can overflow.
 
 use std::fmt;
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
-use std::time::Instant;
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::{Duration, Instant};
 
 use paxos::ids::{DiskSeq, PersistSeq, Slot};
 use tokio::sync::{Notify, watch};
@@ -33,11 +33,12 @@ pub(crate) struct Signals {
     snapshot_sent: Mutex<Option<(Slot, Instant)>>,
     /// Whether the disk is nearly full.
     space_low: AtomicBool,
-    /// Whether all voters understand every command (`machine::is_released`). Written by the apply
-    /// thread.
-    newest_rules: AtomicBool,
+    /// The highest version of batches that all voters have understood. Written by the apply thread.
+    rules_version: AtomicU32,
     /// What is damaged in `state.db`, once a read has found it.
     state_damage: watch::Sender<Option<Arc<str>>>,
+    /// Until then, reports of damage are ignored.
+    damage_ignored_until: Mutex<Instant>,
     /// Up to here the state is committed, so that every connection sees it. Readers wait for it.
     applied: watch::Sender<Slot>,
     /// Up to here clients may have received results and events. At `applied` or above it, because
@@ -74,7 +75,8 @@ impl Signals {
             damaged_row: AtomicU64::new(Slot::GENESIS.0),
             snapshot_sent: Mutex::new(None),
             space_low: AtomicBool::new(false),
-            newest_rules: AtomicBool::new(false),
+            rules_version: AtomicU32::new(0),
+            damage_ignored_until: Mutex::new(Instant::now()),
             state_damage: watch::Sender::new(None),
             applied: watch::Sender::new(applied),
             acknowledged: AtomicU64::new(applied.0),
@@ -194,12 +196,13 @@ impl Signals {
         }
     }
 
-    pub(crate) fn note_newest_rules(&self, has_newest: bool) {
-        self.newest_rules.store(has_newest, Ordering::Relaxed);
+    pub(crate) fn note_rules_version(&self, version: u32) {
+        self.rules_version.store(version, Ordering::Relaxed);
     }
 
-    pub(crate) fn has_newest_rules(&self) -> bool {
-        self.newest_rules.load(Ordering::Relaxed)
+    /// Whether all voters understand batches of this version.
+    pub(crate) fn has_rules(&self, version: u32) -> bool {
+        self.rules_version.load(Ordering::Relaxed) >= version
     }
 
     /// The log holds no row up to this slot.
@@ -249,26 +252,44 @@ impl Signals {
         self.space_low.load(Ordering::Relaxed)
     }
 
-    /// Reports a failed read of the state. If the file is damaged, this replica replaces it by a
-    /// snapshot of another one.
+    /// Reports a failed read of the state. If the file seems damaged, `diagnosis/damage.rs` takes over.
     pub(crate) fn note_state_error(&self, error: &machine::Error) {
-        if !error.is_replaceable() {
+        let machine::Error::Damaged { found, .. } = error else {
+            return;
+        };
+        if Instant::now() < *self.damage_ignored_until() {
             return;
         }
         let is_first = self.state_damage.send_if_modified(|known| {
             let is_first = known.is_none();
             if is_first {
-                *known = Some(ops::errors::chain(error).into());
+                *known = Some(found.as_str().into());
             }
             is_first
         });
         if is_first {
             tracing::error!(
-                error = ops::errors::chain(error),
-                "state.db is damaged; it stays in use until a snapshot of another replica has \
-                 arrived to replace it; check the disk"
+                found,
+                "state.db seems damaged; it stays in use while it is compared with the other \
+                 voters', and until a better one has arrived"
             );
         }
+    }
+
+    /// The damage that is being diagnosed or repaired.
+    pub(crate) fn state_damage(&self) -> Option<Arc<str>> {
+        self.state_damage.borrow().clone()
+    }
+
+    /// The state stays although a check fails. Further reports are ignored for this time.
+    pub(crate) fn forget_state_damage(&self, pause: Duration) {
+        *self.damage_ignored_until() = Instant::now() + pause;
+        self.state_damage.send_replace(None);
+    }
+
+    fn damage_ignored_until(&self) -> MutexGuard<'_, Instant> {
+        let until = self.damage_ignored_until.lock();
+        until.unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Waits until damage is found in `state.db`, and describes it.

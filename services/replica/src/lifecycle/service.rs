@@ -1,6 +1,7 @@
 //! The life of a replica process, from its start to its end.
 
 use std::path::Path;
+use std::pin::pin;
 use std::sync::Arc;
 
 use machine::snapshot::Verified;
@@ -13,16 +14,18 @@ use wal::Wal;
 
 use crate::cluster_events;
 use crate::config::Options;
+use crate::diagnosis::failure::OwnFailure;
+use crate::diagnosis::{damage, failure, findings};
 use crate::driver::{StopReason, monitor_disk_space};
 use crate::errors::Error;
 use crate::failpoints;
 use crate::files::repair;
 use crate::lifecycle::quarantine::Quarantine;
-use crate::lifecycle::retire;
 use crate::lifecycle::shutdown::shut_down;
 use crate::lifecycle::stage::{
     Bootstrapping, Member, Recovered, RecoveryOutcome, Shared, Stage, cluster_of, state_file,
 };
+use crate::lifecycle::{rebuilds, retire};
 use crate::limits::{DISK_SPACE_INTERVAL, STOP_STREAMS_TIMEOUT, SWEEP_INTERVAL};
 use crate::membership::Membership;
 use crate::metrics;
@@ -40,6 +43,7 @@ use crate::state::snapshots::fetch::{Requirement, fetch};
 ///
 /// When another process uses the directory, or when the system fails.
 pub async fn run(options: Options, listener: TcpListener, shutdown: Token) -> Result<(), Error> {
+    findings::note_panics();
     let address = advertised(&options, &listener)?;
     let data = options.data.clone();
     let tls = tls::Mutual::start(&options.tls, tls::Role::Replica)?;
@@ -233,6 +237,14 @@ async fn recover(
     mut wal: Wal,
     mut arrived: Option<Verified>,
 ) -> Result<Option<Recovered>, Error> {
+    if machine::snapshot::is_condemned(&state_file(shared.data())) {
+        let waiting = wait_before_rebuild(shared.data(), |why| {
+            shared.set_stage(Stage::Restoring(why.into()));
+        });
+        if shared.stopping.run_until_cancelled(waiting).await.is_none() {
+            return Ok(None);
+        }
+    }
     loop {
         let (data, snapshot) = (shared.data().to_path_buf(), arrived.take());
         let recovered =
@@ -312,6 +324,27 @@ async fn run_member(
             }
             Ok(Some(snapshot))
         }
+        Ended::FailsAlone(OwnFailure { failure, witness }) => {
+            // It stops voting at once: as a leader it could answer no command.
+            let why = format!("{failure}, but {witness} has applied it: state.db is damaged");
+            tracing::error!(
+                why,
+                "this replica fetches its state from another; check the disk"
+            );
+            shared.set_stage(Stage::Restoring(why.into()));
+            running.end().await;
+            let required = Requirement {
+                preferred: Some(witness),
+                at_least: failure.step.slot,
+            };
+            let snapshot = tokio::select! {
+                arrived = fetch(&member.local_node, &member.directory, shared.data(), required) => arrived,
+                () = membership.refresh_addresses(&member.directory) => return Ok(None),
+                () = shared.stopping.cancelled() => return Ok(None),
+            };
+            mark_state_damaged(shared.data(), &failure.to_string()).await?;
+            Ok(Some(snapshot))
+        }
         Ended::Removed(epoch) => {
             let (node, data) = (member.cluster.node, shared.data().to_path_buf());
             shared.set_stage(Stage::Restoring(
@@ -338,6 +371,8 @@ enum Ended {
     /// This snapshot has to replace the state. The text describes the damage in the present state,
     /// if there is any.
     SnapshotArrived(Verified, Option<Arc<str>>),
+    /// An entry fails here, and not on another voter.
+    FailsAlone(OwnFailure),
     /// The epoch that began without this node.
     Removed(Epoch),
     Halted(Quarantine),
@@ -350,6 +385,13 @@ async fn wait_for_end(member: &Arc<Member>, shared: &Arc<Shared>) -> Ended {
     let mut stop_reasons = member.driver.watch_stop_reason();
     let mut fetching: Option<JoinHandle<Verified>> = None;
     let mut damage: Option<Arc<str>> = None;
+    let mut own_failure = pin!(failure::wait_for_own(member));
+    let mut own_damage = pin!(async {
+        let found = damage::wait_for_own(member).await;
+        tracing::error!(%found, "state.db is damaged and will be replaced; check the disk");
+        wait_before_rebuild(shared.data(), drop).await;
+        found
+    });
     loop {
         let required = tokio::select! {
             changed = stop_reasons.changed() => {
@@ -367,7 +409,11 @@ async fn wait_for_end(member: &Arc<Member>, shared: &Arc<Shared>) -> Ended {
                     None => None,
                 }
             }
-            found = member.signals.state_damaged(), if damage.is_none() => {
+            own = &mut own_failure => {
+                fetching.inspect(JoinHandle::abort);
+                return Ended::FailsAlone(own);
+            }
+            found = &mut own_damage, if damage.is_none() => {
                 damage = Some(found);
                 // The log must still hold the rows that follow the snapshot.
                 Some(Requirement { preferred: None, at_least: member.signals.log_begins_after() })
@@ -387,6 +433,21 @@ async fn wait_for_end(member: &Arc<Member>, shared: &Arc<Shared>) -> Ended {
             fetching = Some(start_fetch(member, shared, required));
         }
     }
+}
+
+/// Waits if the state was rebuilt only recently. `report` gets the reason.
+async fn wait_before_rebuild(data: &Path, report: impl FnOnce(String)) {
+    let delay = rebuilds::delay(data, ops::clock::now_ms());
+    if delay.is_zero() {
+        return;
+    }
+    let why = format!(
+        "state.db is damaged again after a rebuild, so the next one waits {} s; check the disk",
+        delay.as_secs() + 1
+    );
+    tracing::warn!("{why}");
+    report(why);
+    tokio::time::sleep(delay).await;
 }
 
 /// Marks the state as damaged, so that the file is moved aside before the snapshot is installed.

@@ -14,6 +14,8 @@ struct ReplicaGauges {
     node: Gauge,
     member: Gauge,
     quarantined: Gauge,
+    in_trouble: Gauge,
+    bugs: Gauge,
     voter: Gauge,
     leader: Gauge,
     quorum: Gauge,
@@ -58,6 +60,16 @@ impl ReplicaGauges {
                 "quarantined",
                 "1 if its files must not be used (chatterbox status shows the reason)",
                 &self.quarantined,
+            ),
+            (
+                "in_trouble",
+                "1 while an entry fails or the state seems damaged, and that is not resolved",
+                &self.in_trouble,
+            ),
+            (
+                "bugs",
+                "Failures of the last 25 hours that a majority shared (chatterbox status shows them)",
+                &self.bugs,
             ),
             ("voter", "1 if this node is a voter", &self.voter),
             ("leader", "1 if this node leads", &self.leader),
@@ -149,6 +161,8 @@ impl ReplicaGauges {
         if let Stage::Member(member) = stage {
             self.applied.set(gauge(member.signals.applied().0));
             self.missing_chunks.set(gauge(member.files.missing()));
+            self.in_trouble.set(i64::from(member.trouble().is_some()));
+            self.bugs.set(gauge(member.findings.bugs().len() as u64));
             self.set_status(&member.driver.status());
         } else {
             // The last values are no longer true.

@@ -11,13 +11,16 @@ use futures_util::Stream;
 use paxos::ids::{NodeId, Slot, Timestamp};
 use proto::v1::peer_server;
 use proto::v1::{
-    PeerFrame, PeerHello, PeerMessages, PeerReply, SnapshotPiece, SnapshotRequest, peer_frame::Kind,
+    CompareFailureRequest, CompareFailureResponse, CompareStateRequest, CompareStateResponse,
+    PeerFrame, PeerHello, PeerMessages, PeerReply, SnapshotPiece, SnapshotRequest,
+    peer_frame::Kind,
 };
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 use uuid::Uuid;
 
+use crate::diagnosis::failure;
 use crate::driver::Inbound;
 use crate::errors::{RpcError, status_text};
 use crate::genesis::Cluster;
@@ -95,6 +98,37 @@ impl peer_server::Peer for Peer {
             .serve(to, Slot(request.at_least), known, request.offset)
             .await?;
         Ok(Response::new(Box::pin(ReceiverStream::new(pieces))))
+    }
+
+    async fn compare_failure(
+        &self,
+        request: Request<CompareFailureRequest>,
+    ) -> Result<Response<CompareFailureResponse>, Status> {
+        let request = request.into_inner();
+        let member = self.0.member()?;
+        authenticate_caller(&member, &request.hello.unwrap_or_default())?;
+        let theirs = request
+            .failure
+            .as_ref()
+            .and_then(machine::Failure::from_wire);
+        let unknown = || RpcError::InvalidArgument("failure: the step is unknown".to_owned());
+        let experience = failure::experience(&member, &theirs.ok_or_else(unknown)?).await?;
+        Ok(Response::new(CompareFailureResponse {
+            experience: experience.into(),
+        }))
+    }
+
+    async fn compare_state(
+        &self,
+        request: Request<CompareStateRequest>,
+    ) -> Result<Response<CompareStateResponse>, Status> {
+        let request = request.into_inner();
+        let member = self.0.member()?;
+        authenticate_caller(&member, &request.hello.unwrap_or_default())?;
+        let (_, hash) = member.pinned_states.hash_at(Slot(request.slot)).await?;
+        Ok(Response::new(CompareStateResponse {
+            hash: hash.0.to_vec(),
+        }))
     }
 }
 

@@ -94,6 +94,8 @@ pub(crate) async fn member(shared: &Shared, member: &Member) -> pb::GetStatusRes
         client_epoch: member.cluster.restore_generation(),
         missing_chunks: member.files.missing(),
         unavailable_chunks: member.files.unavailable(),
+        trouble: member.trouble().unwrap_or_default(),
+        bugs: member.findings.bugs(),
         // If the disk does not answer, the log will report why.
         shares_files: member.files.storage.is_shared(),
         no_space_for_files: !member.files.has_space().unwrap_or(true),

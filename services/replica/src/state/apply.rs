@@ -19,16 +19,18 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use machine::{AppliedEntry, Flusher, Machine};
+use machine::{AppliedEntry, Failure, Flusher, Machine};
 use ops::traces::Context;
 use paxos::Verified;
 use paxos::entry::{Entry, EntryKind};
 use paxos::ids::Slot;
 use prost::Message as _;
+use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::{RegisterNode, effect, room_event};
 use uuid::Uuid;
 
 use self::syncer::Syncer;
+use crate::diagnosis::findings::{Closed, Findings};
 use crate::driver::pending_requests::PendingRequests;
 use crate::driver::signals::{CommitRequest, Signals};
 use crate::driver::traces::Traces;
@@ -105,6 +107,8 @@ pub(crate) struct Listeners {
     pub(crate) traces: Arc<Traces>,
     /// Fetches and deletes the content of files.
     pub(crate) files: Arc<Files>,
+    /// Decides what happens to an entry that cannot be applied.
+    pub(crate) findings: Arc<Findings>,
 }
 
 /// Starts the apply thread, and the one that syncs its file. Both end when the queue is dropped.
@@ -181,7 +185,11 @@ impl Applier {
     fn run(mut self, queue: &mpsc::Receiver<Work>) {
         loop {
             match self.next(queue) {
-                Next::Entries(first) => self.take(collect_ready(first, queue)),
+                Next::Entries(first) => {
+                    if self.take(collect_ready(first, queue)).is_err() {
+                        return;
+                    }
+                }
                 Next::Commit => self.commit(),
                 Next::Sync => self.sync(),
                 Next::End => return self.commit(),
@@ -206,18 +214,18 @@ impl Applier {
         }
     }
 
-    fn take(&mut self, mut entries: Verified) {
+    fn take(&mut self, mut entries: Verified) -> Result<(), Closed> {
         let unsynced_bytes = self.syncer.pending_bytes() + self.unsynced.bytes;
         if unsynced_bytes + size_bytes(&entries) > UNSYNCED_BYTES_MAX {
             self.sync();
             self.syncer.wait_until_durable();
         }
         let rest = self.listeners.pinned_states.split(&mut entries);
-        self.advance(&entries);
+        self.advance(entries)?;
         if !rest.is_empty() {
             // A caller wants the state exactly as it is at this slot.
             self.commit();
-            self.advance(&rest);
+            self.advance(rest)?;
         }
         if self.open.is_due() || self.listeners.signals.has_waiting_readers() {
             self.commit();
@@ -225,10 +233,35 @@ impl Applier {
         if self.unsynced.is_due() {
             self.sync();
         }
+        Ok(())
+    }
+
+    /// Applies entries. At a step that fails, it waits until that step may be skipped.
+    fn advance(&mut self, mut entries: Verified) -> Result<(), Closed> {
+        while let Err(failure) = self.try_advance(&entries) {
+            // The failure has rolled back entries whose results are sent.
+            for earlier in &self.open.entries {
+                if let Err(error) = self.machine.advance_verified(earlier) {
+                    fatal::state_failed(&error);
+                }
+            }
+            let step = failure.step;
+            let before = entries.partition_point(|entry| entry.slot < step.slot);
+            let rest = entries.split_off(before);
+            if !entries.is_empty() {
+                self.advance(entries)?;
+            }
+            self.sync();
+            self.listeners.findings.wait_until_skipped(failure)?;
+            self.machine.skip(step);
+            entries = rest;
+        }
+        self.open.note_applied(entries);
+        Ok(())
     }
 
     /// Applies entries and sends their results and events.
-    fn advance(&mut self, entries: &Verified) {
+    fn try_advance(&mut self, entries: &Verified) -> Result<(), Failure> {
         let has_commands = entries.iter().any(|entry| entry.kind == EntryKind::Batch);
         if has_commands {
             failpoints::pass(failpoints::BEFORE_APPLY);
@@ -240,17 +273,16 @@ impl Applier {
             Ok(applied) => {
                 METRICS.step(Step::Apply, began);
                 let traced = self.listeners.traces.record_applied(traced, began);
-                self.open.note_applied(entries);
                 self.unsynced.note_applied(entries);
                 self.listeners.note_registered(entries, &applied);
                 if has_commands {
                     self.listeners.note_rules(&mut self.machine);
                 }
-                if applied.iter().any(has_cluster_event) {
-                    self.listeners.note_reported_voters(&self.machine);
-                }
+                self.listeners.note_cluster_events(&self.machine, &applied);
                 self.listeners.publish(applied, has_commands, &traced);
+                Ok(())
             }
+            Err(machine::Error::Failed(failure)) => Err(failure),
             Err(error) => fatal::state_failed(&error),
         }
     }
@@ -287,13 +319,16 @@ struct OpenTransaction {
     since: Option<Instant>,
     slots: usize,
     bytes: usize,
+    /// Kept to apply them again if a later entry fails.
+    entries: Vec<Verified>,
 }
 
 impl OpenTransaction {
-    fn note_applied(&mut self, entries: &[Entry]) {
+    fn note_applied(&mut self, entries: Verified) {
         self.since.get_or_insert_with(Instant::now);
         self.slots += entries.len();
-        self.bytes += size_bytes(entries);
+        self.bytes += size_bytes(&entries);
+        self.entries.push(entries);
     }
 
     /// How long the transaction may stay open; `None` while there is none.
@@ -354,11 +389,15 @@ fn size_bytes(entries: &[Entry]) -> usize {
     entries.iter().map(Entry::weight_bytes).sum()
 }
 
-/// Whether the entry added a cluster event to the room `#cluster`.
-fn has_cluster_event(applied: &AppliedEntry) -> bool {
-    applied.effects.iter().any(|effect| {
-        matches!(&effect.kind, Some(effect::Kind::Room(event))
-            if matches!(event.kind, Some(room_event::Kind::Notice(_))))
+/// The events that these entries added to the room `#cluster`.
+fn cluster_events(applied: &[AppliedEntry]) -> impl Iterator<Item = &ClusterEvent> {
+    let effects = applied.iter().flat_map(|entry| &entry.effects);
+    effects.filter_map(|effect| match &effect.kind {
+        Some(effect::Kind::Room(event)) => match &event.kind {
+            Some(room_event::Kind::Notice(notice)) => notice.kind.as_ref(),
+            _ => None,
+        },
+        _ => None,
     })
 }
 
@@ -387,9 +426,19 @@ impl Listeners {
     }
 
     fn note_rules(&self, machine: &mut Machine) {
-        match machine.has_newest_rules() {
-            Ok(has_newest) => self.signals.note_newest_rules(has_newest),
+        match machine.rules_version() {
+            Ok(version) => self.signals.note_rules_version(version),
             Err(error) => fatal::state_failed(&error),
+        }
+    }
+
+    fn note_cluster_events(&self, machine: &Machine, applied: &[AppliedEntry]) {
+        for event in cluster_events(applied) {
+            match event {
+                // The leader confirms it in the log, for replicas that apply the entry later.
+                ClusterEvent::Skipped(_) => self.findings.queue_event(event.clone()),
+                _ => self.note_reported_voters(machine),
+            }
         }
     }
 

@@ -2,7 +2,7 @@
 //! intact.
 //!
 //! In: the log and the state on disk. Out: reports to [`Signals`](crate::driver::signals::Signals).
-//! `driver/compaction.rs` drops damaged rows, and `lifecycle/service.rs` replaces a damaged state.
+//! `driver/compaction.rs` drops damaged rows, and `diagnosis/damage.rs` judges a damaged state.
 //! Tests: snapshots.rs in tests/scenarios, and those of `wal` and `machine`.
 
 use machine::CheckCursor;
@@ -10,6 +10,7 @@ use paxos::ids::Slot;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
+use crate::errors::RpcError;
 use crate::lifecycle::stage::Member;
 use crate::limits::{
     SCRUB_EVENTS, SCRUB_EVENTS_INTERVAL, SCRUB_EVENTS_PAUSE, SCRUB_PAUSE, SCRUB_SLOTS,
@@ -57,6 +58,8 @@ async fn check_all_events(member: &Member) {
         match member.reads.read_without_deadline(0, check).await {
             Ok(next) if next == CheckCursor::default() => return,
             Ok(next) => from = next,
+            // The comparison with the other voters, which this starts, covers the remaining rows.
+            Err(RpcError::State(error)) if error.is_replaceable() => return,
             // There are too many reads at the moment, or the process ends.
             Err(_) => {}
         }

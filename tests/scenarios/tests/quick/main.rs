@@ -1,6 +1,7 @@
 //! The scenarios of `make test`: real processes and real disks on the main job of the product.
 
 mod backup;
+mod bugs;
 mod classic;
 mod failover;
 mod files;

@@ -22,6 +22,10 @@ export function clusterEventText(
       return text.heard(name(event.node), time(event.after_ms));
     case "voters":
       return text.voters(changeOf(event, text, locale), event.epoch, list(event.voters, locale));
+    case "skipped":
+      return text.skipped(event.slot);
+    case "finding":
+      return text.finding;
   }
 }
 

@@ -98,6 +98,14 @@ impl Context<'_> {
             }
             Some(Kind::Silent(silent)) => self.record_unreachable(silent)?,
             Some(Kind::Heard(heard)) => self.record_reachable(heard)?,
+            Some(Kind::Skipped(_) | Kind::Finding(_)) if !self.rules.include_version_12() => {
+                return Err(invalid);
+            }
+            Some(Kind::Skipped(step)) => {
+                self.require_skipped(step)?;
+                false
+            }
+            Some(Kind::Finding(_)) => self.has_cluster_room()?,
             Some(Kind::Voters(_)) | None => return Err(invalid),
         };
         if is_new {
@@ -134,7 +142,7 @@ impl Context<'_> {
         self.cache.has_room(self.connection, RoomId::CLUSTER)
     }
 
-    fn create_cluster_room(&mut self) -> Result<(), StorageError> {
+    pub(super) fn create_cluster_room(&mut self) -> Result<(), StorageError> {
         if self.has_cluster_room()? {
             return Ok(());
         }
@@ -194,7 +202,7 @@ impl Context<'_> {
         Ok(changed == 1)
     }
 
-    fn emit_cluster_event(&mut self, event: Notice) -> Result<(), StorageError> {
+    pub(super) fn emit_cluster_event(&mut self, event: Notice) -> Result<(), StorageError> {
         let kind = room_event::Kind::Notice(event);
         self.emit_room_event(RoomId::CLUSTER, UserId(0), kind)?;
         Ok(())
@@ -211,7 +219,7 @@ fn is_valid(event: &Notice) -> bool {
                 && voters.contains(&elected.node)
         }
         Some(Kind::Heard(heard)) => heard.silent_slot > 0,
-        Some(Kind::Silent(_)) => true,
+        Some(Kind::Silent(_) | Kind::Skipped(_) | Kind::Finding(_)) => true,
         Some(Kind::Voters(_)) | None => false,
     }
 }

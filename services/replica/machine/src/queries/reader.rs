@@ -11,7 +11,9 @@ use uuid::Uuid;
 
 use crate::Error;
 use crate::commands::nodes::{self, Node};
+use crate::commands::skipped;
 use crate::error::StorageError;
+use crate::failure::Step;
 use crate::ids::UserId;
 use crate::queries::hash;
 use crate::queries::hash::StateHash;
@@ -131,6 +133,16 @@ impl Reader {
     /// its checksum. Takes about 1.5 s per million messages.
     pub fn check(&mut self) -> Result<(), Error> {
         damage::check_all(&self.connection, &self.path)
+    }
+
+    /// Checks only what SQLite itself guarantees, so no bug in a rule of ours can make it fail.
+    pub fn check_structure(&mut self) -> Result<(), Error> {
+        damage::check_structure(&self.connection, &self.path)
+    }
+
+    /// The steps of the entry at this slot that were skipped because of a bug.
+    pub fn skipped_at(&mut self, slot: Slot) -> Result<View<Vec<Step>>, Error> {
+        self.read(|connection| skipped::skipped_at(connection, slot))
     }
 
     /// [`Reader::check`], and [`Reader::check_events`] for all events.

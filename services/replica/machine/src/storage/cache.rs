@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 use std::collections::btree_map::{BTreeMap, Entry};
 
+use paxos::ids::Slot;
 use rusqlite::{Connection, OptionalExtension as _, params};
 
 use crate::error::StorageError;
@@ -57,6 +58,8 @@ pub(crate) struct Cache {
     has_texts_to_forget: Option<bool>,
     /// When the oldest upload without a message began; the inner `None`: there is none.
     oldest_upload_ms: Option<Option<u64>>,
+    /// The last slot whose upkeep was skipped; the inner `None`: there is no recent one.
+    pub(crate) upkeep_skipped_at: Option<Option<Slot>>,
     accounts: BTreeMap<UserId, Account>,
     rooms: BTreeMap<RoomId, Room>,
     /// Rooms with counters that are newer than their rows.

@@ -7,9 +7,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::Error;
 use crate::storage::durable;
 use crate::storage::durable::with_suffix;
+use crate::{Error, failure};
 
 /// The files that SQLite keeps next to a database.
 pub(crate) const SIDE_FILES: [&str; 3] = ["-wal", "-shm", "-journal"];
@@ -20,8 +20,8 @@ const CONDEMNED: &str = ".condemned";
 /// Marks the state as damaged, so that the next [`crate::Machine::open`] reports it. Otherwise
 /// damage that only some reads or commands meet would end the process again and again.
 ///
-/// [`crate::Machine::apply`] does this automatically. Callers who get [`Error::Damaged`] from a
-/// reader, a check or [`crate::snapshot::make()`] have to call it. The state itself is not touched
+/// [`crate::Machine::apply`] does this when it returns [`Error::Damaged`]. Other callers do it once
+/// they know that other replicas have a better state. The state itself is not touched
 /// and may stay open.
 pub fn condemn(state: &Path, why: &Error) -> Result<(), Error> {
     let why = why.to_string();
@@ -29,6 +29,12 @@ pub fn condemn(state: &Path, why: &Error) -> Result<(), Error> {
     // the file back. The release whose verdicts that function corrects does not write it.
     durable::write_checked(&with_suffix(&aside(state), CONDEMNED), why.as_bytes())?;
     durable::write_checked(&with_suffix(state, CONDEMNED), why.as_bytes())
+}
+
+/// Whether [`condemn`] has marked the state.
+#[must_use]
+pub fn is_condemned(state: &Path) -> bool {
+    with_suffix(state, CONDEMNED).exists()
 }
 
 /// Returns [`Error::Damaged`] if [`condemn`] has marked the state.
@@ -69,6 +75,8 @@ pub fn set_aside(state: &Path) -> Result<PathBuf, Error> {
         }
     }
     durable::remove(&with_suffix(state, CONDEMNED))?;
+    // The damage may have caused them.
+    durable::remove(&failure::panics_file(state))?;
     durable::sync_directory(durable::directory(state))?;
     Ok(aside)
 }

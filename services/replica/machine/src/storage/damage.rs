@@ -16,7 +16,7 @@
 //! the index, and the stored answer to its command.
 //!
 //! **When a row is read**: each event's checksum, and that a page of history has no gap. **When an
-//! entry is applied**: rows that contradict it.
+//! entry is applied**: rows that contradict it (failure.rs).
 //!
 //! **In a full check** ([`check_all`]), which also runs for each snapshot: the structure of every
 //! B-tree, every index against its table, and every event's checksum.
@@ -181,8 +181,12 @@ fn require_indexed(
 
 /// Takes about 1.5 s per million messages.
 pub(crate) fn check_all(connection: &Connection, path: &Path) -> Result<(), Error> {
-    schema::check(connection, path, "PRAGMA integrity_check(1)")?;
+    check_structure(connection, path)?;
     require_events_intact(connection).map_err(|error| error.at("check", path))
+}
+
+pub(crate) fn check_structure(connection: &Connection, path: &Path) -> Result<(), Error> {
+    schema::check(connection, path, "PRAGMA integrity_check(1)")
 }
 
 /// The full check, and a whole pass of the background check.

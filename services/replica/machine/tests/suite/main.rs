@@ -12,6 +12,7 @@ mod support;
 
 mod apply {
     mod crash;
+    mod failures;
     mod properties;
     mod semantics;
     mod transactions;

@@ -15,6 +15,7 @@ use wal::{Completion, Recovery, Writer};
 
 use super::{Recovered, Shared, recover};
 use crate::config::Options as Settings;
+use crate::diagnosis::findings::Findings;
 use crate::driver::pending_requests::PendingRequests;
 use crate::driver::signals::Signals;
 use crate::driver::traces::Traces;
@@ -71,6 +72,8 @@ pub(crate) struct Member {
     pub(crate) snapshots: Snapshots,
     /// Hashes of the state, for `chatterbox verify`.
     pub(crate) pinned_states: PinnedStates,
+    /// Entries that fail, and bugs.
+    pub(crate) findings: Arc<Findings>,
     /// The origin of the core's clock.
     pub(crate) started: Instant,
     /// Cancelled when this member ends: the process stops, or a new state replaces this one.
@@ -86,6 +89,7 @@ pub(crate) struct Running {
     writer: Option<Writer>,
     reads: Reads,
     pinned_states: PinnedStates,
+    findings: Arc<Findings>,
 }
 
 /// Reads the identity from an open log.
@@ -102,7 +106,7 @@ pub(crate) fn cluster_of(wal: &wal::Wal) -> Result<Arc<Cluster>, Error> {
 }
 
 impl Member {
-    /// Starts all threads. The log and the state must be at the same slot. Blocks, and must be
+    /// Starts all threads. The state and its backlog must reach the commit index. Blocks, and must be
     /// called inside the runtime, which runs the streams.
     pub(crate) fn start(
         shared: &Shared,
@@ -113,6 +117,7 @@ impl Member {
             wal,
             mut machine,
             recovery,
+            backlog,
         } = recovered;
         let cluster = cluster_of(&wal)?;
         let directory = Arc::new(directory_of(&cluster, &machine, &wal)?);
@@ -124,7 +129,7 @@ impl Member {
         );
         let applied = machine.applied().slot;
         let signals = initial_signals(applied, &recovery);
-        signals.note_newest_rules(machine.has_newest_rules()?);
+        signals.note_rules_version(machine.rules_version()?);
         let core = core(&cluster, &wal, recovery.restored);
         let (snapshots, pinned_states) = snapshots_and_pinned_states(shared, &signals);
         let reads = open_reads(&machine, settings.readers, &signals)?;
@@ -148,8 +153,12 @@ impl Member {
             pinned_states: pinned_states.clone(),
             traces: Arc::clone(&traces),
             files: Arc::new(Files::new(shared.data(), storage)),
+            findings: Arc::default(),
         };
-        let (queue, apply) = start_apply(machine, listeners.clone())?;
+        let (mut queue, apply) = start_apply(machine, listeners.clone())?;
+        for entries in backlog {
+            queue.push(entries);
+        }
         peers.set_voters(&core.configuration().voters);
         log_member(&cluster, &core, applied);
         let (started, faults) = (Instant::now(), shared.faults.clone());
@@ -173,6 +182,7 @@ impl Member {
             search: Some(start_search(shared, &signals, &stop)?),
             reads: reads.clone(),
             pinned_states: pinned_states.clone(),
+            findings: Arc::clone(&listeners.findings),
             writer: Some(writer),
         };
         let member = Self {
@@ -189,12 +199,28 @@ impl Member {
             signals,
             wal: log,
             files: listeners.files,
+            findings: listeners.findings,
             snapshots,
             pinned_states,
             started,
             stop,
         };
         Ok((Arc::new(member), running))
+    }
+
+    /// A failure or damage that this member has not resolved yet.
+    pub(crate) fn trouble(&self) -> Option<String> {
+        if let Some(failure) = self.findings.waiting() {
+            return Some(format!(
+                "{failure}; it applies nothing until a majority fails alike, or another voter has \
+                 applied that entry"
+            ));
+        }
+        let found = self.signals.state_damage()?;
+        Some(format!(
+            "state.db seems damaged ({found}); it is replaced as soon as another replica has a \
+             better one"
+        ))
     }
 
     /// The core's clock.
@@ -334,6 +360,7 @@ impl Running {
 
     /// Waits until all threads have ended. Afterwards no file is open.
     pub(crate) async fn end(mut self) {
+        self.findings.close();
         if let Some(driver) = self.driver.take() {
             // A driver that panicked has aborted the process.
             let _ = driver.await;

@@ -15,6 +15,7 @@ use wal::{AppliedState, Recovery, Wal};
 
 use crate::errors::Error;
 use crate::failpoints;
+use crate::lifecycle::rebuilds;
 use crate::state::snapshots;
 
 const STATE_FILE: &str = "state.db";
@@ -28,6 +29,8 @@ pub(crate) struct Recovered {
     pub(super) wal: Wal,
     pub(super) machine: Machine,
     pub(super) recovery: Recovery,
+    /// Decided entries that the state lacks, because one of them fails. Only a member can find out why.
+    pub(super) backlog: Vec<paxos::Verified>,
 }
 
 pub(crate) enum RecoveryOutcome {
@@ -79,11 +82,12 @@ impl Recovered {
             }
             Err(error) => return Err(error.into()),
         };
-        replay(&wal, &base, &mut machine, &recovery)?;
+        let backlog = replay(&wal, &base, &mut machine, &recovery)?;
         Ok(RecoveryOutcome::Ready(Box::new(Self {
             wal,
             machine,
             recovery,
+            backlog,
         })))
     }
 }
@@ -104,6 +108,7 @@ fn open(data: &Path) -> Result<Machine, Error> {
     match Machine::open(&path) {
         Err(error) if error.is_replaceable() => {
             let aside = snapshot::set_aside(&path)?;
+            rebuilds::note(data, ops::clock::now_ms());
             tracing::error!(
                 error = ops::errors::chain(&error), aside = %aside.display(),
                 "state.db cannot be used and was moved aside; it will be rebuilt from the log or \
@@ -155,20 +160,38 @@ fn install(
     Ok(Machine::open(path)?)
 }
 
-/// Applies the log to the state up to the commit index (rule D4).
+/// Applies the log to the state up to the commit index (rule D4). From a page with an entry that fails
+/// on, it returns the pages instead.
 fn replay(
     wal: &Wal,
     base: &AppliedState,
     machine: &mut Machine,
     recovery: &Recovery,
-) -> Result<(), Error> {
+) -> Result<Vec<paxos::Verified>, Error> {
     let (before, restored) = (base.slot, &recovery.restored);
+    let mut backlog: Vec<paxos::Verified> = Vec::new();
     for page in wal.replay(base, restored.decided) {
-        machine.apply(&page?)?;
+        let page = page?;
+        let previous = match backlog.last() {
+            Some(last) => last.chain(),
+            None => match machine.apply(&page) {
+                Ok(_) => continue,
+                Err(machine::Error::Failed(_)) => machine.applied().chain,
+                Err(error) => return Err(error.into()),
+            },
+        };
+        let Some(page) = paxos::Verified::new(previous, page) else {
+            unreachable!("the log has compared each row with the one before");
+        };
+        backlog.push(page);
     }
     let applied = machine.applied();
+    let last = backlog.last().and_then(|page| page.last());
+    let (slot, chain) = last.map_or((applied.slot, applied.chain), |last| {
+        (last.slot, last.chain)
+    });
     assert!(
-        applied.slot == restored.decided,
+        slot == restored.decided,
         "the replay ends at the commit index"
     );
     if applied.slot > before {
@@ -176,13 +199,13 @@ fn replay(
     }
     // Both files have a hash over the whole log up to this slot. If these differ, the files have
     // different histories.
-    if applied.chain != restored.chain && applied.slot > Slot::GENESIS {
+    if chain != restored.chain && slot > Slot::GENESIS {
         return Err(machine::Error::Diverged {
-            slot: applied.slot,
+            slot,
             found: restored.chain,
-            applied: applied.chain,
+            applied: chain,
         }
         .into());
     }
-    Ok(())
+    Ok(backlog)
 }

@@ -198,7 +198,11 @@ fn check(
 /// Why a command must wait: a voter may still run the first release, which would stop at it; or the
 /// content of a file is not on enough disks.
 fn unmet_condition(command: &pb::Command, member: &Member) -> Option<Reason> {
-    if !is_released(command) && !member.signals.has_newest_rules() {
+    if !is_released(command)
+        && !member
+            .signals
+            .has_rules(machine::limits::BATCH_VERSION_ALL_COMMANDS)
+    {
         return Some(Reason::Overloaded);
     }
     let Some(Body::AppendFile(append)) = &command.body else {

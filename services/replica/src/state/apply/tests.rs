@@ -47,6 +47,7 @@ impl Environment {
             pinned_states: PinnedStates::new(state, Arc::clone(&signals)),
             traces: Arc::new(Traces::new(NodeId(1), Slot::GENESIS)),
             files: Arc::new(Files::new(directory.path(), storage)),
+            findings: Arc::default(),
         };
         let flusher = machine.flusher().expect("opens");
         let (queue, thread) = start(machine, flusher, listeners.clone()).expect("starts");

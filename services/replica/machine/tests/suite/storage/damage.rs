@@ -131,6 +131,7 @@ fn is_expected(error: &Error) -> bool {
             | Error::NewerFormat { .. }
             | Error::OlderFormat { .. }
             | Error::Sqlite { .. }
+            | Error::Failed(_)
     )
 }
 
@@ -422,8 +423,8 @@ fn detects_a_wal_that_is_older_than_its_file() {
     assert_eq!(machine.state_hash().unwrap(), clean);
 }
 
-/// Property: damage that only shows when an entry is applied stops the process once. The next start
-/// reports it, and the state is replaced.
+/// Property: a row that contradicts an entry may be the work of a bug, so the state stays usable until
+/// it is condemned. Then the next start reports it, and the state is replaced.
 #[test]
 fn marks_damage_for_the_next_start() {
     let image = &*IMAGE;
@@ -436,8 +437,10 @@ fn marks_damage_for_the_next_start() {
         .unwrap();
     let mut machine = Machine::open(&path).unwrap();
     let error = machine.apply(&image.rest).unwrap_err();
-    assert!(matches!(error, Error::Damaged { .. }), "{error}");
+    assert!(matches!(error, Error::Failed(_)), "{error}");
     drop(machine);
+    drop(Machine::open(&path).unwrap());
+    machine::snapshot::condemn(&path, &error).unwrap();
     let error = Machine::open(&path).unwrap_err();
     assert!(error.is_replaceable(), "{error}");
     assert!(

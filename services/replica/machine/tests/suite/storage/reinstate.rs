@@ -76,8 +76,9 @@ fn leaves_aside_a_state_that_this_program_has_condemned() {
         payload,
     );
     let error = machine.apply(&[entry]).unwrap_err();
-    assert!(matches!(error, Error::Damaged { .. }), "{error}");
+    assert!(matches!(error, Error::Failed(_)), "{error}");
     drop(machine);
+    machine::snapshot::condemn(&path, &error).unwrap();
     set_aside(&path).unwrap();
     assert!(!reinstate(&path, slot).unwrap());
     assert!(directory.path().join("state.db.damaged").exists());

@@ -1,0 +1,70 @@
+//! Tells a bug from a bad disk, by asking the other voters.
+//!
+//! Disks fail one by one, a bug shows on all replicas alike. So no replica gives up its state before
+//! it knows that another one has a better state: docs/adr/0018-a-bug-is-not-a-bad-disk.md
+//! Tests: in each module, and quick/bugs.rs in tests/scenarios.
+
+// What a replica knows, and reports to operators.
+pub(crate) mod findings;
+
+// The two questions: about an entry that fails, and about damage that a check reports.
+pub(crate) mod damage;
+pub(crate) mod failure;
+
+use paxos::ids::NodeId;
+use tokio::time::timeout;
+use tonic::Status;
+use tonic::transport::Channel;
+
+use crate::lifecycle::stage::Member;
+use crate::limits::PEER_CONNECT_TIMEOUT;
+use crate::peers::endpoint;
+
+/// The voters of the present epoch, as one member sees them.
+#[derive(Debug)]
+struct Voters {
+    others: Vec<NodeId>,
+    /// Whether that member is one of them.
+    include_self: bool,
+}
+
+impl Voters {
+    fn of(member: &Member) -> Self {
+        let mut voters = member.driver.status().configuration.voters;
+        let include_self = voters.remove(&member.cluster.node);
+        Self {
+            others: voters.into_iter().collect(),
+            include_self,
+        }
+    }
+
+    /// Whether this member and so many of the others are a majority.
+    fn are_majority_with(&self, others: usize) -> bool {
+        let own = usize::from(self.include_self);
+        (own + others) * 2 > own + self.others.len()
+    }
+}
+
+async fn connect(member: &Member, node: NodeId) -> Result<Channel, Status> {
+    let unreachable = || Status::unavailable(format!("{node} cannot be reached"));
+    let address = member.directory.address_of(node).ok_or_else(unreachable)?;
+    let endpoint = endpoint(&address).map_err(|_| unreachable())?;
+    let connecting = member
+        .local_node
+        .tls
+        .connect(&endpoint, &[tls::Role::Replica]);
+    let connected = timeout(PEER_CONNECT_TIMEOUT, connecting).await;
+    connected.ok().and_then(Result::ok).ok_or_else(unreachable)
+}
+
+#[cfg(test)]
+impl Voters {
+    /// Nodes 2, 3 … are the others.
+    fn numbered(count: u64, include_self: bool) -> Self {
+        let last = count + u64::from(!include_self);
+        Self {
+            others: (2..=last).map(NodeId).collect(),
+            include_self,
+        }
+    }
+}

@@ -1,0 +1,149 @@
+//! Decides whether damage that a check or a read reports is this replica's own.
+//!
+//! The replicas compare their rows, not their findings: the others may never have run that check. If
+//! the file is sound and a majority has the same rows, a snapshot would only bring them back.
+
+use std::sync::Arc;
+
+use futures_util::future::join_all;
+use machine::Reader;
+use paxos::ids::{NodeId, Slot};
+use proto::v1::notice::Kind as ClusterEvent;
+use proto::v1::peer_client::PeerClient;
+use proto::v1::{CompareStateRequest, SharedFinding};
+use tokio::time::{sleep, timeout};
+use tonic::Code;
+
+use super::{Voters, connect};
+use crate::errors::RpcError;
+use crate::lifecycle::stage::Member;
+use crate::limits::{
+    COMPARE_AHEAD_INTERVALS, COMPARE_ANSWER_TIMEOUT, COMPARE_PATIENT_ROUNDS,
+    COMPARE_RETRY_DELAY_MAX, COMPARE_RETRY_DELAY_MIN, COMPARE_SPEED_INTERVAL,
+    SHARED_FINDING_PAUSE_MAX, SHARED_FINDING_PAUSE_MIN,
+};
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Verdict {
+    Shared,
+    Own,
+}
+
+/// Reports all damage that a majority shares as a bug. Returns the first that is this replica's own.
+pub(crate) async fn wait_for_own(member: &Member) -> Arc<str> {
+    let mut pause = SHARED_FINDING_PAUSE_MIN;
+    loop {
+        let found = member.signals.state_damaged().await;
+        if find_verdict(member).await == Verdict::Own {
+            return found;
+        }
+        member.findings.note_bug(format!(
+            "a check fails ({found}), but a majority of the replicas has the same state, and keeps it"
+        ));
+        let fingerprint = crc32fast::hash(found.as_bytes());
+        let event = ClusterEvent::Finding(SharedFinding { fingerprint });
+        member.findings.queue_event(event);
+        // Every read of that row reports it again, and each comparison reads the whole state.
+        member.signals.forget_state_damage(pause);
+        pause = (pause * 2).min(SHARED_FINDING_PAUSE_MAX);
+    }
+}
+
+async fn find_verdict(member: &Member) -> Verdict {
+    let mut is_sound = false;
+    let mut delay = COMPARE_RETRY_DELAY_MIN;
+    for round in 0_u32.. {
+        let compared = async {
+            if !is_sound {
+                let check = Reader::check_structure;
+                member.reads.read_without_deadline(0, check).await?;
+                is_sound = true;
+            }
+            compare(member, round).await
+        };
+        match compared.await {
+            Ok(Some(verdict)) => return verdict,
+            // SQLite cannot read the file.
+            Err(RpcError::State(_)) => break,
+            // A replica computes one hash at a time, and all may be asking now.
+            Ok(None) | Err(_) => sleep(delay.mul_f64(rand::random())).await,
+        }
+        delay = (delay * 2).min(COMPARE_RETRY_DELAY_MAX);
+    }
+    Verdict::Own
+}
+
+async fn compare(member: &Member, round: u32) -> Result<Option<Verdict>, RpcError> {
+    let voters = Voters::of(member);
+    if voters.others.is_empty() {
+        // Nothing speaks for a bug, and a standby may have a better state.
+        return Ok(Some(Verdict::Own));
+    }
+    let slot = slot_ahead(member).await;
+    let theirs = voters.others.iter().map(|&node| ask(member, node, slot));
+    let (own, theirs) = tokio::join!(member.pinned_states.hash_at(slot), join_all(theirs));
+    let (_, own) = own?;
+    let are_equal: Vec<bool> = theirs.iter().flatten().map(|hash| *hash == own.0).collect();
+    Ok(judge(&voters, &are_equal, round < COMPARE_PATIENT_ROUNDS))
+}
+
+/// `are_equal`: for each voter that has answered, whether it has this replica's state. `is_patient`:
+/// whether to wait for the others, if they could still make a majority.
+fn judge(voters: &Voters, are_equal: &[bool], is_patient: bool) -> Option<Verdict> {
+    let equal = are_equal.iter().filter(|is_equal| **is_equal).count();
+    if voters.are_majority_with(equal) {
+        return Some(Verdict::Shared);
+    }
+    let differing = are_equal.len() - equal;
+    let is_open = is_patient && voters.are_majority_with(voters.others.len() - differing);
+    (differing > 0 && !is_open).then_some(Verdict::Own)
+}
+
+/// A slot that no replica has passed when it is asked: the present one of an idle cluster.
+async fn slot_ahead(member: &Member) -> Slot {
+    let before = member.signals.acknowledged();
+    sleep(COMPARE_SPEED_INTERVAL).await;
+    let now = member.signals.acknowledged();
+    Slot(now.0 + now.distance_above(before) * COMPARE_AHEAD_INTERVALS)
+}
+
+/// The hash of a voter's state, if it answers.
+async fn ask(member: &Member, node: NodeId, slot: Slot) -> Option<Vec<u8>> {
+    let mut peer = PeerClient::new(connect(member, node).await.ok()?);
+    let request = CompareStateRequest {
+        hello: Some(member.local_node.hello(node)),
+        slot: slot.0,
+    };
+    let answer = timeout(COMPARE_ANSWER_TIMEOUT, peer.compare_state(request));
+    match answer.await.ok()? {
+        Ok(answer) => Some(answer.into_inner().hash),
+        // An older release cannot compare, but can send a snapshot. So it counts as differing.
+        Err(status) if status.code() == Code::Unimplemented => Some(Vec::new()),
+        Err(_) => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn gives_up_a_state_only_if_another_voter_has_a_different_one() {
+        let (shared, own) = (Some(Verdict::Shared), Some(Verdict::Own));
+        let (voter, standby) = (true, false);
+        let cases: [(bool, &[bool], bool, Option<Verdict>); 8] = [
+            (voter, &[true], true, shared),
+            (voter, &[true, false], true, shared),
+            (voter, &[false, false], true, own),
+            (voter, &[false], true, None),
+            (voter, &[false], false, own),
+            (voter, &[], false, None),
+            (standby, &[true], false, None),
+            (standby, &[true, true], true, shared),
+        ];
+        for (is_voter, are_equal, is_patient, expected) in cases {
+            let verdict = judge(&Voters::numbered(3, is_voter), are_equal, is_patient);
+            assert_eq!(verdict, expected, "{is_voter}: {are_equal:?}");
+        }
+    }
+}

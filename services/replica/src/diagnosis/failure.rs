@@ -1,0 +1,163 @@
+//! Decides what happens to a step of an entry that fails here.
+//!
+//! Must hold: a step is skipped only if a majority fails alike, or if another replica has skipped it,
+//! which needed such a majority. While the apply thread waits, the replica goes on voting and serving
+//! rows: the others may not know yet that the entry is decided.
+
+use futures_util::future::join_all;
+use machine::{Failure, Reader};
+use paxos::ids::NodeId;
+use proto::v1::admin_client::AdminClient;
+use proto::v1::compare_failure_response::Experience;
+use proto::v1::peer_client::PeerClient;
+use proto::v1::{CompareFailureRequest, GetStatusRequest};
+use tokio::time::{Instant, sleep, timeout};
+use tonic::{Code, Status};
+
+use super::{Voters, connect};
+use crate::errors::RpcError;
+use crate::lifecycle::stage::Member;
+use crate::limits::{
+    FAILURE_ANSWER_TIMEOUT, FAILURE_PATIENCE, FAILURE_RETRY_DELAY_MAX, FAILURE_RETRY_DELAY_MIN,
+};
+
+/// A failure that is this replica's alone.
+#[derive(Debug)]
+pub(crate) struct OwnFailure {
+    pub(crate) failure: Failure,
+    /// A voter that has applied the entry.
+    pub(crate) witness: NodeId,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Verdict {
+    Bug,
+    /// This voter has applied the entry.
+    Damage(NodeId),
+}
+
+/// Has all steps skipped that fail because of a bug. Returns the first one that fails because of damage.
+pub(crate) async fn wait_for_own(member: &Member) -> OwnFailure {
+    loop {
+        let failure = member.findings.next_failure().await;
+        tracing::error!(%failure, "an entry fails; asking the other voters whether it does for them");
+        match find_verdict(member, &failure).await {
+            Verdict::Damage(witness) => return OwnFailure { failure, witness },
+            Verdict::Bug => {
+                let text = format!("{failure} on a majority of the replicas, and was skipped");
+                member.findings.note_bug(text);
+                member.findings.skip();
+            }
+        }
+    }
+}
+
+async fn find_verdict(member: &Member, failure: &Failure) -> Verdict {
+    let (began, mut delay) = (Instant::now(), FAILURE_RETRY_DELAY_MIN);
+    loop {
+        let voters = Voters::of(member);
+        let answers = voters.others.iter().map(|&node| async move {
+            let answer = timeout(FAILURE_ANSWER_TIMEOUT, ask(member, node, failure)).await;
+            Some((node, answer.ok()?.ok()?))
+        });
+        let answers: Vec<_> = join_all(answers).await.into_iter().flatten().collect();
+        if let Some(verdict) = judge(&voters, &answers, began.elapsed() < FAILURE_PATIENCE) {
+            return verdict;
+        }
+        sleep(delay).await;
+        delay = (delay * 2).min(FAILURE_RETRY_DELAY_MAX);
+    }
+}
+
+/// `is_patient`: whether to wait for a voter that answers but has not reached the step. If it applies
+/// the entry, the majority shares damage and no bug.
+fn judge(voters: &Voters, answers: &[(NodeId, Experience)], is_patient: bool) -> Option<Verdict> {
+    let with = |wanted: Experience| answers.iter().filter(move |(_, found)| *found == wanted);
+    if with(Experience::Skipped).next().is_some() {
+        return Some(Verdict::Bug);
+    }
+    if let Some((witness, _)) = with(Experience::Applied).next() {
+        return Some(Verdict::Damage(*witness));
+    }
+    let waits = is_patient && with(Experience::NotYet).next().is_some();
+    let is_shared = voters.are_majority_with(with(Experience::FailsAlike).count());
+    (is_shared && !waits).then_some(Verdict::Bug)
+}
+
+async fn ask(member: &Member, node: NodeId, failure: &Failure) -> Result<Experience, Status> {
+    let channel = connect(member, node).await?;
+    let request = CompareFailureRequest {
+        hello: Some(member.local_node.hello(node)),
+        failure: Some(failure.to_wire()),
+    };
+    let mut peer = PeerClient::new(channel.clone());
+    match peer.compare_failure(request).await {
+        Ok(answer) => Ok(answer.into_inner().experience()),
+        // An older release skips nothing, so it is enough to know how far it has come.
+        Err(status) if status.code() == Code::Unimplemented => {
+            let mut admin = AdminClient::new(channel);
+            let status = admin.get_status(GetStatusRequest {}).await?.into_inner();
+            let is_asked =
+                status.node == node.0 && status.cluster_id == member.cluster.cluster_id.to_string();
+            Ok(match is_asked && status.applied >= failure.step.slot.0 {
+                true => Experience::Applied,
+                false => Experience::NotYet,
+            })
+        }
+        Err(status) => Err(status),
+    }
+}
+
+/// How a step that fails on another replica went here.
+pub(crate) async fn experience(member: &Member, theirs: &Failure) -> Result<Experience, RpcError> {
+    let step = theirs.step;
+    match member.findings.waiting() {
+        Some(own) if own == *theirs => return Ok(Experience::FailsAlike),
+        Some(own) if own.step == step => return Ok(Experience::FailsOtherwise),
+        _ if member.findings.has_skipped(step) => return Ok(Experience::Skipped),
+        _ => {}
+    }
+    let read = move |reader: &mut Reader| reader.skipped_at(step.slot);
+    let skipped = member.reads.read(0, read).await?;
+    Ok(if skipped.applied < step.slot {
+        Experience::NotYet
+    } else if skipped.value.contains(&step) {
+        Experience::Skipped
+    } else {
+        Experience::Applied
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Experience::{Applied, FailsAlike, FailsOtherwise, NotYet, Skipped};
+    use super::*;
+
+    #[test]
+    fn skips_only_what_a_majority_shares_and_no_voter_has_applied() {
+        let (bug, damage) = (Some(Verdict::Bug), Some(Verdict::Damage(NodeId(3))));
+        let (voter, standby) = (true, false);
+        let cases: [(u64, bool, &[Experience], bool, Option<Verdict>); 13] = [
+            (3, voter, &[FailsAlike, FailsAlike], true, bug),
+            (3, voter, &[FailsAlike], true, bug),
+            (3, voter, &[FailsAlike, NotYet], true, None),
+            (3, voter, &[FailsAlike, NotYet], false, bug),
+            (3, voter, &[FailsAlike, Applied], false, damage),
+            (3, voter, &[NotYet, Applied], true, damage),
+            (3, voter, &[Skipped, Applied], true, bug),
+            (3, voter, &[FailsOtherwise, FailsOtherwise], false, None),
+            (3, voter, &[], false, None),
+            (3, standby, &[FailsAlike], false, None),
+            (3, standby, &[FailsAlike, FailsAlike], false, bug),
+            (4, voter, &[FailsAlike], false, None),
+            (1, voter, &[], true, bug),
+        ];
+        for (count, is_voter, found, is_patient, expected) in cases {
+            let voters = Voters::numbered(count, is_voter);
+            let nodes = voters.others.iter().copied();
+            let answers: Vec<_> = nodes.zip(found.iter().copied()).collect();
+            let verdict = judge(&voters, &answers, is_patient);
+            assert_eq!(verdict, expected, "{voters:?}: {found:?}");
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! The failure at which the apply thread waits, and the bugs that this process has met.
+
+use std::collections::VecDeque;
+use std::sync::{Condvar, Mutex, MutexGuard, Once, PoisonError};
+use std::time::Instant;
+
+use machine::{Failure, Step};
+use proto::v1::notice::Kind as ClusterEvent;
+use tokio::sync::Notify;
+
+use crate::limits::{BUG_REPORTED_FOR, BUGS_KEPT_MAX};
+
+/// Shared by the apply thread, the tasks that ask other replicas, and the services.
+#[derive(Debug, Default)]
+pub(crate) struct Findings {
+    state: Mutex<State>,
+    /// Wakes the task that asks, when the apply thread begins to wait.
+    failed: Notify,
+    /// Wakes the apply thread.
+    decided: Condvar,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    waiting: Option<Failure>,
+    /// The steps of the latest entry that had to skip any. Until that entry is applied, the state does
+    /// not show them.
+    skipped: Vec<Step>,
+    /// Oldest first.
+    bugs: VecDeque<(Instant, String)>,
+    /// What this replica posts when it leads. Oldest first.
+    events: VecDeque<ClusterEvent>,
+    /// Whether the member ends.
+    is_closed: bool,
+}
+
+/// The member ended while the apply thread waited.
+#[derive(Debug)]
+pub(crate) struct Closed;
+
+impl Findings {
+    /// Blocks the apply thread until the step may be skipped.
+    pub(crate) fn wait_until_skipped(&self, failure: Failure) -> Result<(), Closed> {
+        let mut state = self.lock();
+        state.waiting = Some(failure);
+        self.failed.notify_one();
+        let is_open = |state: &mut State| state.waiting.is_some() && !state.is_closed;
+        let state = self.decided.wait_while(state, is_open);
+        match state.unwrap_or_else(PoisonError::into_inner).waiting {
+            Some(_) => Err(Closed),
+            None => Ok(()),
+        }
+    }
+
+    /// Returns the failure at which the apply thread waits, as soon as there is one.
+    pub(super) async fn next_failure(&self) -> Failure {
+        loop {
+            if let Some(failure) = self.waiting() {
+                return failure;
+            }
+            self.failed.notified().await;
+        }
+    }
+
+    pub(crate) fn waiting(&self) -> Option<Failure> {
+        self.lock().waiting.clone()
+    }
+
+    /// Lets the apply thread go on without the step at which it waits.
+    pub(super) fn skip(&self) {
+        let mut state = self.lock();
+        if let Some(Failure { step, .. }) = state.waiting.take() {
+            state.skipped.retain(|earlier| earlier.slot == step.slot);
+            state.skipped.push(step);
+        }
+        self.decided.notify_one();
+    }
+
+    pub(super) fn has_skipped(&self, step: Step) -> bool {
+        self.lock().skipped.contains(&step)
+    }
+
+    /// Ends the wait of the apply thread, now and later.
+    pub(crate) fn close(&self) {
+        self.lock().is_closed = true;
+        self.decided.notify_one();
+    }
+
+    pub(super) fn note_bug(&self, text: String) {
+        tracing::error!(
+            what = text,
+            "bug: the replicas keep their state and go on; please report it"
+        );
+        let bugs = &mut self.lock().bugs;
+        bugs.retain(|(_, known)| *known != text);
+        push_bounded(bugs, (Instant::now(), text));
+    }
+
+    /// The bugs of the last [`BUG_REPORTED_FOR`].
+    pub(crate) fn bugs(&self) -> Vec<String> {
+        let state = self.lock();
+        let bugs = state.bugs.iter();
+        bugs.filter(|(at, _)| at.elapsed() < BUG_REPORTED_FOR)
+            .map(|(_, text)| text.clone())
+            .collect()
+    }
+
+    pub(crate) fn queue_event(&self, event: ClusterEvent) {
+        push_bounded(&mut self.lock().events, event);
+    }
+
+    pub(crate) fn next_event(&self) -> Option<ClusterEvent> {
+        self.lock().events.front().cloned()
+    }
+
+    pub(crate) fn note_posted(&self, event: &ClusterEvent) {
+        self.lock().events.retain(|queued| queued != event);
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn push_bounded<T>(queue: &mut VecDeque<T>, newest: T) {
+    if queue.len() >= BUGS_KEPT_MAX {
+        queue.pop_front();
+    }
+    queue.push_back(newest);
+}
+
+/// Makes a panic of the state machine a failure that the next process can ask about.
+pub(crate) fn note_panics() {
+    static INSTALLED: Once = Once::new();
+    INSTALLED.call_once(|| {
+        let before = std::panic::take_hook();
+        std::panic::set_hook(Box::new(move |panic| {
+            // Without the line number, which differs between two versions with the same bug.
+            if let Err(error) = machine::note_panic(panic.payload_as_str().unwrap_or_default()) {
+                tracing::error!(%error, "cannot record a panic, so the next start will repeat it");
+            }
+            before(panic);
+        }));
+    });
+}
