@@ -289,6 +289,14 @@ pub const SCRUB_EVENTS: u32 = 2048;
 pub const SCRUB_EVENTS_PAUSE: Duration = Duration::from_secs(10);
 /// From the beginning of one pass over all events to that of the next, at least.
 pub const SCRUB_EVENTS_INTERVAL: Duration = Duration::from_hours(24);
+/// How long after a deletion its text is removed from the log and the other files, …
+pub const WIPE_AFTER: Duration = Duration::from_hours(1);
+/// … and how often such deletions are looked for.
+pub const WIPE_INTERVAL: Duration = Duration::from_mins(10);
+/// The pause before a write-ahead log is emptied again, if a reader has prevented it.
+pub const WIPE_RETRY_DELAY: Duration = Duration::from_millis(200);
+/// How long a damaged state and the files of a removed node are kept for analysis.
+pub const ASIDE_KEPT_FOR: Duration = Duration::from_hours(7 * 24);
 
 // Telling a bug from a bad disk.
 

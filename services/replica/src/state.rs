@@ -15,3 +15,6 @@ pub(crate) mod search;
 pub(crate) mod pinned_states;
 pub(crate) mod scrub;
 pub(crate) mod snapshots;
+
+// What deleted messages leave in the files.
+pub(crate) mod wipe;

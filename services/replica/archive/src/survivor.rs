@@ -157,9 +157,9 @@ impl Survivor {
         drop(copy);
         let mut machine = Machine::open(&advanced)?;
         for page in self.wal.replay(&self.applied, self.decided) {
-            machine.apply(&page?)?;
+            apply_skipping(&mut machine, &page?)?;
         }
-        machine.apply(&self.undecided)?;
+        apply_skipping(&mut machine, &self.undecided)?;
         machine.checkpoint_durable()?;
         let exported = snapshot::make(&advanced, scratch)?;
         tracing::info!(slot = %exported.manifest().applied.slot, "state of the survivor exported");
@@ -169,6 +169,19 @@ impl Survivor {
             manifest: exported.manifest().clone(),
             end_sessions: false,
         })
+    }
+}
+
+/// Applies entries as a single voter would: no other replica is left to ask about a step that fails.
+fn apply_skipping(machine: &mut Machine, entries: &[paxos::Entry]) -> Result<(), machine::Error> {
+    loop {
+        match machine.apply(entries) {
+            Err(machine::Error::Failed(failure)) => {
+                tracing::error!(%failure, "this step is left out of the new cluster");
+                machine.skip(failure.step);
+            }
+            applied => return applied.map(drop),
+        }
     }
 }
 

@@ -180,8 +180,8 @@ pub const BUSY_TIMEOUT_MS: u64 = 5_000;
 
 /// The version of snapshot manifests that this program writes and reads.
 pub const MANIFEST_VERSION: u32 = 1;
-/// A stored manifest: several times the size of its hashes and the largest configuration.
-pub const MANIFEST_BYTES_MAX: u64 = 4096;
+/// A small file with a checksum, such as a manifest. The largest one is the list of panics.
+pub const CHECKED_FILE_BYTES_MAX: u64 = 2 * 1024 * 1024;
 /// No replica has a larger disk, so a manifest with a larger snapshot is wrong.
 pub const SNAPSHOT_BYTES_MAX: u64 = 1 << 40;
 /// A quarter of gRPC's default limit, and small enough that other messages on a slow connection do

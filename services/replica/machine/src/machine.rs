@@ -173,6 +173,14 @@ impl Machine {
         checkpoint::checkpoint(&self.connection, &self.path).map(drop)
     }
 
+    /// Commits, and empties the WAL, so that no erased text stays there. Returns `false` if a reader or
+    /// a [`Flusher`] prevents that.
+    pub fn truncate_wal(&mut self) -> Result<bool, Error> {
+        self.commit()?;
+        checkpoint::truncate(&self.connection)
+            .map_err(|source| Error::sqlite("checkpoint", &self.path, source))
+    }
+
     /// A connection for another thread, which makes commits durable.
     pub fn flusher(&self) -> Result<Flusher, Error> {
         Flusher::open(&self.path)

@@ -83,12 +83,13 @@ impl CompactionPolicy {
     /// Returns the slot up to which the log should drop its rows, if that is worth a deletion.
     pub(super) fn next_target(&mut self, status: &Status, signals: &Signals) -> Option<Slot> {
         let durable = signals.state_durable();
-        // A damaged row is useless. Once the state holds its effect, it is dropped, and a node that
-        // needs it installs a snapshot.
-        let damaged_row = signals.damaged_row();
-        if damaged_row > status.compacted_to.max(self.requested) && damaged_row <= durable {
-            self.requested = damaged_row;
-            return Some(damaged_row);
+        // A damaged row is useless, and one with a deleted text unwanted. Once the state holds its effect,
+        // it is dropped, and a node that needs it installs a snapshot.
+        let unwanted = [signals.damaged_row(), signals.wipes.wanted()].into_iter();
+        let is_due = |row: &Slot| *row > status.compacted_to.max(self.requested) && *row <= durable;
+        if let Some(row) = unwanted.filter(is_due).max() {
+            self.requested = row;
+            return Some(row);
         }
         let voters = status.peers.values().filter(|peer| peer.reachable);
         let voters = voters.map(|peer| peer.decided);

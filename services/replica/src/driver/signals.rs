@@ -12,6 +12,7 @@ use paxos::ids::{DiskSeq, PersistSeq, Slot};
 use tokio::sync::{Notify, watch};
 
 use crate::limits::SNAPSHOT_ROWS_KEPT_FOR;
+use crate::state::wipe::Wipes;
 
 /// Shared by all threads of a member. The driver wakes up when a value changes that its core must
 /// know.
@@ -51,6 +52,8 @@ pub(crate) struct Signals {
     /// The counters of [`Activity`].
     commands: AtomicU64,
     searches: AtomicU64,
+    /// How far deleted texts have to leave the files.
+    pub(crate) wipes: Wipes,
     /// Wakes the driver.
     wake: Notify,
 }
@@ -84,6 +87,7 @@ impl Signals {
             commit_request: OnceLock::new(),
             commands: AtomicU64::new(0),
             searches: AtomicU64::new(0),
+            wipes: Wipes::default(),
             wake: Notify::new(),
         })
     }
@@ -158,6 +162,13 @@ impl Signals {
         let _waiting = WaitingReader::register(self);
         applied.wait_for(|applied| *applied >= required).await?;
         Ok(())
+    }
+
+    /// Wakes the apply thread, which then commits its open transaction.
+    pub(crate) fn request_commit(&self) {
+        if let Some(request) = self.commit_request.get() {
+            request.send();
+        }
     }
 
     pub(crate) fn has_waiting_readers(&self) -> bool {
@@ -336,9 +347,7 @@ impl<'a> WaitingReader<'a> {
         // Count first, then request. If the apply thread reads the counter just before this line,
         // it still finds the request in its queue; in the reverse order it could miss both.
         signals.waiting_readers.fetch_add(1, Ordering::SeqCst);
-        if let Some(request) = signals.commit_request.get() {
-            request.send();
-        }
+        signals.request_commit();
         Self(signals)
     }
 }

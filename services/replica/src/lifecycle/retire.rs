@@ -3,7 +3,7 @@
 //! A node id votes in one unbroken series of epochs, and never again after its removal
 //! (docs/adr/0011-an-id-votes-once.md). The files may be moved once the new epoch and its `Ready`
 //! are decided: then a quorum of the new voters has the whole prefix on disk. They stay in
-//! `retired/` for analysis until the next removal replaces them.
+//! `retired/` for analysis for a week, or until the next removal replaces them.
 //!
 //! A marker file makes the move atomic. It is written before the first file is moved and deleted
 //! after the last one, and no log is opened while it exists. Tests: below, and replacement.rs in
@@ -19,7 +19,7 @@ use wal::DirectoryLock;
 use crate::errors::Error;
 
 /// Where the files go. It must be in the same file system.
-const DIRECTORY: &str = "retired";
+pub(crate) const DIRECTORY: &str = "retired";
 /// The marker file. It contains the name of the target directory in `retired/`.
 const MARKER: &str = "retiring";
 /// The reserve for a full disk stays, because it belongs to the volume and not to the node. The content

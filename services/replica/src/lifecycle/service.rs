@@ -32,8 +32,8 @@ use crate::metrics;
 use crate::peers::LocalNode;
 use crate::peers::directory::Directory;
 use crate::rpc::server;
-use crate::state::scrub;
 use crate::state::snapshots::fetch::{Requirement, fetch};
+use crate::state::{scrub, wipe};
 
 /// Runs a replica on an open listener until `shutdown` is cancelled.
 ///
@@ -303,6 +303,7 @@ async fn run_member(
         () = cluster_events::post(&member) => Ended::Stopping,
         () = scrub::log(&member) => Ended::Stopping,
         () = scrub::state(&member) => Ended::Stopping,
+        () = wipe::run(&member, shared.data()) => Ended::Stopping,
         () = repair::run(&member) => Ended::Stopping,
         ended = wait_for_end(&member, shared) => ended,
         epoch = wait_for_removal(&member, shared) => Ended::Removed(epoch),

@@ -39,7 +39,7 @@ use crate::files::Files;
 use crate::lifecycle::fatal;
 use crate::limits::{
     APPLY_BYTES_MAX, APPLY_QUEUE_MAX, APPLY_SLOTS_MAX, COMMIT_INTERVAL, SYNC_BYTES_MAX,
-    SYNC_IDLE_DELAY, SYNC_INTERVAL, SYNC_SLOTS_MAX, UNSYNCED_BYTES_MAX,
+    SYNC_IDLE_DELAY, SYNC_INTERVAL, SYNC_SLOTS_MAX, UNSYNCED_BYTES_MAX, WIPE_RETRY_DELAY,
 };
 use crate::metrics::{METRICS, Step};
 use crate::peers::directory::Directory;
@@ -158,6 +158,8 @@ struct Applier {
     /// Applied entries that are not known to be durable in `state.db`.
     unsynced: Unsynced,
     syncer: Syncer,
+    /// The earliest time for the next attempt to empty the write-ahead log.
+    next_wipe: Instant,
 }
 
 /// What the thread does next.
@@ -179,6 +181,7 @@ impl Applier {
             open: OpenTransaction::default(),
             unsynced: Unsynced::default(),
             syncer,
+            next_wipe: Instant::now(),
         }
     }
 
@@ -194,6 +197,7 @@ impl Applier {
                 Next::Sync => self.sync(),
                 Next::End => return self.commit(),
             }
+            self.wipe_if_wanted();
         }
     }
 
@@ -303,6 +307,27 @@ impl Applier {
         self.listeners.pinned_states.note_committed(&self.machine);
         let applied = self.machine.applied().slot;
         self.listeners.signals.note_applied(applied);
+    }
+
+    /// Empties the write-ahead log, if `wipe.rs` waits for that.
+    fn wipe_if_wanted(&mut self) {
+        let wipes = &self.listeners.signals.wipes;
+        let wanted = wipes.wanted();
+        // Under load a failed attempt would otherwise be repeated after every slot.
+        if wanted <= *wipes.state.borrow() || Instant::now() < self.next_wipe {
+            return;
+        }
+        self.next_wipe = Instant::now() + WIPE_RETRY_DELAY;
+        // This also tells the driver that the log may drop its rows.
+        self.sync();
+        self.syncer.wait_until_durable();
+        match self.machine.truncate_wal() {
+            Ok(true) => {
+                self.listeners.signals.wipes.state.send_replace(wanted);
+            }
+            Ok(false) => {}
+            Err(error) => fatal::state_failed(&error),
+        }
     }
 
     fn sync(&mut self) {

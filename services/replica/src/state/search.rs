@@ -59,7 +59,14 @@ async fn follow(state: &Path, signals: &Signals) -> Result<(), machine::Error> {
     let mut schedule = Schedule::new(Instant::now(), signals.activity());
     let mut applied = signals.watch_applied();
     let mut indexed = Slot::GENESIS;
-    while applied.wait_for(|applied| *applied > indexed).await.is_ok() {
+    let (wipes, mut wanted) = (&signals.wipes, signals.wipes.wanted.subscribe());
+    loop {
+        let wiped = *wipes.search.borrow();
+        // Neither can fail, because `signals` holds the senders.
+        tokio::select! {
+            _ = applied.wait_for(|applied| *applied > indexed) => {}
+            _ = wanted.wait_for(|wanted| *wanted > wiped) => {}
+        }
         while !schedule.may_work(Instant::now(), signals.activity()) {
             sleep(SEARCH_LOAD_INTERVAL).await;
         }
@@ -69,6 +76,10 @@ async fn follow(state: &Path, signals: &Signals) -> Result<(), machine::Error> {
         });
         let progress = caught_up?;
         indexed = progress.indexed;
+        let due = wipes.wanted();
+        if due > wiped && indexed >= due && index.truncate_wal()? {
+            wipes.search.send_replace(due);
+        }
         if progress.is_complete() {
             // Lets new messages accumulate.
             sleep(SEARCH_BATCH_INTERVAL).await;
@@ -76,5 +87,4 @@ async fn follow(state: &Path, signals: &Signals) -> Result<(), machine::Error> {
             sleep(SEARCH_BATCH_PAUSE).await;
         }
     }
-    Ok(())
 }

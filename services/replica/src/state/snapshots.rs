@@ -134,6 +134,22 @@ impl Snapshots {
         Ok(made)
     }
 
+    /// Deletes a snapshot that may be older than this slot. A running transfer still ends.
+    pub(crate) async fn discard_before(&self, slot: Slot) {
+        let mut latest = self.0.latest.lock().await;
+        latest
+            .snapshot
+            .take_if(|snapshot| snapshot.manifest().applied.slot < slot);
+        if latest.snapshot.is_some() {
+            return;
+        }
+        let directory = self.0.directory.clone();
+        let removed = tokio::task::spawn_blocking(move || snapshot::discard(&directory)).await;
+        if let Ok(Err(error)) = removed {
+            tracing::warn!(%error, "cannot delete a snapshot with deleted texts");
+        }
+    }
+
     /// Deletes the snapshot when the log no longer holds the rows that follow it, or when the disk
     /// is nearly full. A snapshot that is being sent stays.
     pub(crate) async fn sweep(&self) {

@@ -60,8 +60,8 @@ impl Wal {
         Ok(())
     }
 
-    /// Copies the WAL of earlier processes into log.db and truncates it. After that the WAL holds
-    /// transactions of this process only, which `recovery/preflight.rs` relies on.
+    /// Copies the WAL into log.db and truncates it. After that it holds no compacted row, and no
+    /// transaction of an earlier process, which `recovery/preflight.rs` relies on.
     pub(crate) fn truncate_wal(&self) -> Result<(), Error> {
         let connection = self.connection()?;
         checkpoint(connection, self.path(), "PRAGMA wal_checkpoint(TRUNCATE)").map(drop)

@@ -189,6 +189,8 @@ fn configure(connection: &Connection, path: &Path) -> Result<(), Error> {
         // A failing disk must come as an error, not as SIGBUS.
         ("mmap_size", "0"),
         ("cell_size_check", "1"),
+        // Compacted rows hold the texts of deleted messages, and must not stay in free pages.
+        ("secure_delete", "1"),
         // The writer makes checkpoints between commits: see checkpoint.rs.
         ("wal_autocheckpoint", "0"),
     ] {

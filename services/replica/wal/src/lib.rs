@@ -63,5 +63,5 @@ pub use crate::recovery::replay::Replay;
 pub use crate::recovery::restore::{AppliedState, Recovery};
 pub use crate::recovery::scrub::{ScrubReply, ScrubReport};
 pub use crate::space::{Space, SpaceWatch};
-pub use crate::writer::{Completion, Handle, ReadReply, Writer};
+pub use crate::writer::{Completion, Handle, ReadReply, WipeReply, Writer};
 pub use paxos::ids::DiskSeq;

@@ -56,6 +56,9 @@ pub enum Completion {
 /// Receives the rows of a read, on the writer's thread. Not called if the writer stops first.
 pub type ReadReply = Box<dyn FnOnce(Result<Vec<Entry>, Error>) + Send>;
 
+/// Called on the writer's thread when a wipe is complete. Not called if the writer stops first.
+pub type WipeReply = Box<dyn FnOnce() + Send>;
+
 type Report = Box<dyn Fn(Completion) + Send>;
 
 enum Request {
@@ -65,6 +68,7 @@ enum Request {
     },
     Read(Read),
     Scrub(Scrub),
+    Wipe(Slot, WipeReply),
     RememberPeers(Peers),
     Stop,
 }
@@ -126,6 +130,12 @@ impl Handle {
     /// compacting up to the damaged row is enough.
     pub fn scrub(&self, from: Slot, slots: u64, reply: ScrubReply) -> Result<(), Error> {
         self.send(Request::Scrub(Scrub::new(from, slots, reply)))
+    }
+
+    /// Removes all traces of the rows up to this slot from the files, as soon as those rows are
+    /// compacted and deleted. Replaces an earlier request that still waits.
+    pub fn wipe(&self, up_to: Slot, reply: WipeReply) -> Result<(), Error> {
+        self.send(Request::Wipe(up_to, reply))
     }
 
     /// Replaces the cached addresses of the other replicas. Returns before they are durable.
@@ -199,6 +209,7 @@ impl Wal {
             report,
             reads: VecDeque::new(),
             scrub: None,
+            wipe: None,
             last_seq: PersistSeq(0),
             marked: true,
             sweeping: false,
@@ -262,6 +273,8 @@ struct Task {
     reads: VecDeque<Read>,
     /// The running scrub.
     scrub: Option<Scrub>,
+    /// The wipe that waits for its rows to be deleted.
+    wipe: Option<(Slot, WipeReply)>,
     last_seq: PersistSeq,
     /// Whether the last commit is a marker: see [`Wal::commit_marker`].
     marked: bool,
@@ -312,6 +325,14 @@ impl Task {
                 }
                 Queue::Closed if self.reads.is_empty() => return Ok(()),
                 Queue::Closed => {}
+            }
+            let (compacted_to, is_swept) = (self.wal.compacted_to(), !self.wal.has_garbage());
+            if let Some((_, reply)) = self
+                .wipe
+                .take_if(|(slot, _)| is_swept && *slot <= compacted_to)
+            {
+                self.wal.truncate_wal()?;
+                reply();
             }
         }
     }
@@ -393,6 +414,7 @@ impl Task {
             Request::Read(read) => (read.reply)(Err(Error::Busy)),
             Request::Scrub(scrub) if self.scrub.is_none() => self.scrub = Some(scrub),
             Request::Scrub(scrub) => (scrub.reply)(Err(Error::Busy)),
+            Request::Wipe(up_to, reply) => self.wipe = Some((up_to, reply)),
             Request::RememberPeers(peers) => group.peers = Some(peers),
             Request::Stop => {}
         }

@@ -6,6 +6,7 @@
 
 mod audit_log;
 mod bots;
+mod deleted_text;
 mod incoming_webhooks;
 mod mail;
 mod outgoing_webhooks;

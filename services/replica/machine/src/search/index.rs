@@ -14,7 +14,7 @@ use crate::search::words::indexed;
 use crate::storage::durable::{self, with_suffix};
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::event_rows;
-use crate::storage::schema;
+use crate::storage::{checkpoint, schema};
 use crate::{Error, limits};
 
 /// `PRAGMA user_version` of `search.db`. An index with another version is rebuilt.
@@ -175,6 +175,11 @@ impl Index {
     /// index again.
     pub fn catch_up(&mut self) -> Result<Progress, Error> {
         self.batch().map_err(|error| failed(error, &self.path))
+    }
+
+    /// Empties the WAL, so that no deleted word stays there. Returns `false` if a search prevents that.
+    pub fn truncate_wal(&mut self) -> Result<bool, Error> {
+        checkpoint::truncate(&self.connection).map_err(|error| failed(error.into(), &self.path))
     }
 
     fn batch(&mut self) -> Result<Progress, StorageError> {

@@ -1,11 +1,12 @@
 //! Checkpoints and syncs of the write-ahead log (WAL).
 
 use std::path::Path;
+use std::time::Duration;
 
 use rusqlite::Connection;
 
-use crate::Error;
 use crate::storage::durable::{sync_file, with_suffix};
+use crate::{Error, limits};
 
 /// Copies as much as possible without waiting for other connections.
 const PASSIVE: &str = "PRAGMA wal_checkpoint(PASSIVE)";
@@ -29,6 +30,17 @@ pub(crate) fn count_frames(connection: &Connection, path: &Path) -> Result<Frame
 /// Copies frames into the database file, and syncs it.
 pub(crate) fn checkpoint(connection: &Connection, path: &Path) -> Result<Frames, Error> {
     run(connection, path, PASSIVE)
+}
+
+/// Copies all frames into the database file, syncs it, and empties the WAL, whose old frames hold rows
+/// that were changed since. Returns `false` at once if another connection uses the WAL.
+pub(crate) fn truncate(connection: &Connection) -> rusqlite::Result<bool> {
+    connection.busy_timeout(Duration::ZERO)?;
+    let is_busy = connection.query_row("PRAGMA main.wal_checkpoint(TRUNCATE)", [], |row| {
+        row.get::<_, bool>(0)
+    });
+    connection.busy_timeout(Duration::from_millis(limits::BUSY_TIMEOUT_MS))?;
+    Ok(!is_busy?)
 }
 
 fn run(connection: &Connection, path: &Path, pragma: &'static str) -> Result<Frames, Error> {

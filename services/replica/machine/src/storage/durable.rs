@@ -96,7 +96,7 @@ pub(crate) fn read_checked(path: &Path) -> Result<Option<Vec<u8>>, Error> {
         Err(source) => return Err(Error::io("open", path, source)),
     };
     let mut bytes = Vec::new();
-    file.take(limits::MANIFEST_BYTES_MAX)
+    file.take(limits::CHECKED_FILE_BYTES_MAX)
         .read_to_end(&mut bytes)
         .map_err(|source| Error::io("read", path, source))?;
     let Some((crc, content)) = bytes.split_first_chunk::<4>() else {
