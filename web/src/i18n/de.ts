@@ -214,6 +214,7 @@ export const de: Words = {
       "Kopier sie jetzt, sie wird nicht noch einmal angezeigt. Wer sie hat, kann in den Raum schreiben.",
     markdown: "Programme für Mattermost brauchen /markdown am Ende.",
     inRoom: (room, by) => (room === "" ? `in einem privaten Raum, von ${by}` : `in #${room}, von ${by}`),
+    suspended: "Ausgesetzt: Der Bot oder die Person, die ihn angelegt hat, hat keinen Zugriff mehr.",
     remove: "Löschen",
     removeOne: (name) => `${name} löschen`,
     removeWarning: "Das wirkt sofort. Die Nachrichten bleiben.",

@@ -211,6 +211,7 @@ export const en = {
     secret: "Copy it now, it won't be shown again. Anyone who has it can post into the room.",
     markdown: "Programs made for Mattermost need /markdown at its end.",
     inRoom: (room: string, by: string) => (room === "" ? `in a private room, by ${by}` : `in #${room}, by ${by}`),
+    suspended: "Suspended: its creator or its bot has lost access.",
     remove: "Delete",
     removeOne: (name: string) => `Delete ${name}`,
     removeWarning: "It stops working at once. The messages stay.",

@@ -8,7 +8,7 @@
 //! Must hold: a right is checked when it is used, not when it was granted. For example, an admin
 //! creates an invitation to a private room and is then removed from that room. The invitation must
 //! stop working, or the admin could return with it under another name
-//! (`Context::may_still_invite`).
+//! (`Context::may_still_invite`). [`programs`] has the same rule for webhooks.
 //!
 //! Gateways do not link this crate. They check two permissions by role alone: who may stop replicas
 //! in a demo (as [`Allowed::Admins`]), and who sees the presence of everyone (as
@@ -16,6 +16,8 @@
 //!
 //! Tests: tests/suite/commands/permissions.rs repeats the table by hand and compares each cell with
 //! the state machine. docs/protocol.md has it for client authors.
+
+pub(crate) mod programs;
 
 use proto::v1::command::Body;
 use rusqlite::{Connection, OptionalExtension as _, params};

@@ -160,6 +160,8 @@ command_refusals! {
         "words: must be at most {} words of {} characters",
         limits::TRIGGER_WORDS_MAX, limits::TRIGGER_WORD_CHARS_MAX;
     DeliveryClaimed = 75, Forbidden, "another gateway sends these messages";
+    ProgramAccount = 76, Forbidden,
+        "this account belongs to a program: it keeps its role, and has no password, further tokens or notifications";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -220,7 +222,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=75).collect();
+        let expected: Vec<u64> = (1..=76).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -229,7 +231,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 76] {
+        for unknown in [0, 77] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

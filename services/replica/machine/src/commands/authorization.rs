@@ -3,6 +3,7 @@
 use crate::context::Context;
 use crate::error::{CommandError, StorageError};
 use crate::ids::{RoomId, UserId};
+use crate::permissions::programs::is_program;
 use crate::permissions::{Allowed, Exclusion, can_see_room, share_a_room};
 use crate::refusal::CommandRefusal;
 use crate::room_kind;
@@ -33,6 +34,14 @@ impl Context<'_> {
             return Ok(());
         }
         Err(CommandRefusal::RoleTooLow.into())
+    }
+
+    /// Refuses an account that was made for a program.
+    pub(crate) fn require_no_program(&self, user: UserId) -> Result<(), CommandError> {
+        if self.rules.include_version_12() && is_program(self.connection, user)? {
+            return Err(CommandRefusal::ProgramAccount.into());
+        }
+        Ok(())
     }
 
     /// The room that a command names, if it exists for the author and the command is possible

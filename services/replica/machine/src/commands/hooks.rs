@@ -77,19 +77,34 @@ impl Context<'_> {
         command: DeleteHook,
     ) -> Result<Answer, CommandError> {
         self.require_role(author, None)?;
-        let mut deleted = 0;
+        let (user, active) = (command.hook, false);
+        let exists = self
+            .connection
+            .prepare_cached(
+                "SELECT 1 FROM hooks WHERE user = ?1
+                 UNION ALL SELECT 1 FROM outgoing_hooks WHERE user = ?1",
+            )?
+            .exists([to_sql(user)])?;
+        if !exists {
+            return Ok(Answer::done());
+        }
+        // The deactivation is refused if older rules let the bot become an admin or an owner, and
+        // a refused command must not have deleted anything.
+        let deactivates_first = self.rules.include_version_12();
+        if deactivates_first {
+            self.set_active(author, &SetActive { user, active })?;
+        }
         for query in [
             "DELETE FROM hooks WHERE user = ?1",
             "DELETE FROM outgoing_hooks WHERE user = ?1",
         ] {
             let mut statement = self.connection.prepare_cached(query)?;
-            deleted += statement.execute([to_sql(command.hook)])?;
+            statement.execute([to_sql(user)])?;
         }
-        if deleted > 0 {
-            let (user, active) = (command.hook, false);
+        if !deactivates_first {
             self.set_active(author, &SetActive { user, active })?;
-            self.record(author, AuditAction::HookDeleted, audit::about(UserId(user)))?;
         }
+        self.record(author, AuditAction::HookDeleted, audit::about(UserId(user)))?;
         Ok(Answer::done())
     }
 }

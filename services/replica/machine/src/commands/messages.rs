@@ -141,9 +141,12 @@ impl Context<'_> {
             return Ok(Answer::room_changed(target.room));
         }
         let event = self.next_event_id()?;
-        let mentioned = self
+        let mut mentioned = self
             .mentionable(author, event)?
             .find(&command.body, author)?;
+        if !self.may_call_room_in_edit(&target)? {
+            mentioned.retain(|user| *user != WHOLE_ROOM);
+        }
         mentions::delete(self.connection, target.room, target.seq)?;
         mentions::store(self.connection, target.room, target.seq, &mentioned)?;
         let edited = EditedEvent {
@@ -154,6 +157,20 @@ impl Context<'_> {
         let rev = self.emit_room_event(target.room, author, room_event::Kind::Edited(edited))?;
         self.update_state(&target, rev, "edit_seq = excluded.rev", Some(rev), None)?;
         Ok(Answer::room_changed(target.room))
+    }
+
+    /// A bot's `@room` counts in an edit only if it counts in the text before.
+    fn may_call_room_in_edit(&mut self, target: &Target) -> Result<bool, CommandError> {
+        let is_bot = self.known_account(target.author)?.role == Role::Bot;
+        if !is_bot || !self.rules.include_version_12() {
+            return Ok(true);
+        }
+        let key = [WHOLE_ROOM, target.room.0, target.seq.0].map(to_sql);
+        let calls_room = self
+            .connection
+            .prepare_cached("SELECT 1 FROM mentions WHERE user = ?1 AND room = ?2 AND seq = ?3")?
+            .exists(key)?;
+        Ok(calls_room)
     }
 
     pub(crate) fn delete_message(

@@ -66,6 +66,7 @@ impl Context<'_> {
         if !ends && !is_valid {
             return Err(CommandRefusal::PushInvalid.into());
         }
+        self.require_no_program(author)?;
         // Also those of ended sessions.
         self.connection
             .prepare_cached(

@@ -10,8 +10,9 @@ use rusqlite::{OptionalExtension as _, params};
 use crate::commands::audit;
 use crate::commands::notifications::require_gateway;
 use crate::context::{Answer, Context};
-use crate::error::CommandError;
+use crate::error::{CommandError, StorageError};
 use crate::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED};
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
 use crate::{limits, names};
@@ -39,7 +40,7 @@ impl Context<'_> {
         if hooks >= limits::OUTGOING_HOOKS_MAX {
             return Err(CommandRefusal::TooManyHooks.into());
         }
-        if namesakes > 0 {
+        if namesakes > 0 && !self.delete_command_of_deactivated_bot(&command.command)? {
             return Err(CommandRefusal::SlashCommandTaken.into());
         }
         let user = self.insert_account(&name, Role::Bot)?;
@@ -78,6 +79,46 @@ impl Context<'_> {
             name: name.text,
         };
         Ok(outcome::Result::AccountCreated(created).into())
+    }
+
+    /// Frees the name of a slash command that cannot be used. Returns whether there was one.
+    fn delete_command_of_deactivated_bot(&self, command: &str) -> rusqlite::Result<bool> {
+        if !self.rules.include_version_12() {
+            return Ok(false);
+        }
+        let deleted = self
+            .connection
+            .prepare_cached(
+                "DELETE FROM outgoing_hooks WHERE command = ?1 AND EXISTS (SELECT 1 FROM accounts a
+                   WHERE a.id = outgoing_hooks.user AND a.deactivated_slot <> 0)",
+            )?
+            .execute([command])?;
+        Ok(deleted > 0)
+    }
+
+    /// Gives up the messages that suspended webhooks have missed. A command calls this before it
+    /// grants a right that may end a suspension, or the program would then receive all that was
+    /// written while it was not in the room.
+    pub(crate) fn skip_messages_of_suspended_hooks(&mut self) -> Result<(), StorageError> {
+        if !self.rules.include_version_12() {
+            return Ok(());
+        }
+        let suspended: Vec<(i64, i64)> = self
+            .connection
+            .prepare_cached(&format!(
+                "SELECT h.user, h.room FROM outgoing_hooks h
+                 WHERE h.room <> 0 AND NOT ({BOT_IS_ENTITLED} AND {CREATOR_IS_ENTITLED})"
+            ))?
+            .query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?
+            .collect::<rusqlite::Result<_>>()?;
+        for (hook, room) in suspended {
+            let room = RoomId(from_sql(room));
+            let head = self.cache.room_mut(self.connection, room)?.head;
+            self.connection
+                .prepare_cached("UPDATE outgoing_hooks SET done = ?2 WHERE user = ?1")?
+                .execute([hook, to_sql(head)])?;
+        }
+        Ok(())
     }
 
     pub(crate) fn claim_delivery(

@@ -29,6 +29,7 @@ impl Context<'_> {
             return Err(CommandRefusal::NoSuchPerson.into());
         }
         if !self.cache.is_member(self.connection, room, user)? {
+            self.skip_messages_of_suspended_hooks()?;
             let added = AddedEvent { by: author.0 };
             self.insert_membership(room, user, Some(room_event::Kind::Added(added)))?;
         }

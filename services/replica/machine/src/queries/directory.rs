@@ -1,11 +1,12 @@
 //! Accounts: their profiles, credentials and sessions, and the invitations of the workspace.
 
 use proto::v1::{InvitationInfo, PersonInfo, Profile, SignUpMode, Status};
-use rusqlite::{OptionalExtension as _, Row, params};
+use rusqlite::{Connection, OptionalExtension as _, Row, params};
 
 use crate::commands::accounts::settings;
 use crate::error::StorageError;
 use crate::ids::{UserId, from_sql, to_sql};
+use crate::permissions::programs::is_program;
 use crate::permissions::{Read, known_accounts, reader_role};
 use crate::queries::reader::{Reader, View};
 use crate::roles::Role;
@@ -92,6 +93,24 @@ pub(crate) fn profile_of(row: &Row<'_>, first: usize) -> Result<Profile, Storage
     })
 }
 
+/// Whether a stored session counts. A program has only the token that it was created with.
+fn is_valid_session(
+    connection: &Connection,
+    user: UserId,
+    token_hash: &[u8],
+) -> rusqlite::Result<bool> {
+    if !is_program(connection, user)? {
+        return Ok(true);
+    }
+    connection
+        .prepare_cached(
+            "SELECT 1 FROM sessions s CROSS JOIN tokens t ON t.token_hash = s.token_hash
+             CROSS JOIN accounts a ON a.id = s.user
+             WHERE s.token_hash = ?1 AND s.created_slot = a.created_slot",
+        )?
+        .exists([token_hash])
+}
+
 impl Reader {
     /// Finds a session by the SHA-256 of its token. `None` if it does not exist or was revoked.
     pub fn session(&mut self, token_hash: &[u8]) -> Result<View<Option<SessionUser>>, Error> {
@@ -106,8 +125,12 @@ impl Reader {
             let Some(row) = found.next()? else {
                 return Ok(None);
             };
+            let user = UserId(from_sql(row.get(0)?));
+            if !is_valid_session(connection, user, token_hash)? {
+                return Ok(None);
+            }
             Ok(Some(SessionUser {
-                user: UserId(from_sql(row.get(0)?)),
+                user,
                 name: row.get(1)?,
                 profile: profile_of(row, 2)?,
                 scope: row.get(8)?,
@@ -116,7 +139,7 @@ impl Reader {
         })
     }
 
-    /// `None` if the account does not exist or is deactivated.
+    /// `None` if the account does not exist, is deactivated, or was made for a program.
     pub fn credentials(&mut self, key: &AccountKey) -> Result<View<Option<Credentials>>, Error> {
         let columns = "SELECT a.id, a.name, a.password, a.password_slot
              FROM accounts a
@@ -130,7 +153,7 @@ impl Reader {
             })
         };
         self.read(|connection| {
-            let found = match key {
+            let found: Option<Credentials> = match key {
                 AccountKey::Name(name) => connection
                     .prepare_cached(&format!(
                         "{columns} AND a.name_folded IN (?1, ?2) ORDER BY a.name_folded = ?1 DESC"
@@ -142,7 +165,10 @@ impl Reader {
                     .query_row([to_sql(user.0)], credentials)
                     .optional()?,
             };
-            Ok(found)
+            match found {
+                Some(found) if is_program(connection, found.user)? => Ok(None),
+                found => Ok(found),
+            }
         })
     }
 
@@ -152,7 +178,7 @@ impl Reader {
             if reader_role(connection, user, Read::Own)?.is_none() {
                 return Ok(Vec::new());
             }
-            let sessions = connection
+            let stored: Vec<SessionInfo> = connection
                 .prepare_cached(
                     "SELECT s.token_hash, s.created_ms, s.device, ifnull(t.scope, 0),
                             ifnull(t.until_ms, 0), ifnull(u.used_ms, 0)
@@ -171,6 +197,12 @@ impl Reader {
                     })
                 })?
                 .collect::<rusqlite::Result<_>>()?;
+            let mut sessions = Vec::new();
+            for session in stored {
+                if is_valid_session(connection, user, &session.token_hash)? {
+                    sessions.push(session);
+                }
+            }
             Ok(sessions)
         })
     }

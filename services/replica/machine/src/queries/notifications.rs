@@ -29,7 +29,9 @@ use crate::commands::notifications::room_settings;
 use crate::error::StorageError;
 use crate::fold::fold_for_search;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::permissions::programs::is_program;
 use crate::queries::reader::{Reader, View};
+use crate::storage::event_kind::user_event_kind;
 use crate::storage::lookup;
 use crate::{Error, limits, room_kind};
 
@@ -56,6 +58,8 @@ pub struct PreferencesOf {
     pub subscribed: Vec<Vec<u8>>,
     /// For mails about unread messages; empty for none.
     pub mail_address: String,
+    /// Grows with each change of the profile, the password or the mail address.
+    pub profile_version: u64,
 }
 
 struct Message {
@@ -75,14 +79,38 @@ impl Reader {
                 return Ok(None);
             };
             page.through = if after == 0 { page.done } else { after };
-            let messages = messages_after(connection, page.through)?;
+            let limit = limits::NOTIFICATION_EVENTS_MAX as i64;
+            let messages = messages_after(connection, page.through, limit)?;
             for message in messages {
                 page.through = from_sql(message.eid);
                 if let Some(message) = message.message {
-                    page.notifications.extend(of_message(connection, &message)?);
+                    let notifications = of_message(connection, &message, None)?;
+                    page.notifications.extend(notifications);
                 }
                 if page.notifications.len() >= limits::NOTIFICATIONS_LISTED_MAX {
                     break;
+                }
+            }
+            Ok(Some(page))
+        })
+    }
+
+    /// As [`Self::notifications`], for one user and only the first event after `after`: whether a
+    /// notification that has waited is still due.
+    pub fn notification_of(
+        &mut self,
+        user: UserId,
+        after: u64,
+    ) -> Result<View<Option<NotificationPage>>, Error> {
+        self.read(|connection| {
+            let Some(mut page) = sender(connection)? else {
+                return Ok(None);
+            };
+            page.through = after;
+            if let Some(first) = messages_after(connection, after, 1)?.pop() {
+                page.through = from_sql(first.eid);
+                if let Some(message) = first.message {
+                    page.notifications = of_message(connection, &message, Some(user))?;
                 }
             }
             Ok(Some(page))
@@ -107,9 +135,23 @@ impl Reader {
                     .pop()
                     .unwrap_or_default()
                     .address,
+                profile_version: profile_version(connection, user)?,
             })
         })
     }
+}
+
+/// The id of the user's latest `ProfileChanged`; 0 if there is none.
+fn profile_version(connection: &Connection, user: UserId) -> rusqlite::Result<u64> {
+    let event: Option<i64> = connection
+        .prepare_cached(
+            "SELECT eid FROM latest_user_events WHERE user = ?1 AND kind = ?2 AND room = 0",
+        )?
+        .query_row([to_sql(user.0), user_event_kind::PROFILE_CHANGED], |row| {
+            row.get(0)
+        })
+        .optional()?;
+    Ok(event.map_or(0, from_sql))
 }
 
 fn sender(connection: &Connection) -> rusqlite::Result<Option<NotificationPage>> {
@@ -137,33 +179,36 @@ struct Examined {
     message: Option<Message>,
 }
 
-fn messages_after(connection: &Connection, after: u64) -> rusqlite::Result<Vec<Examined>> {
+fn messages_after(
+    connection: &Connection,
+    after: u64,
+    limit: i64,
+) -> rusqlite::Result<Vec<Examined>> {
     connection
         .prepare_cached(
             "SELECT eid, room, seq, author, reply_to, kind = 1 AND deleted = 0 FROM events
              WHERE eid > ?1 ORDER BY eid LIMIT ?2",
         )?
-        .query_map(
-            params![to_sql(after), limits::NOTIFICATION_EVENTS_MAX as i64],
-            |row| {
-                let eid = row.get(0)?;
-                let message = Message {
-                    eid,
-                    room: RoomId(from_sql(row.get(1)?)),
-                    seq: Seq(from_sql(row.get(2)?)),
-                    author: UserId(from_sql(row.get(3)?)),
-                    reply_to: row.get(4)?,
-                };
-                let message = row.get::<_, bool>(5)?.then_some(message);
-                Ok(Examined { eid, message })
-            },
-        )?
+        .query_map(params![to_sql(after), limit], |row| {
+            let eid = row.get(0)?;
+            let message = Message {
+                eid,
+                room: RoomId(from_sql(row.get(1)?)),
+                seq: Seq(from_sql(row.get(2)?)),
+                author: UserId(from_sql(row.get(3)?)),
+                reply_to: row.get(4)?,
+            };
+            let message = row.get::<_, bool>(5)?.then_some(message);
+            Ok(Examined { eid, message })
+        })?
         .collect()
 }
 
+/// `only`: the one user in question; `None` for all.
 fn of_message(
     connection: &Connection,
     message: &Message,
+    only: Option<UserId>,
 ) -> Result<Vec<Notification>, StorageError> {
     let room = to_sql(message.room.0);
     let (kind, name): (i64, String) = connection
@@ -179,6 +224,7 @@ fn of_message(
             reasons.entry(user).or_insert(Reason::Keyword);
         }
     }
+    reasons.retain(|user, _| only.is_none_or(|only| only == *user));
     if reasons.is_empty() {
         return Ok(Vec::new());
     }
@@ -303,13 +349,16 @@ fn preferences(
         .map_err(|error| StorageError::Damaged(format!("notification preferences: {error}")))
 }
 
-/// Those of sessions that have not ended.
+/// Those of sessions that have not ended, and of access tokens that had not expired at the last entry
+/// of the log. A time above `i64::MAX` is stored as a negative number.
 fn subscriptions(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<PushSubscription>> {
-    connection
+    let subscriptions: Vec<PushSubscription> = connection
         .prepare_cached(
-            "SELECT p.token_hash, p.endpoint, p.p256dh, p.auth
+            "SELECT p.token_hash, p.endpoint, p.p256dh, p.auth, ifnull(t.until_ms, 0)
              FROM push_subscriptions p CROSS JOIN sessions s ON s.token_hash = p.token_hash
-             WHERE p.user = ?1 AND s.user = ?1",
+             LEFT JOIN tokens t ON t.token_hash = p.token_hash
+             WHERE p.user = ?1 AND s.user = ?1
+               AND ifnull(t.until_ms, 0) NOT BETWEEN 1 AND (SELECT timestamp FROM applied WHERE id = 1)",
         )?
         .query_map([to_sql(user.0)], |row| {
             Ok(PushSubscription {
@@ -317,9 +366,14 @@ fn subscriptions(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<
                 endpoint: row.get(1)?,
                 p256dh: row.get(2)?,
                 auth: row.get(3)?,
+                until_ms: from_sql(row.get(4)?),
             })
         })?
-        .collect()
+        .collect::<rusqlite::Result<_>>()?;
+    if !subscriptions.is_empty() && is_program(connection, user)? {
+        return Ok(Vec::new());
+    }
+    Ok(subscriptions)
 }
 
 /// Whether the user is in the room and has not read the message.

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use rusqlite::Connection;
 
 use crate::Machine;
+use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED};
 use crate::permissions::{ACCOUNTS_OF_SHARED_ROOMS, ALL_ACCOUNTS};
 use crate::queries::directory::PROFILE_COLUMNS;
 use crate::search::Index;
@@ -44,6 +45,8 @@ const SMALL_TABLES: [&str; 10] = [
 /// Values for placeholders in statements: file, placeholder, values.
 const PLACEHOLDERS: &[(&str, &str, &[&str])] = &[
     ("", "{PROFILE_COLUMNS}", &[PROFILE_COLUMNS]),
+    ("", "{BOT_IS_ENTITLED}", &[BOT_IS_ENTITLED]),
+    ("", "{CREATOR_IS_ENTITLED}", &[CREATOR_IS_ENTITLED]),
     ("", "{comma}{set}", &["", ", pinned_seq = NULL"]),
     (
         "",

@@ -11,10 +11,13 @@ pub(super) async fn list(
     request: &pb::ListNotificationsRequest,
 ) -> Result<pb::ListNotificationsResponse, RpcError> {
     let member = shared.serving(request.shard)?;
-    let after = request.after;
+    let (after, user) = (request.after, request.user);
     let found = member
         .reads
-        .read(request.min_slot, move |reader| reader.notifications(after))
+        .read(request.min_slot, move |reader| match user {
+            0 => reader.notifications(after),
+            user => reader.notification_of(UserId(user), after),
+        })
         .await?;
     let page = found.value.ok_or(RpcError::NotFound("subscription"))?;
     Ok(pb::ListNotificationsResponse {
@@ -58,5 +61,6 @@ pub(super) async fn preferences(
         private_key: found.value.private_key,
         subscribed: found.value.subscribed,
         mail_address: found.value.mail_address,
+        profile_version: found.value.profile_version,
     })
 }

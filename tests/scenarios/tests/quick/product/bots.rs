@@ -10,7 +10,7 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::process::Command;
 
 use super::support::chat::Chat;
-use super::support::user::{NO_BODY, assert_fields, column, secret};
+use super::support::user::{NO_BODY, PASSWORD, assert_fields, column, secret};
 use super::support::wait::TIMEOUT;
 
 /// Runs `chatterbox send` with a text on its standard input, and returns its exit status.
@@ -83,5 +83,28 @@ async fn sends_from_a_script_and_reports_a_refusal_in_the_exit_status() -> Resul
     let messages = chat.owner.messages(GENERAL).await?;
     assert_eq!(column(&messages, "body"), json!(["v7 is out"]));
     assert_eq!(column(&messages, "shown_name"), json!(["Deploy"]));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn lets_no_admin_become_a_bot() -> Result<()> {
+    let chat = Chat::start().await?;
+    let owner = &chat.owner;
+    let bot = chat.bot("Deploy").await?;
+    let hook = json!({"name": "Alerts", "room": GENERAL, "secret": secret()});
+    let hook = owner.expect(201, "POST hooks", hook).await?;
+    let hook = hook["id"].as_u64().context("an id")?;
+    for (id, name) in [(bot.id, "Deploy"), (hook, "Alerts")] {
+        let reset = format!("POST people/{id}/password");
+        let password = json!({"password": PASSWORD});
+        owner.expect(403, &reset, password).await?;
+        let promote = format!("PATCH people/{id}");
+        let role = json!({"role": "member"});
+        owner.expect(403, &promote, role).await?;
+        let sign_in = json!({"name": name, "password": PASSWORD});
+        let refused = owner.call("POST sign-in", sign_in).await?.1;
+        assert_eq!(refused["error"]["code"], "wrong_credentials", "{refused}");
+    }
+    assert_eq!(bot.get("me").await?["user"]["role"], "bot");
     Ok(())
 }

@@ -140,3 +140,24 @@ async fn loses_no_message_in_a_crash_and_posts_one_answer_to_a_repeated_one() ->
     assert_eq!(chat.owner.texts(GENERAL).await?, expected);
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn sends_nothing_that_was_written_while_the_bot_was_not_in_the_room() -> Result<()> {
+    let chat = Chat::start().await?;
+    let owner = &chat.owner;
+    let mut program = register(&chat, "CI").await?;
+    let mut witness = register(&chat, "Witness").await?;
+    let bot = program.id;
+    let membership = |change: &str| json!({"t": change, "room": GENERAL, "user": bot});
+
+    owner.over_socket(membership("remove")).await?;
+    owner.post(GENERAL, "without CI").await?;
+    witness.expect(&chat, "without CI").await?;
+    let list = owner.get("outgoing-hooks").await?;
+    assert_eq!(column(&list["hooks"], "suspended"), json!([null, true]));
+
+    owner.over_socket(membership("invite")).await?;
+    owner.post(GENERAL, "with CI").await?;
+    program.expect(&chat, "with CI").await?;
+    Ok(())
+}

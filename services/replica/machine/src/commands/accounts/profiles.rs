@@ -17,6 +17,7 @@ use crate::commands::messages::require_emoji;
 use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
 use crate::ids::{UserId, to_sql};
+use crate::permissions::programs::{is_program, joined_at_sign_up};
 use crate::refusal::CommandRefusal;
 use crate::roles::{Role, active_owners};
 use crate::{limits, names};
@@ -33,6 +34,7 @@ impl Context<'_> {
             return Err(CommandRefusal::PasswordInvalid.into());
         }
         require_password(&command.password)?;
+        self.require_no_program(author)?;
         if self.known_account(author)?.password_slot != command.password_slot {
             return Err(CommandRefusal::PasswordChanged.into());
         }
@@ -43,7 +45,7 @@ impl Context<'_> {
         Ok(Answer::done())
     }
 
-    /// Sets a forgotten password of another account, and ends its sessions.
+    /// Sets a forgotten password of another account, and ends its sessions and its mails.
     pub(crate) fn reset_password(
         &mut self,
         author: UserId,
@@ -59,6 +61,11 @@ impl Context<'_> {
         // The author's own password can be changed only with the old one (`SetPassword`).
         if user == author || !actor.may_manage(self.other_account(user)?.role) {
             return Err(CommandRefusal::RoleTooLow.into());
+        }
+        self.require_no_program(user)?;
+        if self.rules.include_version_12() {
+            // The address may be that of an intruder who knew the old password.
+            self.delete_mail_address(user)?;
         }
         self.store_password(user, &command.password)?;
         self.end_sessions(user, &[])?;
@@ -122,6 +129,8 @@ impl Context<'_> {
             return Ok(Answer::done());
         }
         self.require_other_owner(user)?;
+        self.require_changeable_role(user, role)?;
+        self.skip_messages_of_suspended_hooks()?;
         self.connection
             .prepare_cached("UPDATE accounts SET role = ?2 WHERE id = ?1")?
             .execute(params![to_sql(user.0), role.number()])?;
@@ -153,7 +162,9 @@ impl Context<'_> {
         if was_active == command.active {
             return Ok(Answer::done());
         }
-        if !command.active {
+        if command.active {
+            self.skip_messages_of_suspended_hooks()?;
+        } else {
             self.require_other_owner(user)?;
         }
         let deactivated_slot = if command.active { 0 } else { self.slot.0 };
@@ -210,6 +221,22 @@ impl Context<'_> {
         Ok(())
     }
 
+    /// Refuses a role by which a program would become a user, or a user a program.
+    fn require_changeable_role(&self, user: UserId, role: Role) -> Result<(), CommandError> {
+        if role != Role::Bot {
+            return self.require_no_program(user);
+        }
+        // As a bot, a guest who signed up without a room could not be told from a program, and
+        // would never sign in again. The bot of a webhook can get its role back.
+        let locks_out = self.rules.include_version_12()
+            && !joined_at_sign_up(self.connection, user)?
+            && !is_program(self.connection, user)?;
+        match locks_out {
+            true => Err(CommandRefusal::RoleUnknown.into()),
+            false => Ok(()),
+        }
+    }
+
     /// Refuses to demote or deactivate the last active owner.
     fn require_other_owner(&mut self, user: UserId) -> Result<(), CommandError> {
         let account = self.known_account(user)?;
@@ -219,7 +246,7 @@ impl Context<'_> {
         Ok(())
     }
 
-    fn profile_changed(&mut self, user: UserId) -> Result<(), StorageError> {
+    pub(crate) fn profile_changed(&mut self, user: UserId) -> Result<(), StorageError> {
         self.emit_user_event(user, user_event::Kind::ProfileChanged(ProfileChanged {}))
     }
 }

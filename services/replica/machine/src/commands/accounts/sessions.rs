@@ -22,6 +22,7 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         require_token_hash(&command.token_hash)?;
         require_device(&command.device)?;
+        self.require_no_program(author)?;
         let account = self.known_account(author)?;
         if account.password_slot == 0 || account.password_slot != command.password_slot {
             return Err(CommandRefusal::PasswordChanged.into());

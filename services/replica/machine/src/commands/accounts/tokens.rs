@@ -29,6 +29,7 @@ impl Context<'_> {
         if command.scope() == TokenScope::Unspecified {
             return Err(CommandRefusal::TokenScopeMissing.into());
         }
+        self.require_no_program(author)?;
         let tokens: i64 = self
             .connection
             .prepare_cached(

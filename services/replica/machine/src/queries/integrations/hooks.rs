@@ -4,12 +4,14 @@ use proto::v1::Hook;
 use rusqlite::{Connection, OptionalExtension as _, Row, params};
 
 use crate::ids::{UserId, from_sql, to_sql};
+use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED};
 use crate::permissions::{Read, reader_role};
 use crate::queries::reader::{Reader, View};
 use crate::{Error, limits};
 
 impl Reader {
-    /// The webhook with this secret.
+    /// The webhook with this secret, unless it is suspended. Whether its bot is still in the room is
+    /// checked when it posts, so that the program learns this reason.
     pub fn hook(&mut self, secret_hash: &[u8]) -> Result<View<Option<Hook>>, Error> {
         self.read(|connection| Ok(hook(connection, secret_hash)?))
     }
@@ -28,25 +30,27 @@ impl Reader {
 
 fn hook(connection: &Connection, secret_hash: &[u8]) -> rusqlite::Result<Option<Hook>> {
     connection
-        .prepare_cached(
-            "SELECT h.user, a.name, h.room, r.name, h.calls_room, '', h.created_ms
+        .prepare_cached(&format!(
+            "SELECT h.user, a.name, h.room, r.name, h.calls_room, '', h.created_ms, 0
              FROM hooks h CROSS JOIN accounts a ON a.id = h.user CROSS JOIN rooms r ON r.id = h.room
-             WHERE h.secret_hash = ?1 AND a.deactivated_slot = 0",
-        )?
+             WHERE h.secret_hash = ?1 AND a.deactivated_slot = 0 AND a.role = 6
+               AND {CREATOR_IS_ENTITLED}"
+        ))?
         .query_row([secret_hash], from_row)
         .optional()
 }
 
 fn hooks(connection: &Connection, caller: UserId) -> rusqlite::Result<Vec<Hook>> {
     connection
-        .prepare_cached(
+        .prepare_cached(&format!(
             "SELECT h.user, a.name, iif(r.kind = 1 OR m.user IS NOT NULL, h.room, 0),
-                    iif(r.kind = 1 OR m.user IS NOT NULL, r.name, ''), h.calls_room, c.name, h.created_ms
+                    iif(r.kind = 1 OR m.user IS NOT NULL, r.name, ''), h.calls_room, c.name, h.created_ms,
+                    NOT ({BOT_IS_ENTITLED} AND {CREATOR_IS_ENTITLED})
              FROM hooks h CROSS JOIN accounts a ON a.id = h.user CROSS JOIN accounts c ON c.id = h.created_by
              CROSS JOIN rooms r ON r.id = h.room
              LEFT JOIN members m ON m.room = h.room AND m.user = ?1
-             ORDER BY h.user DESC LIMIT ?2",
-        )?
+             ORDER BY h.user DESC LIMIT ?2"
+        ))?
         .query_map(params![to_sql(caller.0), limits::HOOKS_MAX], from_row)?
         .collect()
 }
@@ -60,5 +64,6 @@ fn from_row(row: &Row<'_>) -> rusqlite::Result<Hook> {
         calls_room: row.get(4)?,
         created_by: row.get(5)?,
         created_ms: from_sql(row.get(6)?),
+        suspended: row.get(7)?,
     })
 }

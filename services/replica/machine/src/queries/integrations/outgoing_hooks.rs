@@ -4,13 +4,14 @@ use proto::v1::OutgoingHook;
 use rusqlite::{Connection, params};
 
 use crate::ids::{UserId, from_sql, to_sql};
+use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED};
 use crate::permissions::{Read, reader_role};
 use crate::queries::reader::{Caller, Reader, View};
 use crate::{Error, limits};
 
 impl Reader {
     /// All of them, the newest first. `None` if a user has no permission to see them. Only gateways receive the
-    /// secrets.
+    /// secrets, and only admins the suspended ones: a gateway uses every one that it receives.
     pub fn outgoing_hooks(
         &mut self,
         caller: Caller,
@@ -25,24 +26,27 @@ impl Reader {
                 }
                 Caller::User(_) => return Ok(None),
             };
-            Ok(Some(hooks(connection, user)?))
+            let mut hooks = hooks(connection, user)?;
+            hooks.retain(|hook| caller != Caller::Gateway || !hook.suspended);
+            Ok(Some(hooks))
         })
     }
 }
 
 fn hooks(connection: &Connection, caller: UserId) -> rusqlite::Result<Vec<OutgoingHook>> {
     connection
-        .prepare_cached(
+        .prepare_cached(&format!(
             "SELECT h.user, a.name, h.url, iif(?1 = 0, h.secret, ''), h.command, h.description,
                     iif(?1 = 0 OR r.kind = 1 OR m.user IS NOT NULL, h.room, 0),
                     iif(?1 = 0 OR r.kind = 1 OR m.user IS NOT NULL, ifnull(r.name, ''), ''),
-                    h.words, c.name, h.created_ms, h.done, ifnull(r.head, 0), h.sender, h.claimed_until_ms
+                    h.words, c.name, h.created_ms, h.done, ifnull(r.head, 0), h.sender, h.claimed_until_ms,
+                    NOT ({BOT_IS_ENTITLED} AND {CREATOR_IS_ENTITLED})
              FROM outgoing_hooks h CROSS JOIN accounts a ON a.id = h.user
              CROSS JOIN accounts c ON c.id = h.created_by
              LEFT JOIN rooms r ON r.id = h.room
              LEFT JOIN members m ON m.room = h.room AND m.user = ?1
-             WHERE a.deactivated_slot = 0 ORDER BY h.user DESC LIMIT ?2",
-        )?
+             ORDER BY h.user DESC LIMIT ?2"
+        ))?
         .query_map(params![to_sql(caller.0), limits::OUTGOING_HOOKS_MAX], |row| {
             let words: String = row.get(8)?;
             Ok(OutgoingHook {
@@ -61,6 +65,7 @@ fn hooks(connection: &Connection, caller: UserId) -> rusqlite::Result<Vec<Outgoi
                 head: from_sql(row.get(12)?),
                 sender: row.get(13)?,
                 claimed_until_ms: from_sql(row.get(14)?),
+                suspended: row.get(15)?,
             })
         })?
         .collect()

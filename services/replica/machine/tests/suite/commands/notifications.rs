@@ -7,11 +7,12 @@ mod room_settings;
 use machine::{NotificationPage, UserId, limits};
 use proto::v1::notification::Reason;
 use proto::v1::{
-    ChangeNotifications, ClaimMail, ClaimNotifications, NotificationLevel, NotificationPreferences,
-    OpenDirectRoom, RefusalCode, SetMailAddress, SetRoomWishes, StartPush, SubscribePush,
-    command::Body, outcome,
+    ChangeNotifications, ClaimMail, ClaimNotifications, CreateToken, MailAddress,
+    NotificationLevel, NotificationPreferences, OpenDirectRoom, RefusalCode, ResetPassword,
+    SetMailAddress, SetRoomWishes, StartPush, SubscribePush, TokenScope, command::Body, outcome,
 };
 
+use crate::support::workspace::PHC;
 use crate::support::{
     Fixture, command, create_room, delete, join, leave, mark_read, post, reply, revoke, sign_up,
     token,
@@ -225,6 +226,52 @@ fn ends_a_subscription() {
     assert_eq!(refused.code(), RefusalCode::BadRequest);
 }
 
+#[test]
+fn ends_a_subscription_when_its_token_expires() {
+    let mut fixture = people();
+    let now_ms = fixture.log.entries.last().unwrap().timestamp.0;
+    for (number, until_ms) in [(900, now_ms + 60_000), (901, u64::MAX)] {
+        let created = CreateToken {
+            token_hash: token(number),
+            scope: TokenScope::All.into(),
+            until_ms,
+            ..CreateToken::default()
+        };
+        do_as(&mut fixture, BEN, Body::CreateToken(created));
+        let subscription = subscribe(number, "https://push.example/2");
+        do_as(&mut fixture, BEN, subscription);
+    }
+    let ends = |fixture: &Fixture| {
+        let notification = page(fixture, 0).notifications.pop().unwrap();
+        let subscriptions = notification.subscriptions.iter();
+        let mut ends: Vec<u64> = subscriptions.map(|one| one.until_ms).collect();
+        ends.sort_unstable();
+        ends
+    };
+    posted(&mut fixture, ANN, GENERAL, "@Ben, in time");
+    assert_eq!(ends(&fixture), [0, now_ms + 60_000, u64::MAX]);
+    fixture.log.later_ms += 60_000;
+    posted(&mut fixture, ANN, GENERAL, "@Ben, too late");
+    assert_eq!(ends(&fixture), [0, u64::MAX]);
+}
+
+#[test]
+fn reads_one_notification_again_while_it_is_due() {
+    let mut fixture = people();
+    let seq = posted(&mut fixture, ANN, GENERAL, "@room one");
+    posted(&mut fixture, ANN, GENERAL, "@room two");
+    let first = page(&fixture, 0).notifications.remove(0);
+    let after = first.event - 1;
+    let again = |fixture: &Fixture| {
+        let mut reader = fixture.machine.reader().unwrap();
+        let found = reader.notification_of(UserId(BEN), after).unwrap();
+        found.value.unwrap().notifications
+    };
+    assert_eq!(again(&fixture), [first]);
+    fixture.fresh(|cid| delete(cid, ANN, GENERAL, seq));
+    assert!(again(&fixture).is_empty());
+}
+
 /// Two gateways never send the same notifications, unless one dies before it reports.
 #[test]
 fn gives_notifications_to_one_gateway() {
@@ -247,34 +294,82 @@ fn gives_notifications_to_one_gateway() {
     assert!(!is_done(&do_as(&mut fixture, 0, claim(1, newer, newer))));
 }
 
+/// Confirms an address of Ben, or removes it with an empty one.
+fn set_address(fixture: &mut Fixture, address: &str) {
+    let address = SetMailAddress {
+        address: address.to_owned(),
+        language: "de".to_owned(),
+    };
+    assert!(is_done(&do_as(fixture, BEN, Body::SetMailAddress(address))));
+}
+
+fn addresses(fixture: &Fixture) -> Vec<MailAddress> {
+    let mut reader = fixture.machine.reader().unwrap();
+    reader.mail_addresses().unwrap().value
+}
+
+/// Returns whether the claim for Ben's next mail was accepted.
+fn claim_mail(fixture: &mut Fixture, sent_ms: u64, unsent_since_ms: u64) -> bool {
+    let claim = ClaimMail {
+        user: BEN,
+        sent_ms,
+        unsent_since_ms,
+    };
+    is_done(&do_as(fixture, 0, Body::ClaimMail(claim)))
+}
+
 /// However many gateways see that a mail is due.
 #[test]
 fn gives_each_mail_to_one_gateway() {
     let mut fixture = people();
-    let address = SetMailAddress {
-        address: "ben@example.org".to_owned(),
-        language: "de".to_owned(),
-    };
-    assert!(is_done(&do_as(
-        &mut fixture,
-        BEN,
-        Body::SetMailAddress(address)
-    )));
-    let listed = |fixture: &Fixture| {
-        let mut reader = fixture.machine.reader().unwrap();
-        reader.mail_addresses().unwrap().value
-    };
-    let [found] = listed(&fixture).try_into().unwrap();
+    set_address(&mut fixture, "ben@example.org");
+    let found = addresses(&fixture).remove(0);
     assert_eq!(
         (found.user, found.address.as_str()),
         (BEN, "ben@example.org")
     );
-    let sent_ms = found.sent_ms;
-    let claim = Body::ClaimMail(ClaimMail { user: BEN, sent_ms });
-    assert!(is_done(&do_as(&mut fixture, 0, claim.clone())));
-    assert!(!is_done(&do_as(&mut fixture, 0, claim)));
-    assert!(listed(&fixture)[0].sent_ms > sent_ms);
-    let none = Body::SetMailAddress(SetMailAddress::default());
-    assert!(is_done(&do_as(&mut fixture, BEN, none)));
-    assert!(listed(&fixture).is_empty());
+    assert!(claim_mail(&mut fixture, found.sent_ms, 0));
+    assert!(!claim_mail(&mut fixture, found.sent_ms, 0));
+    assert!(addresses(&fixture)[0].sent_ms > found.sent_ms);
+    set_address(&mut fixture, "");
+    assert!(addresses(&fixture).is_empty());
+}
+
+#[test]
+fn counts_neither_a_confirmation_nor_a_failed_mail_as_sent() {
+    let mut fixture = people();
+    set_address(&mut fixture, "ben@example.org");
+    let confirmed_ms = fixture.log.entries.last().unwrap().timestamp.0;
+    let confirmed = addresses(&fixture).remove(0);
+    assert_eq!(confirmed.sent_ms, confirmed_ms);
+    assert!(confirmed.skips_pause);
+    assert!(claim_mail(&mut fixture, confirmed_ms, 0));
+    let claimed = addresses(&fixture).remove(0);
+    assert!(!claimed.skips_pause);
+    assert!(claim_mail(&mut fixture, claimed.sent_ms, confirmed_ms));
+    assert_eq!(addresses(&fixture), [confirmed]);
+    let repeated = claim_mail(&mut fixture, claimed.sent_ms, confirmed_ms);
+    assert!(!repeated);
+}
+
+/// A link that confirms an address is valid for one version of the profile.
+#[test]
+fn changes_the_profile_version_with_the_address_and_removes_it_at_a_reset() {
+    let mut fixture = people();
+    let version = |fixture: &Fixture| {
+        let mut reader = fixture.machine.reader().unwrap();
+        let found = reader.notification_preferences(UserId(BEN)).unwrap();
+        found.value.profile_version
+    };
+    for address in ["ben@example.org", "", "ben@example.org"] {
+        let before = version(&fixture);
+        set_address(&mut fixture, address);
+        assert!(version(&fixture) > before, "{address}");
+    }
+    let before = version(&fixture);
+    let (user, password) = (BEN, PHC.to_owned());
+    let reset = Body::ResetPassword(ResetPassword { user, password });
+    assert!(is_done(&do_as(&mut fixture, ANN, reset)));
+    assert!(version(&fixture) > before);
+    assert!(addresses(&fixture).is_empty());
 }

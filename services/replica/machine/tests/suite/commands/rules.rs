@@ -24,11 +24,11 @@ fn never_returns_to_older_rules() {
     assert_eq!(version(&fixture), None);
     let second = fixture.log.batch(vec![post(2, 1, 1, "new")]);
     fixture.machine.apply(&[second]).unwrap();
-    assert_eq!(version(&fixture), Some(11));
+    assert_eq!(version(&fixture), Some(12));
     fixture.machine = Machine::open(fixture.path()).unwrap();
     let third = fixture.log.released_batch(vec![post(3, 1, 1, "old")]);
     fixture.machine.apply(&[third]).unwrap();
-    assert_eq!(version(&fixture), Some(11));
+    assert_eq!(version(&fixture), Some(12));
 }
 
 /// Commands whose permission batch version 8 changed, with their results before and after. User 1

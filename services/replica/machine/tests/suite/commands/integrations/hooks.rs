@@ -6,7 +6,7 @@ use proto::v1::{
     outcome, room_event,
 };
 
-use crate::support::{Fixture, command};
+use crate::support::{Fixture, command, edit, room_effects};
 
 const ANN: u64 = 1;
 const BEN: u64 = 2;
@@ -93,4 +93,34 @@ fn notifies_the_room_only_with_permission() {
         (person.mentions, person.shown_name),
         (vec![0, BEN], String::new())
     );
+}
+
+#[test]
+fn lets_an_edit_notify_the_room_only_if_the_message_did() {
+    let mut fixture = Fixture::with_people(&["Ann", "Ben"]);
+    let bot = created(&mut fixture, "CI", true);
+    for (author, calls_room, expected) in [
+        (bot, false, vec![BEN]),
+        (bot, true, vec![0, BEN]),
+        (ANN, false, vec![0, BEN]),
+    ] {
+        let message = PostMessage {
+            room: GENERAL,
+            body: if author == bot { "@room" } else { "hi" }.to_owned(),
+            calls_room,
+            ..PostMessage::default()
+        };
+        let answer = fixture.fresh(|cid| command(cid, author, Body::PostMessage(message)));
+        let outcome::Result::MessagePosted(sent) = answer else {
+            panic!("{answer:?}")
+        };
+        let cid = fixture.fresh_cid();
+        let change = edit(cid, author, GENERAL, sent.seq, "@room and @Ben");
+        let (_, effects) = fixture.one_applied(change);
+        let kind = room_effects(&effects)[0].kind.clone();
+        let Some(room_event::Kind::Edited(edited)) = kind else {
+            panic!("{effects:?}")
+        };
+        assert_eq!(edited.mentions, expected, "{author} {calls_room}");
+    }
 }

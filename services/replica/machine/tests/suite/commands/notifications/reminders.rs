@@ -2,8 +2,8 @@
 
 use machine::{RoomId, UserId};
 use proto::v1::{
-    AddReminder, Command, DeleteReminder, RefusalCode, SendReminder, SetActive, SetRole,
-    command::Body, outcome, room_event,
+    AddReminder, Command, DeleteReminder, RefusalCode, SendReminder, SetActive, command::Body,
+    outcome, room_event,
 };
 
 use crate::support::{Fixture, check_for_damage, command, room_effects, sign_up};
@@ -95,24 +95,18 @@ fn drops_a_reminder_of_the_bot_itself() {
 
 /// The bot posts without the checks of a command of its own, also into a room that it has just made.
 #[test]
-fn sends_whatever_an_owner_has_done_to_the_bot() {
-    let (user, role) = (BOT, proto::v1::Role::Guest.into());
-    let active = false;
-    let changes = [
-        Body::SetRole(SetRole { user, role }),
-        Body::SetActive(SetActive { user, active }),
-    ];
-    for change in changes {
-        let mut fixture = with_bot();
-        let answer = fixture.fresh(|cid| command(cid, ANN, change));
-        assert!(matches!(answer, outcome::Result::Done(_)), "{answer:?}");
-        fixture.fresh(add(BEN, 0, "@Ann @Ben @here"));
-        let reminder = due(&fixture)[0];
-        let body = Body::SendReminder(SendReminder { reminder });
-        let answer = fixture.fresh(|cid| command(cid, 0, body));
-        let is_posted = matches!(answer, outcome::Result::MessagePosted(_));
-        assert!(is_posted, "{answer:?}");
-    }
+fn sends_although_an_owner_has_deactivated_the_bot() {
+    let mut fixture = with_bot();
+    let (user, active) = (BOT, false);
+    let deactivate = Body::SetActive(SetActive { user, active });
+    let answer = fixture.fresh(|cid| command(cid, ANN, deactivate));
+    assert!(matches!(answer, outcome::Result::Done(_)), "{answer:?}");
+    fixture.fresh(add(BEN, 0, "@Ann @Ben @here"));
+    let reminder = due(&fixture)[0];
+    let body = Body::SendReminder(SendReminder { reminder });
+    let answer = fixture.fresh(|cid| command(cid, 0, body));
+    let is_posted = matches!(answer, outcome::Result::MessagePosted(_));
+    assert!(is_posted, "{answer:?}");
 }
 
 #[test]

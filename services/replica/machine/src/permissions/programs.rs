@@ -1,0 +1,65 @@
+//! The rights of programs: which accounts have no sign-in, and when a webhook is suspended.
+//!
+//! Both follow from the present state whenever they are needed, so they also hold for passwords,
+//! sessions and webhooks that were stored under older rules. Tests:
+//! tests/suite/commands/integrations.
+
+use rusqlite::Connection;
+
+use crate::ids::{UserId, to_sql};
+
+/// Whether the account was made for a program: a bot with a token, the bot of a webhook or of a
+/// slash command, or a service account. Such an account has no password, and no session but the
+/// token that it was created with. An admin who could sign in to it would read its private rooms,
+/// and no user would be signed out and notice.
+///
+/// The role alone does not tell. Before batch version 12 an admin could give the bot of a webhook
+/// another role. And in the first release a program signed up and was then given the role of a
+/// bot; that account has its own password, and keeps it.
+pub(crate) fn is_program(connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
+    let is_listed = connection
+        .prepare_cached(
+            "SELECT 1 WHERE EXISTS (SELECT 1 FROM hooks WHERE user = ?1)
+               OR EXISTS (SELECT 1 FROM outgoing_hooks WHERE user = ?1)
+               OR EXISTS (SELECT 1 FROM service_accounts WHERE user = ?1)",
+        )?
+        .exists([to_sql(user.0)])?;
+    if is_listed {
+        return Ok(true);
+    }
+    let is_bot_without_first_password = connection
+        .prepare_cached(
+            "SELECT 1 FROM accounts WHERE id = ?1 AND role = 6 AND password_slot <> created_slot",
+        )?
+        .exists([to_sql(user.0)])?;
+    Ok(is_bot_without_first_password && !joined_at_sign_up(connection, user)?)
+}
+
+/// Whether the account joined a room in the slot that created it, as a sign-up does unless its
+/// invitation is for a guest and names no room. The bot of a webhook does not join, but is added.
+pub(crate) fn joined_at_sign_up(connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
+    connection
+        .prepare_cached(
+            "SELECT 1 FROM accounts a CROSS JOIN events e
+               ON e.eid BETWEEN a.created_slot << 16 AND (a.created_slot << 16) + 65535
+             WHERE a.id = ?1 AND e.author = a.id AND e.kind = 3",
+        )?
+        .exists([to_sql(user.0)])
+}
+
+/// An SQL condition for a webhook or slash command `h`: the admin who created it could create it
+/// again. That admin knows its secret and has chosen its address, and would otherwise go on posting
+/// into a room or reading it after being removed. An admin can join a public room at any time.
+pub(crate) const CREATOR_IS_ENTITLED: &str = "EXISTS (SELECT 1 FROM accounts creator
+    WHERE creator.id = h.created_by AND creator.deactivated_slot = 0 AND creator.role <= 2
+      AND (h.room = 0
+           OR EXISTS (SELECT 1 FROM rooms WHERE id = h.room AND kind = 1)
+           OR EXISTS (SELECT 1 FROM members WHERE room = h.room AND user = h.created_by)))";
+
+/// An SQL condition for a webhook or slash command `h`: its bot is active, and the bot of a webhook
+/// is in the list of members, as a bot. With another role its messages would count as those of a
+/// user, and an outgoing webhook would answer its own answers for ever.
+pub(crate) const BOT_IS_ENTITLED: &str = "EXISTS (SELECT 1 FROM accounts bot
+    WHERE bot.id = h.user AND bot.deactivated_slot = 0
+      AND (h.room = 0
+           OR bot.role = 6 AND EXISTS (SELECT 1 FROM members WHERE room = h.room AND user = h.user)))";
