@@ -11,6 +11,7 @@ pub(crate) mod passwords;
 pub(crate) mod rate_limiter;
 pub(crate) mod session_cache;
 pub(crate) mod token_uses;
+pub(crate) mod tokens;
 
 use axum::http::{HeaderMap, header};
 use rand::Rng as _;

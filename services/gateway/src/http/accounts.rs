@@ -21,6 +21,7 @@ use uuid::Uuid;
 use crate::app::{App, Identity};
 use crate::auth::passwords;
 use crate::auth::rate_limiter::AttemptedAccount;
+use crate::auth::tokens::require_no_end;
 use crate::auth::{Token, device_name, secret_hash};
 use crate::errors::Error;
 use crate::frames::validate;
@@ -216,6 +217,10 @@ pub(crate) async fn change_password(
 ) -> Result<StatusCode, Error> {
     passwords::require_strong(&request.password)?;
     let password_slot = reauthenticate(&app, &caller.user, request.current).await?;
+    if password_slot == 0 {
+        // No password was entered, so the token alone would turn into a sign-in.
+        require_no_end(&caller.user, "set a first password")?;
+    }
     let password = app.passwords.hash(request.password).await?;
     app.require_session(&caller).await?;
     let body = command::Body::SetPassword(SetPassword {

@@ -10,6 +10,7 @@ use proto::v1::{self, command};
 
 use crate::app::App;
 use crate::auth::Token;
+use crate::auth::tokens::{end_of_new_token, require_no_end};
 use crate::errors::Error;
 use crate::frames::validate;
 use crate::frames::{
@@ -32,7 +33,7 @@ pub(crate) async fn create(
         token_hash: token.hash().to_vec(),
         name: request.name.trim().to_owned(),
         scope: request.scope.to_wire().into(),
-        until_ms: request.until_ms,
+        until_ms: end_of_new_token(&caller.user, request.until_ms),
     });
     accepted(
         app.router
@@ -74,6 +75,7 @@ pub(crate) async fn create_bot(
     Admin(admin): Admin,
     JsonBody(request): JsonBody<CreateBot>,
 ) -> Result<(StatusCode, Json<TokenAnswer>), Error> {
+    require_no_end(&admin.user, "create a bot")?;
     validate::secret(&request.secret)?;
     let token = Token::from_secret(request.cid, &request.secret);
     let body = command::Body::CreateBot(v1::CreateBot {

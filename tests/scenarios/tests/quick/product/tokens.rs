@@ -4,6 +4,7 @@ use anyhow::{Context as _, Result};
 use scenarios::client::GENERAL;
 use serde_json::{Value, json};
 use tokio::time::timeout;
+use uuid::Uuid;
 use wire::Socket;
 
 use super::support::chat::Chat;
@@ -115,5 +116,57 @@ async fn ends_a_token_at_its_time_and_not_at_a_restart() -> Result<()> {
         deadline.retry("the token is still valid").await?;
     }
     endless.get("rooms").await?;
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn lets_a_token_create_none_that_outlives_it() -> Result<()> {
+    let chat = Chat::start().await?;
+    let owner = &chat.owner;
+    let end_ms = chat.clock.now_ms() + DAY_MS;
+    let new =
+        |name: &str, until_ms: u64| json!({"name": name, "scope": "all", "until_ms": until_ms});
+    let parent = owner.token("POST me/tokens", new("parent", end_ms)).await?;
+    for (name, requested_ms, expected_ms) in [
+        ("endless", 0, end_ms),
+        ("longer", end_ms + HOUR_MS, end_ms),
+        ("shorter", end_ms - HOUR_MS, end_ms - HOUR_MS),
+    ] {
+        let child = parent.token("POST me/tokens", new(name, requested_ms));
+        let listed = entry(owner, &child.await?).await?;
+        assert_eq!(listed["until_ms"], expected_ms, "{name}");
+    }
+    let bot = json!({"name": "Robot", "secret": secret()});
+    parent.expect(403, "POST bots", bot.clone()).await?;
+    let endless = owner.token_with_scope("all").await?;
+    endless.expect(201, "POST bots", bot).await?;
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn manages_rooms_on_a_socket_only_with_the_scope_all() -> Result<()> {
+    let chat = Chat::start().await?;
+    let (owner, mia) = (&chat.owner, chat.member("Mia").await?);
+    let write = owner.token_with_scope("write").await?;
+    let all = owner.token_with_scope("all").await?;
+    let create = json!({"t": "create", "name": "lab"});
+    let room = write.over_socket(create).await?;
+    let seq = mia.post(GENERAL, "hello").await?;
+    let mut socket = write.connect().await?;
+    for request in [
+        json!({"t": "invite", "room": room, "user": mia.id}),
+        json!({"t": "remove", "room": room, "user": mia.id}),
+        json!({"t": "rename", "room": room, "name": "studio"}),
+        json!({"t": "archive", "room": room, "archived": true}),
+        json!({"t": "take_away", "room": GENERAL, "seq": seq}),
+    ] {
+        let mut frame = request.clone();
+        frame["cid"] = json!(Uuid::now_v7());
+        socket.write(&frame).await?;
+        let is_answer = |frame: &Value| frame["t"] == "done" || frame["t"] == "err";
+        let answer = socket.wait_for(TIMEOUT, is_answer).await?;
+        assert_eq!(answer["code"], "forbidden", "{request}: {answer}");
+        all.over_socket(request).await?;
+    }
     Ok(())
 }

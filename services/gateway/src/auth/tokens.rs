@@ -1,0 +1,64 @@
+//! What an access token allows on a socket, and how long the things last that it creates.
+//!
+//! Must hold: an access token with an end creates no token that is valid after it.
+
+use proto::v1::command::Body;
+
+use crate::errors::Error;
+use crate::frames::{ErrorCode, Me, TokenScope};
+
+/// Rejects a request on a socket that needs a wider scope. With `write` a program takes part in
+/// rooms; managing their members, their names and the messages of others needs `all`.
+pub(crate) fn require_scope(caller: &Me, request: &Body) -> Result<(), Error> {
+    let manages_room = matches!(
+        request,
+        Body::AddMember(_)
+            | Body::RemoveMember(_)
+            | Body::RenameRoom(_)
+            | Body::ArchiveRoom(_)
+            | Body::TakeAwayMessage(_)
+    );
+    match caller.scope {
+        None | Some(TokenScope::All) => Ok(()),
+        Some(TokenScope::Write) if !manages_room => Ok(()),
+        Some(TokenScope::Write | TokenScope::Read) => Err(Error::new(
+            ErrorCode::Forbidden,
+            "the scope of the access token does not allow this request: use one with the scope all",
+        )),
+    }
+}
+
+/// The end of a new token: as requested, but not after that of the caller's token. 0 means never.
+pub(crate) fn end_of_new_token(caller: &Me, requested_ms: u64) -> u64 {
+    let ends = [caller.until_ms, requested_ms].into_iter();
+    ends.filter(|end| *end != 0).min().unwrap_or(0)
+}
+
+/// Rejects a caller whose token has an end, for a request that gives access without one. `action`
+/// completes "cannot …".
+pub(crate) fn require_no_end(caller: &Me, action: &str) -> Result<(), Error> {
+    if caller.until_ms == 0 {
+        return Ok(());
+    }
+    let message =
+        format!("an access token with an end cannot {action}: sign in, or use one without an end");
+    Err(Error::new(ErrorCode::Forbidden, message))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ends_a_new_token_at_the_earlier_time() {
+        for (own_ms, requested_ms, expected) in
+            [(0, 0, 0), (0, 7, 7), (5, 0, 5), (5, 7, 5), (5, 3, 3)]
+        {
+            let caller = Me {
+                until_ms: own_ms,
+                ..Me::from_wire(1, "Ann".to_owned(), None)
+            };
+            assert_eq!(end_of_new_token(&caller, requested_ms), expected);
+        }
+    }
+}
