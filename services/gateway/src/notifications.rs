@@ -6,6 +6,7 @@
 //! (services/replica/machine/src/queries/notifications.rs); pauses, quiet hours and the presence of people
 //! are applied here.
 
+mod due;
 pub(crate) mod mail;
 mod outbox;
 pub(crate) mod preferences;
@@ -16,8 +17,6 @@ pub(crate) mod schedule;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use ops::clock::now_ms;
-use proto::v1::notification::Reason;
 use proto::v1::{
     ClaimNotifications, ListNotificationsRequest, ListNotificationsResponse, Notification, command,
 };
@@ -39,7 +38,7 @@ use crate::replicas::reads::Reads;
 use crate::replicas::router::{Router, accepted};
 use crate::socket::hub::Hub;
 
-use outbox::{Item, Outbox, Payload};
+use outbox::{Item, Outbox};
 use push::Push;
 
 /// An event above all others: asks only who sends.
@@ -136,7 +135,8 @@ impl Notifier {
                     self.contact.clone(),
                 );
                 if let Some(push) = push.filter(|_| is_free) {
-                    return Some(Sender::new(id, found.done, push, self.router.clone()));
+                    let outbox = Outbox::new(push, self.reads.clone(), self.router.clone());
+                    return Some(Sender::new(id, found.done, outbox));
                 }
             }
             let changed = positions.changed();
@@ -189,10 +189,9 @@ impl Notifier {
     }
 
     fn pass_on(&self, sender: &mut Sender, notification: Notification, pending: &mpsc::Sender<()>) {
-        let preferences = notification.preferences.clone().unwrap_or_default();
-        if notification.muted_until_ms > now_ms() || schedule::is_quiet(&preferences, now_ms()) {
+        let Some(notification) = due::at_present(notification) else {
             return;
-        }
+        };
         let user = UserId(notification.user);
         if self.presence.is_active(user) {
             if sender.present.len() < NOTIFICATION_PRESENT_MAX {
@@ -206,17 +205,8 @@ impl Notifier {
             }
             return;
         }
-        let reason = notification.reason();
-        let is_urgent = matches!(reason, Reason::Direct | Reason::Mention);
-        let payload = payload(&notification, preferences.hide_text);
-        for to in notification.subscriptions {
-            sender.outbox.add(Item {
-                user,
-                to,
-                payload: payload.clone(),
-                is_urgent,
-                pending: pending.clone(),
-            });
+        for to in &notification.subscriptions {
+            sender.outbox.add(Item::new(&notification, to, pending));
         }
     }
 
@@ -235,11 +225,7 @@ impl Notifier {
                 }
                 continue;
             }
-            let Some(page) = self.list(one.event.saturating_sub(1)).await? else {
-                continue;
-            };
-            let mut of_event = page.notifications.into_iter();
-            let unread = of_event.find(|found| (found.event, found.user) == (one.event, one.user));
+            let unread = due::read(&self.reads, UserId(one.user), one.event).await?;
             if let Some(notification) = unread {
                 let (pending, _) = mpsc::channel(1);
                 self.pass_on(sender, notification, &pending);
@@ -254,6 +240,7 @@ impl Notifier {
             shard: SHARD,
             min_slot: min_slot.0,
             after,
+            user: 0,
         };
         self.reads.notifications(min_slot, request).await
     }
@@ -275,10 +262,10 @@ impl Notifier {
 }
 
 impl Sender {
-    fn new(id: [u8; 16], done: u64, push: Push, router: Router) -> Self {
+    fn new(id: [u8; 16], done: u64, outbox: Arc<Outbox>) -> Self {
         Self {
             id,
-            outbox: Outbox::new(push, router),
+            outbox,
             cursor: done,
             done,
             reported: done,
@@ -323,26 +310,5 @@ impl Sender {
             self.has_sent = true;
             self.batches.pop_front();
         }
-    }
-}
-
-fn payload(notification: &Notification, hide_text: bool) -> Payload {
-    let Notification {
-        author_name,
-        room_name,
-        text,
-        ..
-    } = notification;
-    let title = match room_name.as_str() {
-        "" => author_name.clone(),
-        room => format!("{author_name} · #{room}"),
-    };
-    let shown = |text: String| if hide_text { String::new() } else { text };
-    Payload {
-        room: notification.room,
-        seq: notification.seq,
-        title: shown(title),
-        body: shown(text.clone()),
-        count: 1,
     }
 }

@@ -12,6 +12,7 @@ use proto::v1::{self, command};
 use uuid::Uuid;
 
 use crate::app::{App, Identity};
+use crate::auth::tokens::require_no_end;
 use crate::errors::Error;
 use crate::frames::{ChangeNotifications, NotificationsAnswer, SetEmail, SubscribePush};
 use crate::http::{Caller, JsonBody, TrustedOrigin};
@@ -126,6 +127,7 @@ pub(crate) async fn set_email(
     let Some(mailer) = &app.mailer else {
         return Err(Error::bad_request("this chat sends no mails"));
     };
+    require_no_end(&caller.user, "set a mail address")?;
     let address: Result<lettre::Address, _> = request.email.trim().parse();
     let address = address.map_err(|_| Error::bad_request("email: is not an address"))?;
     let user = caller.user.id;
@@ -135,10 +137,10 @@ pub(crate) async fn set_email(
         return Err(Error::rate_limited(message, pause_ms));
     }
     let (address, language) = (address.to_string(), request.language);
-    let link = link::make(&app, link::Action::Confirm, user, &address, &language).await?;
+    let link = link::confirm(&app, &caller, &address, &language).await?;
     match mailer.confirm(&address, &language, &link).await {
-        true => Ok(StatusCode::NO_CONTENT),
-        false => Err(Error::internal("the mail cannot be sent now")),
+        Ok(()) => Ok(StatusCode::NO_CONTENT),
+        Err(_) => Err(Error::internal("the mail cannot be sent now")),
     }
 }
 

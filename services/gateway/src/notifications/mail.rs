@@ -1,12 +1,14 @@
 //! Mails about unread mentions and direct messages.
 //!
 //! Each gateway polls for mails that are due, and claims each in the log, so that only one gateway
-//! sends it. Links in mails work without signing in: [`link`] proves that this cluster made them.
+//! sends it. If the mail server cannot take it for now, the gateway gives the claim back. Links in
+//! mails work without signing in: [`link`] proves that this cluster made them.
 
 pub(crate) mod link;
 pub(crate) mod mailer;
 mod text;
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,16 +21,21 @@ use crate::app::App;
 use crate::errors::Error;
 use crate::frames::{EventKind, NotificationLevel, RoomKind};
 use crate::ids::{Cid, Seq, Slot, UserId};
-use crate::limits::{MAIL_INTERVAL, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX};
+use crate::limits::{
+    MAIL_INTERVAL, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX, MAIL_RETRY_PAUSE_MS,
+};
+use crate::notifications::{preferences, schedule};
 use crate::replicas::cluster::SHARD;
 use crate::replicas::reads::{Page, ReplicaClient};
 use crate::replicas::router::accepted;
 
-use mailer::Mailer;
+use mailer::{Failure, Mailer};
 use text::UnreadRoom;
 
 /// Runs as long as the gateway.
 pub(crate) async fn run(app: Arc<App>, mailer: Mailer) {
+    // When to try again, for the users whose last mail could not be sent.
+    let mut retries: HashMap<u64, u64> = HashMap::new();
     loop {
         // Gateways that start together do not claim together.
         let jitter = Duration::from_millis(rand::random_range(0..2000));
@@ -36,14 +43,25 @@ pub(crate) async fn run(app: Arc<App>, mailer: Mailer) {
         let Ok(addresses) = addresses(&app).await else {
             continue;
         };
+        retries.retain(|_, at_ms| *at_ms > now_ms());
         let pause_ms = u64::from(app.options.mail_hours) * 3_600_000;
         for address in addresses {
-            if address.sent_ms + pause_ms > now_ms() || app.presence.is_active(UserId(address.user))
-            {
+            let is_paused = !address.skips_pause && address.sent_ms + pause_ms > now_ms();
+            let is_at_page = app.presence.is_active(UserId(address.user));
+            if is_paused || is_at_page || retries.contains_key(&address.user) {
                 continue;
             }
-            if let Err(error) = remind(&app, &mailer, &address).await {
-                tracing::debug!(?error, "no mail to a user for now");
+            // The pause counts from the start of the attempt.
+            let retry_ms = now_ms() + MAIL_RETRY_PAUSE_MS;
+            match remind(&app, &mailer, &address).await {
+                Ok(Some(Failure::Temporary)) => {
+                    retries.insert(address.user, retry_ms);
+                    if let Err(error) = give_back(&app, &address).await {
+                        tracing::warn!(%error, "cannot schedule a mail for another attempt");
+                    }
+                }
+                Ok(Some(Failure::Permanent) | None) => {}
+                Err(error) => tracing::debug!(?error, "cannot prepare a mail, will retry"),
             }
         }
     }
@@ -62,53 +80,81 @@ async fn addresses(app: &App) -> Result<Vec<MailAddress>, Error> {
         .addresses)
 }
 
-/// Sends a mail if the user has not read what came since the last one, and has had time to.
-async fn remind(app: &App, mailer: &Mailer, address: &MailAddress) -> Result<(), Error> {
+/// Sends a mail if the user has not read what came since the last one, and has had time to. Returns
+/// the failure of a mail that was claimed but not sent.
+async fn remind(
+    app: &App,
+    mailer: &Mailer,
+    address: &MailAddress,
+) -> Result<Option<Failure>, Error> {
     let user = UserId(address.user);
-    let (unread, newest_ms) = unread_rooms(app, user, address.sent_ms).await?;
+    let (unread, oldest_ms) = unread_rooms(app, user, address.sent_ms).await?;
+    // The oldest message decides, or each new one would postpone the mail.
     let delay_ms = u64::from(app.options.mail_after_minutes) * 60_000;
-    if unread.is_empty() || newest_ms + delay_ms > now_ms() {
-        return Ok(());
+    if unread.is_empty() || oldest_ms + delay_ms > now_ms() {
+        return Ok(None);
     }
-    let body = command::Body::ClaimMail(ClaimMail {
+    let settings = preferences::read(app, user, Slot(0)).await?;
+    let wishes = settings.preferences.unwrap_or_default();
+    if schedule::is_quiet(&wishes, now_ms()) {
+        return Ok(None);
+    }
+    // The link is made before the claim, because a failure after it would lose the mail.
+    let stop = format!("{}{}", mailer.page, link::stop(app, address).await?);
+    let words = text::of(&address.language);
+    let count: u32 = unread.iter().map(|summary| summary.count).sum();
+    let body = match wishes.hide_text {
+        true => words.reminder_without_text(count, &mailer.page, &stop),
+        false => words.reminder(&unread, &mailer.page, &stop),
+    };
+    let claim = ClaimMail {
         user: user.0,
         sent_ms: address.sent_ms,
-    });
-    let claimed = app
-        .router
-        .execute(UserId(0), Cid(Uuid::now_v7()), body)
-        .await?;
-    if accepted(claimed).is_err() {
-        return Ok(());
+        unsent_since_ms: 0,
+    };
+    if !submit(app, claim).await? {
+        return Ok(None);
     }
-    let stop = link::make(
-        app,
-        link::Action::Stop,
-        user,
-        &address.address,
-        &address.language,
-    )
-    .await?;
-    let stop = format!("{}{stop}", mailer.page);
-    let words = text::of(&address.language);
-    let body = words.reminder(&unread, &mailer.page, &stop);
-    let subject = (words.reminder_subject)(unread.iter().map(|summary| summary.count).sum());
-    mailer
-        .send(&address.address, &subject, body, Some(stop))
-        .await;
+    let subject = (words.reminder_subject)(count);
+    let sent = mailer.send(&address.address, &subject, body, Some(stop));
+    Ok(sent.await.err())
+}
+
+/// Undoes the claim of a mail that was not sent, so that any gateway tries again. `before`: the
+/// address as it was read for that claim.
+async fn give_back(app: &App, before: &MailAddress) -> Result<(), Error> {
+    let mut addresses = addresses(app).await?.into_iter();
+    // The user may have removed or confirmed an address in the meantime.
+    let claimed = addresses.find(|found| found.user == before.user && !found.skips_pause);
+    if let Some(claimed) = claimed {
+        let claim = ClaimMail {
+            user: claimed.user,
+            sent_ms: claimed.sent_ms,
+            unsent_since_ms: before.sent_ms,
+        };
+        submit(app, claim).await?;
+    }
     Ok(())
 }
 
-/// The unread mentions and direct messages since the last mail, by room, and the time of the newest.
+/// Returns whether the claim was accepted. It is not if another gateway was first.
+async fn submit(app: &App, claim: ClaimMail) -> Result<bool, Error> {
+    let body = command::Body::ClaimMail(claim);
+    let outcome = app.router.execute(UserId(0), Cid(Uuid::now_v7()), body);
+    Ok(accepted(outcome.await?).is_ok())
+}
+
+/// The unread mentions and direct messages since the last mail, by room, and the time of the oldest.
 async fn unread_rooms(
     app: &App,
     user: UserId,
     since_ms: u64,
 ) -> Result<(Vec<UnreadRoom>, u64), Error> {
     let state = app.reads.user_state(user, Slot(0)).await?;
-    let (mut unread, mut newest_ms) = (Vec::new(), 0);
+    let (mut unread, mut oldest_ms) = (Vec::new(), u64::MAX);
     for room in state.rooms {
-        if room.mentions == 0 || room.level == NotificationLevel::Nothing || room.system {
+        let is_muted = room.level == NotificationLevel::Nothing || room.muted_until_ms > now_ms();
+        if room.mentions == 0 || is_muted || room.system {
             continue;
         }
         let page = Page::Before(Seq(room.head.0 + 1));
@@ -135,7 +181,7 @@ async fn unread_rooms(
             let notifies = is_direct || mentions.iter().any(|one| *one == user || one.0 == 0);
             if notifies && event.seq > room.read && event.author.id != user && event.ts > since_ms {
                 summary.count += 1;
-                newest_ms = newest_ms.max(event.ts);
+                oldest_ms = oldest_ms.min(event.ts);
                 summary.messages.push((event.author.name, body));
             }
         }
@@ -145,5 +191,5 @@ async fn unread_rooms(
             unread.push(summary);
         }
     }
-    Ok((unread, newest_ms))
+    Ok((unread, oldest_ms))
 }

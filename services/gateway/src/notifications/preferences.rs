@@ -35,7 +35,7 @@ pub(crate) async fn private_key(app: &App, user: UserId) -> Result<Vec<u8>, Erro
     Ok(read_with_key(app, user).await?.private_key)
 }
 
-async fn read(
+pub(super) async fn read(
     app: &App,
     user: UserId,
     min_slot: Slot,

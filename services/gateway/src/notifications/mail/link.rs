@@ -3,6 +3,10 @@
 //! Must hold: only this cluster can make one, and each does one thing for one user and one address. So the
 //! link is signed with the key that the cluster also uses for push services. A link shows a page with a
 //! button first: programs that check mails open every link.
+//!
+//! A link that confirms an address ends with the session that asked for it, and with the next change
+//! of the profile, the password or the address. Otherwise the owner of a mailbox that the user has
+//! removed could subscribe to the user's messages again.
 
 use std::sync::Arc;
 
@@ -12,20 +16,20 @@ use axum::response::{Html, IntoResponse as _, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use ops::clock::now_ms;
-use proto::v1::{SetMailAddress, command};
+use proto::v1::{MailAddress, SetMailAddress, command};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::app::App;
+use crate::app::{App, Identity};
 use crate::errors::Error;
-use crate::ids::{Cid, UserId};
+use crate::ids::{Cid, Slot, UserId};
 use crate::limits::MAIL_LINK_VALIDITY;
-use crate::notifications::preferences::private_key;
+use crate::notifications::preferences::{private_key, read_with_key};
 use crate::notifications::push;
 use crate::replicas::router::accepted;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Action {
+enum Action {
     /// The address is the user's.
     Confirm,
     /// No more mails.
@@ -41,43 +45,114 @@ struct Content {
     language: String,
     /// Seconds since 1970.
     until: u64,
+    /// A link that confirms an address is not valid without it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    origin: Option<Origin>,
 }
 
-/// The address of the link below that of the page.
-pub(crate) async fn make(
+/// The state in which a user asked for a link.
+#[derive(Debug, Serialize, Deserialize)]
+struct Origin {
+    /// The hash of the session's token, in base64url.
+    session: String,
+    profile_version: u64,
+}
+
+/// What following a valid link does.
+struct Followed {
+    content: Content,
+    /// `false`: the user's address is already what the link makes it.
+    changes: bool,
+}
+
+/// The link that confirms an address of the caller, below the address of the page.
+pub(crate) async fn confirm(
     app: &App,
-    action: Action,
-    user: UserId,
+    caller: &Identity,
     address: &str,
     language: &str,
 ) -> Result<String, Error> {
-    let key = private_key(app, user).await?;
+    let settings = read_with_key(app, caller.user.id).await?;
     let content = Content {
-        action,
-        user: user.0,
+        action: Action::Confirm,
+        user: caller.user.id.0,
         address: address.to_owned(),
         language: language.to_owned(),
-        until: now_ms() / 1000 + MAIL_LINK_VALIDITY.as_secs(),
+        until: end_of_new_link(),
+        origin: Some(Origin {
+            session: BASE64.encode(caller.token_hash),
+            profile_version: settings.profile_version,
+        }),
     };
-    let content = serde_json::to_vec(&content).map_err(|_| Error::internal("no link"))?;
+    sign(&settings.private_key, &content)
+}
+
+/// The link that ends the mails to an address, below the address of the page.
+pub(super) async fn stop(app: &App, to: &MailAddress) -> Result<String, Error> {
+    let key = private_key(app, UserId(to.user)).await?;
+    let content = Content {
+        action: Action::Stop,
+        user: to.user,
+        address: to.address.clone(),
+        language: to.language.clone(),
+        until: end_of_new_link(),
+        origin: None,
+    };
+    sign(&key, &content)
+}
+
+fn end_of_new_link() -> u64 {
+    now_ms() / 1000 + MAIL_LINK_VALIDITY.as_secs()
+}
+
+fn sign(key: &[u8], content: &Content) -> Result<String, Error> {
+    let content = serde_json::to_vec(content).map_err(|_| Error::internal("no link"))?;
     let content = BASE64.encode(content);
-    let proof = push::sign(&key, content.as_bytes());
+    let proof = push::sign(key, content.as_bytes());
     let proof = proof.ok_or_else(|| Error::internal("the key of the cluster is damaged"))?;
     Ok(format!("api/v1/mail/{content}.{}", BASE64.encode(proof)))
 }
 
-async fn read(app: &App, link: &str) -> Option<Content> {
+/// `None`: the link is not valid.
+async fn read(app: &App, link: &str) -> Option<Followed> {
     let (signed, proof) = link.split_once('.')?;
     let content: Content = serde_json::from_slice(&BASE64.decode(signed).ok()?).ok()?;
-    let key = private_key(app, UserId(content.user)).await.ok()?;
-    let is_genuine = push::is_signed(&key, signed.as_bytes(), &BASE64.decode(proof).ok()?);
-    (is_genuine && content.until > now_ms() / 1000).then_some(content)
+    let settings = read_with_key(app, UserId(content.user)).await.ok()?;
+    let proof = BASE64.decode(proof).ok()?;
+    let is_genuine = push::is_signed(&settings.private_key, signed.as_bytes(), &proof);
+    if !is_genuine || content.until <= now_ms() / 1000 {
+        return None;
+    }
+    let is_current = settings.mail_address == content.address;
+    let changes = match content.action {
+        // An earlier mailbox gets no mails, and must not end those to the present one.
+        Action::Stop => is_current,
+        Action::Confirm => {
+            let origin = content.origin.as_ref()?;
+            let is_unchanged = origin.profile_version == settings.profile_version;
+            let is_valid = is_unchanged && has_session(app, origin).await;
+            // A second press of the button is no error.
+            if !is_valid && !is_current {
+                return None;
+            }
+            is_valid
+        }
+    };
+    Some(Followed { content, changes })
+}
+
+async fn has_session(app: &App, origin: &Origin) -> bool {
+    let token_hash = BASE64.decode(&origin.session).unwrap_or_default();
+    let Ok(token_hash) = <[u8; 32]>::try_from(token_hash) else {
+        return false;
+    };
+    matches!(app.find_session(token_hash, Slot(0)).await, Ok(Some(_)))
 }
 
 /// `GET /api/v1/mail/{link}`.
 pub(crate) async fn show(State(app): State<Arc<App>>, Path(link): Path<String>) -> Response {
     match read(&app, &link).await {
-        Some(content) => {
+        Some(Followed { content, .. }) => {
             let (question, button) = match content.action {
                 Action::Confirm => ("Get mails about unread messages?", "Yes / Ja"),
                 Action::Stop => ("No more mails about unread messages?", "Stop / Beenden"),
@@ -96,7 +171,7 @@ pub(crate) async fn follow(
     State(app): State<Arc<App>>,
     Path(link): Path<String>,
 ) -> Result<Response, Error> {
-    let Some(content) = read(&app, &link).await else {
+    let Some(Followed { content, changes }) = read(&app, &link).await else {
         return Ok(invalid());
     };
     let user = UserId(content.user);
@@ -108,7 +183,9 @@ pub(crate) async fn follow(
         address,
         language: content.language,
     });
-    accepted(app.router.execute(user, Cid(Uuid::now_v7()), body).await?)?;
+    if changes {
+        accepted(app.router.execute(user, Cid(Uuid::now_v7()), body).await?)?;
+    }
     Ok(page(StatusCode::OK, "<p>Done. / Erledigt.</p>"))
 }
 

@@ -23,6 +23,15 @@ pub(crate) struct Mailer {
     asked: Arc<Mutex<HashMap<UserId, Instant>>>,
 }
 
+/// Why a mail was not sent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Failure {
+    /// The server has answered 4xx, or cannot be reached.
+    Temporary,
+    /// The same mail would fail again.
+    Permanent,
+}
+
 /// Mail programs show a button for it, and call the address without a visit (RFC 8058).
 #[derive(Clone)]
 struct ListUnsubscribe(String);
@@ -87,9 +96,9 @@ impl Mailer {
         subject: &str,
         body: String,
         stop: Option<String>,
-    ) -> bool {
+    ) -> Result<(), Failure> {
         let Ok(to) = to.parse::<lettre::Address>() else {
-            return false;
+            return Err(Failure::Permanent);
         };
         let mut message = Message::builder()
             .from(self.from.clone())
@@ -101,13 +110,17 @@ impl Mailer {
                 .header(ListUnsubscribePost);
         }
         let Ok(message) = message.body(body) else {
-            return false;
+            return Err(Failure::Permanent);
         };
-        let sent = self.transport.send(message).await;
-        if let Err(error) = &sent {
-            tracing::warn!(%error, "cannot send a mail");
+        let Err(error) = self.transport.send(message).await else {
+            return Ok(());
+        };
+        tracing::warn!(%error, "cannot send a mail");
+        // The library reports a mail that the server has no extension for as an error of the client.
+        match error.is_permanent() || error.is_client() {
+            true => Err(Failure::Permanent),
+            false => Err(Failure::Temporary),
         }
-        sent.is_ok()
     }
 
     /// Whether the user may have a mail sent to an address that is not confirmed: it may be that of
@@ -121,7 +134,12 @@ impl Mailer {
     }
 
     /// Asks the owner of an address whether it is the user's.
-    pub(crate) async fn confirm(&self, to: &str, language: &str, link: &str) -> bool {
+    pub(crate) async fn confirm(
+        &self,
+        to: &str,
+        language: &str,
+        link: &str,
+    ) -> Result<(), Failure> {
         let words = text::of(language);
         let body = (words.confirm)(&format!("{}{link}", self.page));
         self.send(to, words.confirm_subject, body, None).await

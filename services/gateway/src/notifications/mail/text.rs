@@ -79,10 +79,17 @@ impl Words {
             }
             text.push('\n');
         }
-        text.push_str(&format!(
-            "{}: {page}\n\n--\n{}: {stop}\n",
-            self.open, self.stop
-        ));
+        text.push_str(&self.links(page, stop));
         text
+    }
+
+    /// For a user who hides who wrote what. It names no room either.
+    pub(super) fn reminder_without_text(&self, count: u32, page: &str, stop: &str) -> String {
+        let summary = (self.reminder_subject)(count);
+        format!("{summary}\n\n{}", self.links(page, stop))
+    }
+
+    fn links(&self, page: &str, stop: &str) -> String {
+        format!("{}: {page}\n\n--\n{}: {stop}\n", self.open, self.stop)
     }
 }

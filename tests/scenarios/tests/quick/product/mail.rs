@@ -5,9 +5,9 @@ use scenarios::client::GENERAL;
 use serde_json::{Value, json};
 
 use super::support::chat::{Chat, PUBLIC_URL};
-use super::support::clock::{DAY_MS, MINUTE_MS};
+use super::support::clock::{DAY_MS, HOUR_MS, MINUTE_MS};
 use super::support::smtp::MailServer;
-use super::support::user::{NO_BODY, User, status_and_body};
+use super::support::user::{NO_BODY, PASSWORD, User, status_and_body};
 
 /// Starts with the default times: a mail after 10 minutes, and at most one in 4 hours.
 async fn start() -> Result<(Chat, MailServer)> {
@@ -82,6 +82,87 @@ async fn accepts_an_address_only_through_a_valid_link_that_was_sent_to_it() -> R
     Ok(())
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn ends_a_link_with_the_address_the_password_or_the_session() -> Result<()> {
+    let (chat, mut server) = start().await?;
+    let ann = chat.member("ann").await?;
+    let link = enter_address(&chat, &mut server, &ann).await?;
+    assert_eq!(follow(&chat, &link).await?, 200);
+    assert_eq!(follow(&chat, &link).await?, 200, "a second click");
+    ann.expect(204, "DELETE me/email", NO_BODY).await?;
+    assert_eq!(follow(&chat, &link).await?, 404);
+    assert_eq!(address(&ann).await?, Value::Null);
+
+    let bob = chat.member("bob").await?;
+    let link = enter_address(&chat, &mut server, &bob).await?;
+    assert_eq!(follow(&chat, &link).await?, 200);
+    let reset = format!("POST people/{}/password", bob.id);
+    let password = json!({"password": PASSWORD});
+    chat.owner.expect(204, &reset, password).await?;
+    assert_eq!(follow(&chat, &link).await?, 404);
+    let bob = chat.gateway.sign_in("bob").await?;
+    assert_eq!(address(&bob).await?, Value::Null);
+
+    let cy = chat.member("cy").await?;
+    let link = enter_address(&chat, &mut server, &cy).await?;
+    cy.expect(204, "POST sign-out", NO_BODY).await?;
+    assert_eq!(follow(&chat, &link).await?, 404);
+
+    let until_ms = chat.clock.now_ms() + HOUR_MS;
+    let token = json!({"name": "short", "scope": "all", "until_ms": until_ms});
+    let token = chat.owner.token("POST me/tokens", token).await?;
+    let lasting = json!({"email": "olga@example.org"});
+    token.expect(403, "PUT me/email", lasting).await?;
+    Ok(())
+}
+
+/// Adds users who have preferences, or whose mail server greylists, and mentions them. Their mails
+/// are the first of each poll.
+async fn mention_special_cases(chat: &Chat, server: &mut MailServer) -> Result<()> {
+    let muted = member_with_address(chat, server, "muted").await?;
+    let paused = member_with_address(chat, server, "paused").await?;
+    let hidden = member_with_address(chat, server, "hidden").await?;
+    member_with_address(chat, server, "greylisted").await?;
+    member_with_address(chat, server, "busy").await?;
+    let now_ms = chat.clock.now_ms();
+    let mute = json!({
+        "t": "wish",
+        "room": GENERAL,
+        "level": "mentions",
+        "favourite": false,
+        "muted_until_ms": now_ms + DAY_MS,
+    });
+    muted.over_socket(mute).await?;
+    let between_the_polls_ms = now_ms + 15 * MINUTE_MS;
+    for (user, preferences) in [
+        (paused, json!({"paused_until_ms": between_the_polls_ms})),
+        (hidden, json!({"hide_text": true})),
+    ] {
+        let body = json!({"preferences": preferences});
+        user.expect(204, "PUT me/notifications", body).await?;
+    }
+    let text = "@muted @paused @hidden @greylisted @busy the secret plan";
+    chat.owner.post(GENERAL, text).await?;
+    Ok(())
+}
+
+async fn expect_special_cases_of_first_poll(server: &mut MailServer) -> Result<()> {
+    let mail = server.next().await?;
+    assert_eq!(mail.recipient, "hidden@example.org", "{mail:?}");
+    let stop = mail.link()?;
+    let expected = format!(
+        "An unread message for you\n\n\
+         Open the chat: {PUBLIC_URL}/\n\n--\nNo more of these mails: {stop}"
+    );
+    assert_eq!(mail.body.trim_end(), expected);
+    assert_eq!(server.next().await?.recipient, "greylisted@example.org");
+    // A second mention has not postponed this mail.
+    let mail = server.next().await?;
+    assert_eq!(mail.recipient, "busy@example.org", "{mail:?}");
+    assert_eq!(mail.header("Subject"), "2 unread messages for you");
+    Ok(())
+}
+
 /// The gateway polls every 10 to 12 s on a monotonic timer, which the test cannot move, so all cases
 /// share two polls. A poll visits the accounts in the order of their creation: a mail to one shows
 /// that the earlier ones got none.
@@ -89,6 +170,7 @@ async fn accepts_an_address_only_through_a_valid_link_that_was_sent_to_it() -> R
 async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     let (mut chat, mut server) = start().await?;
     let owner = chat.owner.clone();
+    mention_special_cases(&chat, &mut server).await?;
     let unconfirmed = chat.member("unconfirmed").await?;
     enter_address(&chat, &mut server, &unconfirmed).await?;
     let reader = member_with_address(&chat, &mut server, "reader").await?;
@@ -98,7 +180,6 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     member_with_address(&chat, &mut server, "later").await?;
     let ann = member_with_address(&chat, &mut server, "ann").await?;
     let last = member_with_address(&chat, &mut server, "last").await?;
-    chat.clock.advance(DAY_MS)?;
 
     let others = "@unconfirmed @reader @removed @deactivated @online hello";
     let seq = owner.post(GENERAL, others).await?;
@@ -109,11 +190,12 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     chat.change(deactivated.id, json!({"active": false}))
         .await?;
     chat.clock.advance(3 * MINUTE_MS)?;
-    owner.post(GENERAL, "@later hello").await?;
+    owner.post(GENERAL, "@later @busy hello").await?;
 
     chat.restart().await?;
     let mut page = online.connect().await?;
     chat.clock.advance(7 * MINUTE_MS)?;
+    expect_special_cases_of_first_poll(&mut server).await?;
     let mail = server.next().await?;
     assert_eq!(mail.recipient, "ann@example.org", "{mail:?}");
     assert_eq!(mail.header("Subject"), "An unread message for you");
@@ -134,6 +216,11 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     owner.post(direct, "one").await?;
     owner.post(direct, "two").await?;
     chat.clock.advance(10 * MINUTE_MS)?;
+    for postponed in ["paused@example.org", "greylisted@example.org"] {
+        let mail = server.next().await?;
+        assert_eq!(mail.recipient, postponed, "{mail:?}");
+        assert!(mail.body.contains("the secret plan"), "{mail:?}");
+    }
     assert_eq!(server.next().await?.recipient, "online@example.org");
     assert_eq!(server.next().await?.recipient, "later@example.org");
     let mail = server.next().await?;

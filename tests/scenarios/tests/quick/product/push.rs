@@ -160,3 +160,74 @@ async fn repeats_a_notification_that_a_crash_interrupted_so_that_it_replaces_the
     browser.expect(&chat, "@Cy two").await?;
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keeps_a_waiting_notification_for_each_room_while_it_is_due() -> Result<()> {
+    let chat = Chat::start().await?;
+    let owner = &chat.owner;
+    let (cy, wes) = (chat.member("Cy").await?, chat.member("Wes").await?);
+    let mut browser = Browser::subscribe(&cy).await?;
+    let mut witness = Browser::subscribe(&wes).await?;
+    let direct = json!({"t": "direct", "people": [cy.id]});
+    let direct = owner.over_socket(direct).await?;
+
+    // The others wait behind this request, which the test leaves unanswered.
+    owner.post(GENERAL, "@Cy first").await?;
+    let in_flight = browser.expect(&chat, "@Cy first").await?;
+    owner.post(direct, "psst").await?;
+    owner.post(GENERAL, "@Cy second").await?;
+    owner.post(GENERAL, "@Cy third").await?;
+    let seq = owner.post(GENERAL, "@Cy @Wes a mistake").await?;
+    witness.expect(&chat, "@Cy @Wes a mistake").await?;
+    let delete = json!({"t": "delete", "room": GENERAL, "seq": seq});
+    owner.over_socket(delete).await?;
+    drop(in_flight);
+
+    browser.expect(&chat, "psst").await?;
+    let expected = json!({"room": GENERAL, "body": "@Cy third", "count": 2});
+    assert_fields(&browser.next(&chat).await?.payload, &expected);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn does_not_retry_after_a_deletion_a_sign_out_or_the_end_of_a_token() -> Result<()> {
+    let mut chat = Chat::start().await?;
+    let owner = chat.owner.clone();
+    let cy = chat.member("Cy").await?;
+    let mut browser = Browser::subscribe(&cy).await?;
+    let seq = owner.post(GENERAL, "@Cy a mistake").await?;
+    let request = browser.expect(&chat, "@Cy a mistake").await?.request;
+    let delete = json!({"t": "delete", "room": GENERAL, "seq": seq});
+    owner.over_socket(delete).await?;
+    request.respond(503, &[("retry-after", "0")], "")?;
+    // A retry would come before the next notification.
+    owner.post(GENERAL, "@Cy corrected").await?;
+    browser.expect(&chat, "@Cy corrected").await?;
+
+    let session = chat.gateway.sign_in("Cy").await?;
+    let until_ms = chat.clock.now_ms() + HOUR_MS;
+    let token = json!({"name": "short", "scope": "all", "until_ms": until_ms});
+    let token = cy.token("POST me/tokens", token).await?;
+    let mut ended = [
+        Browser::subscribe(&session).await?,
+        Browser::subscribe(&token).await?,
+    ];
+    owner.post(GENERAL, "@Cy everywhere").await?;
+    let mut requests = Vec::new();
+    for browser in &mut ended {
+        requests.push(browser.expect(&chat, "@Cy everywhere").await?.request);
+    }
+    let witnessed = browser.expect(&chat, "@Cy everywhere").await?.request;
+    session.expect(204, "POST sign-out", NO_BODY).await?;
+    chat.clock.advance(HOUR_MS)?;
+    // With their jitter the others would be retried within one second, and this one is after two.
+    for request in requests {
+        request.respond(503, &[("retry-after", "0")], "")?;
+    }
+    witnessed.respond(503, &[("retry-after", "2")], "")?;
+    owner.post(GENERAL, "@Cy afterwards").await?;
+    browser.expect(&chat, "@Cy everywhere").await?;
+    browser.expect(&chat, "@Cy afterwards").await?;
+    assert!(ended.iter().all(|browser| browser.service.is_empty()));
+    Ok(())
+}

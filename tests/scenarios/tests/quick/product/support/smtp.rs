@@ -1,4 +1,10 @@
-//! A mail server on loopback that accepts every mail and hands it to the test.
+//! A mail server on loopback that hands every mail to the test.
+//!
+//! It greylists the recipient `greylisted@example.org`: the first mail to it that has a link to stop
+//! such mails is refused with 451, and the test receives it all the same.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use anyhow::{Context as _, Result};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
@@ -34,9 +40,10 @@ impl MailServer {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let url = format!("smtp://{}", listener.local_addr()?);
         let (sender, mails) = mpsc::channel(WAITING_MAX);
+        let has_refused = Arc::new(AtomicBool::new(false));
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                tokio::spawn(serve(stream, sender.clone()));
+                tokio::spawn(serve(stream, sender.clone(), Arc::clone(&has_refused)));
             }
         });
         Ok(Self { url, mails })
@@ -75,7 +82,11 @@ impl Mail {
     }
 }
 
-async fn serve(stream: TcpStream, mails: mpsc::Sender<(String, String)>) -> Result<()> {
+async fn serve(
+    stream: TcpStream,
+    mails: mpsc::Sender<(String, String)>,
+    has_refused: Arc<AtomicBool>,
+) -> Result<()> {
     let (reader, mut writer) = stream.into_split();
     let mut lines = BufReader::new(reader).lines();
     let mut recipient = String::new();
@@ -91,7 +102,13 @@ async fn serve(stream: TcpStream, mails: mpsc::Sender<(String, String)>) -> Resu
                 text.push_str(line.strip_prefix('.').unwrap_or(&line));
                 text.push('\n');
             }
+            let is_greylisted =
+                recipient == "greylisted@example.org" && text.contains("List-Unsubscribe");
             mails.send((recipient.clone(), text)).await?;
+            if is_greylisted && !has_refused.swap(true, Ordering::Relaxed) {
+                writer.write_all(b"451 try again later\r\n").await?;
+                continue;
+            }
         } else if command == "QUIT" {
             return Ok(writer.write_all(b"221 bye\r\n").await?);
         }
