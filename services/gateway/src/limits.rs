@@ -301,6 +301,12 @@ pub(crate) const PUSH_ORIGINS_MAX: usize = 100;
 pub(crate) const PUSH_REQUESTS_MAX: usize = 256;
 /// Browsers for which a notification is on its way or waits for another attempt.
 pub(crate) const PUSH_WAITING_MAX: usize = 50_000;
+/// Rooms whose notifications wait for one browser.
+pub(crate) const PUSH_ROOMS_MAX: usize = 20;
+/// Messages that a waiting notification can fall back to when the newer ones are deleted.
+pub(crate) const PUSH_EVENTS_MAX: usize = 10;
+/// A notification whose first attempt starts within this time is not read again from a replica.
+pub(crate) const PUSH_FRESH_FOR: Duration = Duration::from_secs(1);
 /// Attempts for a notification, with pauses that double.
 pub(crate) const PUSH_ATTEMPTS_MAX: u32 = 8;
 pub(crate) const PUSH_PAUSE_MIN: Duration = Duration::from_secs(1);
@@ -332,6 +338,9 @@ pub(crate) const MAIL_INTERVAL: Duration = Duration::from_secs(10);
 pub(crate) const MAIL_MESSAGES_EXAMINED: u32 = 100;
 /// Messages of a room that a mail quotes.
 pub(crate) const MAIL_MESSAGES_MAX: usize = 5;
+/// Before a gateway tries again to send a mail that the server could not take. Servers that greylist
+/// accept a second attempt after some minutes.
+pub(crate) const MAIL_RETRY_PAUSE_MS: u64 = 5 * 60 * 1000;
 /// How long the links in mails work.
 pub(crate) const MAIL_LINK_VALIDITY: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 /// Between two mails of a user to addresses that are not confirmed.

@@ -51,6 +51,10 @@ pub struct HookEntry {
     pub created_by: String,
     #[cfg_attr(test, ts(type = "number"))]
     pub created_ms: u64,
+    /// It does not work, because its creator or its bot has lost a right that it needs.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
+    pub suspended: bool,
 }
 
 /// `POST /api/v1/outgoing-hooks`: a slash command, or a webhook for the messages of a room.
@@ -109,6 +113,10 @@ pub struct OutgoingHookEntry {
     pub created_by: String,
     #[cfg_attr(test, ts(type = "number"))]
     pub created_ms: u64,
+    /// It does not work, because its creator or its bot has lost a right that it needs.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
+    pub suspended: bool,
 }
 
 /// Answers `GET /api/v1/commands`.

@@ -53,6 +53,7 @@ pub(crate) async fn list(
         calls_room: hook.calls_room,
         created_by: hook.created_by,
         created_ms: hook.created_ms,
+        suspended: hook.suspended,
     });
     let hooks = hooks.collect();
     Ok(Json(HooksAnswer { hooks }))

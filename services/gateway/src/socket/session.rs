@@ -17,6 +17,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, Sleep, sleep, sleep_until, timeout};
 
 use crate::app::{App, Identity};
+use crate::auth::tokens::require_scope;
 use crate::config::Options;
 use crate::errors::Error;
 use crate::frames::{
@@ -352,6 +353,7 @@ impl Session {
             return Err(Error::rate_limited(message, 100));
         }
         self.permit.count_request()?;
+        require_scope(&self.user, &request.body)?;
         let author = self.user.id;
         self.app.router.submit(Submission {
             key: (author, request.cid),

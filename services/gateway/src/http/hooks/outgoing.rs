@@ -36,6 +36,7 @@ pub(crate) async fn list(
         words: hook.words,
         created_by: hook.created_by,
         created_ms: hook.created_ms,
+        suspended: hook.suspended,
     });
     let hooks = hooks.collect();
     Ok(Json(OutgoingHooksAnswer { hooks }))

@@ -279,7 +279,8 @@ CREATE TABLE mail_addresses (
     user     INTEGER PRIMARY KEY,
     address  TEXT    NOT NULL,
     language TEXT    NOT NULL,
-    sent_ms  INTEGER NOT NULL -- the last mail, by the leader's clock, milliseconds since 1970
+    sent_ms  INTEGER NOT NULL -- the last mail, by the leader's clock, milliseconds since 1970;
+                              -- negated if no mail went out at that time (mail.rs)
 ) STRICT;
 
 -- Which gateway sends which notifications (notifications.rs). One row after the first subscription.

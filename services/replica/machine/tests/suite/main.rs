@@ -40,6 +40,7 @@ mod commands {
     mod integrations {
         mod hooks;
         mod outgoing_hooks;
+        mod rights;
         mod tokens;
     }
 }
