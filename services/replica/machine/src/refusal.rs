@@ -161,9 +161,11 @@ command_refusals! {
         limits::TRIGGER_WORDS_MAX, limits::TRIGGER_WORD_CHARS_MAX;
     DeliveryClaimed = 75, Forbidden, "another gateway sends these messages";
     // Its code is one that no client retries.
-    Skipped = 76, BadRequest,
+    Skipped = 77, BadRequest,
         "a bug in the server keeps this request from being carried out; nothing was changed: \
          tell an administrator";
+    ProgramAccount = 76, Forbidden,
+        "this account belongs to a program: it keeps its role, and has no password, further tokens or notifications";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -224,7 +226,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=76).collect();
+        let expected: Vec<u64> = (1..=77).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -233,7 +235,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 77] {
+        for unknown in [0, 78] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }
