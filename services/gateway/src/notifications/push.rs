@@ -8,6 +8,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use axum::http::{HeaderMap, StatusCode, header};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
+use ops::retry_after;
 use proto::v1::PushSubscription;
 use reqwest::Url;
 use serde_json::json;
@@ -110,6 +111,10 @@ impl Push {
         ) else {
             return refused;
         };
+        // The conversion panics for any other length.
+        if to.auth.len() != size_of::<Auth>() {
+            return refused;
+        }
         let auth = Auth::clone_from_slice(&to.auth);
         let Ok(body) = encrypt(payload.to_vec(), &key, &auth) else {
             return refused;
@@ -184,9 +189,7 @@ fn topic(token_hash: &[u8], topic: &str) -> String {
 }
 
 fn meaning(status: StatusCode, headers: &HeaderMap) -> Answer {
-    let seconds = headers.get(header::RETRY_AFTER);
-    let seconds = seconds.and_then(|value| value.to_str().ok()?.parse().ok());
-    let after = seconds.map(Duration::from_secs);
+    let after = retry_after::read(headers);
     match status.as_u16() {
         200..=299 => Answer::Accepted,
         404 | 410 => Answer::Gone,
@@ -212,6 +215,20 @@ mod tests {
         let later = Answer::Later(Some(Duration::from_secs(900)));
         for status in [StatusCode::TOO_MANY_REQUESTS, StatusCode::NOT_ACCEPTABLE] {
             assert_eq!(meaning(status, &headers), later);
+        }
+    }
+
+    #[test]
+    fn bounds_the_pause_that_a_service_names_as_number_or_date() {
+        for value in ["18446744073709551615", "Fri, 31 Dec 9999 23:59:59 GMT"] {
+            let mut headers = HeaderMap::new();
+            headers.insert(header::RETRY_AFTER, value.parse().expect("a value"));
+            let answer = meaning(StatusCode::TOO_MANY_REQUESTS, &headers);
+            assert_eq!(
+                answer,
+                Answer::Later(Some(retry_after::WAIT_MAX)),
+                "{value}"
+            );
         }
     }
 

@@ -138,7 +138,7 @@ impl Delivery {
                 }
             }
         }
-        if self.has_news || self.cursor > self.hook.done + DELIVERY_REPORT_EVENTS {
+        if self.has_news || self.cursor.saturating_sub(self.hook.done) > DELIVERY_REPORT_EVENTS {
             // Still claimed for the next messages: the other gateways then need not try.
             self.claim(DELIVERY_CLAIM).await?;
         }
@@ -219,7 +219,8 @@ impl Delivery {
             Err(failure) => failure,
         };
         let age = Duration::from_millis(now_ms().saturating_sub(message.timestamp_ms));
-        let again = again_after(&failure).filter(|pause| age + *pause < DELIVERY_RETRIED_FOR);
+        let left = DELIVERY_RETRIED_FOR.saturating_sub(age);
+        let again = again_after(&failure).filter(|pause| *pause < left);
         if again.is_none() {
             let (program, seq) = (&self.hook.name, message.seq);
             tracing::warn!(program, %seq, ?failure, "a program did not accept a message");

@@ -3,9 +3,10 @@
 use std::error::Error as _;
 use std::time::Duration;
 
-use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
+use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use ops::clock::now_ms;
+use ops::retry_after;
 use proto::v1::OutgoingHook;
 use reqwest::{Body, Response, Url};
 use sha2::Sha256;
@@ -75,7 +76,7 @@ pub(super) async fn send(
     if !answer.status().is_success() {
         let status = answer.status();
         tracing::info!(program = hook.name, %status, "a program refused a request");
-        return Err(Failure::Status(status, retry_after(answer.headers())));
+        return Err(Failure::Status(status, retry_after::read(answer.headers())));
     }
     read(answer).await
 }
@@ -118,15 +119,6 @@ fn signature(secret: &str, seconds: u64, body: &[u8]) -> String {
     format!("v0={}", digits.collect::<String>())
 }
 
-fn retry_after(headers: &HeaderMap) -> Option<Duration> {
-    let value = headers.get(header::RETRY_AFTER)?.to_str().ok()?;
-    if let Ok(seconds) = value.parse() {
-        return Some(Duration::from_secs(seconds));
-    }
-    let at = httpdate::parse_http_date(value).ok()?;
-    at.duration_since(std::time::SystemTime::now()).ok()
-}
-
 async fn read(mut answer: Response) -> Result<Reply, Failure> {
     let content_type = answer.headers().get(header::CONTENT_TYPE);
     let content_type = content_type.and_then(|kind| kind.to_str().ok());
@@ -156,19 +148,5 @@ mod tests {
             ),
             "v0=8b147803b63c84fba1cf29a43c5d41fe0831d128373f3ca9c23b4bf0ce9d7d10"
         );
-    }
-
-    #[test]
-    fn reads_when_to_try_again() {
-        let wait = |value: &str| {
-            let mut headers = HeaderMap::new();
-            headers.insert(header::RETRY_AFTER, value.parse().expect("a value"));
-            retry_after(&headers)
-        };
-        assert_eq!(wait("90"), Some(Duration::from_secs(90)));
-        let later = wait("Fri, 31 Dec 9999 23:59:59 GMT");
-        assert!(later.is_some_and(|wait| wait > Duration::from_secs(1000)));
-        assert_eq!(wait("Thu, 01 Jan 1970 00:00:00 GMT"), None);
-        assert_eq!(wait("soon"), None);
     }
 }
