@@ -3,6 +3,7 @@
 // From the connection to the answer.
 pub(crate) mod port;
 
+mod request_limits;
 mod routes;
 
 mod page;

@@ -7,13 +7,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Json;
-use axum::body::{Body, to_bytes};
+use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{self, DeleteHook, GetHookRequest, ListHooksRequest, PostMessage, command};
 use serde_json::Value;
+use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
@@ -26,7 +27,7 @@ use crate::frames::{CreateHook, ErrorCode, HookAnswer, HookEntry, HooksAnswer};
 use crate::http::{Admin, JsonBody, TrustedOrigin};
 use crate::ids::{Cid, RoomId, Slot, UserId};
 use crate::integrations::incoming::{Dialect, body, read};
-use crate::limits::{HOOK_BODY_BYTES_MAX, HOOK_WAIT_MAX};
+use crate::limits::{HOOK_PARSERS_MAX, HOOK_WAIT_MAX};
 use crate::replicas::cluster::SHARD;
 use crate::replicas::reads::ReplicaClient;
 use crate::replicas::router::accepted;
@@ -101,12 +102,22 @@ pub(crate) async fn delete(
 /// Why a program's message is not posted: a status, and the word that clients of Slack know.
 struct Refused(StatusCode, &'static str);
 
+/// The response to a request that exceeds a limit of its route. `status`: what the API would answer.
+pub(crate) fn over_limit(status: StatusCode) -> Response {
+    let refused = match status {
+        StatusCode::REQUEST_TIMEOUT => Refused(status, "request_timeout"),
+        _ if status.is_client_error() => Refused(status, "invalid_payload"),
+        _ => Refused(StatusCode::SERVICE_UNAVAILABLE, "service_unavailable"),
+    };
+    refused.into_response()
+}
+
 /// `POST /hooks/{secret}`, with the markup of Slack, and `/hooks/{secret}/markdown`.
 pub(crate) async fn post(
     State(app): State<Arc<App>>,
     Path(path): Path<Vec<(String, String)>>,
     headers: HeaderMap,
-    body: Body,
+    body: Bytes,
 ) -> Response {
     let mut path = path.iter().map(|(_, value)| value.as_str());
     let secret = path.next().unwrap_or_default();
@@ -131,7 +142,7 @@ async fn receive(
     secret: &str,
     dialect: Dialect,
     headers: &HeaderMap,
-    content: Body,
+    content: Bytes,
 ) -> Result<(), Refused> {
     let unknown = Refused(StatusCode::NOT_FOUND, "no_service");
     let unavailable = |_| Refused(StatusCode::SERVICE_UNAVAILABLE, "service_unavailable");
@@ -169,20 +180,24 @@ async fn receive(
     Ok(())
 }
 
-/// Reads the payload in a body.
+/// Reads the payload in a body. Only for a sender that has proved its secret: this is the expensive part.
 async fn read_body<T: Send + 'static>(
     headers: &HeaderMap,
-    content: Body,
+    content: Bytes,
     read: impl FnOnce(&Value) -> Result<T, &'static str> + Send + 'static,
 ) -> Result<T, Refused> {
-    let content = to_bytes(content, HOOK_BODY_BYTES_MAX).await;
-    let content = content.map_err(|_| Refused(StatusCode::PAYLOAD_TOO_LARGE, "invalid_payload"))?;
+    static PARSERS: Semaphore = Semaphore::const_new(HOOK_PARSERS_MAX);
     let kind = headers.get(header::CONTENT_TYPE);
     let kind = kind.and_then(|kind| kind.to_str().ok()).unwrap_or_default();
     let kind = kind.to_owned();
+    // The semaphore is never closed.
+    let permit = PARSERS.acquire().await;
     // A large payload takes too long for a thread that other requests wait for.
-    let reading =
-        spawn_blocking(move || read(&body::json(&kind, &content).ok_or("invalid_payload")?));
+    let reading = spawn_blocking(move || {
+        // The thread keeps the permit, because it goes on when the sender disconnects.
+        let _permit = permit;
+        read(&body::json(&kind, &content).ok_or("invalid_payload")?)
+    });
     let found = reading.await.unwrap_or(Err("invalid_payload"));
     found.map_err(|word| Refused(StatusCode::BAD_REQUEST, word))
 }

@@ -4,16 +4,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
-use axum::body::{Body, Bytes, HttpBody as _};
 use axum::extract::{Request, State};
 use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
-use axum::middleware::{Next, from_fn, from_fn_with_state};
+use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{delete, get, patch, post, put};
-use bytes::BytesMut;
-use futures_util::StreamExt as _;
-use tokio::sync::Semaphore;
-use tokio::time::timeout;
 use tower_http::compression::CompressionLayer;
 use tower_http::compression::predicate::{DefaultPredicate, Predicate as _};
 use tower_http::set_header::SetResponseHeaderLayer;
@@ -22,23 +17,72 @@ use tracing::Level;
 
 use crate::app::App;
 use crate::errors::Error;
-use crate::frames::ErrorCode;
 use crate::http::{
     Encrypted, accounts, activity, audit, fault_injection, files, hooks, notifications, openapi,
     peer, people, reminders, rooms, search, slots, status, storage, tokens, uploads,
 };
-use crate::limits::{HTTP_BODY_BYTES_MAX, HTTP_CONCURRENT_MAX, HTTP_TIMEOUT, quota};
+use crate::limits::quota;
 use crate::notifications::mail::link;
 use crate::replicas::router::for_client;
 use crate::server::page;
 use crate::server::port::trusted_proxies::ClientAddress;
+use crate::server::request_limits::{Group, RequestLimits, enforce};
 use crate::socket::upgrade::upgrade;
-use crate::telemetry::metrics::{METRICS, Rejection};
+use crate::telemetry::metrics::METRICS;
 
-/// Everything that the public port serves. The last layer is the outermost.
+/// Everything that the public port serves. A route belongs into one of the groups, which gives it
+/// its limits. The last layer is the outermost.
 pub(super) fn router(app: Arc<App>) -> Router {
-    let capacity = Arc::new(Semaphore::new(HTTP_CONCURRENT_MAX));
-    let api = Router::new()
+    let groups = [
+        (Group::Api, api(&app)),
+        (Group::Hooks, webhooks()),
+        (Group::Files, files()),
+        (Group::Sockets, Router::new().route("/ws", get(upgrade))),
+        (Group::Page, page_and_health()),
+    ];
+    groups
+        .into_iter()
+        .map(|(group, routes)| limited(&app, group, routes))
+        .fold(Router::<Arc<App>>::new(), |all, routes| all.merge(routes))
+        // Behind a proxy, connections are the proxy's, so the limit per address applies to
+        // requests.
+        .layer(from_fn_with_state(Arc::clone(&app), limit_connections))
+        .with_state(Arc::clone(&app))
+        // Text shrinks to a quarter. Sockets are not affected, since an upgrade has no body.
+        .layer(
+            CompressionLayer::new()
+                .gzip(true)
+                .compress_when(DefaultPredicate::new().and(is_no_file)),
+        )
+        // On every answer, even errors: a page that an attacker smuggles in cannot run scripts.
+        .layer(from_fn_with_state(app, add_security_headers))
+        // Outermost, so that it sees every request, whatever happens to it.
+        .layer(
+            TraceLayer::new_for_http()
+                .make_span_with(|request: &Request| {
+                    let (method, path) = (request.method(), shown_path(request.uri().path()));
+                    tracing::debug_span!("request", %method, path)
+                })
+                .on_response(DefaultOnResponse::new().level(Level::DEBUG))
+                // A 503 is not a fault of the HTTP layer. The code that produced it has logged the
+                // reason.
+                .on_failure(()),
+        )
+}
+
+fn limited(app: &Arc<App>, group: Group, routes: Router<Arc<App>>) -> Router<Arc<App>> {
+    let body_timeout = Duration::from_millis(app.options.body_timeout_ms.into());
+    let limits = Arc::new(RequestLimits::new(group, body_timeout));
+    let routes = routes.layer(from_fn_with_state(limits, enforce));
+    match group.has_rate_limit() {
+        // Outside the other limits, so that a request is rejected before any work is done.
+        true => routes.layer(from_fn_with_state(Arc::clone(app), limit_rate)),
+        false => routes,
+    }
+}
+
+fn api(app: &Arc<App>) -> Router<Arc<App>> {
+    Router::new()
         .route("/api/v1/sign-up", post(accounts::sign_up))
         .route("/api/v1/sign-in", post(accounts::sign_in))
         .route("/api/v1/sign-out", post(accounts::sign_out))
@@ -122,50 +166,8 @@ pub(super) fn router(app: Arc<App>) -> Router {
             header::CACHE_CONTROL,
             HeaderValue::from_static("no-store"),
         ))
-        // By then the browser has given up, too. The timeout of tower-http would answer without the
-        // JSON that clients expect, and so would its limit for the body.
-        .layer(from_fn(limit_time))
-        // More requests at once would only slow each other down.
-        .layer(from_fn_with_state(capacity, limit_concurrency))
         // For the audit log.
-        .layer(from_fn_with_state(Arc::clone(&app), name_client))
-        // Read first, so that a slow client does not take part in the limit above while it sends.
-        .layer(from_fn_with_state(Arc::clone(&app), read_body))
-        // Rejected before any work is done.
-        .layer(from_fn_with_state(Arc::clone(&app), limit_rate));
-    Router::new()
-        .merge(api)
-        .merge(files(&app))
-        // Outside the layers above: sockets stay open for days, and health checks must succeed when
-        // the gateway is overloaded.
-        .route("/ws", get(upgrade))
-        .route("/health/live", get(status::live))
-        .route("/health/ready", get(status::ready))
-        .fallback(page::serve)
-        // Behind a proxy, connections are the proxy's, so the limit per address applies to
-        // requests.
-        .layer(from_fn_with_state(Arc::clone(&app), limit_connections))
-        .with_state(Arc::clone(&app))
-        // Text shrinks to a quarter. Sockets are not affected, since an upgrade has no body.
-        .layer(
-            CompressionLayer::new()
-                .gzip(true)
-                .compress_when(DefaultPredicate::new().and(is_no_file)),
-        )
-        // On every answer, even errors: a page that an attacker smuggles in cannot run scripts.
-        .layer(from_fn_with_state(app, add_security_headers))
-        // Outermost, so that it sees every request, whatever happens to it.
-        .layer(
-            TraceLayer::new_for_http()
-                .make_span_with(|request: &Request| {
-                    let (method, path) = (request.method(), shown_path(request.uri().path()));
-                    tracing::debug_span!("request", %method, path)
-                })
-                .on_response(DefaultOnResponse::new().level(Level::DEBUG))
-                // A 503 is not a fault of the HTTP layer. The code that produced it has logged the
-                // reason.
-                .on_failure(()),
-        )
+        .layer(from_fn_with_state(Arc::clone(app), name_client))
 }
 
 /// For logs: some paths end with a secret.
@@ -175,9 +177,8 @@ fn shown_path(path: &str) -> &str {
     begin.copied().unwrap_or(path)
 }
 
-/// The routes for the content of files. They need minutes and gigabytes where the others have limits
-/// of seconds and kilobytes; `files` limits their memory.
-fn files(app: &Arc<App>) -> Router<Arc<App>> {
+/// The routes for the content of files.
+fn files() -> Router<Arc<App>> {
     Router::new()
         .route(
             "/api/v1/uploads",
@@ -196,12 +197,24 @@ fn files(app: &Arc<App>) -> Router<Arc<App>> {
             get(files::download).put(files::upload),
         )
         .route("/api/v1/files/{id}/{name}", get(files::download))
+        .method_not_allowed_fallback(method_not_allowed)
+}
+
+/// The routes at which other programs post.
+fn webhooks() -> Router<Arc<App>> {
+    Router::new()
         .route("/hooks/{secret}", post(hooks::post))
         .route("/hooks/{secret}/", post(hooks::post))
         .route("/hooks/{secret}/{dialect}", post(hooks::post))
         .route("/hooks/commands/{token}", post(hooks::commands::answer))
         .method_not_allowed_fallback(method_not_allowed)
-        .layer(from_fn_with_state(Arc::clone(app), limit_rate))
+}
+
+fn page_and_health() -> Router<Arc<App>> {
+    Router::new()
+        .route("/health/live", get(status::live))
+        .route("/health/ready", get(status::ready))
+        .fallback(page::serve)
 }
 
 /// axum adds the allowed methods.
@@ -214,13 +227,6 @@ async fn method_not_allowed() -> Response {
 /// compressed stream.
 fn is_no_file(_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions) -> bool {
     !headers.contains_key(header::ACCEPT_RANGES)
-}
-
-async fn limit_time(request: Request, next: Next) -> Response {
-    match timeout(HTTP_TIMEOUT, next.run(request)).await {
-        Ok(response) => response,
-        Err(_) => Error::internal("the request timed out").into_response(),
-    }
 }
 
 async fn name_client(client: ClientAddress, request: Request, next: Next) -> Response {
@@ -256,42 +262,6 @@ async fn limit_rate(
     quota::with_headers(answer).await
 }
 
-/// Reads the whole body before the request is processed, within a time and size limit.
-async fn read_body(State(app): State<Arc<App>>, request: Request, next: Next) -> Response {
-    let (parts, body) = request.into_parts();
-    let limit = Duration::from_millis(app.options.body_timeout_ms.into());
-    match timeout(limit, collect(body)).await {
-        Ok(Ok(bytes)) => next.run(Request::from_parts(parts, bytes.into())).await,
-        Ok(Err(error)) => error.into_response(),
-        Err(_) => {
-            METRICS.rejected(Rejection::SlowBody);
-            let error = Error::bad_request("the body of the request took too long");
-            (StatusCode::REQUEST_TIMEOUT, error).into_response()
-        }
-    }
-}
-
-async fn collect(body: Body) -> Result<Bytes, Error> {
-    let too_large = || {
-        METRICS.rejected(Rejection::LargeBody);
-        let message = format!("the body of a request can have at most {HTTP_BODY_BYTES_MAX} bytes");
-        Error::new(ErrorCode::TooLarge, message)
-    };
-    if body.size_hint().lower() > HTTP_BODY_BYTES_MAX as u64 {
-        return Err(too_large());
-    }
-    let mut bytes = BytesMut::new();
-    let mut chunks = body.into_data_stream();
-    while let Some(chunk) = chunks.next().await {
-        let chunk = chunk.map_err(|_| Error::bad_request("the body of the request ended early"))?;
-        if bytes.len() + chunk.len() > HTTP_BODY_BYTES_MAX {
-            return Err(too_large());
-        }
-        bytes.extend_from_slice(&chunk);
-    }
-    Ok(bytes.freeze())
-}
-
 async fn limit_connections(
     State(app): State<Arc<App>>,
     mut request: Request,
@@ -319,17 +289,6 @@ async fn limit_connections(
             METRICS.rejected(why);
             Error::rate_limited("too many connections from this address", 1000).into_response()
         }
-    }
-}
-
-async fn limit_concurrency(
-    State(capacity): State<Arc<Semaphore>>,
-    request: Request,
-    next: Next,
-) -> Response {
-    match capacity.try_acquire() {
-        Ok(_permit) => next.run(request).await,
-        Err(_) => Error::overloaded("this gateway is overloaded", 500).into_response(),
     }
 }
 

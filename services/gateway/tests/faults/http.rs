@@ -1,10 +1,14 @@
 //! The HTTP API.
 
+use futures_util::future::{join_all, select_all};
 use gateway::config::Options;
 use machine::UserId;
 use serde_json::json;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::TcpStream;
+use tokio::time::timeout;
 
-use crate::client::{GENERAL, Gateway, cid, start};
+use crate::client::{GENERAL, Gateway, SOON, cid, start};
 use crate::fake_cluster::{FakeCluster, OnSubmit};
 
 const SECRET: &str = "0123456789abcdef0123456789abcdef";
@@ -369,4 +373,87 @@ async fn rejects_numbers_that_json_clients_cannot_represent() {
     alice.write(json!({"t": "ping", "n": LARGE})).await;
     let answer = alice.wait_for(|frame| frame["t"] == "err" || frame["t"] == "pong");
     assert_eq!(answer.await["code"], "bad_request");
+}
+
+/// The path of every route in the source, with a value for each parameter, and one of the page.
+fn all_paths() -> Vec<String> {
+    let source = include_str!("../../src/server/routes.rs");
+    let path = |call: &str| {
+        let pattern = call.split('"').nth(1).unwrap();
+        let parts = pattern.split('/');
+        let parts = parts.map(|part| if part.starts_with('{') { "1" } else { part });
+        parts.collect::<Vec<_>>().join("/")
+    };
+    let mut paths: Vec<String> = source.split(".route(").skip(1).map(path).collect();
+    for known in ["/api/v1/sign-in", "/hooks/commands/1", "/ws"] {
+        assert!(paths.iter().any(|path| path == known), "{paths:?}");
+    }
+    paths.push("/index.html".to_owned());
+    paths
+}
+
+/// The status of a request whose body has only `sent` of its `length` bytes.
+async fn status_of_unfinished(gateway: &Gateway, line: String, length: usize, sent: usize) -> u16 {
+    let address = gateway.base.strip_prefix("http://").unwrap();
+    let mut stream = TcpStream::connect(address).await.unwrap();
+    let head = format!("{line} HTTP/1.1\r\nHost: {address}\r\nContent-Length: {length}\r\n\r\n");
+    let request = [head.into_bytes(), vec![b'x'; sent]].concat();
+    stream.write_all(&request).await.unwrap();
+    let mut begin = [0; "HTTP/1.1 200".len()];
+    let read = timeout(SOON, stream.read_exact(&mut begin)).await;
+    read.expect(&line).expect(&line);
+    let begin = std::str::from_utf8(&begin).unwrap();
+    begin.strip_prefix("HTTP/1.1 ").unwrap().parse().unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn limits_the_time_and_size_of_bodies_on_every_route() {
+    let cluster = FakeCluster::start().await;
+    let gateway = Gateway::start(Options {
+        body_timeout_ms: 50,
+        requests_per_second_address: 100_000,
+        ..cluster.options()
+    });
+    let gateway = gateway.await;
+    let paths = all_paths();
+    for method in ["GET", "POST", "PUT", "PATCH", "DELETE"] {
+        for (length, expected) in [(100, 408), (2 << 20, 413)] {
+            let send = |path| status_of_unfinished(&gateway, format!("{method} {path}"), length, 1);
+            let statuses = join_all(paths.iter().map(send)).await;
+            for (path, status) in paths.iter().zip(statuses) {
+                let is_file =
+                    path.starts_with("/api/v1/files") || path.starts_with("/api/v1/uploads");
+                if is_file && method.starts_with('P') {
+                    // The content of a file is not even read without a session.
+                    let refusals = [401, 403, 405, 412];
+                    assert!(refusals.contains(&status), "{method} {path}: {status}");
+                } else {
+                    assert_eq!(status, expected, "{method} {path}");
+                }
+            }
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn bounds_the_large_bodies_of_webhooks_and_goes_on_serving_small_ones() {
+    let cluster = FakeCluster::start().await;
+    let gateway = Gateway::start(Options {
+        body_timeout_ms: 60_000,
+        ..cluster.options()
+    });
+    let gateway = gateway.await;
+    let large = (0..80).map(|_| {
+        let line = "POST /hooks/commands/x".to_owned();
+        Box::pin(status_of_unfinished(&gateway, line, 1 << 20, 65 << 10))
+    });
+    let (first, _, _unfinished) = select_all(large).await;
+    assert_eq!(first, 503);
+
+    // The address is checked first, so a stranger's payload is not parsed.
+    let small = reqwest::Client::new().post(format!("{}/hooks/commands/x", gateway.base));
+    let response = small.body("{").send().await.unwrap();
+    assert_eq!(response.status(), 404);
+    assert_eq!(response.text().await.unwrap(), "expired_url");
+    assert_eq!(gateway.get("/api/v1/cluster", None).await.0, 200);
 }

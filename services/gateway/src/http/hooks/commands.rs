@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use axum::Json;
-use axum::body::Body;
+use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
@@ -86,16 +86,22 @@ pub(crate) async fn answer(
     State(app): State<Arc<App>>,
     Path(token): Path<String>,
     headers: HeaderMap,
-    body: Body,
+    body: Bytes,
 ) -> Response {
+    let expired = Refused(StatusCode::NOT_FOUND, "expired_url");
+    let command_use = match late_answers::verify(&app, &token).await {
+        Ok(Some(command_use)) => command_use,
+        Ok(None) => return expired.into_response(),
+        Err(error) => return Refused::from_error(&error).into_response(),
+    };
     let answer = match read_body(&headers, body, from_payload).await {
         Ok(Some(answer)) => answer,
         Ok(None) => return Refused(StatusCode::BAD_REQUEST, "no_text").into_response(),
         Err(refused) => return refused.into_response(),
     };
-    match late_answers::receive(&app, &token, answer).await {
+    match late_answers::receive(&app, command_use, answer).await {
         Ok(true) => (StatusCode::OK, "ok").into_response(),
-        Ok(false) => Refused(StatusCode::NOT_FOUND, "expired_url").into_response(),
+        Ok(false) => expired.into_response(),
         Err(error) => Refused::from_error(&error).into_response(),
     }
 }

@@ -30,7 +30,7 @@ const SIGNED: &[u8] = b"response_url\0";
 
 /// A use of a slash command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Use {
+pub(crate) struct Use {
     hook: u64,
     room: u64,
     user: u64,
@@ -100,7 +100,8 @@ pub(super) async fn address(
     Ok(Some(format!("{page}hooks/commands/{token}")))
 }
 
-async fn read(app: &App, token: &str) -> Result<Option<Use>, Error> {
+/// The use that an address names. `None`: it has expired, or was never valid.
+pub(crate) async fn verify(app: &App, token: &str) -> Result<Option<Use>, Error> {
     let bytes = BASE64.decode(token).unwrap_or_default();
     let Some((content, signature)) = bytes.split_at_checked(size_of::<Use>()) else {
         return Ok(None);
@@ -113,12 +114,9 @@ async fn read(app: &App, token: &str) -> Result<Option<Use>, Error> {
     Ok(Some(one).filter(|one| is_genuine && one.until_ms > now_ms()))
 }
 
-/// Posts an answer: into the room, or as a direct message of the bot. `false`: the address is used up, or was
-/// never valid.
-pub(crate) async fn receive(app: &App, token: &str, answer: Answer) -> Result<bool, Error> {
-    let Some(one) = read(app, token).await? else {
-        return Ok(false);
-    };
+/// Posts an answer: into the room, or as a direct message of the bot. `false`: the address is used up, or the
+/// command was deleted.
+pub(crate) async fn receive(app: &App, one: Use, answer: Answer) -> Result<bool, Error> {
     let hooks = hooks(app, UserId(0)).await?;
     let Some(hook) = hooks.iter().find(|hook| hook.hook == one.hook) else {
         return Ok(false);
@@ -203,7 +201,10 @@ async fn has_text(
     slot: Slot,
     text: &str,
 ) -> Result<bool, Error> {
-    let (room, page) = (RoomId(posted.room), Page::After(Seq(posted.seq - 1)));
+    let (room, page) = (
+        RoomId(posted.room),
+        Page::After(Seq(posted.seq.saturating_sub(1))),
+    );
     let found = app.reads.history(UserId(0), room, page, 1, slot).await?;
     let is_same =
         |kind: &EventKind| matches!(kind, EventKind::Message { body, .. } if body == text);
