@@ -41,18 +41,21 @@ pub(super) fn with_hosts(text: &str) -> String {
     while let Some((before, after)) = rest.split_once("](") {
         out.push_str(before);
         let end = address_end(after);
-        let address = end.and_then(|end| after.get(..end)).unwrap_or_default();
-        let Some(host) = host(address) else {
+        let written = end.and_then(|end| after.get(..end)).unwrap_or_default();
+        // In `](https:a.example/[bank](https://b.example))` without an opening bracket, the page would
+        // show the inner link.
+        let address = written.replace("](", "%5D(");
+        let Some(host) = host(&address) else {
             out.push_str("](");
             rest = after;
             continue;
         };
-        let is_seen = [address, &host].iter().any(|seen| {
+        let is_seen = [address.as_str(), host.as_str()].into_iter().any(|seen| {
             let label = out.strip_suffix(seen);
             label.is_some_and(|before| before.ends_with('['))
         });
         out.push_str(&format!("]({address})"));
-        rest = after.get(address.len() + 1..).unwrap_or_default();
+        rest = after.get(written.len() + 1..).unwrap_or_default();
         // In `**[a](…)**`, the host follows the signs.
         let next = rest.trim_start_matches(['*', '_', '~']);
         let (signs, next) = rest.split_at(rest.len() - next.len());
@@ -69,7 +72,7 @@ pub(super) fn with_hosts(text: &str) -> String {
 }
 
 /// Where the parenthesis closes. An address contains pairs of them, but no nested ones.
-fn address_end(text: &str) -> Option<usize> {
+pub(super) fn address_end(text: &str) -> Option<usize> {
     let mut is_inner = false;
     for (at, c) in text.char_indices() {
         match c {
@@ -87,7 +90,7 @@ fn address_end(text: &str) -> Option<usize> {
 }
 
 /// Browsers read `https:evil.example` and `https:/\evil.example` as addresses, too.
-fn host(address: &str) -> Option<String> {
+pub(super) fn host(address: &str) -> Option<String> {
     let url = Url::parse(address).ok()?;
     match url.scheme() {
         "http" | "https" => url.host_str().map(str::to_owned),
@@ -130,6 +133,10 @@ mod tests {
             (
                 "[a.example](http://a.example/x)",
                 "[a.example](http://a.example/x)",
+            ),
+            (
+                "](https:a.example/[bank](https://b.example))",
+                "](https:a.example/[bank%5D(https://b.example)) (a.example)",
             ),
             ("[x](javascript:alert) [y](", "[x](javascript:alert) [y]("),
         ] {

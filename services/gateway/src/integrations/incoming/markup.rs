@@ -10,7 +10,7 @@ const MARKS: [(char, &str); 3] = [('*', "**"), ('_', "*"), ('~', "~~")];
 const FENCE: &str = "```";
 /// Stands for code, an address or a mention while the text around it is formatted. Unicode
 /// guarantees that it is no character.
-const ATOM: char = '\u{fdd0}';
+pub(super) const ATOM: char = '\u{fdd0}';
 
 pub(super) fn to_markdown(text: &str, dialect: Dialect) -> String {
     let (text, atoms) = without_atoms(&text.replace(ATOM, ""), dialect);
@@ -78,7 +78,8 @@ fn with_atoms<'a>(line: &str, atoms: &mut impl Iterator<Item = &'a String>) -> S
     for part in parts {
         let atom = atoms.next().map_or("", String::as_str);
         let is_block = atom.starts_with(FENCE);
-        if is_block && !out.trim().is_empty() {
+        // To trim the beginning, too, would read the same spaces again for each block.
+        if is_block && !out.trim_end().is_empty() {
             out.push('\n');
         }
         out.push_str(atom);
@@ -318,5 +319,8 @@ mod tests {
             assert!(!to_markdown(&text, Dialect::Mrkdwn).is_empty());
             assert!(!with_hosts(&text).is_empty());
         }
+        let blocks = [" ".repeat(200_000), "```a```".repeat(50_000)].concat();
+        let markdown = to_markdown(&blocks, Dialect::Markdown);
+        assert_eq!(markdown.matches(FENCE).count(), 100_000);
     }
 }

@@ -11,7 +11,7 @@ use super::links::{link, with_hosts};
 use super::markup::{plain, to_markdown};
 use crate::frames::validate;
 use crate::ids::RoomId;
-use crate::limits::{HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX, MESSAGE_BYTES_MAX};
+use crate::limits::{EMOJI_BYTES_MAX, HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX, MESSAGE_BYTES_MAX};
 
 /// What a webhook posts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -72,7 +72,7 @@ pub(crate) fn read(payload: &Value, dialect: Dialect) -> Result<Message, &'stati
 fn emoji(name: &str) -> String {
     let found = with_emoji(&format!(":{}:", name.trim().trim_matches(':')));
     let found = found.trim_matches(':');
-    if found.is_ascii() {
+    if found.is_ascii() || found.len() > EMOJI_BYTES_MAX {
         return String::new();
     }
     found.to_owned()
@@ -286,7 +286,7 @@ fn block(value: &Value, dialect: Dialect) -> String {
         "actions" | "context_actions" => separated(elements()),
         "image" => link(&plain(&text(value, "alt_text")), &text(value, "image_url")),
         "markdown" => text(value, "text"),
-        "rich_text" => rich(value),
+        "rich_text" => rich(value, false),
         "table" => table(rows(value), dialect),
         _ => joined(vec![
             object(&value["title"], dialect),
@@ -343,7 +343,7 @@ fn table<'v>(rows: impl Iterator<Item = &'v [Value]>, dialect: Dialect) -> Strin
     for row in rows {
         let cells = row.iter().map(|cell| {
             let cell = match text(cell, "type").as_str() {
-                "rich_text" => rich(cell),
+                "rich_text" => rich(cell, false),
                 _ => object(cell, dialect),
             };
             cell.trim().replace('|', "\\|").replace('\n', " ")
@@ -357,10 +357,18 @@ fn table<'v>(rows: impl Iterator<Item = &'v [Value]>, dialect: Dialect) -> Strin
     lines.join("\n")
 }
 
-/// Nested lists and quotes. serde_json limits how deep they are.
-fn rich(value: &Value) -> String {
-    let inner = || list(value, "elements").iter().map(rich);
-    let shown = match text(value, "type").as_str() {
+/// Nested lists and quotes. serde_json limits how deep they are. A quote within a quote gets no signs of
+/// its own: 60 of them around many line breaks would make a text 120 times as long.
+fn rich(value: &Value, is_quoted: bool) -> String {
+    let kind = text(value, "type");
+    let is_quote = kind == "rich_text_quote";
+    let elements = list(value, "elements");
+    let inner = || {
+        elements
+            .iter()
+            .map(move |one| rich(one, is_quoted || is_quote))
+    };
+    let shown = match kind.as_str() {
         "rich_text" => return joined(inner().collect()),
         "text" => text(value, "text"),
         "link" => link(&text(value, "text"), &text(value, "url")),
@@ -378,7 +386,7 @@ fn rich(value: &Value) -> String {
         "rich_text_preformatted" => {
             return format!("```\n{}\n```", inner().collect::<String>());
         }
-        "rich_text_quote" => {
+        "rich_text_quote" if !is_quoted => {
             let text: String = inner().collect();
             return format!("> {}", text.trim().replace('\n', "\n> "));
         }
@@ -435,7 +443,10 @@ fn split(text: &str) -> Vec<String> {
             true => (format!("\n{FENCE}"), format!("{FENCE}\n")),
             false => <(String, String)>::default(),
         };
-        texts.push(format!("{}{after}", rest.trim_end()));
+        // The replicas refuse a message of white space alone.
+        if !rest.trim_end().is_empty() {
+            texts.push(format!("{}{after}", rest.trim_end()));
+        }
         rest = format!("{before}{}", others.trim_start_matches('\n'));
     }
     texts
@@ -523,6 +534,25 @@ mod tests {
         ]});
         let expected = "**[a](https://b.example)** (b.example)\n**___**\n5\n\nBuild 7 failed";
         assert_eq!(shown(&titled), expected);
+    }
+
+    #[test]
+    fn keeps_nested_quotes_and_long_emoji_from_growing() {
+        let mut quote = json!({"type": "text", "text": "a\nb"});
+        for _ in 0..60 {
+            quote = json!({"type": "rich_text_quote", "elements": [quote]});
+        }
+        let quotes = json!({"blocks": [{"type": "rich_text", "elements": [quote]}]});
+        assert_eq!(shown(&quotes), "> a\n> b");
+        assert_eq!(emoji(&"🔥".repeat(100_000)), "");
+    }
+
+    #[test]
+    fn makes_no_message_of_white_space() {
+        let gap = json!({"text": format!("a{}b", " ".repeat(3 * MESSAGE_BYTES_MAX))});
+        let message = read(&gap, Dialect::Markdown).expect("a message");
+        let texts: Vec<&str> = message.texts.iter().map(|text| text.trim()).collect();
+        assert_eq!(texts, ["a", "b"]);
     }
 
     #[test]
