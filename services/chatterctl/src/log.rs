@@ -171,65 +171,59 @@ fn to_json(entry: &Entry, commands: &[Command], decode: bool) -> Value {
     json
 }
 
+/// The name and fields of a command. Operators paste this into reports, so it has no passwords, keys,
+/// secrets or their hashes, and no addresses of programs, browsers or mailboxes.
 fn body(command: &Command) -> (&'static str, Value) {
-    match &command.body {
-        None => ("unknown", Value::Null),
-        Some(Body::CreateAccount(c)) => ("create_account", json!({"name": c.name})),
-        Some(Body::RevokeSession(_)) => ("revoke_session", json!({})),
-        Some(Body::OpenSenderSession(_)) => ("open_sender_session", json!({})),
-        Some(Body::CloseSenderSession(c)) => {
-            ("close_sender_session", json!({"session": c.session}))
-        }
-        Some(Body::CreateRoom(c)) => ("create_room", json!({"name": c.name})),
-        Some(Body::JoinRoom(c)) => ("join_room", json!({"room": c.room})),
-        Some(Body::LeaveRoom(c)) => ("leave_room", json!({"room": c.room})),
-        Some(Body::PostMessage(c)) => (
+    // A later version has written a command that this one does not know.
+    let Some(body) = &command.body else {
+        return ("unknown", Value::Null);
+    };
+    match body {
+        Body::CreateAccount(c) => ("create_account", json!({"name": c.name})),
+        Body::RevokeSession(_) => ("revoke_session", json!({})),
+        Body::OpenSenderSession(_) => ("open_sender_session", json!({})),
+        Body::CloseSenderSession(c) => ("close_sender_session", json!({"session": c.session})),
+        Body::CreateRoom(c) => ("create_room", json!({"name": c.name})),
+        Body::JoinRoom(c) => ("join_room", json!({"room": c.room})),
+        Body::LeaveRoom(c) => ("leave_room", json!({"room": c.room})),
+        Body::PostMessage(c) => (
             "post_message",
             json!({"room": c.room, "body": c.body, "reply_to": c.reply_to}),
         ),
-        Some(Body::EditMessage(c)) => (
+        Body::EditMessage(c) => (
             "edit_message",
             json!({"room": c.room, "seq": c.seq, "body": c.body}),
         ),
-        Some(Body::DeleteMessage(c)) => ("delete_message", json!({"room": c.room, "seq": c.seq})),
-        Some(Body::AddReaction(c)) => (
+        Body::DeleteMessage(c) => ("delete_message", json!({"room": c.room, "seq": c.seq})),
+        Body::AddReaction(c) => (
             "add_reaction",
             json!({"room": c.room, "seq": c.seq, "emoji": c.emoji}),
         ),
-        Some(Body::RemoveReaction(c)) => (
+        Body::RemoveReaction(c) => (
             "remove_reaction",
             json!({"room": c.room, "seq": c.seq, "emoji": c.emoji}),
         ),
-        Some(Body::PinMessage(c)) => ("pin_message", json!({"room": c.room, "seq": c.seq})),
-        Some(Body::UnpinMessage(c)) => ("unpin_message", json!({"room": c.room, "seq": c.seq})),
-        Some(Body::MarkRead(c)) => (
+        Body::PinMessage(c) => ("pin_message", json!({"room": c.room, "seq": c.seq})),
+        Body::UnpinMessage(c) => ("unpin_message", json!({"room": c.room, "seq": c.seq})),
+        Body::MarkRead(c) => (
             "mark_read",
             json!({"room": c.room, "seq": c.seq, "unread": c.unread}),
         ),
-        Some(Body::PostNotice(c)) => ("post_notice", cluster_event(c.notice.as_ref())),
-        Some(Body::OpenDirectRoom(c)) => ("open_direct_room", json!({"people": c.people})),
-        Some(Body::AddMember(c)) => ("add_member", json!({"room": c.room, "user": c.user})),
-        Some(Body::RemoveMember(c)) => ("remove_member", json!({"room": c.room, "user": c.user})),
-        Some(Body::RenameRoom(c)) => ("rename_room", json!({"room": c.room, "name": c.name})),
-        Some(Body::SetTopic(c)) => ("set_topic", json!({"room": c.room, "topic": c.topic})),
-        Some(Body::ArchiveRoom(c)) => (
+        Body::PostNotice(c) => ("post_notice", cluster_event(c.notice.as_ref())),
+        Body::OpenDirectRoom(c) => ("open_direct_room", json!({"people": c.people})),
+        Body::AddMember(c) => ("add_member", json!({"room": c.room, "user": c.user})),
+        Body::RemoveMember(c) => ("remove_member", json!({"room": c.room, "user": c.user})),
+        Body::RenameRoom(c) => ("rename_room", json!({"room": c.room, "name": c.name})),
+        Body::SetTopic(c) => ("set_topic", json!({"room": c.room, "topic": c.topic})),
+        Body::ArchiveRoom(c) => (
             "archive_room",
             json!({"room": c.room, "archived": c.archived}),
         ),
-        Some(Body::TakeAwayMessage(c)) => {
-            ("take_away_message", json!({"room": c.room, "seq": c.seq}))
-        }
-        Some(Body::SetRoomWishes(c)) => (
+        Body::TakeAwayMessage(c) => ("take_away_message", json!({"room": c.room, "seq": c.seq})),
+        Body::SetRoomWishes(c) => (
             "set_room_wishes",
             json!({"room": c.room, "level": c.level().as_str_name(), "favourite": c.favourite}),
         ),
-        Some(other) => account_command(other),
-    }
-}
-
-/// Commands about accounts, without passwords, secrets and their hashes.
-fn account_command(body: &Body) -> (&'static str, Value) {
-    match body {
         Body::CreateSession(c) => ("create_session", json!({"device": c.device})),
         Body::SetPassword(_) => ("set_password", json!({})),
         Body::ChangeProfile(c) => (
@@ -251,7 +245,49 @@ fn account_command(body: &Body) -> (&'static str, Value) {
         ),
         Body::ResetPassword(c) => ("reset_password", json!({"user": c.user})),
         Body::RevokeInvitation(c) => ("revoke_invitation", json!({"invitation": c.invitation})),
-        _ => ("unknown", Value::Null),
+        Body::CreateFile(c) => ("create_file", json!({"name": c.name, "size": c.size})),
+        Body::AppendFile(c) => (
+            "append_file",
+            json!({"file": c.file, "offset": c.offset, "chunks": c.chunks.len()}),
+        ),
+        Body::DeleteFile(c) => ("delete_file", json!({"file": c.file})),
+        Body::ChangeNotifications(_) => ("change_notifications", json!({})),
+        Body::SubscribePush(c) => (
+            "subscribe_push",
+            json!({"subscribed": !c.endpoint.is_empty()}),
+        ),
+        Body::StartPush(_) => ("start_push", json!({})),
+        Body::ClaimNotifications(c) => (
+            "claim_notifications",
+            json!({"done": c.done, "claimed": c.claimed}),
+        ),
+        Body::SetMailAddress(c) => (
+            "set_mail_address",
+            json!({"has_address": !c.address.is_empty()}),
+        ),
+        Body::ClaimMail(c) => ("claim_mail", json!({"user": c.user, "sent_ms": c.sent_ms})),
+        Body::CreateHook(c) => (
+            "create_hook",
+            json!({"name": c.name, "room": c.room, "calls_room": c.calls_room}),
+        ),
+        Body::DeleteHook(c) => ("delete_hook", json!({"hook": c.hook})),
+        Body::AddReminder(c) => ("add_reminder", json!({"at_ms": c.at_ms, "text": c.text})),
+        Body::DeleteReminder(c) => ("delete_reminder", json!({"reminder": c.reminder})),
+        Body::SendReminder(c) => ("send_reminder", json!({"reminder": c.reminder})),
+        Body::CreateToken(c) => (
+            "create_token",
+            json!({"name": c.name, "scope": c.scope().as_str_name(), "until_ms": c.until_ms}),
+        ),
+        Body::CreateBot(c) => ("create_bot", json!({"name": c.name})),
+        Body::CreateOutgoingHook(c) => (
+            "create_outgoing_hook",
+            json!({"name": c.name, "command": c.command, "room": c.room}),
+        ),
+        Body::ClaimDelivery(c) => (
+            "claim_delivery",
+            json!({"hook": c.hook, "done": c.done, "for_ms": c.for_ms}),
+        ),
+        Body::ReportTokenUse(c) => ("report_token_use", json!({"tokens": c.token_hashes.len()})),
     }
 }
 
@@ -334,6 +370,58 @@ mod tests {
             "{line:?}"
         );
         assert!(line.ends_with("cdcdcdcdcdcd"), "{line:?}");
+    }
+
+    /// A field of Protobuf with a length.
+    fn field(number: usize, content: &[u8]) -> Vec<u8> {
+        let mut bytes = Vec::new();
+        for varint in [(number << 3) | 2, content.len()] {
+            prost::encode_length_delimiter(varint, &mut bytes).expect("a vector grows");
+        }
+        bytes.extend_from_slice(content);
+        bytes
+    }
+
+    /// Every kind of command that can have this content.
+    fn commands_with(content: &[u8]) -> Vec<Command> {
+        let decode = |number: usize| Command::decode(field(number, content).as_slice()).ok();
+        let commands = (1..256).filter_map(decode);
+        commands.filter(|command| command.body.is_some()).collect()
+    }
+
+    #[test]
+    fn names_every_kind_of_command_as_the_protocol_does() {
+        let commands = commands_with(&[]);
+        assert!(commands.len() > 50, "{}", commands.len());
+        for command in commands {
+            let (name, _) = body(&command);
+            let variant = format!("{:?}", command.body).to_lowercase();
+            let expected = format!("some({}(", name.replace('_', ""));
+            assert!(variant.starts_with(&expected), "{name}: {variant}");
+        }
+    }
+
+    /// A field that is added to the output must be added here, after a thought about secrets.
+    #[test]
+    fn prints_no_other_texts_and_bytes_than_these() {
+        const MARKER: &[u8] = b"marker";
+        let forms = ["marker".to_owned(), hex(MARKER), json!(MARKER).to_string()];
+        let mut printed = Vec::new();
+        for number in 1..100 {
+            for command in commands_with(&field(number, MARKER)) {
+                let line = describe(&command);
+                if forms.iter().any(|form| line.contains(form.as_str())) {
+                    printed.push(format!("{}.{number}", body(&command).0));
+                }
+            }
+        }
+        printed.sort();
+        let expected = "add_reaction.3 add_reminder.2 change_profile.1 create_account.1 create_bot.1 \
+                        create_file.1 create_hook.1 create_outgoing_hook.1 create_outgoing_hook.4 \
+                        create_room.1 create_session.3 create_token.2 edit_message.3 \
+                        open_direct_room.1 post_message.2 remove_reaction.3 rename_room.2 \
+                        set_sign_up_mode.2 set_topic.2";
+        assert_eq!(printed.join(" "), expected);
     }
 
     #[test]
