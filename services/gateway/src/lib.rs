@@ -35,4 +35,7 @@ pub mod ids;
 mod limits;
 mod telemetry;
 
+#[cfg(any(test, fuzzing))]
+pub mod fuzzing;
+
 pub use service::{Error, main, run};

@@ -9,6 +9,8 @@ mod emoji;
 mod links;
 mod markup;
 mod payload;
+#[cfg(any(test, fuzzing))]
+pub(crate) mod properties;
 
 pub(crate) use payload::{Message, read};
 

@@ -9,6 +9,8 @@ pub(crate) mod answer;
 pub(crate) mod delivery;
 pub(crate) mod late_answers;
 mod posts;
+#[cfg(any(test, fuzzing))]
+pub(crate) mod properties;
 mod request;
 pub(crate) mod slash_commands;
 

@@ -4,6 +4,9 @@
 //! In: the text that a user entered. Out: the query for a replica. Unknown operators are treated as
 //! words; only a query without any word is an error.
 
+#[cfg(any(test, fuzzing))]
+pub(crate) mod properties;
+
 use crate::errors::Error;
 use crate::frames::ErrorCode;
 use crate::limits::SEARCH_CHARS_MAX;

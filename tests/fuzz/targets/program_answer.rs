@@ -1,0 +1,5 @@
+//! Fuzzes the answers of programs.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway::fuzzing::program_answer(input));

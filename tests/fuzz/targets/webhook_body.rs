@@ -1,0 +1,5 @@
+//! Fuzzes the bodies and payloads of webhooks.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway::fuzzing::webhook_body(input));

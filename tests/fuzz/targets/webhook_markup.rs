@@ -1,0 +1,5 @@
+//! Fuzzes the markup of Slack and Mattermost.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway::fuzzing::webhook_markup(input));
