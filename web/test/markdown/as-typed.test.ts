@@ -7,6 +7,7 @@ import test from "node:test";
 import fc from "fast-check";
 
 import { parse } from "../../src/markdown/parse.ts";
+import "../fakes/seed.ts";
 import { outline, textsOf } from "./outline.ts";
 
 const AS_TYPED = {

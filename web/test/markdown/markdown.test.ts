@@ -7,6 +7,7 @@ import fc from "fast-check";
 
 import { parse } from "../../src/markdown/parse.ts";
 import { isLong } from "../../src/view/messages/fold.ts";
+import "../fakes/seed.ts";
 import { outline } from "./outline.ts";
 
 function check(text: string, wanted: string): void {

@@ -7,6 +7,7 @@ import test from "node:test";
 import fc from "fast-check";
 
 import { indexNames, mentions, type Names } from "../../src/markdown/mentions.ts";
+import "../fakes/seed.ts";
 
 const cases = JSON.parse(
   readFileSync(new URL("../../../tests/cases/text.json", import.meta.url), "utf8"),

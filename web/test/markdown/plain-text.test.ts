@@ -6,6 +6,7 @@ import test from "node:test";
 import fc from "fast-check";
 
 import { plainText } from "../../src/markdown/plain-text.ts";
+import "../fakes/seed.ts";
 
 test("leaves out the signs that format", () => {
   for (const [text, expected] of [

@@ -9,6 +9,7 @@ import fc from "fast-check";
 
 import type { Inline } from "../../src/markdown/inline.ts";
 import { type Block, parse } from "../../src/markdown/parse.ts";
+import "../fakes/seed.ts";
 
 const PAYLOADS = JSON.parse(
   readFileSync(new URL("payloads.json", import.meta.url), "utf8"),
