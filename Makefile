@@ -140,6 +140,10 @@ model: ## Check the protocol core exhaustively in small clusters: WORLD=seal che
 zoo: ## Plant known bugs one at a time and check that a test finds each: ONLY=061 plants one
 	@ONLY='$(ONLY)' tests/bugs/run.sh
 
+.PHONY: fuzz
+fuzz: ## Fuzz each parser of foreign input: MINUTES=5 for each, ONLY=retry_after for one
+	@MINUTES='$(MINUTES)' ONLY='$(ONLY)' tests/fuzz.sh
+
 .PHONY: chaos
 chaos: ## Inject faults under load and check the result: MINUTES=10 SEED=7 FAULTS=kill,replace
 	@MODE='$(MODE)' MINUTES='$(MINUTES)' SEED='$(SEED)' FAULTS='$(FAULTS)' \

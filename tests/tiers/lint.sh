@@ -22,6 +22,7 @@ lint_format() {
     cargo fmt --version >/dev/null || impossible "rustfmt is missing (rustup component add rustfmt)"
     cargo fmt --all --check
     cargo fmt --manifest-path tests/load/Cargo.toml --check
+    cargo fmt --manifest-path tests/fuzz/Cargo.toml --check
 }
 
 lint_rust() {

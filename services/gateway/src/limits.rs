@@ -107,9 +107,17 @@ pub(crate) const CLUSTER_UPDATES_MAX: usize = 64;
 pub(crate) const SESSIONS_CACHED_MAX: usize = 10_000;
 /// Users whose request rate is kept after their last socket has closed.
 pub(crate) const USER_LIMITS_MAX: usize = 10_000;
-/// Requests in progress. Further ones get `overloaded`.
+/// Requests in progress, for the API and for webhooks each. Further ones get `overloaded`.
 pub(crate) const HTTP_CONCURRENT_MAX: usize = 256;
 pub(crate) const HTTP_BODY_BYTES_MAX: usize = 64 * 1024;
+/// Larger bodies, as webhooks may have them, that are in memory at the same time: 64 MiB.
+pub(crate) const HTTP_LARGE_BODIES_MAX: usize = 64;
+/// Upgrades to a WebSocket in progress. All clients of a gateway that has stopped come at once.
+pub(crate) const SOCKET_UPGRADES_MAX: usize = 10_000;
+/// Requests for files in progress: twice the connections that one address has by default.
+pub(crate) const FILE_REQUESTS_MAX: usize = 2000;
+/// Until the response to a request for a file begins. It may wait for other downloads and for a preview.
+pub(crate) const FILE_REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 /// When to try again after an error that passes at an unknown time: an election takes about as long.
 pub(crate) const HTTP_RETRY_MS: u32 = 1000;
 
@@ -348,6 +356,10 @@ pub(crate) const HOOK_ATTACHMENTS_MAX: usize = 100;
 pub(crate) const HOOK_MESSAGES_MAX: usize = 5;
 /// How long the request of a program waits, when it sends too fast or there is no quorum.
 pub(crate) const HOOK_WAIT_MAX: Duration = Duration::from_secs(8);
+/// For the response to a program: this wait, a read before it and a command after it.
+pub(crate) const HOOK_REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
+/// Payloads that are parsed at the same time. Each takes a thread, and many times its size in memory.
+pub(crate) const HOOK_PARSERS_MAX: usize = 4;
 
 /// What a program answers to a slash command or a message: more than the longest message.
 pub(crate) const PROGRAM_ANSWER_BYTES_MAX: usize = 64 * 1024;

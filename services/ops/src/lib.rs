@@ -39,6 +39,7 @@ pub mod net;
 mod otel;
 mod otlp;
 pub mod process;
+pub mod retry_after;
 pub mod shutdown;
 pub mod telemetry;
 pub mod traces;

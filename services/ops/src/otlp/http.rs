@@ -2,10 +2,9 @@
 
 use std::io::Write as _;
 use std::str::FromStr as _;
-use std::time::Duration;
 
 use axum::body::Body;
-use axum::http::header::{CONTENT_ENCODING, CONTENT_TYPE, RETRY_AFTER, USER_AGENT};
+use axum::http::header::{CONTENT_ENCODING, CONTENT_TYPE, USER_AGENT};
 use axum::http::uri::Scheme;
 use axum::http::{HeaderMap, HeaderValue, Request, StatusCode, Uri};
 use flate2::Compression;
@@ -24,6 +23,7 @@ use super::retry::Failure;
 use super::tls::Files;
 use crate::errors::chain;
 use crate::otel::Variables;
+use crate::retry_after;
 
 /// Path below an endpoint for all signals.
 const PATH: &str = "v1/traces";
@@ -103,7 +103,8 @@ impl Http {
             );
             return Err(Failure {
                 why: format!("the receiver responded with {status}"),
-                retry_after: is_temporary.then(|| retry_after(response.headers())),
+                retry_after: is_temporary
+                    .then(|| retry_after::read(response.headers()).unwrap_or_default()),
             });
         }
         let body = axum::body::to_bytes(Body::new(response.into_body()), RESPONSE_BYTES_MAX).await;
@@ -111,15 +112,6 @@ impl Http {
         let body = body.unwrap_or_default();
         Ok(ExportTraceServiceResponse::decode(body).unwrap_or_default())
     }
-}
-
-/// In seconds. A date is not supported.
-fn retry_after(headers: &HeaderMap) -> Duration {
-    let value = headers
-        .get(RETRY_AFTER)
-        .and_then(|value| value.to_str().ok());
-    let seconds = value.and_then(|value| value.trim().parse().ok());
-    Duration::from_secs(seconds.unwrap_or(0))
 }
 
 fn compress(bytes: &[u8]) -> std::io::Result<Vec<u8>> {

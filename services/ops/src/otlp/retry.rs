@@ -57,7 +57,7 @@ pub(super) async fn until_sent<S: Future<Output = Result<(), Failure>>>(
             return Err(failure.why);
         };
         let pause_now = retry_after.max(between_half_and_all(pause));
-        if Instant::now() + pause_now >= deadline {
+        if pause_now >= deadline.saturating_duration_since(Instant::now()) {
             return Err(failure.why);
         }
         tokio::select! {
@@ -105,6 +105,18 @@ mod tests {
         let permanent = |_| Err(Failure::permanent("malformed"));
         let failed = (1, Err("malformed".to_owned()));
         assert_eq!(attempts(Token::new(), permanent).await, failed);
+    }
+
+    #[tokio::test]
+    async fn gives_up_when_the_receiver_asks_for_an_endless_pause() {
+        let endless = |_| {
+            Err(Failure {
+                why: "busy".to_owned(),
+                retry_after: Some(Duration::MAX),
+            })
+        };
+        let failed = (1, Err("busy".to_owned()));
+        assert_eq!(attempts(Token::new(), endless).await, failed);
     }
 
     #[tokio::test]

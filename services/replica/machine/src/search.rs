@@ -9,6 +9,8 @@
 //! and no deleted message, however far the index is behind. The result reports how far that is.
 //! Tests: tests/suite/search.rs.
 
+#[cfg(any(test, fuzzing))]
+pub mod fuzzing;
 mod index;
 mod searcher;
 mod snippet;

@@ -11,6 +11,7 @@ mod mail;
 mod outgoing_webhooks;
 mod push;
 mod reminders;
+mod retry_after;
 mod slash_commands;
 mod support;
 mod tokens;
