@@ -1,35 +1,41 @@
 //! The content of files, on this replica's disk or in a bucket ([`storage`]).
 //!
-//! Gateways store chunks on a majority of the voters before the log names them, and read them from
-//! any replica (`rpc::files`). The apply thread reports which chunks the log has named, and which
-//! files it has deleted; [`repair`] fetches and deletes accordingly.
+//! Gateways store chunks on a majority of the voters before the log names them ([`arrivals`]), and
+//! read them from any replica (`rpc::files`). The apply thread reports which chunks the log has named,
+//! and which files it has deleted; [`repair`] fetches and deletes accordingly. A standby becomes a
+//! voter only with all chunks ([`readiness`]).
 //!
 //! Must hold: a chunk is accepted only once this replica has applied the creation of its file. So a
 //! file that is on the disk but not in the state was deleted, and can be removed at any time.
 
+pub(crate) mod arrivals;
+pub(crate) mod backlog;
+pub(crate) mod readiness;
 pub(crate) mod repair;
+mod sources;
+pub(crate) mod space;
 pub(crate) mod storage;
 
-use std::io;
-use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::path::Path;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use machine::FileChange;
+use paxos::ids::Slot;
 
+use self::arrivals::Arrivals;
+use self::backlog::Counts;
+use self::space::Space;
 use self::storage::Storage;
-use crate::limits::{FILE_CHANGES_MAX, FILES_FREE_BYTES_MAX, FILES_FREE_SHARE};
+use crate::limits::FILE_CHANGES_MAX;
 
 #[derive(Debug)]
 pub(crate) struct Files {
     pub(crate) storage: Storage,
-    data: PathBuf,
+    pub(crate) space: Space,
+    pub(crate) arrivals: Arrivals,
     changes: Mutex<Changes>,
-    /// Chunks that this replica still has to fetch. Unknown, so very many, before the first check of
-    /// the disk.
-    missing: AtomicU64,
-    /// Chunks that this replica lacks, and that no other one could supply.
-    unavailable: AtomicU64,
+    /// Only [`repair`] writes it.
+    progress: Mutex<Progress>,
 }
 
 /// What the log has changed since [`repair`] last checked.
@@ -40,14 +46,33 @@ pub(crate) struct Changes {
     pub(crate) overflow: bool,
 }
 
+/// How far [`repair`] is.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Progress {
+    /// Each chunk that the log names up to this slot is here, or counts as unavailable. `None` until
+    /// the whole state has been compared with the storage, when the counts may be too low.
+    pub(crate) checked_to: Option<Slot>,
+    pub(crate) chunks: Counts,
+}
+
+impl Progress {
+    /// The missing chunks as other services get them: unknown, so very many, before the comparison.
+    pub(crate) fn reported_missing(&self) -> u64 {
+        match self.checked_to {
+            Some(_) => self.chunks.missing(),
+            None => u64::MAX,
+        }
+    }
+}
+
 impl Files {
     pub(crate) fn new(data: &Path, storage: Storage) -> Self {
         Self {
+            space: Space::new((!storage.is_shared()).then_some(data)),
             storage,
-            data: data.to_path_buf(),
+            arrivals: Arrivals::default(),
             changes: Mutex::default(),
-            missing: AtomicU64::new(u64::MAX),
-            unavailable: AtomicU64::new(0),
+            progress: Mutex::default(),
         }
     }
 
@@ -56,7 +81,7 @@ impl Files {
         if changes.is_empty() {
             return;
         }
-        let mut waiting = self.lock();
+        let mut waiting = lock(&self.changes);
         if waiting.list.len() + changes.len() > FILE_CHANGES_MAX {
             waiting.overflow = true;
             return;
@@ -65,33 +90,19 @@ impl Files {
     }
 
     fn take_changes(&self) -> Changes {
-        std::mem::take(&mut *self.lock())
+        std::mem::take(&mut *lock(&self.changes))
     }
 
-    /// Chunks that others may have and this replica has not looked for yet. A standby becomes a voter
-    /// only without them.
-    pub(crate) fn missing(&self) -> u64 {
-        self.missing.load(Ordering::Relaxed)
+    pub(crate) fn progress(&self) -> Progress {
+        *lock(&self.progress)
     }
 
-    pub(crate) fn unavailable(&self) -> u64 {
-        self.unavailable.load(Ordering::Relaxed)
+    fn set_progress(&self, progress: Progress) {
+        *lock(&self.progress) = progress;
     }
+}
 
-    /// Whether there is space for more files. They end before the log does, which needs the rest.
-    pub(crate) fn has_space(&self) -> io::Result<bool> {
-        if self.storage.is_shared() {
-            return Ok(true);
-        }
-        let disk = rustix::fs::statvfs(&self.data)?;
-        let total = disk.f_blocks.saturating_mul(disk.f_frsize);
-        let free = disk.f_bavail.saturating_mul(disk.f_frsize);
-        let reserved = (total / FILES_FREE_SHARE).min(FILES_FREE_BYTES_MAX);
-        Ok(free > reserved.max(wal::limits::FREE_BYTES_OK))
-    }
-
-    fn lock(&self) -> std::sync::MutexGuard<'_, Changes> {
-        // A poisoned lock is usable: every change is complete before its guard is dropped.
-        self.changes.lock().unwrap_or_else(PoisonError::into_inner)
-    }
+fn lock<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
+    // A poisoned lock is usable: every change is complete before its guard is dropped.
+    shared.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -11,21 +11,27 @@
 //! Chunks are never changed.
 
 mod content;
+mod staging;
 
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::Duration;
 
 use machine::{ChunkHash, FileId};
 
 pub use crate::content::Content;
+pub use crate::staging::Staged;
 
 /// The name of the directory beside `state.db`.
 pub const DIRECTORY: &str = "files";
 /// Begins the names of chunks that are being written.
 const PARTIAL: &str = ".";
+/// A partial chunk of this age belongs to a process that ended while it wrote.
+const PARTIAL_ABANDONED_AFTER: Duration = Duration::from_secs(60 * 60);
 /// How much is written between two syncs. The sync of the log waits for one of a file on the same disk, so
 /// that has to be short. With still smaller pieces, files would take longer.
 const SYNC_BYTES: usize = 128 * 1024;
@@ -34,8 +40,8 @@ const SYNC_BYTES: usize = 128 * 1024;
 #[derive(Debug)]
 pub struct ChunkStore {
     directory: PathBuf,
-    /// Two copies of a chunk may arrive at the same time.
-    partial: AtomicU64,
+    /// Calls of [`Self::commit`] whose names and directories exist, but are not durable yet.
+    unsynced_commits: AtomicU64,
     /// Whether the name of `directory` is known to be on the disk.
     is_directory_durable: AtomicBool,
     /// See [`Self::for_copy`].
@@ -48,7 +54,7 @@ impl ChunkStore {
     pub fn new(parent: &Path) -> Self {
         Self {
             directory: parent.join(DIRECTORY),
-            partial: AtomicU64::new(0),
+            unsynced_commits: AtomicU64::new(0),
             is_directory_durable: AtomicBool::new(false),
             syncs_later: false,
         }
@@ -83,19 +89,23 @@ impl ChunkStore {
     /// When the disk fails.
     pub fn put(&self, file: FileId, content: &Content) -> io::Result<()> {
         let path = self.path(file, content.hash());
-        if path.exists() {
-            return Ok(());
+        if !path.exists() {
+            let directory = self.create_directory(file)?;
+            let partial = directory.join(partial_name());
+            let written = write_chunk(&partial, content.bytes(), !self.syncs_later);
+            if let Err(error) = written.and_then(|()| fs::rename(&partial, &path)) {
+                // The first error is the one to report.
+                let _ = fs::remove_file(&partial);
+                return Err(error);
+            }
+            self.sync_directory(&directory)?;
         }
-        let directory = self.create_directory(file)?;
-        let number = self.partial.fetch_add(1, Ordering::Relaxed);
-        let partial = directory.join(format!("{PARTIAL}{}-{number}", std::process::id()));
-        let written = self.write(&partial, content.bytes());
-        if let Err(error) = written.and_then(|()| fs::rename(&partial, &path)) {
-            // The first error is the one to report.
-            let _ = fs::remove_file(&partial);
-            return Err(error);
+        // The chunk or its directory may have been there only through a commit that is not durable yet.
+        if self.unsynced_commits.load(Ordering::SeqCst) > 0 {
+            self.sync_directory(&self.directory_of(file))?;
+            self.sync_directory(&self.directory)?;
         }
-        self.sync_directory(&directory)
+        Ok(())
     }
 
     /// Copies a chunk from another store. Returns `false` if that lacks it.
@@ -176,6 +186,40 @@ impl ChunkStore {
         }
     }
 
+    /// Deletes a chunk, if it is here.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub fn delete_chunk(&self, file: FileId, hash: &ChunkHash) -> io::Result<()> {
+        remove_if_present(&self.path(file, hash))
+    }
+
+    /// Deletes the chunks of a file that are not in `named`, and those that a crash has left half
+    /// written.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub fn keep_only(&self, file: FileId, named: &BTreeSet<ChunkHash>) -> io::Result<()> {
+        let entries = match fs::read_dir(self.directory_of(file)) {
+            Ok(entries) => entries,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+            Err(error) => return Err(error),
+        };
+        for entry in entries {
+            let entry = entry?;
+            let name = entry.file_name();
+            let name = name.to_string_lossy();
+            let is_needless = match parse_hash(&name) {
+                Some(hash) => !named.contains(&hash),
+                None => name.starts_with(PARTIAL) && is_abandoned(&entry),
+            };
+            if is_needless {
+                remove_if_present(&entry.path())?;
+            }
+        }
+        Ok(())
+    }
+
     /// The files with chunks here, in no order.
     ///
     /// # Errors
@@ -197,9 +241,7 @@ impl ChunkStore {
     fn create_directory(&self, file: FileId) -> io::Result<PathBuf> {
         let directory = self.directory_of(file);
         if !directory.exists() {
-            // Private, as the state is: it has what people wrote.
-            let mut private = fs::DirBuilder::new();
-            private.recursive(true).mode(0o700).create(&directory)?;
+            create_private(&directory)?;
             self.sync_directory(&self.directory)?;
         }
         if !self.is_directory_durable.load(Ordering::Acquire) {
@@ -207,25 +249,6 @@ impl ChunkStore {
             self.is_directory_durable.store(true, Ordering::Release);
         }
         Ok(directory)
-    }
-
-    fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
-        let mut options = File::options();
-        options.write(true).create_new(true).mode(0o600);
-        let mut file = options.open(path)?;
-        for piece in bytes.chunks(SYNC_BYTES) {
-            file.write_all(piece)?;
-            // Large files would otherwise reach the disk all at once.
-            if !self.syncs_later || piece.len() == SYNC_BYTES {
-                file.sync_data()?;
-            }
-        }
-        // Large files would push the state out of the page cache. Only advice, so a failure does no harm.
-        #[cfg(target_os = "linux")]
-        if bytes.len() == machine::limits::FILE_CHUNK_BYTES_MAX {
-            let _ = rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed);
-        }
-        Ok(())
     }
 
     fn sync_directory(&self, directory: &Path) -> io::Result<()> {
@@ -244,6 +267,51 @@ impl ChunkStore {
     }
 }
 
+/// Private, as the state is: it has what people wrote.
+fn create_private(directory: &Path) -> io::Result<()> {
+    let mut private = fs::DirBuilder::new();
+    private.recursive(true).mode(0o700).create(directory)
+}
+
+/// Unique, because two copies of a chunk may arrive at the same time.
+fn partial_name() -> String {
+    static COUNT: AtomicU64 = AtomicU64::new(0);
+    let number = COUNT.fetch_add(1, Ordering::Relaxed);
+    format!("{PARTIAL}{}-{number}", std::process::id())
+}
+
+fn write_chunk(path: &Path, bytes: &[u8], durably: bool) -> io::Result<()> {
+    let mut options = File::options();
+    options.write(true).create_new(true).mode(0o600);
+    let mut file = options.open(path)?;
+    for piece in bytes.chunks(SYNC_BYTES) {
+        file.write_all(piece)?;
+        // Large files would otherwise reach the disk all at once.
+        if durably || piece.len() == SYNC_BYTES {
+            file.sync_data()?;
+        }
+    }
+    // Large files would push the state out of the page cache. Only advice, so a failure does no harm.
+    #[cfg(target_os = "linux")]
+    if bytes.len() == machine::limits::FILE_CHUNK_BYTES_MAX {
+        let _ = rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed);
+    }
+    Ok(())
+}
+
+fn is_abandoned(partial: &fs::DirEntry) -> bool {
+    let modified = partial.metadata().and_then(|found| found.modified());
+    let age = modified.ok().and_then(|time| time.elapsed().ok());
+    age.is_some_and(|age| age >= PARTIAL_ABANDONED_AFTER)
+}
+
+fn remove_if_present(path: &Path) -> io::Result<()> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+        _ => Ok(()),
+    }
+}
+
 /// The path of a chunk below [`DIRECTORY`], here and in copies of a backup.
 #[must_use]
 pub fn chunk_name(file: FileId, hash: &ChunkHash) -> String {
@@ -255,6 +323,10 @@ pub fn chunk_name(file: FileId, hash: &ChunkHash) -> String {
 #[must_use]
 pub fn parse_chunk_name(name: &str) -> Option<(FileId, ChunkHash)> {
     let (file, hash) = name.split_once('/')?;
+    Some((FileId(file.parse().ok()?), parse_hash(hash)?))
+}
+
+fn parse_hash(hash: &str) -> Option<ChunkHash> {
     if hash.len() != 64 || !hash.is_ascii() {
         return None;
     }
@@ -262,7 +334,7 @@ pub fn parse_chunk_name(name: &str) -> Option<(FileId, ChunkHash)> {
     for (byte, start) in bytes.iter_mut().zip((0..).step_by(2)) {
         *byte = u8::from_str_radix(&hash[start..start + 2], 16).ok()?;
     }
-    Some((FileId(file.parse().ok()?), bytes))
+    Some(bytes)
 }
 
 #[cfg(test)]
@@ -328,5 +400,26 @@ mod tests {
         assert_eq!(fs::metadata(one.path(FILE, &hash)).unwrap().nlink(), 2);
         one.delete(FILE).unwrap();
         assert_eq!(two.get(FILE, &hash).unwrap(), Some(content()));
+    }
+
+    #[test]
+    fn deletes_unnamed_chunks_and_abandoned_writes() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = ChunkStore::new(directory.path());
+        let (named, unnamed) = (content(), Content::new("another".into()));
+        store.put(FILE, &named).unwrap();
+        store.put(FILE, &unnamed).unwrap();
+        let [abandoned, running] = [".1-1", ".1-2"].map(|name| store.directory_of(FILE).join(name));
+        let crash = std::time::SystemTime::now() - 2 * PARTIAL_ABANDONED_AFTER;
+        File::create(&abandoned)
+            .unwrap()
+            .set_modified(crash)
+            .unwrap();
+        fs::write(&running, "").unwrap();
+        store
+            .keep_only(FILE, &BTreeSet::from([*named.hash()]))
+            .unwrap();
+        assert!(store.has(FILE, named.hash()) && running.exists());
+        assert!(!store.has(FILE, unnamed.hash()) && !abandoned.exists());
     }
 }

@@ -1,157 +1,215 @@
 //! Makes the stored files those of the state: fetches missing chunks from other replicas, and removes
-//! deleted files.
+//! deleted files and chunks that no file names.
 //!
 //! In: the changes that the apply thread reports, and once a day a comparison of the whole state with
-//! the storage, which also verifies every chunk on a disk. Tests: files.rs in tests/scenarios.
+//! the storage, which also verifies every chunk on a disk. Out: the replica's [`Progress`]. Tests:
+//! quick/files.rs and cluster/files in tests/scenarios.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::Ordering;
+mod batch;
+mod collect;
 
 use machine::{Chunk, ChunkHash, FileChange, FileId};
-use paxos::ids::{NodeId, Slot};
-use proto::v1::GetChunkRequest;
-use proto::v1::files_client::FilesClient;
-use tokio::time::{Instant, sleep, timeout};
-use tonic::Code;
-use tonic::transport::Channel;
+use paxos::ids::Slot;
+use tokio::time::{Instant, sleep};
 
-use crate::errors::status_text;
-use crate::files::storage::{ChunkKey, Storage};
+use crate::files::Progress;
+use crate::files::backlog::Backlog;
+use crate::files::sources::Sources;
+use crate::files::storage::Storage;
 use crate::lifecycle::stage::Member;
 use crate::limits::{
-    FILE_CHANGES_MAX, FILE_CHECK_INTERVAL, FILE_CHECK_PAUSE, FILE_CHUNK_TIMEOUT, FILE_CHUNKS_PAGE,
-    FILE_REPAIR_INTERVAL, FILE_RETRY_DELAY, PEER_CONNECT_TIMEOUT,
+    FILE_BACKLOG_MAX, FILE_BATCH_CHUNKS_MAX, FILE_CHECK_INTERVAL, FILE_CHECK_PAUSE,
+    FILE_CHUNKS_PAGE, FILE_FAILURE_DELAY, FILE_REPAIR_INTERVAL, FILE_RETRY_DELAY,
+    FILE_STANDBY_INTERVAL,
 };
 use crate::log_throttle::LogThrottle;
-use crate::peers::endpoint;
 
 /// Runs until it is dropped.
 pub(crate) async fn run(member: &Member) {
+    let now = Instant::now();
     let mut repair = Repair {
         member,
-        wanted: BTreeSet::new(),
-        unavailable: BTreeSet::new(),
+        sources: Sources::new(member),
+        backlog: Backlog::default(),
+        checked_to: None,
+        is_compared: false,
         has_missed_changes: false,
-        peers: BTreeMap::new(),
+        retry_stuck_at: now,
+        retry_lost_at: now,
         log_throttle: LogThrottle::default(),
     };
-    let mut next_check = Instant::now();
-    let mut next_retry = Instant::now();
-    let mut verify = false;
+    repair.storage().discard_staged().await;
+    let mut verify_at = now + FILE_CHECK_INTERVAL;
+    let mut compare_at = now;
     loop {
-        if repair.has_missed_changes || Instant::now() >= next_check {
-            let is_urgent = std::mem::take(&mut repair.has_missed_changes);
-            repair.compare(verify && !is_urgent).await;
-            // The first comparison only checks names, so that a start costs little.
-            verify = true;
-            next_check = Instant::now() + FILE_CHECK_INTERVAL;
+        // Only the daily comparison reads the chunks, so that a start costs little.
+        let verify = repair.is_compared && Instant::now() >= verify_at;
+        if (verify || !repair.is_compared) && Instant::now() >= compare_at {
+            match Box::pin(repair.compare(verify)).await {
+                Ok(()) if verify => verify_at = Instant::now() + FILE_CHECK_INTERVAL,
+                Ok(()) => {}
+                Err(error) => {
+                    tracing::warn!(error, "cannot compare the files with the state, will retry");
+                    compare_at = Instant::now() + FILE_FAILURE_DELAY;
+                }
+            }
         }
-        repair.follow_changes().await;
-        if Instant::now() >= next_retry {
-            repair.wanted.append(&mut repair.unavailable);
-            next_retry = Instant::now() + FILE_RETRY_DELAY;
-        }
-        // Gateways send a chunk to all voters, and the log may name it before it has arrived here.
-        sleep(FILE_REPAIR_INTERVAL).await;
+        Box::pin(repair.catch_up()).await;
+        // Gateways send a chunk to all voters, and the log may name it before it has arrived here. A
+        // standby gets none from them, and a leader may be waiting for it.
+        let pause = match member.driver.status().is_voter {
+            true => FILE_REPAIR_INTERVAL,
+            false => FILE_STANDBY_INTERVAL,
+        };
+        sleep(pause).await;
     }
 }
 
 struct Repair<'a> {
     member: &'a Member,
-    /// Chunks that the state has and the storage lacks.
-    wanted: BTreeSet<ChunkKey>,
-    /// Those that no reachable replica has. They do not delay a standby: all others lack them, too.
-    unavailable: BTreeSet<ChunkKey>,
-    /// More changes were made than could wait, so only a comparison finds them.
+    sources: Sources<'a>,
+    backlog: Backlog,
+    /// As in [`Progress`].
+    checked_to: Option<Slot>,
+    /// Whether the backlog and the waiting changes together have every chunk that the storage lacks.
+    is_compared: bool,
+    /// Whether more changes were made than could wait, since the last comparison began.
     has_missed_changes: bool,
-    /// Connections for files only. Those of the protocol must not wait behind a film.
-    peers: BTreeMap<NodeId, FilesClient<Channel>>,
+    retry_stuck_at: Instant,
+    retry_lost_at: Instant,
     log_throttle: LogThrottle,
 }
 
-impl Repair<'_> {
+impl<'a> Repair<'a> {
+    fn storage(&self) -> &'a Storage {
+        &self.member.files.storage
+    }
+
+    /// Follows the log, and tries every chunk that is due.
+    async fn catch_up(&mut self) {
+        let retries_stuck = Instant::now() >= self.retry_stuck_at;
+        if retries_stuck {
+            self.backlog.retry_stuck();
+        }
+        let retries_lost = Instant::now() >= self.retry_lost_at;
+        if retries_lost {
+            self.backlog.retry_lost();
+        }
+        loop {
+            // The apply thread reports the changes of a slot before it acknowledges the slot.
+            let slot = self.member.signals.acknowledged();
+            self.follow_changes().await;
+            self.publish(slot);
+            if !self.backlog.has_due() {
+                break;
+            }
+            self.fetch_batch().await;
+            self.publish(slot);
+        }
+        if retries_stuck {
+            self.retry_stuck_at = Instant::now() + FILE_FAILURE_DELAY;
+        }
+        if retries_lost {
+            self.retry_lost_at = Instant::now() + FILE_RETRY_DELAY;
+            let chunks = self.backlog.counts().lost;
+            if chunks > 0 {
+                tracing::warn!(chunks, "cannot fetch parts of files: no voter has them");
+            }
+        }
+    }
+
+    /// `slot`: all changes up to it have been followed.
+    fn publish(&mut self, slot: Slot) {
+        let chunks = self.backlog.counts();
+        self.checked_to = match (self.is_compared, chunks.untried) {
+            (false, _) => None,
+            (true, 0) => Some(slot),
+            (true, _) => Some(self.checked_to.unwrap_or(Slot::GENESIS)),
+        };
+        let checked_to = self.checked_to;
+        let progress = Progress { checked_to, chunks };
+        self.member.files.set_progress(progress);
+    }
+
     async fn follow_changes(&mut self) {
         let changes = self.member.files.take_changes();
-        self.has_missed_changes |= changes.overflow;
+        if changes.overflow {
+            self.has_missed_changes = true;
+            self.is_compared = false;
+        }
         for change in changes.list {
             match change {
                 FileChange::Added(file, hash) => {
                     if !self.storage().has(file, hash).await.unwrap_or_default() {
-                        self.wanted.insert((file, hash));
+                        self.backlog.add((file, hash));
                     }
                 }
                 FileChange::Deleted(file) => self.delete(file).await,
             }
         }
-        self.fetch_wanted().await;
+        self.collect_arrivals().await;
     }
 
-    async fn delete(&mut self, file: FileId) {
-        self.wanted.retain(|(wanted, _)| *wanted != file);
-        self.unavailable.retain(|(wanted, _)| *wanted != file);
-        if let Err(error) = self.storage().delete(file).await {
-            // The next comparison deletes it.
-            tracing::warn!(file = file.0, %error, "cannot delete the content of a file");
+    async fn fetch_batch(&mut self) {
+        self.sources.refresh();
+        let due = self.backlog.due(FILE_BATCH_CHUNKS_MAX);
+        let fetched = batch::fetch(&self.member.files, &self.sources, due).await;
+        for (chunk, attempt) in fetched.attempts {
+            self.backlog.record(chunk, attempt);
+        }
+        if fetched.is_blocked {
+            self.backlog.postpone();
+        }
+        if let Some(error) = fetched.error
+            && self.log_throttle.should_log()
+        {
+            let chunks = self.backlog.counts().missing();
+            tracing::warn!(chunks, error, "cannot fetch parts of files, will retry");
         }
     }
 
     /// Compares the whole state with the storage. `verify`: reads every chunk on the disk, and deletes
     /// damaged ones.
-    async fn compare(&mut self, verify: bool) {
-        for file in self.storage().files().await.unwrap_or_default() {
-            // A state that is older than the file cannot know it.
-            let slot = file.created_at();
-            if self.member.signals.applied() < slot {
-                continue;
-            }
-            let reads = &self.member.reads;
-            let known = reads.read_without_deadline(slot.0, move |reader| reader.has_file(file));
-            if known.await.is_ok_and(|known| !known.value) {
-                self.delete(file).await;
-            }
-        }
-        let in_bucket = match self.storage().in_bucket().await {
-            Ok(found) => found,
-            Err(error) => {
-                tracing::warn!(%error, "cannot list the files in the bucket");
-                return;
-            }
-        };
+    async fn compare(&mut self, verify: bool) -> Result<(), String> {
+        self.has_missed_changes = false;
+        let in_bucket = self.storage().in_bucket().await;
+        let in_bucket = in_bucket.map_err(|error| format!("list the bucket: {error}"))?;
+        self.collect_all(in_bucket.as_ref()).await?;
         let applied = self.member.signals.applied();
         let mut after: Option<Chunk> = None;
         loop {
             let read = move |reader: &mut machine::Reader| reader.chunks(after, FILE_CHUNKS_PAGE);
             let reads = &self.member.reads;
-            let Ok(page) = reads.read_without_deadline(Slot::GENESIS.0, read).await else {
-                // The process ends, or another state replaces this one.
-                return;
-            };
-            let Some(last) = page.value.last().copied() else {
+            let page = reads.read_without_deadline(Slot::GENESIS.0, read).await;
+            let page = page.map_err(|error| error.to_string())?.value;
+            let Some(last) = page.last().copied() else {
                 break;
             };
             after = Some(last);
-            for Chunk { file, hash, .. } in page.value {
+            for Chunk { file, hash, .. } in page {
                 let is_here = match &in_bucket {
                     Some(chunks) => chunks.contains(&(file, hash)),
                     None => self.is_on_disk(file, hash, verify).await,
                 };
                 if !is_here {
-                    self.wanted.insert((file, hash));
+                    self.backlog.add((file, hash));
                 }
             }
             // To verify 100,000 chunks takes more than an hour. Repairs and deletions must not wait so long.
-            if verify || self.wanted.len() > FILE_CHANGES_MAX {
-                self.follow_changes().await;
+            if verify || self.backlog.counts().untried > FILE_BACKLOG_MAX {
+                self.catch_up().await;
             }
         }
+        self.is_compared = !self.has_missed_changes;
         if in_bucket.is_some() {
-            self.fetch_wanted().await;
-            if self.unavailable.is_empty()
+            self.catch_up().await;
+            if self.backlog.counts().unavailable() == 0
                 && let Err(error) = self.storage().empty_disk(applied).await
             {
                 tracing::warn!(%error, "cannot delete files that are in the bucket now");
             }
         }
+        Ok(())
     }
 
     async fn is_on_disk(&self, file: FileId, hash: ChunkHash, verify: bool) -> bool {
@@ -161,109 +219,5 @@ impl Repair<'_> {
         sleep(FILE_CHECK_PAUSE).await;
         let found = self.storage().get(file, hash).await;
         found.is_ok_and(|data| data.is_some())
-    }
-
-    fn storage(&self) -> &Storage {
-        &self.member.files.storage
-    }
-
-    async fn fetch_wanted(&mut self) {
-        while let Some((file, hash)) = self.wanted.pop_first() {
-            let missing = self.wanted.len() as u64 + 1;
-            self.member.files.missing.store(missing, Ordering::Relaxed);
-            let storage = self.storage();
-            let is_here = storage.has(file, hash).await.unwrap_or_default()
-                || storage.move_to_bucket(file, hash).await.unwrap_or_default();
-            if is_here || self.fetch(file, hash).await {
-                self.unavailable.remove(&(file, hash));
-            } else {
-                self.unavailable.insert((file, hash));
-            }
-        }
-        let files = &self.member.files;
-        files.missing.store(0, Ordering::Relaxed);
-        let unavailable = self.unavailable.len() as u64;
-        files.unavailable.store(unavailable, Ordering::Relaxed);
-    }
-
-    /// Asks the other replicas in turn, voters first.
-    async fn fetch(&mut self, file: FileId, hash: ChunkHash) -> bool {
-        let voters = self.member.driver.status().configuration.voters;
-        let mut nodes: Vec<NodeId> = self
-            .member
-            .directory
-            .all()
-            .into_iter()
-            .map(|known| known.0)
-            .collect();
-        nodes.retain(|node| *node != self.member.cluster.node);
-        nodes.sort_by_key(|node| !voters.contains(node));
-        let mut failure = "no replica has it".to_owned();
-        for node in nodes {
-            match self.fetch_from(node, file, hash).await {
-                Ok(true) => return true,
-                Ok(false) => {}
-                Err(error) => failure = error,
-            }
-        }
-        let reads = &self.member.reads;
-        let known = reads.read_without_deadline(0, move |reader| reader.has_file(file));
-        let was_deleted = known.await.is_ok_and(|known| !known.value);
-        if !was_deleted && self.log_throttle.should_log() {
-            tracing::warn!(file = file.0, failure, "a part of a file is missing here");
-        }
-        was_deleted
-    }
-
-    /// `Ok(false)`: the node does not have the chunk.
-    async fn fetch_from(
-        &mut self,
-        node: NodeId,
-        file: FileId,
-        hash: ChunkHash,
-    ) -> Result<bool, String> {
-        let mut client = match self.peers.get(&node) {
-            Some(client) => client.clone(),
-            None => self.connect(node).await?,
-        };
-        let request = GetChunkRequest {
-            file: file.0,
-            sha256: hash.to_vec(),
-        };
-        let answer = match timeout(FILE_CHUNK_TIMEOUT, client.get_chunk(request)).await {
-            Ok(Ok(answer)) => answer.into_inner(),
-            Ok(Err(status)) if status.code() == Code::NotFound => return Ok(false),
-            Ok(Err(status)) => {
-                self.peers.remove(&node);
-                return Err(status_text(&status));
-            }
-            Err(_) => {
-                self.peers.remove(&node);
-                return Err(format!("{node} does not answer"));
-            }
-        };
-        let content = self.storage().verify(hash, answer.data).await;
-        let content = content.map_err(|error| error.to_string())?;
-        let stored = self.storage().put(file, content).await;
-        stored.map(|()| true).map_err(|error| error.to_string())
-    }
-
-    async fn connect(&mut self, node: NodeId) -> Result<FilesClient<Channel>, String> {
-        if self.member.local_node.faults.is_isolated() {
-            return Err("this replica is isolated by an injected fault".to_owned());
-        }
-        let address = self.member.directory.address_of(node);
-        let address = address.ok_or_else(|| format!("{node} has no address"))?;
-        let endpoint = endpoint(&address).map_err(|error| error.to_string())?;
-        let connecting = self
-            .member
-            .local_node
-            .tls
-            .connect(&endpoint, &[tls::Role::Replica]);
-        let channel = timeout(PEER_CONNECT_TIMEOUT, connecting).await;
-        let channel = channel.map_err(|_| format!("{node} does not answer"))?;
-        let client = FilesClient::new(channel.map_err(|error| error.to_string())?);
-        self.peers.insert(node, client.clone());
-        Ok(client)
     }
 }

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use bucket::Bucket;
 use bytes::Bytes;
-use files::{ChunkStore, Content, chunk_name, parse_chunk_name};
+use files::{ChunkStore, Content, Staged, chunk_name, parse_chunk_name};
 use machine::{ChunkHash, FileId};
 use ops::background::Background;
 use paxos::ids::Slot;
@@ -84,6 +84,25 @@ impl Storage {
         }
     }
 
+    /// As [`Self::put`], but a chunk that is returned is stored only by [`Self::commit`].
+    pub(crate) async fn stage(&self, file: FileId, content: Content) -> io::Result<Option<Staged>> {
+        match &self.bucket {
+            Some(_) => self.put(file, content).await.map(|()| None),
+            None => self.on_disk(move |disk| disk.stage(file, &content)).await,
+        }
+    }
+
+    /// Returns the result for each chunk, in their order.
+    pub(crate) async fn commit(&self, staged: Vec<Staged>) -> io::Result<Vec<io::Result<()>>> {
+        self.on_disk(move |disk| disk.commit(&staged)).await
+    }
+
+    pub(crate) async fn discard_staged(&self) {
+        if let Err(error) = self.on_disk(ChunkStore::discard_staged).await {
+            tracing::warn!(%error, "cannot delete chunks that were not stored completely");
+        }
+    }
+
     /// The content of a chunk; `None` if it is not here.
     pub(crate) async fn get(&self, file: FileId, hash: ChunkHash) -> io::Result<Option<Bytes>> {
         if let Some(shared) = &self.bucket {
@@ -109,15 +128,33 @@ impl Storage {
         self.on_disk(move |disk| disk.delete(file)).await
     }
 
-    /// The files with content here.
-    pub(crate) async fn files(&self) -> io::Result<Vec<FileId>> {
-        match self.in_bucket().await? {
-            Some(chunks) => {
-                let files: BTreeSet<FileId> = chunks.into_iter().map(|(file, _)| file).collect();
-                Ok(files.into_iter().collect())
-            }
-            None => self.on_disk(ChunkStore::files).await,
+    pub(crate) async fn delete_chunk(&self, file: FileId, hash: ChunkHash) -> io::Result<()> {
+        if let Some(shared) = &self.bucket {
+            let deleted = shared.bucket.delete(&shared.name(file, &hash)).await;
+            deleted.map_err(io::Error::other)?;
         }
+        self.on_disk(move |disk| disk.delete_chunk(file, &hash))
+            .await
+    }
+
+    /// Deletes everything of these files from the disk but the given chunks.
+    pub(crate) async fn tidy_disk(
+        &self,
+        files: Vec<(FileId, BTreeSet<ChunkHash>)>,
+    ) -> io::Result<()> {
+        self.on_disk(move |disk| {
+            let mut result = Ok(());
+            for (file, named) in &files {
+                // One broken directory must not keep the others from being tidied.
+                result = result.and(disk.keep_only(*file, named));
+            }
+            result
+        })
+        .await
+    }
+
+    pub(crate) async fn files_on_disk(&self) -> io::Result<Vec<FileId>> {
+        self.on_disk(ChunkStore::files).await
     }
 
     /// All chunks in the bucket; `None` without one. Faster than to ask for each.

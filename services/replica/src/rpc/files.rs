@@ -4,7 +4,7 @@ use std::io;
 use std::sync::Arc;
 
 use files::Content;
-use machine::{ChunkHash, FileId};
+use machine::{ChunkHash, FileChange, FileId};
 use proto::v1 as pb;
 use proto::v1::files_server;
 use tonic::{Request, Response, Status};
@@ -28,23 +28,26 @@ impl files_server::Files for Files {
             return Err(RpcError::InvalidArgument("data: 1 byte to 1 MiB".to_owned()).into());
         }
         // Waits until this replica knows the file.
-        let known = member
+        let size = member
             .reads
-            .read(file.created_at().0, move |reader| reader.has_file(file))
+            .read(file.created_at().0, move |reader| reader.file_size(file))
             .await?;
-        if !known.value {
-            return Err(RpcError::NotFound("file").into());
-        }
-        let files = &member.files;
-        if !stored(&member, files.has_space())? {
-            return Err(RpcError::NoSpaceForFiles.into());
-        }
+        let size = size.value.ok_or(RpcError::NotFound("file"))?;
+        let (files, bytes) = (&member.files, request.data.len());
+        let reservation = stored(&member, files.space.reserve(bytes))?;
+        let _reservation = reservation.ok_or(RpcError::NoSpaceForFiles)?;
         let content = match request.crc32 {
             Some(crc32) => Content::from_gateway(hash, request.data, crc32),
             None => files.storage.verify(hash, request.data).await,
         };
         let content = stored(&member, content)?;
-        stored(&member, files.storage.put(file, content).await)?;
+        if !files.arrivals.admit(file, size, hash, bytes as u64) {
+            let why = "data: the file has received much more than its size".to_owned();
+            return Err(RpcError::InvalidArgument(why).into());
+        }
+        let written = files.storage.put(file, content).await;
+        files.arrivals.note_written(file, hash);
+        stored(&member, written)?;
         let node = member.cluster.node.0;
         Ok(Response::new(pb::PutChunkResponse { node }))
     }
@@ -56,7 +59,14 @@ impl files_server::Files for Files {
         let request = request.into_inner();
         let member = self.0.member()?;
         let (file, hash) = (FileId(request.file), chunk_hash(&request.sha256)?);
-        let found = stored(&member, member.files.storage.get(file, hash).await)?;
+        let storage = &member.files.storage;
+        let was_on_disk = !storage.is_shared() && storage.has(file, hash).await.unwrap_or_default();
+        let found = stored(&member, storage.get(file, hash).await)?;
+        if was_on_disk && found.is_none() {
+            // The read has deleted a damaged chunk, which the repair has to fetch again.
+            let changes = vec![FileChange::Added(file, hash)];
+            member.files.note_changes(changes);
+        }
         let data = found.ok_or(RpcError::NotFound("chunk"))?;
         Ok(Response::new(pb::GetChunkResponse { data }))
     }

@@ -3,6 +3,7 @@
 //! Must hold: a user can read a file exactly as long as its message, and no answer reveals that
 //! another file exists. Tests: tests/suite/commands/files.rs.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use proto::v1::{File, FileChunk};
@@ -37,18 +38,46 @@ pub struct Chunk {
     pub hash: ChunkHash,
 }
 
+/// What a file consists of once no command can add to it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum FinalContent {
+    Deleted,
+    /// The file is complete.
+    Chunks(BTreeSet<ChunkHash>),
+}
+
 impl Reader {
     /// The file, if the user may read it: until it is sent, only its owner.
     pub fn file(&mut self, user: UserId, file: FileId) -> Result<View<Option<StoredFile>>, Error> {
         self.read(|connection| readable_file(connection, user, file))
     }
 
-    pub fn has_file(&mut self, file: FileId) -> Result<View<bool>, Error> {
+    /// The size that the file has when it is complete; `None` if there is no such file.
+    pub fn file_size(&mut self, file: FileId) -> Result<View<Option<u64>>, Error> {
         self.read(|connection| {
             Ok(connection
-                .prepare_cached("SELECT 1 FROM files WHERE id = ?1")?
-                .exists([to_sql(file.0)])?)
+                .prepare_cached("SELECT size FROM files WHERE id = ?1")?
+                .query_row([to_sql(file.0)], |row| Ok(from_sql(row.get(0)?)))
+                .optional()?)
         })
+    }
+
+    /// Those of the files whose content is final, in their order. The log will never name another chunk
+    /// of them.
+    pub fn final_contents(
+        &mut self,
+        files: &[FileId],
+    ) -> Result<Vec<(FileId, FinalContent)>, Error> {
+        let View { applied, mut value } = self.read(|connection| {
+            let mut found: Vec<(FileId, FinalContent)> = Vec::new();
+            for file in files {
+                found.extend(final_content(connection, *file)?.map(|content| (*file, content)));
+            }
+            Ok(found)
+        })?;
+        // A state that is older than a file lacks it, although it was not deleted.
+        value.retain(|(file, _)| file.created_at() <= applied);
+        Ok(value)
     }
 
     /// The next chunks of all files, in the order of their files. `after`: the last one of the
@@ -87,6 +116,24 @@ fn chunks(
             })
         })?
         .collect()
+}
+
+fn final_content(connection: &Connection, file: FileId) -> rusqlite::Result<Option<FinalContent>> {
+    let is_complete: Option<bool> = connection
+        .prepare_cached("SELECT received >= size FROM files WHERE id = ?1")?
+        .query_row([to_sql(file.0)], |row| row.get(0))
+        .optional()?;
+    match is_complete {
+        None => Ok(Some(FinalContent::Deleted)),
+        Some(false) => Ok(None),
+        Some(true) => {
+            let hashes = connection
+                .prepare_cached("SELECT sha256 FROM file_chunks WHERE file = ?1")?
+                .query_map([to_sql(file.0)], |row| row.get(0))?
+                .collect::<rusqlite::Result<BTreeSet<ChunkHash>>>()?;
+            Ok(Some(FinalContent::Chunks(hashes)))
+        }
+    }
 }
 
 /// Reads the columns `name, size, media_type, width, height, blurhash`.

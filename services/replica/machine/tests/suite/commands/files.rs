@@ -1,6 +1,8 @@
 //! Files: uploads, messages with files, and who can read them.
 
-use machine::{Caller, Chunk, FileChange, FileId, HistoryRange, RoomId, Seq, UserId, limits};
+use machine::{
+    Caller, Chunk, FileChange, FileId, FinalContent, HistoryRange, RoomId, Seq, UserId, limits,
+};
 use proto::v1::{
     AppendFile, Command, CreateFile, DeleteFile, File, FileChunk, PostMessage, RefusalCode,
     command::Body, outcome, room_event,
@@ -258,4 +260,28 @@ fn hides_files_of_other_rooms() {
     };
     fixture.fresh(|cid| command(cid, ANN, Body::PostMessage(message)));
     assert!(can_read(&fixture, ANN, file) && !can_read(&fixture, BEN, file));
+}
+
+/// Replicas delete every other chunk of these files, so a file must not be listed while a command can
+/// still name one.
+#[test]
+fn reports_content_as_final_only_if_no_chunk_can_follow() {
+    let mut fixture = Fixture::with_people(&["Ann"]);
+    let (complete, deleted) = (uploaded(&mut fixture, ANN), uploaded(&mut fixture, ANN));
+    fixture.fresh(|cid| command(cid, ANN, Body::DeleteFile(DeleteFile { file: deleted })));
+    let begun = created(&mut fixture, ANN, 20);
+    fixture.fresh(|cid| append(cid, ANN, begun, 0, &[1]));
+    let more = fixture.fresh(|cid| append(cid, ANN, complete, 20, &[9]));
+    assert_eq!(refusal(more), RefusalCode::BadRequest);
+
+    let of_a_later_slot = begun * 2;
+    let files = [complete, deleted, begun, of_a_later_slot].map(FileId);
+    let mut reader = fixture.machine.reader().unwrap();
+    let expected = [
+        (files[0], FinalContent::Chunks([[7; 32], [8; 32]].into())),
+        (files[1], FinalContent::Deleted),
+    ];
+    assert_eq!(reader.final_contents(&files).unwrap(), expected);
+    assert_eq!(reader.file_size(files[2]).unwrap().value, Some(20));
+    assert_eq!(reader.file_size(files[1]).unwrap().value, None);
 }

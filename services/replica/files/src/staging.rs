@@ -1,0 +1,110 @@
+//! Stores many small chunks with two syncs for all, instead of three for each.
+//!
+//! A chunk is first written to a directory of its own, where nothing counts on it. It gets its name
+//! only after a sync of the whole file system.
+
+use std::fs;
+use std::io;
+use std::path::PathBuf;
+use std::sync::atomic::Ordering;
+
+use machine::{ChunkHash, FileId};
+
+use crate::{ChunkStore, Content, SYNC_BYTES, create_private, partial_name, write_chunk};
+
+/// Below [`crate::DIRECTORY`]. It is no number, so it is never taken for a file.
+const STAGING: &str = ".staging";
+
+/// A chunk that is written, but has no name before [`ChunkStore::commit`].
+#[derive(Debug)]
+pub struct Staged {
+    file: FileId,
+    hash: ChunkHash,
+    partial: PathBuf,
+}
+
+impl ChunkStore {
+    /// Writes a chunk without waiting for the disk. `None`: it was stored as by [`Self::put`], because it
+    /// is large enough for syncs of its own, or because this system cannot sync a file system.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub fn stage(&self, file: FileId, content: &Content) -> io::Result<Option<Staged>> {
+        if content.bytes().len() >= SYNC_BYTES || !cfg!(target_os = "linux") {
+            return self.put(file, content).map(|()| None);
+        }
+        let directory = self.directory.join(STAGING);
+        if !directory.exists() {
+            create_private(&directory)?;
+        }
+        let partial = directory.join(partial_name());
+        write_chunk(&partial, content.bytes(), false)?;
+        Ok(Some(Staged {
+            file,
+            hash: *content.hash(),
+            partial,
+        }))
+    }
+
+    /// Gives staged chunks their names, durably. Returns the result for each, in their order.
+    ///
+    /// # Errors
+    /// When a sync fails. Then none of the chunks can be counted on.
+    pub fn commit(&self, staged: &[Staged]) -> io::Result<Vec<io::Result<()>>> {
+        self.sync()?;
+        self.unsynced_commits.fetch_add(1, Ordering::SeqCst);
+        let name = |chunk: &Staged| {
+            create_private(&self.directory_of(chunk.file))?;
+            fs::rename(&chunk.partial, self.path(chunk.file, &chunk.hash))
+        };
+        let results = staged.iter().map(name).collect();
+        // After a failure the count stays raised, because the names are still not durable.
+        self.sync()?;
+        self.unsynced_commits.fetch_sub(1, Ordering::SeqCst);
+        Ok(results)
+    }
+
+    /// Deletes all staged chunks, also those of an earlier process.
+    ///
+    /// # Errors
+    /// When the disk fails.
+    pub fn discard_staged(&self) -> io::Result<()> {
+        match fs::remove_dir_all(self.directory.join(STAGING)) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+            _ => Ok(()),
+        }
+    }
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    #![allow(clippy::unwrap_used, reason = "tests: a panic is the report")]
+
+    use super::*;
+
+    #[test]
+    fn names_a_staged_chunk_only_with_its_commit() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = ChunkStore::new(directory.path());
+        let content = Content::new("content".into());
+        let stage = |file| store.stage(FileId(file), &content).unwrap().unwrap();
+        let staged = [stage(1), stage(2)];
+        let _abandoned = stage(3);
+        assert_eq!(store.files().unwrap(), []);
+
+        // A plain file is in the place of the first directory.
+        fs::write(store.directory_of(FileId(1)), "").unwrap();
+        let results = store.commit(&staged).unwrap();
+        assert!(results[0].is_err() && results[1].is_ok(), "{results:?}");
+        store.discard_staged().unwrap();
+        assert!(!store.directory.join(STAGING).exists());
+        for (file, is_here) in [(1, false), (2, true), (3, false)] {
+            assert_eq!(
+                store
+                    .verify(FileId(file), content.hash())
+                    .is_ok_and(|is| is),
+                is_here
+            );
+        }
+    }
+}
