@@ -1,6 +1,6 @@
 //! `chatterbox node`: lists nodes and changes voters and leadership, through the leader.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -15,6 +15,7 @@ use tonic::transport::Channel;
 use crate::cli::{ClusterArgs, DrainArgs, NodeCommand, NodeListArgs, ReplaceArgs, TransferArgs};
 use crate::output::{Output, duration, table};
 use crate::remote;
+use crate::status::view::View;
 use crate::status::{Services, collect, explain};
 
 /// Timeout of a change. The leader itself gives up after 10 s.
@@ -23,6 +24,9 @@ const CHANGE_TIMEOUT: Duration = Duration::from_secs(12);
 const ATTEMPTS: u32 = 10;
 /// Pause between two attempts.
 const RETRY_PAUSE: Duration = Duration::from_millis(300);
+
+/// The chunks of files that each node still has to fetch, as far as the nodes have reported them.
+type MissingChunks = BTreeMap<u64, u64>;
 
 pub(crate) async fn run(command: NodeCommand, output: &mut Output) -> anyhow::Result<ExitCode> {
     match command {
@@ -36,7 +40,12 @@ pub(crate) async fn run(command: NodeCommand, output: &mut Output) -> anyhow::Re
 }
 
 async fn list(args: NodeListArgs, output: &mut Output) -> anyhow::Result<()> {
-    let mut admin = leader(&args.cluster).await?;
+    let view = collect(&Services::of(&args.cluster)?).await;
+    let replicas = view.replicas.iter();
+    let missing: MissingChunks = replicas
+        .filter_map(|replica| Some((replica.node, replica.missing_chunks?)))
+        .collect();
+    let mut admin = leader_of(&view).await?;
     let answer = admin.list_nodes(v1::ListNodesRequest {}).await;
     let answer = answer.map_err(remote::describe)?.into_inner();
     // Membership only adds details, so the list is complete without it.
@@ -46,9 +55,9 @@ async fn list(args: NodeListArgs, output: &mut Output) -> anyhow::Result<()> {
     };
     let details = details.unwrap_or_default();
     let text = if args.json {
-        to_json(&answer, &details).to_string()
+        to_json(&answer, &details, &missing).to_string()
     } else {
-        format_table(&answer, &details)
+        format_table(&answer, &details, &missing)
     };
     output.line(&text)?;
     Ok(())
@@ -169,7 +178,10 @@ async fn transfer(args: TransferArgs, output: &mut Output) -> anyhow::Result<()>
 /// Connects to the leader, which must have a quorum.
 async fn leader(cluster: &ClusterArgs) -> anyhow::Result<AdminClient<Channel>> {
     let services = Services::of(cluster)?;
-    let view = collect(&services).await;
+    leader_of(&collect(&services).await).await
+}
+
+async fn leader_of(view: &View) -> anyhow::Result<AdminClient<Channel>> {
     let name = view.leader.clone().with_context(|| {
         let message = view.reason();
         format!("this requires a leader, and there is none: {message}")
@@ -231,7 +243,11 @@ fn server_of(details: &v1::GetServersResponse, node: u64) -> Option<&v1::Server>
     details.servers.iter().find(|server| server.node == node)
 }
 
-fn format_table(nodes: &v1::ListNodesResponse, details: &v1::GetServersResponse) -> String {
+fn format_table(
+    nodes: &v1::ListNodesResponse,
+    details: &v1::GetServersResponse,
+    missing: &MissingChunks,
+) -> String {
     // Without an answer from membership nothing is known about any node.
     let unknown = if details.servers.is_empty() {
         "-"
@@ -246,6 +262,7 @@ fn format_table(nodes: &v1::ListNodesResponse, details: &v1::GetServersResponse)
             let is_known = node.decided > 0;
             let server = server_of(details, node.node);
             let lag = server.map(|server| server.lag.to_string());
+            let chunks = missing.get(&node.node).map(u64::to_string);
             vec![
                 format!("r{}", node.node),
                 if node.voter { "voter" } else { "standby" }.to_owned(),
@@ -255,6 +272,7 @@ fn format_table(nodes: &v1::ListNodesResponse, details: &v1::GetServersResponse)
                     "-".to_owned()
                 },
                 lag.unwrap_or_else(|| "-".to_owned()),
+                chunks.unwrap_or_else(|| "-".to_owned()),
                 last_seen.unwrap_or_else(|| "-".to_owned()),
                 server.map_or_else(|| unknown.to_owned(), describe_state),
                 node.disk_id.clone(),
@@ -267,13 +285,14 @@ fn format_table(nodes: &v1::ListNodesResponse, details: &v1::GetServersResponse)
         "ROLE",
         "DECIDED",
         "LAG",
+        "MISSING CHUNKS",
         "LAST SEEN",
         "STATE",
         "DISK",
         "ADDRESS",
     ];
     let mut text = format!("epoch {}\n\n", nodes.epoch);
-    text.push_str(table(&header, &rows, &[2, 3, 4]).trim_end());
+    text.push_str(table(&header, &rows, &[2, 3, 4, 5]).trim_end());
     for (name, message) in [
         ("plan", &details.plan),
         ("last change", &details.last_change),
@@ -285,7 +304,11 @@ fn format_table(nodes: &v1::ListNodesResponse, details: &v1::GetServersResponse)
     text
 }
 
-fn to_json(nodes: &v1::ListNodesResponse, details: &v1::GetServersResponse) -> serde_json::Value {
+fn to_json(
+    nodes: &v1::ListNodesResponse,
+    details: &v1::GetServersResponse,
+    missing: &MissingChunks,
+) -> serde_json::Value {
     let each = nodes.nodes.iter().map(|node| {
         let server = server_of(details, node.node);
         json!({
@@ -300,6 +323,7 @@ fn to_json(nodes: &v1::ListNodesResponse, details: &v1::GetServersResponse) -> s
             "missed_by": server.map(|server| server.missed_by.clone()),
             "draining": server.map(|server| server.draining),
             "lag": server.map(|server| server.lag),
+            "missing_chunks": missing.get(&node.node),
         })
     });
     json!({
@@ -312,7 +336,7 @@ fn to_json(nodes: &v1::ListNodesResponse, details: &v1::GetServersResponse) -> s
 
 #[cfg(test)]
 mod tests {
-    use super::{format_table, parse_node, v1, voters_with};
+    use super::{MissingChunks, format_table, parse_node, v1, voters_with};
 
     #[test]
     fn replaces_a_voter() {
@@ -344,7 +368,12 @@ mod tests {
             epoch: 2,
             applied: 1040,
         };
-        let shown = format_table(&nodes, &v1::GetServersResponse::default());
+        let missing = MissingChunks::from([(1030, 112)]);
+        let shown = format_table(&nodes, &v1::GetServersResponse::default(), &missing);
+        assert!(
+            shown.contains("MISSING CHUNKS") && shown.contains(" 112 "),
+            "{shown}"
+        );
         assert!(shown.starts_with("epoch 2"), "{shown}");
         assert!(shown.contains("r1030  standby"), "{shown}");
         let dead = v1::Server {
@@ -360,7 +389,7 @@ mod tests {
             plan: "replace r1 by r1030: it is silent".to_owned(),
             ..v1::GetServersResponse::default()
         };
-        let shown = format_table(&nodes, &known);
+        let shown = format_table(&nodes, &known, &missing);
         assert!(
             shown.contains("unreachable from r2 r3, drained") && shown.contains("silent 12"),
             "{shown}"

@@ -49,7 +49,7 @@ pub const VOTERS_MIN: usize = 3;
 pub const CAUGHT_UP_SLOTS: u64 = 1024;
 
 /// Missing parts of files up to which a standby counts as caught up: they belong to uploads in
-/// progress.
+/// progress. The leader makes the change only when the standby has fetched them.
 pub const CAUGHT_UP_CHUNKS: u64 = 64;
 
 /// Consecutive heartbeats with such a lag before a standby may vote, because a single one may be a

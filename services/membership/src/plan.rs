@@ -64,6 +64,10 @@ pub struct Standby {
     pub caught_up: u32,
     /// Decided slots that it lacks.
     pub lag: u64,
+    /// Chunks of files that it still has to fetch; `u64::MAX`: not counted yet.
+    pub missing_chunks: u64,
+    /// Those of them that it has tried and failed to get.
+    pub stuck_chunks: u64,
     pub draining: bool,
 }
 
@@ -308,10 +312,21 @@ fn best_standby(view: &View) -> Result<u64, String> {
     let alive = view.standbys.iter().filter(|s| !s.suspected);
     let (drained, lagging): (Vec<_>, Vec<_>) = alive.partition(|standby| standby.draining);
     Err(match lagging.iter().min_by_key(|standby| standby.lag) {
-        Some(next) => format!("standby r{} has not caught up yet", next.node),
+        Some(next) => describe_lagging(next),
         None if !drained.is_empty() => "all standbys are drained".to_owned(),
         None => "there is no standby: start one more replica".to_owned(),
     })
+}
+
+fn describe_lagging(standby: &Standby) -> String {
+    let node = standby.node;
+    match (standby.stuck_chunks, standby.missing_chunks) {
+        (0, 0 | u64::MAX) => format!("standby r{node} has not caught up yet"),
+        (0, missing) => format!("standby r{node} still has to fetch {missing} chunks of files"),
+        (stuck, _) => format!(
+            "standby r{node} cannot get {stuck} chunks of files: `chatterbox status` says why"
+        ),
+    }
 }
 
 /// Why a step must wait for the pause after the last change.

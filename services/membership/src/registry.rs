@@ -37,6 +37,8 @@ pub struct Server {
     pub caught_up: u32,
     /// Chunks of files that it still has to fetch.
     pub missing_chunks: u64,
+    /// Those of them that it has tried and failed to get.
+    pub stuck_chunks: u64,
     /// Result of the last sweep, so that each change is logged once.
     suspected: bool,
 }
@@ -111,7 +113,7 @@ impl Server {
         let lag = highest_decided.saturating_sub(self.decided);
         let before = if unbroken { self.caught_up } else { 0 };
         // Two replacements in a row could otherwise lose the last copy of a file.
-        let has_files = self.missing_chunks <= CAUGHT_UP_CHUNKS;
+        let has_files = self.missing_chunks <= CAUGHT_UP_CHUNKS && self.stuck_chunks == 0;
         self.caught_up = if standby && lag <= CAUGHT_UP_SLOTS && has_files {
             before.saturating_add(1).min(CAUGHT_UP_HEARTBEATS)
         } else {
@@ -451,6 +453,12 @@ mod tests {
         server.missing_chunks = 1000;
         server.count_caught_up(true, 5000, true);
         assert_eq!(server.caught_up, 0, "without all files");
+        server.missing_chunks = 1;
+        server.count_caught_up(true, 5000, true);
+        assert_eq!(server.caught_up, 1, "during an upload");
+        server.stuck_chunks = 1;
+        server.count_caught_up(true, 5000, true);
+        assert_eq!(server.caught_up, 0, "after a failed write");
     }
 
     /// Only reports from voters of the same epoch count, and only while they send heartbeats.

@@ -267,6 +267,7 @@ impl Service {
         server.applied = heartbeat.applied;
         server.epoch = heartbeat.epoch;
         server.missing_chunks = heartbeat.missing_chunks;
+        server.stuck_chunks = heartbeat.stuck_chunks;
         server.unreachable = unreachable_voters(&heartbeat.missed);
         server.count_caught_up(standby, highest_decided, unbroken);
         Ok(self.heartbeat_response(state, now))

@@ -204,6 +204,7 @@ fn connect(endpoint: &Endpoint, tls: &tls::Mutual) -> MembershipClient<Channel> 
 fn heartbeat(shared: &Shared, member: &Member, missed: &mut MissedVoters) -> HeartbeatRequest {
     let status = member.driver.status();
     let voters = &status.configuration.voters;
+    let files = member.files.progress();
     let replica = ReplicaHeartbeat {
         node: status.node.0,
         disk_id: member.cluster.disk_id.to_string(),
@@ -216,7 +217,8 @@ fn heartbeat(shared: &Shared, member: &Member, missed: &mut MissedVoters) -> Hea
         process: shared.process,
         missed: missed.report(&status, member.now()),
         epoch_ready: status.active && status.ready,
-        missing_chunks: member.files.missing(),
+        missing_chunks: files.reported_missing(),
+        stuck_chunks: files.chunks.stuck(),
     };
     HeartbeatRequest {
         cluster_id: member.cluster.cluster_id.to_string(),

@@ -401,3 +401,40 @@ fn replaces_drained_voters() {
         ),
     ]);
 }
+
+#[test]
+fn names_the_chunks_that_a_standby_lacks() {
+    let lacking = |missing_chunks, stuck_chunks| {
+        with(dead(), |view| {
+            view.standbys = vec![Standby {
+                node: 1030,
+                missing_chunks,
+                stuck_chunks,
+                ..Standby::default()
+            }];
+        })
+    };
+    check(vec![
+        (
+            "fetching",
+            lacking(112, 0),
+            POLICY,
+            None,
+            "fetch 112 chunks",
+        ),
+        (
+            "failing",
+            lacking(112, 90),
+            POLICY,
+            None,
+            "cannot get 90 chunks",
+        ),
+        (
+            "counting",
+            lacking(u64::MAX, 0),
+            POLICY,
+            None,
+            "not caught up",
+        ),
+    ]);
+}

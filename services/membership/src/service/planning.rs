@@ -134,6 +134,8 @@ impl State {
                     suspected: detector.suspects(server.last_heartbeat, now),
                     caught_up: server.caught_up,
                     lag: highest_decided.saturating_sub(server.decided),
+                    missing_chunks: server.missing_chunks,
+                    stuck_chunks: server.stuck_chunks,
                     draining: self.planning.is_draining(&server.address),
                 })
                 .collect(),

@@ -99,6 +99,7 @@ impl Cluster {
                 missed: missed.into_iter().collect(),
                 epoch_ready: true,
                 missing_chunks: 0,
+                stuck_chunks: 0,
             };
             service
                 .replica_heartbeat("id", heartbeat)

@@ -34,9 +34,7 @@ pub(super) async fn join(shared: &Arc<Shared>, servers: &[Server]) -> Result<Nod
         address: shared.address.clone(),
     };
     let mut last = "none of them is known".to_owned();
-    let leading = servers.iter().filter(|server| server.leading);
-    let others = servers.iter().filter(|server| !server.leading);
-    for server in leading.chain(others) {
+    for server in in_order(servers) {
         match request_id(&shared.tls, &server.address, &request).await {
             Ok(answer) => return install(shared, answer).await,
             Err(status) => {
@@ -52,6 +50,13 @@ pub(super) async fn join(shared: &Arc<Shared>, servers: &[Server]) -> Result<Nod
         }
     }
     Err(Failure::NoLeader(last))
+}
+
+/// A dead leader stays marked as leading by its last heartbeat, and would cost a whole timeout.
+fn in_order(servers: &[Server]) -> Vec<&Server> {
+    let mut servers: Vec<&Server> = servers.iter().collect();
+    servers.sort_by_key(|server| (server.suspected, !server.leading));
+    servers
 }
 
 async fn request_id(
@@ -78,4 +83,26 @@ async fn install(shared: &Arc<Shared>, answer: JoinResponse) -> Result<NodeId, F
         .ok_or(Failure::InvalidResponse("it has no genesis"))?;
     run_blocking(shared, move |shared| shared.install_joined(genesis, node)).await?;
     Ok(node)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Server, in_order};
+
+    #[test]
+    fn asks_a_dead_leader_last() {
+        let server = |node, leading, suspected| Server {
+            node,
+            leading,
+            suspected,
+            ..Server::default()
+        };
+        let servers = [
+            server(1, true, true),
+            server(2, false, false),
+            server(3, true, false),
+        ];
+        let order: Vec<u64> = in_order(&servers).iter().map(|one| one.node).collect();
+        assert_eq!(order, [3, 2, 1]);
+    }
 }

@@ -36,6 +36,7 @@ impl Random {
                 caught_up: u32::try_from(self.below(4)).unwrap_or(0),
                 lag: self.below(1024),
                 draining: self.below(4) == 0,
+                ..Standby::default()
             })
             .collect();
         view

@@ -15,6 +15,7 @@ use uuid::Uuid;
 
 use crate::driver::{CoreRequest, CoreRequestError};
 use crate::errors::RpcError;
+use crate::files::readiness::require_files;
 use crate::lifecycle::stage::Member;
 use crate::limits::{CAUGHT_UP_SLOTS, CHANGE_TIMEOUT, STATUS_INTERVAL};
 
@@ -76,6 +77,10 @@ pub(super) async fn reconfigure(
     require_not_removed(&status, &target)?;
     if !force {
         require_caught_up(&status, &target)?;
+    }
+    let standbys = &target - &status.configuration.voters;
+    for standby in standbys {
+        require_files(member, standby, status.decided, force).await?;
     }
     let expected = Epoch(expected_epoch);
     let voters = target.clone();

@@ -1,0 +1,153 @@
+//! The leader's check that a standby has all files before it becomes a voter.
+//!
+//! Every change of the voters passes it. Without it, replacing the voters one by one would lose
+//! acknowledged files, because the log holds only their hashes. A chunk that is named between the check
+//! and the change is on a majority of the old voters, and the new voter fetches it as any other would.
+
+use paxos::ids::{NodeId, Slot};
+use proto::v1::admin_client::AdminClient;
+use proto::v1::{GetStatusRequest, GetStatusResponse};
+use tokio::time::{sleep, timeout};
+
+use crate::errors::{RpcError, status_text};
+use crate::files::sources::connect;
+use crate::lifecycle::stage::Member;
+use crate::limits::{FILE_STANDBY_INTERVAL, FILES_READY_TIMEOUT};
+
+#[derive(Debug, PartialEq, Eq)]
+enum Readiness {
+    Ready,
+    /// It may be ready in a moment.
+    Fetching(String),
+    Stuck(String),
+}
+
+/// Fails unless the standby has every chunk that the log names up to `slot`, except lost ones.
+/// `force`: also except those that only an unreachable voter may have.
+pub(crate) async fn require_files(
+    member: &Member,
+    standby: NodeId,
+    slot: Slot,
+    force: bool,
+) -> Result<(), RpcError> {
+    let reads = &member.reads;
+    let first = reads.read(slot.0, |reader| reader.chunks(None, 1)).await?;
+    if first.value.is_empty() {
+        return Ok(());
+    }
+    let mut pending = unknown("no response");
+    let polling = poll(member, standby, slot, force, &mut pending);
+    let polled = timeout(FILES_READY_TIMEOUT, Box::pin(polling)).await;
+    let result = polled.unwrap_or(Err(pending));
+    result.map_err(|why| RpcError::PreconditionFailed(format!("{standby} {why}")))
+}
+
+/// Asks the standby until it is ready or stuck. `pending` is set to the reason for each wait.
+async fn poll(
+    member: &Member,
+    standby: NodeId,
+    slot: Slot,
+    force: bool,
+    pending: &mut String,
+) -> Result<(), String> {
+    let channel = connect(member, standby).await;
+    let mut admin = AdminClient::new(channel.map_err(|error| unknown(&error))?);
+    loop {
+        let response = admin.get_status(GetStatusRequest {}).await;
+        let response = response.map_err(|status| unknown(&status_text(&status)))?;
+        let status = response.into_inner();
+        if status.node != standby.0 {
+            return Err(unknown("another node is at its address"));
+        }
+        match readiness(&status, slot, force) {
+            Readiness::Ready => return Ok(()),
+            Readiness::Stuck(why) => return Err(why),
+            Readiness::Fetching(why) => *pending = why,
+        }
+        sleep(FILE_STANDBY_INTERVAL).await;
+    }
+}
+
+fn unknown(error: &str) -> String {
+    format!("cannot be asked whether it has all files: {error}")
+}
+
+fn readiness(status: &GetStatusResponse, slot: Slot, force: bool) -> Readiness {
+    let doubtful = status.doubtful_chunks;
+    let excused = status.lost_chunks.saturating_add(doubtful);
+    let failed = status.unavailable_chunks.saturating_sub(excused);
+    if failed > 0 {
+        return Readiness::Stuck(format!(
+            "lacks {failed} chunks of files that it could not fetch or store; its log says why"
+        ));
+    }
+    // An older program reports no slot, and no reasons: all its unavailable chunks count as failed.
+    let of_older_program = (status.missing_chunks == 0).then_some(status.applied);
+    if status.files_checked_to.or(of_older_program) < Some(slot.0) {
+        return Readiness::Fetching(match status.missing_chunks {
+            0 | u64::MAX => "has not checked all its files yet; wait until it has".to_owned(),
+            count => format!("lacks {count} chunks of files; wait until it has fetched them"),
+        });
+    }
+    if doubtful > 0 && !force {
+        return Readiness::Stuck(format!(
+            "lacks {doubtful} chunks of files that only an unreachable voter may have; start that \
+             voter, or give them up with `chatterbox node replace --force`"
+        ));
+    }
+    Readiness::Ready
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The verdicts at slot 2000, without and with `force`.
+    fn verdicts(
+        checked_to: Option<u64>,
+        [untried, failed, doubtful, lost]: [u64; 4],
+    ) -> [&'static str; 2] {
+        let status = GetStatusResponse {
+            applied: 2000,
+            files_checked_to: checked_to,
+            missing_chunks: untried + failed + doubtful,
+            unavailable_chunks: failed + doubtful + lost,
+            doubtful_chunks: doubtful,
+            lost_chunks: lost,
+            ..GetStatusResponse::default()
+        };
+        [false, true].map(|force| match readiness(&status, Slot(2000), force) {
+            Readiness::Ready => "ready",
+            Readiness::Fetching(_) => "fetching",
+            Readiness::Stuck(_) => "stuck",
+        })
+    }
+
+    #[test]
+    fn accepts_only_a_standby_with_every_chunk_that_can_be_had() {
+        for (case, checked_to, chunks, expected) in [
+            ("complete", Some(2000), [0, 0, 0, 0], ["ready"; 2]),
+            ("later uploads", Some(2000), [5, 0, 0, 0], ["ready"; 2]),
+            ("one slot behind", Some(1999), [0, 0, 0, 0], ["fetching"; 2]),
+            (
+                "not compared",
+                Some(0),
+                [u64::MAX, 0, 0, 0],
+                ["fetching"; 2],
+            ),
+            ("a failed write", Some(2000), [0, 1, 0, 0], ["stuck"; 2]),
+            (
+                "a silent voter",
+                Some(2000),
+                [0, 0, 1, 0],
+                ["stuck", "ready"],
+            ),
+            ("lost", Some(2000), [0, 0, 0, 1], ["ready"; 2]),
+            ("older, complete", None, [0, 0, 0, 0], ["ready"; 2]),
+            ("older, fetching", None, [1, 0, 0, 0], ["fetching"; 2]),
+            ("older, failed", None, [0, 1, 0, 0], ["stuck"; 2]),
+        ] {
+            assert_eq!(verdicts(checked_to, chunks), expected, "{case}");
+        }
+    }
+}
