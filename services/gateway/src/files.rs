@@ -2,12 +2,16 @@
 //!
 //! In: bodies of uploads and requests for downloads, after `http` has checked who may do what. Out:
 //! chunks on a majority of the voters, and their hashes in the log.
-//! Must hold: an upload or a download needs the same memory whatever the size of the file.
+//! Must hold: an upload or a download needs the same memory whatever the size of the file, and one user
+//! can take only a share of each limit.
 
 pub(crate) mod download;
 pub(crate) mod media_type;
+pub(crate) mod metadata;
 pub(crate) mod names;
 pub(crate) mod preview;
+pub(crate) mod range;
+mod shares;
 pub(crate) mod upload;
 
 use std::sync::Arc;
@@ -16,7 +20,6 @@ use bytes::Bytes;
 use proto::v1::files_client::FilesClient;
 use proto::v1::{FileChunk, GetChunkRequest, PutChunkRequest, PutChunkResponse};
 use ring::digest::{SHA256, digest};
-use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
@@ -24,11 +27,13 @@ use tonic::{Code, Status};
 
 use crate::errors::Error;
 use crate::files::preview::Previews;
+use crate::files::shares::Shares;
 use crate::frames::ErrorCode;
 use crate::ids::FileId;
 use crate::limits::{
-    DOWNLOADS_MAX, FILE_CHUNK_TIMEOUT, FILE_READ_TIMEOUT, FILE_RETRY_DELAY,
-    FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT, UPLOAD_CHUNKS_MAX,
+    DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX, FILE_CHUNK_TIMEOUT, FILE_READ_TIMEOUT, FILE_RETRY_DELAY,
+    FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT, UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX,
+    UPLOADS_MAX, UPLOADS_PER_USER_MAX,
 };
 use crate::replicas::channels::Channels;
 use crate::replicas::cluster::{Cluster, SHARD, View};
@@ -38,9 +43,11 @@ use crate::replicas::cluster::{Cluster, SHARD, View};
 pub(crate) struct Files {
     cluster: Cluster,
     channels: Arc<Channels>,
-    /// One permit per chunk of an upload in memory.
-    upload_chunks: Arc<Semaphore>,
-    downloads: Arc<Semaphore>,
+    /// One permit per request whose body is being received.
+    uploads: Arc<Shares>,
+    /// One permit per chunk on its way to the replicas.
+    upload_chunks: Arc<Shares>,
+    downloads: Arc<Shares>,
     previews: Arc<Previews>,
 }
 
@@ -49,8 +56,9 @@ impl Files {
         Self {
             cluster,
             channels,
-            upload_chunks: Arc::new(Semaphore::new(UPLOAD_CHUNKS_MAX)),
-            downloads: Arc::new(Semaphore::new(DOWNLOADS_MAX)),
+            uploads: Arc::new(Shares::new(UPLOADS_MAX, UPLOADS_PER_USER_MAX)),
+            upload_chunks: Arc::new(Shares::new(UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX)),
+            downloads: Arc::new(Shares::new(DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX)),
             previews: Arc::default(),
         }
     }
@@ -106,13 +114,14 @@ impl Files {
             };
             answers.spawn(put(channels.files, request.clone()));
         }
-        let (mut holders, mut full) = (Vec::new(), 0);
+        let (mut holders, mut full, mut overfed) = (Vec::new(), 0, 0);
         while let Some(answer) = answers.join_next().await {
             match answer {
                 Ok(Ok(answer)) => holders.push(answer.node),
                 // The file was deleted meanwhile.
                 Ok(Err(status)) if status.code() == Code::NotFound => return Err(no_such_file()),
                 Ok(Err(status)) if status.code() == Code::ResourceExhausted => full += 1,
+                Ok(Err(status)) if status.code() == Code::InvalidArgument => overfed += 1,
                 Ok(Err(_)) | Err(_) => {}
             }
             if holders.len() * 2 > voters {
@@ -126,6 +135,9 @@ impl Files {
         }
         if full > 0 && (holders.len() + full) * 2 > voters {
             return Err(no_space());
+        }
+        if overfed > 0 && (voters - overfed) * 2 <= voters {
+            return Err(too_much_content());
         }
         Err(Error::no_quorum())
     }
@@ -146,6 +158,9 @@ impl Files {
             match put(channels.files, request.clone()).await {
                 Ok(_) => return Ok(view.voters().map(|node| node.id.0).collect()),
                 Err(status) if status.code() == Code::NotFound => return Err(no_such_file()),
+                Err(status) if status.code() == Code::InvalidArgument => {
+                    return Err(too_much_content());
+                }
                 Err(_) => {}
             }
         }
@@ -216,6 +231,14 @@ async fn put(channel: Channel, request: PutChunkRequest) -> Result<PutChunkRespo
     }
 }
 
+/// The replicas bound what an upload stores that does not become a part of its file.
+fn too_much_content() -> Error {
+    Error::bad_request(
+        "this upload has received much more than its size: delete it, begin another, and send one \
+         request at a time",
+    )
+}
+
 pub(crate) fn no_space() -> Error {
     let message = "the replicas' disks have no space for more files";
     Error::new(ErrorCode::NoSpace, message)
@@ -224,4 +247,14 @@ pub(crate) fn no_space() -> Error {
 /// The same for a file that does not exist and for one that the user may not read.
 pub(crate) fn no_such_file() -> Error {
     Error::new(ErrorCode::NotFound, "there is no such file")
+}
+
+/// The same cases in every run of the property tests; `PROPTEST_RNG_SEED` selects others.
+#[cfg(test)]
+fn seeded() -> proptest::test_runner::Config {
+    proptest::test_runner::Config {
+        rng_seed: proptest::test_runner::RngSeed::Fixed(1),
+        failure_persistence: None,
+        ..proptest::test_runner::Config::with_cases(1000)
+    }
 }

@@ -9,32 +9,26 @@ use axum::body::Body;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
+use futures_util::stream::BoxStream;
 use futures_util::{StreamExt as _, stream};
 use proto::v1::{FileChunk, GetFileResponse};
 use sha2::{Digest as _, Sha256};
-use tokio::time::timeout;
 
+use super::range::{Part, parse_range};
 use super::{Files, media_type, names};
 use crate::errors::Error;
 use crate::frames::convert;
-use crate::ids::FileId;
+use crate::ids::{FileId, UserId};
 use crate::limits::{DOWNLOAD_WAIT_TIMEOUT, DOWNLOAD_WINDOW};
 
 /// Nothing in the file can run, load or navigate, wherever it is opened.
 const POLICY: &str = "sandbox; default-src 'none'; style-src 'unsafe-inline'; media-src 'self'";
 
-/// Which part of the file the client wants.
-#[derive(Debug, PartialEq, Eq)]
-enum Part {
-    Whole,
-    Range(Range<u64>),
-    Unsatisfiable,
-}
-
 impl Files {
     /// `save`: the client wants a file and not a picture.
     pub(crate) async fn download(
         &self,
+        user: UserId,
         found: GetFileResponse,
         request: &HeaderMap,
         save: bool,
@@ -61,7 +55,7 @@ impl Files {
         };
         let body = match length {
             0 => Body::empty(),
-            _ => self.content(file.id, found.chunks, part).await?,
+            _ => self.body(user, file.id, found.chunks, part).await?,
         };
         let mut response = (status, body).into_response();
         let headers = response.headers_mut();
@@ -79,16 +73,34 @@ impl Files {
         Ok(response)
     }
 
-    /// Reads the chunks one by one, a little ahead of the client.
-    pub(super) async fn content(
+    /// The content as the body of a response, which holds one of the places for downloads.
+    async fn body(
         &self,
+        user: UserId,
         file: FileId,
         chunks: Vec<FileChunk>,
         part: Range<u64>,
     ) -> Result<Body, Error> {
-        let waiting = std::sync::Arc::clone(&self.downloads).acquire_owned();
-        let permit = timeout(DOWNLOAD_WAIT_TIMEOUT, waiting).await;
-        let permit = permit.map_err(|_| Error::overloaded("too many downloads", 1000))?;
+        let permit = self
+            .downloads
+            .acquire_within(user, DOWNLOAD_WAIT_TIMEOUT)
+            .await;
+        let permit = permit.ok_or_else(|| Error::overloaded("too many downloads", 1000))?;
+        let pieces = self.content(file, chunks, part).map(move |piece| {
+            // Held until the last piece is taken.
+            let _downloading = &permit;
+            piece
+        });
+        Ok(Body::from_stream(pieces))
+    }
+
+    /// Reads the chunks one by one, a little ahead of the reader.
+    pub(super) fn content(
+        &self,
+        file: FileId,
+        chunks: Vec<FileChunk>,
+        part: Range<u64>,
+    ) -> BoxStream<'static, Result<Bytes, Error>> {
         let (mut start, mut wanted) = (0, Vec::new());
         for chunk in chunks {
             let end = start + u64::from(chunk.size);
@@ -100,7 +112,7 @@ impl Files {
             start = end;
         }
         let files = self.clone();
-        let pieces = stream::iter(wanted)
+        stream::iter(wanted)
             .map(move |(sha256, from, to)| {
                 let files = files.clone();
                 async move {
@@ -114,12 +126,7 @@ impl Files {
                 }
             })
             .buffered(DOWNLOAD_WINDOW)
-            .map(move |piece| {
-                // Held until the last piece is taken.
-                let _downloading = &permit;
-                piece
-            });
-        Ok(Body::from_stream(pieces))
+            .boxed()
     }
 }
 
@@ -178,21 +185,10 @@ pub(super) fn is_known(request: &HeaderMap, tag: &str) -> bool {
     })
 }
 
-/// Several ranges at once get the whole file: a client could otherwise request thousands.
 fn part(request: &HeaderMap, tag: &str, size: u64) -> Part {
     let is_same = header_text(request, header::IF_RANGE).is_none_or(|known| known == tag);
-    let Some(range) = header_text(request, header::RANGE).filter(|_| is_same) else {
-        return Part::Whole;
-    };
-    let Ok(ranges) = http_range_header::parse_range_header(range) else {
-        return Part::Whole;
-    };
-    match ranges.validate(size).as_deref() {
-        Ok([range]) => Part::Range(*range.start()..range.end() + 1),
-        Ok(_) => Part::Whole,
-        Err(_) if ranges.ranges.len() > 1 => Part::Whole,
-        Err(_) => Part::Unsatisfiable,
-    }
+    let range = header_text(request, header::RANGE).filter(|_| is_same);
+    range.map_or(Part::Whole, |range| parse_range(range, size))
 }
 
 #[cfg(test)]
@@ -204,19 +200,6 @@ mod tests {
             .iter()
             .map(|(name, value)| (name.clone(), HeaderValue::from_static(value)))
             .collect()
-    }
-
-    #[test]
-    fn returns_one_range_and_ignores_nonsense() {
-        let of = |range: &'static str| part(&request(&[(header::RANGE, range)]), "\"t\"", 100);
-        assert_eq!(of("bytes=0-9"), Part::Range(0..10));
-        assert_eq!(of("bytes=90-"), Part::Range(90..100));
-        assert_eq!(of("bytes=-5"), Part::Range(95..100));
-        assert_eq!(of("bytes=0-9999"), Part::Range(0..100));
-        assert_eq!(of("bytes=100-"), Part::Unsatisfiable);
-        for whole in ["bytes=0-1,5-6", "lines=1-2", "bytes=x", ""] {
-            assert_eq!(of(whole), Part::Whole, "{whole}");
-        }
     }
 
     #[test]

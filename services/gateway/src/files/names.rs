@@ -33,13 +33,19 @@ pub(crate) fn tidy(name: &str) -> String {
         .chars()
         .filter(|c| !c.is_control() && !turns_text(*c))
         .collect();
-    let name = name.trim_matches(|c: char| c.is_whitespace() || c == '.');
-    let name = if name.is_empty() { UNNAMED } else { name };
-    let name = match is_reserved(name) {
-        true => format!("_{name}"),
-        false => name.to_owned(),
-    };
-    shorten(&name, FILE_NAME_BYTES_MAX)
+    // Cutting comes before the other checks, because it can leave a dot at the end, or a device's name.
+    let name = shorten(trim(&name), FILE_NAME_BYTES_MAX);
+    match trim(&name) {
+        "" => UNNAMED.to_owned(),
+        name if is_reserved(name) => {
+            trim(&shorten(&format!("_{name}"), FILE_NAME_BYTES_MAX)).to_owned()
+        }
+        name => name.to_owned(),
+    }
+}
+
+fn trim(name: &str) -> &str {
+    name.trim_matches(|c: char| c.is_whitespace() || c == '.')
 }
 
 /// Marks that change the direction of text: they would show `gpj.exe` as `exe.jpg`.
@@ -88,7 +94,10 @@ pub(crate) fn disposition(name: &str, inline: bool) -> String {
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+
     use super::*;
+    use crate::files::seeded;
 
     #[test]
     fn stores_names_that_every_system_can_save() {
@@ -118,6 +127,11 @@ mod tests {
             "{name}"
         );
         assert_eq!(tidy(&"x".repeat(300)).len(), FILE_NAME_BYTES_MAX);
+        assert_eq!(tidy(&format!("con{}x.txt", " ".repeat(300))), "_con.txt");
+        assert_eq!(
+            tidy(&format!("a{}{}", ".".repeat(300), "b".repeat(20))),
+            "a"
+        );
     }
 
     #[test]
@@ -128,5 +142,39 @@ mod tests {
              filename*=UTF-8''Hafenplan%20M%C3%A4rz%20%28100%25%29%20%22neu%22.pdf"
         );
         assert!(disposition("a.png", true).starts_with("inline; "));
+    }
+
+    /// Any text, and names that are cut near a dot, a space or a character of several bytes.
+    fn name() -> impl Strategy<Value = String> {
+        prop_oneof![
+            "(?s).{0,40}",
+            "(con|NUL|com1|[./ ]{0,3})[. ]{0,3}[a-z\u{202e}\"%]{0,6}",
+            "(con|a)( {240,260}|[a. ]{240,260}|[aä図. ]{100,200})[.]?[a-z]{0,20}",
+        ]
+    }
+
+    proptest! {
+        #![proptest_config(seeded())]
+
+        #[test]
+        fn makes_any_name_safe_in_one_pass(sent in name()) {
+            let stored = tidy(&sent);
+            let is_unsafe = |c: char| c.is_control() || turns_text(c) || c == '/' || c == '\\';
+            prop_assert!((1..=FILE_NAME_BYTES_MAX).contains(&stored.len()));
+            prop_assert!(!stored.chars().any(is_unsafe) && !is_reserved(&stored));
+            prop_assert!(!stored.starts_with(['.', ' ']) && !stored.ends_with(['.', ' ']));
+            let again = tidy(&stored);
+            prop_assert_eq!(again, stored);
+        }
+
+        #[test]
+        fn carries_any_name_through_the_header(sent in name()) {
+            let header = disposition(&sent, false);
+            prop_assert!(header.bytes().all(|byte| matches!(byte, b' '..=b'~')));
+            prop_assert_eq!(header.matches('"').count(), 2);
+            let encoded = header.rsplit("UTF-8''").next().unwrap_or_default();
+            let decoded = percent_encoding::percent_decode_str(encoded).decode_utf8_lossy();
+            prop_assert_eq!(decoded.into_owned(), sent);
+        }
     }
 }

@@ -17,13 +17,13 @@ use quick_cache::Weighter;
 use quick_cache::sync::Cache;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::process::Command;
-use tokio::sync::Mutex;
 use tokio::time::timeout;
 
+use super::shares::Shares;
 use super::{Files, download, media_type};
 use crate::errors::Error;
 use crate::frames::{ErrorCode, convert};
-use crate::ids::FileId;
+use crate::ids::{FileId, UserId};
 use crate::limits::{PREVIEW_SOURCE_MAX, PREVIEW_TIMEOUT, PREVIEWS_CACHED_BYTES_MAX};
 
 /// How many previews the cache is laid out for. It can have more.
@@ -50,17 +50,18 @@ impl Weighter<FileId, Preview> for Size {
     }
 }
 
-/// The latest previews. Requests for the same one wait for each other.
+/// The latest previews. The cache has only what a picture itself determines, never a timeout.
 #[derive(Debug)]
 pub(super) struct Previews {
     cache: Cache<FileId, Preview, Size>,
-    turn: Mutex<()>,
+    /// One preview is made at a time, and users take turns.
+    turn: Shares,
 }
 
 impl Default for Previews {
     fn default() -> Self {
         let cache = Cache::with_weighter(PREVIEWS_EXPECTED, PREVIEWS_CACHED_BYTES_MAX, Size);
-        let turn = Mutex::default();
+        let turn = Shares::new(1, 1);
         Self { cache, turn }
     }
 }
@@ -69,6 +70,7 @@ impl Files {
     /// The picture, at most as large as a message shows it.
     pub(crate) async fn preview(
         &self,
+        user: UserId,
         found: GetFileResponse,
         request: &HeaderMap,
     ) -> Result<Response, Error> {
@@ -77,17 +79,15 @@ impl Files {
             "image/gif" | "image/jpeg" | "image/png" | "image/webp"
                 if file.size <= PREVIEW_SOURCE_MAX =>
             {
-                let make = self.shrink(file.id, file.size, found.chunks.clone());
-                self.previews
-                    .cache
-                    .get_or_insert_async(&file.id, make)
+                let chunks = found.chunks.clone();
+                self.cached_preview(user, file.id, file.size, chunks)
                     .await?
             }
             "image/avif" => Preview::Original,
             _ => Preview::Impossible,
         };
         let bytes = match preview {
-            Preview::Original => return self.download(found, request, false).await,
+            Preview::Original => return self.download(user, found, request, false).await,
             Preview::Impossible => {
                 let message = "there is no preview of this file";
                 return Err(Error::new(ErrorCode::NotFound, message));
@@ -104,13 +104,30 @@ impl Files {
         Ok(response)
     }
 
+    async fn cached_preview(
+        &self,
+        user: UserId,
+        file: FileId,
+        size: u64,
+        chunks: Vec<FileChunk>,
+    ) -> Result<Preview, Error> {
+        let cache = &self.previews.cache;
+        if let Some(preview) = cache.get(&file) {
+            return Ok(preview);
+        }
+        // The turn comes first. Other readers of the picture would otherwise wait for this request,
+        // and with it for all earlier ones of this user.
+        let _turn = self.previews.turn.acquire(user).await;
+        let make = self.shrink(file, size, chunks);
+        cache.get_or_insert_async(&file, make).await
+    }
+
     async fn shrink(
         &self,
         file: FileId,
         size: u64,
         chunks: Vec<FileChunk>,
     ) -> Result<Preview, Error> {
-        let _turn = self.previews.turn.lock().await;
         let failed = |error: std::io::Error| {
             tracing::warn!(%error, "cannot start the process that makes previews");
             Error::internal("no preview can be made now")
@@ -126,10 +143,7 @@ impl Files {
             .kill_on_drop(true);
         let mut child = command.spawn().map_err(failed)?;
         let (input, output) = (child.stdin.take(), child.stdout.take());
-        let mut content = self
-            .content(file, chunks, 0..size)
-            .await?
-            .into_data_stream();
+        let mut content = self.content(file, chunks, 0..size);
         let write = async {
             let Some(mut input) = input else {
                 return Ok(());
@@ -153,8 +167,9 @@ impl Files {
         };
         let ended = timeout(PREVIEW_TIMEOUT, async { tokio::join!(write, read) }).await;
         let Ok((written, ended)) = ended else {
-            tracing::info!(%file, "no preview: it takes too long");
-            return Ok(Preview::Impossible);
+            // A picture that is too much work ends at the process's limit of CPU time, before this.
+            tracing::info!(%file, "no preview now: the replicas or this machine are too slow");
+            return Err(Error::overloaded("the preview took too long", 1000));
         };
         written?;
         let (picture, status) = ended.map_err(failed)?;

@@ -21,7 +21,8 @@ use crate::errors::Error;
 use crate::frames::ErrorCode;
 use crate::ids::{Cid, FileId, UserId};
 use crate::limits::{
-    FILE_CHUNK_BYTES, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT, UPLOAD_STALL_TIMEOUT, UPLOAD_WINDOW,
+    FILE_CHUNK_BYTES, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT, UPLOAD_STALL_TIMEOUT,
+    UPLOAD_WAIT_TIMEOUT, UPLOAD_WINDOW,
 };
 use crate::replicas::router::accepted;
 
@@ -75,6 +76,9 @@ struct Upload {
 
 impl Upload {
     async fn run(mut self) -> Result<u64, Error> {
+        let (uploads, user) = (Arc::clone(&self.app.files.uploads), self.position.user);
+        let permit = uploads.acquire_within(user, UPLOAD_WAIT_TIMEOUT).await;
+        let _receiving = permit.ok_or_else(|| Error::overloaded("too many uploads", 1000))?;
         loop {
             self.fill_window().await;
             let may_read = !self.has_ended && self.waiting.is_empty();
@@ -142,8 +146,8 @@ impl Upload {
         }
         let files = self.app.files.clone();
         let file = self.position.file;
-        // It is never closed.
-        let permit = Arc::clone(&files.upload_chunks).acquire_owned().await;
+        let user = self.position.user;
+        let permit = files.upload_chunks.acquire(user).await;
         self.chunks.push_back(tokio::spawn(async move {
             let stored = files.store(file, data).await;
             drop(permit);

@@ -7,17 +7,20 @@ use axum::body::{Body, HttpBody as _};
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
-use proto::v1::{CreateFile, GetFileRequest, GetFileResponse, command, outcome};
+use proto::v1::{CreateFile, DeleteFile, GetFileRequest, GetFileResponse, command, outcome};
 use serde::Deserialize;
+use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
 use crate::app::{App, Identity};
 use crate::errors::Error;
+use crate::files::metadata::Metadata;
 use crate::files::upload::{Position, receive};
 use crate::files::{names, no_space, no_such_file};
 use crate::frames::{ErrorCode, FileAnswer, convert};
 use crate::http::{Caller, TrustedOrigin};
 use crate::ids::{Cid, FileId};
+use crate::limits::{FILE_RETRY_DELAY, FILE_STORE_TIMEOUT};
 use crate::replicas::cluster::SHARD;
 use crate::replicas::router::accepted;
 
@@ -28,16 +31,6 @@ pub(crate) struct DownloadQuery {
     save: Option<String>,
     /// Present: a small copy of a picture.
     preview: Option<String>,
-}
-
-/// What a client says of a new file.
-#[derive(Debug, Default)]
-pub(super) struct NewFile {
-    pub(super) name: String,
-    pub(super) size: u64,
-    pub(super) width: u32,
-    pub(super) height: u32,
-    pub(super) blurhash: String,
 }
 
 /// `GET /api/v1/files/{id}`, and the same with a name behind it, which is for people.
@@ -57,10 +50,10 @@ pub(crate) async fn download(
         ));
     }
     if query.preview.is_some() {
-        return app.files.preview(found, &headers).await;
+        return app.files.preview(caller.user.id, found, &headers).await;
     }
     app.files
-        .download(found, &headers, query.save.is_some())
+        .download(caller.user.id, found, &headers, query.save.is_some())
         .await
 }
 
@@ -76,30 +69,82 @@ pub(crate) async fn upload(
         let error = Error::bad_request("the header Content-Length is missing");
         return Ok((StatusCode::LENGTH_REQUIRED, error).into_response());
     };
-    let new = NewFile {
+    // hyper drops this handler with its connection, and the task has to clean up after that.
+    let task = tokio::spawn(upload_whole(app, caller, name, size, body));
+    let found = task
+        .await
+        .map_err(|_| Error::internal("the upload failed"))??;
+    let file = convert::file(found.file.unwrap_or_default());
+    Ok((StatusCode::CREATED, Json(FileAnswer { file })).into_response())
+}
+
+/// Leaves a complete file or none. The client learns the id only with a success, so it could neither
+/// continue nor delete a part, which would count against its quota for a day.
+async fn upload_whole(
+    app: Arc<App>,
+    caller: Identity,
+    name: String,
+    size: u64,
+    body: Body,
+) -> Result<GetFileResponse, Error> {
+    let metadata = Metadata {
         name,
-        size,
-        ..NewFile::default()
+        ..Metadata::default()
     };
-    let file = create(&app, &caller, new).await?;
+    let file = create(&app, &caller, size, metadata).await?;
     let position = Position {
         user: caller.user.id,
         file,
         offset: 0,
         size,
     };
-    if receive(Arc::clone(&app), position, body).await? < size {
-        return Err(Error::bad_request("the body of the request ended early"));
+    let stored = match receive(Arc::clone(&app), position, body).await {
+        Ok(end) if end < size => Err(Error::bad_request("the body of the request ended early")),
+        Ok(_) => find(&app, &caller, file, true).await,
+        Err(error) => Err(error),
+    };
+    // The first attempt precedes the response, so that the client's next upload finds the space.
+    if stored.is_err() && delete(&app, position).await.is_err() {
+        tokio::spawn(delete_after_outage(app, position));
     }
-    let found = find(&app, &caller, file, true).await?;
-    let file = convert::file(found.file.unwrap_or_default());
-    Ok((StatusCode::CREATED, Json(FileAnswer { file })).into_response())
+    stored
 }
 
-pub(super) async fn create(app: &App, caller: &Identity, new: NewFile) -> Result<FileId, Error> {
+async fn delete_after_outage(app: Arc<App>, position: Position) {
+    let until = Instant::now() + FILE_STORE_TIMEOUT;
+    loop {
+        sleep(FILE_RETRY_DELAY).await;
+        match delete(&app, position).await {
+            Ok(()) => return,
+            Err(error) if error.is_temporary() && Instant::now() < until => {}
+            Err(error) => {
+                let file = position.file;
+                tracing::warn!(%file, %error, "cannot delete a failed upload; it expires in a day");
+                return;
+            }
+        }
+    }
+}
+
+/// Deletes an upload that no message contains.
+pub(super) async fn delete(app: &App, position: Position) -> Result<(), Error> {
+    let body = command::Body::DeleteFile(DeleteFile {
+        file: position.file.0,
+    });
+    let cid = Cid(Uuid::now_v7());
+    accepted(app.router.execute(position.user, cid, body).await?)?;
+    Ok(())
+}
+
+pub(super) async fn create(
+    app: &App,
+    caller: &Identity,
+    size: u64,
+    new: Metadata,
+) -> Result<FileId, Error> {
     let options = &app.options;
     let bytes = |mib: u32| u64::from(mib) << 20;
-    if new.size > bytes(options.file_mib) {
+    if size > bytes(options.file_mib) {
         let message = match options.file_mib {
             0 => "files cannot be sent here".to_owned(),
             mib => format!("a file can have at most {mib} MiB"),
@@ -111,7 +156,7 @@ pub(super) async fn create(app: &App, caller: &Identity, new: NewFile) -> Result
     }
     let create = CreateFile {
         name: names::tidy(&new.name),
-        size: new.size,
+        size,
         width: new.width,
         height: new.height,
         blurhash: new.blurhash,

@@ -9,21 +9,17 @@ use axum::extract::{FromRequestParts, Path, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use ops::clock::now_ms;
-use proto::v1::{DeleteFile, GetFileResponse, command};
-use uuid::Uuid;
+use proto::v1::GetFileResponse;
 
-use super::files::{NewFile, create, file_id, find, received};
+use super::files::{create, delete, file_id, find, received};
 use crate::app::{App, Identity};
 use crate::errors::Error;
+use crate::files::metadata::parse_metadata;
 use crate::files::no_such_file;
 use crate::files::upload::{Position, receive};
 use crate::http::{Caller, TrustedOrigin};
-use crate::ids::Cid;
 use crate::limits::UPLOAD_KEPT_FOR;
-use crate::replicas::router::accepted;
 
 const VERSION: &str = "1.0.0";
 const RESUMABLE: HeaderName = HeaderName::from_static("tus-resumable");
@@ -105,11 +101,9 @@ pub(crate) async fn begin(
             "the header Upload-Length is missing",
         )
     })?;
-    let new = NewFile {
-        size,
-        ..described(&headers)
-    };
-    let file = create(&app, &caller, new).await?;
+    let metadata = headers.get("upload-metadata").map(HeaderValue::as_bytes);
+    let metadata = parse_metadata(metadata.unwrap_or_default());
+    let file = create(&app, &caller, size, metadata).await?;
     let answer = [
         (RESUMABLE, VERSION.to_owned()),
         // Relative, because a proxy may serve the API below a path.
@@ -186,14 +180,7 @@ pub(crate) async fn end(
     Path(id): Path<String>,
 ) -> Result<Response, Invalid> {
     let (_, position) = upload(&app, &caller, &id).await?;
-    let body = command::Body::DeleteFile(DeleteFile {
-        file: position.file.0,
-    });
-    let outcome = app
-        .router
-        .execute(caller.user.id, Cid(Uuid::now_v7()), body)
-        .await?;
-    accepted(outcome)?;
+    delete(&app, position).await?;
     Ok((StatusCode::NO_CONTENT, [(RESUMABLE, VERSION)]).into_response())
 }
 
@@ -221,57 +208,6 @@ fn number(headers: &HeaderMap, name: HeaderName) -> Option<u64> {
     headers.get(name)?.to_str().ok()?.parse().ok()
 }
 
-/// The header `Upload-Metadata`: names and values in base64, such as `filename cGxhbi5wZGY=`.
-fn described(headers: &HeaderMap) -> NewFile {
-    let metadata = headers
-        .get("upload-metadata")
-        .map(HeaderValue::as_bytes)
-        .unwrap_or_default();
-    let metadata = String::from_utf8_lossy(metadata);
-    let value = |wanted: &str| {
-        let mut pairs = metadata.split(',').map(|pair| pair.trim().split_once(' '));
-        let encoded = pairs
-            .find_map(|pair| pair.filter(|(name, _)| *name == wanted))?
-            .1;
-        String::from_utf8(STANDARD.decode(encoded.trim()).ok()?).ok()
-    };
-    let pixels = |name| {
-        value(name)
-            .and_then(|number| number.parse().ok())
-            .unwrap_or(0)
-    };
-    NewFile {
-        name: value("filename").unwrap_or_default(),
-        size: 0,
-        width: pixels("width"),
-        height: pixels("height"),
-        blurhash: value("blurhash").unwrap_or_default(),
-    }
-}
-
 fn expiry(created_ms: u64) -> String {
     httpdate::fmt_http_date(UNIX_EPOCH + Duration::from_millis(created_ms) + UPLOAD_KEPT_FOR)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn reads_metadata_and_tolerates_nonsense() {
-        let described = |text: &str| {
-            let value = HeaderValue::from_str(text).expect("a header");
-            let file = super::described(&HeaderMap::from_iter([(
-                HeaderName::from_static("upload-metadata"),
-                value,
-            )]));
-            (file.name, file.width, file.height)
-        };
-        assert_eq!(
-            described("filename TcOkcnoucG5n,width NjQw, height NDgw,is_confidential"),
-            ("März.png".to_owned(), 640, 480)
-        );
-        assert_eq!(described("filename ???,width eA=="), (String::new(), 0, 0));
-        assert_eq!(described(""), (String::new(), 0, 0));
-    }
 }
