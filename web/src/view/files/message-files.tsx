@@ -10,13 +10,10 @@ import { words } from "../../i18n/language.ts";
 import { shown_image } from "../../store/view-state.ts";
 import { FileIcon } from "../elements/icons.tsx";
 import { fileAddress } from "./address.ts";
+import { pictureBox } from "./picture-box.ts";
 import { sizeText } from "./size.ts";
 import { TextPreview } from "./text-preview.tsx";
 import "../styles/on-demand/files.css";
-
-/** As in files.css. */
-const WIDTH_MAX = 400;
-const HEIGHT_MAX = 300;
 
 export function MessageFiles({ files }: { files: readonly File[] }) {
   return (
@@ -68,7 +65,7 @@ function Picture({ file, address }: FileProps) {
       data-name={name}
       title={name}
       aria-label={words.value.files.open(name)}
-      style={box(file)}
+      style={pictureBox(file)}
       onClick={() => {
         shown_image.value = { id, name };
       }}
@@ -99,7 +96,7 @@ function Video({ file, address }: FileProps) {
       class="file-video"
       data-testid="file-video"
       src={address}
-      style={box(file)}
+      style={pictureBox(file)}
       aria-label={file.name}
       preload="metadata"
       controls
@@ -125,15 +122,4 @@ function FileCard({ file: { name, size }, address }: FileProps) {
       <span class="file-size">{sizeText(size)}</span>
     </a>
   );
-}
-
-/** The space that the picture will take, scaled down to fit. */
-function box({ width = 0, height = 0 }: File): Record<string, string> {
-  if (width === 0 || height === 0) return { "--width": `${WIDTH_MAX}px`, "--ratio": "4 / 3" };
-  const scale = Math.min(1, WIDTH_MAX / width, HEIGHT_MAX / height);
-  return {
-    // A very narrow picture must stay large enough to be hit.
-    "--width": `${Math.max(48, Math.round(width * scale))}px`,
-    "--ratio": `${width} / ${Math.max(height, Math.ceil(width / 8))}`,
-  };
 }

@@ -1,0 +1,33 @@
+// The space that a picture takes in a message.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+
+import { pictureBox } from "../../src/view/files/picture-box.ts";
+
+/** Width and height in pixels, as a browser computes them. */
+function shown(width: number, height: number): [number, number] {
+  const box = pictureBox({ width, height });
+  const pixels = Number.parseInt(box["--width"] ?? "", 10);
+  const [across = 0, down = 0] = (box["--ratio"] ?? "").split("/").map(Number);
+  return [pixels, Math.round((pixels * down) / across)];
+}
+
+test("keeps the shape of ordinary pictures", () => {
+  assert.deepEqual(shown(1600, 800), [400, 200]);
+  assert.deepEqual(shown(3000, 4000), [225, 300]);
+  assert.deepEqual(shown(100, 50), [100, 50]);
+});
+
+test("fits a picture of any shape into 400 by 300 pixels", () => {
+  assert.deepEqual(shown(1, 20_000), [48, 300]);
+  assert.deepEqual(shown(300, 9000), [48, 300]);
+  const sides = [0, 1, 7, 47, 48, 299, 301, 400, 9000, 20_000, 2 ** 32 - 1];
+  for (const width of sides) {
+    for (const height of sides) {
+      const [across, down] = shown(width, height);
+      const fits = across >= 48 && across <= 400 && down >= 6 && down <= 300;
+      assert.ok(fits, `${width} × ${height}: ${across} × ${down}`);
+    }
+  }
+});
