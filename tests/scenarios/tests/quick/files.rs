@@ -1,6 +1,9 @@
 //! Files survive whatever messages survive: replicas that die during an upload, an exchanged disk, a
 //! backup and its restore. And they are gone from the disks when their message is deleted.
 
+mod limits;
+mod replacement;
+
 use std::path::Path;
 use std::time::Duration;
 
@@ -84,6 +87,14 @@ impl<'a> Uploader<'a> {
             other => anyhow::bail!("{other:?}"),
         }
     }
+}
+
+/// Uploads a file with one request, and returns its id.
+async fn put(gateway: &str, client: &Client, content: &[u8]) -> Result<String> {
+    let request = Http::new().put(format!("{gateway}/api/v1/files/plan"));
+    let request = request.bearer_auth(client.token()).body(content.to_vec());
+    let created: serde_json::Value = request.send().await?.error_for_status()?.json().await?;
+    Ok(created["file"]["id"].as_str().context("no id")?.to_owned())
 }
 
 fn tus(http: &Http, client: &Client, method: Method, url: &str) -> RequestBuilder {

@@ -1,0 +1,83 @@
+//! A cluster with many small files, and the replacement of one of its voters.
+
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use futures_util::future::try_join_all;
+use serde_json::{Value, json};
+use tokio::time::Instant;
+use uuid::Uuid;
+
+use crate::client::GENERAL;
+use crate::replacement::QUICK_REPLACEMENT;
+use crate::{Client, Cluster, Reply};
+
+const FILES_PER_MESSAGE: usize = 10;
+/// Uploads that wait for their messages. An account can have 100.
+const ROUND: usize = 50;
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Starts three voters, and sends this many files of `bytes` each through the gateway.
+pub async fn cluster_with_files(count: usize, bytes: usize) -> Result<Cluster> {
+    let unlimited = [
+        "CHATTERBOX_GATEWAY_SENDS_PER_SECOND",
+        "CHATTERBOX_GATEWAY_SENDS_BURST",
+        "CHATTERBOX_GATEWAY_REQUESTS_PER_SECOND_ADDRESS",
+    ]
+    .map(|name| (name, "100000".to_owned()));
+    let cluster = Box::pin(Cluster::start_tuned(3, &[], &unlimited)).await?;
+    let gateway = cluster.gateway_urls[0].clone();
+    let mut alice = Client::sign_up(&gateway, "alice").await?;
+    alice.connect().await?;
+    let (http, token) = (reqwest::Client::new(), alice.token().to_owned());
+    for first in (0..count).step_by(ROUND) {
+        let mut uploads = Vec::new();
+        for number in first..count.min(first + ROUND) {
+            let mut content = number.to_string().into_bytes();
+            content.resize(bytes, b' ');
+            let request = http.put(format!("{gateway}/api/v1/files/{number}.txt"));
+            uploads.push(upload(request.bearer_auth(&token).body(content)));
+        }
+        let ids = try_join_all(uploads).await?;
+        for files in ids.chunks(FILES_PER_MESSAGE) {
+            let cid = Uuid::now_v7();
+            let frame =
+                json!({"t": "send", "cid": cid, "room": GENERAL, "body": "", "files": files});
+            let reply = alice.request(frame, cid, TIMEOUT).await?;
+            ensure!(matches!(reply, Reply::Ack { .. }), "{reply:?}");
+        }
+    }
+    Ok(cluster)
+}
+
+/// Returns the id of the file.
+async fn upload(request: reqwest::RequestBuilder) -> Result<String> {
+    let created: Value = request.send().await?.error_for_status()?.json().await?;
+    Ok(created["file"]["id"].as_str().context("no id")?.to_owned())
+}
+
+/// Freezes r1, as if its machine had died, and lets membership replace it by a new replica. Fails unless
+/// that has all `count` files when it votes. Returns the time from its start to its vote.
+pub async fn replace_frozen_voter(
+    cluster: &mut Cluster,
+    count: usize,
+    within: Duration,
+) -> Result<Duration> {
+    cluster.set_membership(&QUICK_REPLACEMENT)?;
+    cluster.replicas[0].process.pause()?;
+    cluster
+        .until_planned(TIMEOUT, "there is no standby")
+        .await?;
+    let started = Instant::now();
+    let standby = cluster.add_standby()?;
+    cluster
+        .until(standby, within, |status| status.voter)
+        .await?;
+    let took = started.elapsed();
+    let mut chunks = 0;
+    for file in std::fs::read_dir(cluster.replicas[standby].data.join("files"))? {
+        chunks += std::fs::read_dir(file?.path())?.count();
+    }
+    ensure!(chunks == count, "it votes with {chunks} of {count} files");
+    Ok(took)
+}
