@@ -247,7 +247,8 @@ pub(crate) struct ReplaceArgs {
     /// The standby that replaces it, such as r1030.
     #[arg(value_name = "NEW")]
     pub(crate) new: String,
-    /// Also if the standby has not caught up. The cluster may stall until it has.
+    /// Also if the standby has not caught up; the cluster may stall until it has. It must still have
+    /// all files, except parts that only an unreachable voter may have, which are given up.
     #[arg(long)]
     pub(crate) force: bool,
     #[command(flatten)]

@@ -125,10 +125,20 @@ pub(crate) const FILE_CHUNK_BYTES: usize = 1024 * 1024;
 pub(crate) const UPLOAD_WINDOW: usize = 3;
 /// Chunks in memory for all uploads together: 64 MiB.
 pub(crate) const UPLOAD_CHUNKS_MAX: usize = 64;
+/// The share of one user: four uploads at full speed.
+pub(crate) const UPLOAD_CHUNKS_PER_USER_MAX: usize = 4 * UPLOAD_WINDOW;
+/// Requests whose content is received at the same time, each with a chunk or two in memory. Others wait.
+pub(crate) const UPLOADS_MAX: usize = 512;
+/// The share of one user: more than the files of a message.
+pub(crate) const UPLOADS_PER_USER_MAX: usize = 16;
+/// How long an upload waits for others to end.
+pub(crate) const UPLOAD_WAIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Chunks that a download has ready. One is being sent, the next one is read.
 pub(crate) const DOWNLOAD_WINDOW: usize = 2;
 /// Downloads at the same time, each with up to three chunks in memory. Others wait.
 pub(crate) const DOWNLOADS_MAX: usize = 64;
+/// The share of one user: more than the six connections of a browser.
+pub(crate) const DOWNLOADS_PER_USER_MAX: usize = 8;
 /// Larger pictures have no preview.
 pub(crate) const PREVIEW_SOURCE_MAX: u64 = 32 << 20;
 /// Previews in memory.

@@ -10,13 +10,36 @@ use std::time::Duration;
 pub const FILE_CHANGES_MAX: usize = 64 * 1024;
 /// How often missing chunks are fetched. Most arrive from a gateway within this time.
 pub const FILE_REPAIR_INTERVAL: Duration = Duration::from_secs(2);
-/// Until chunks are requested again that no reachable replica had.
+/// The same for a standby, which gets nothing from gateways. The leader polls it as often.
+pub const FILE_STANDBY_INTERVAL: Duration = Duration::from_millis(100);
+/// How long the leader waits for a new voter to fetch the latest chunks. Together with
+/// [`CHANGE_TIMEOUT`] it is less than the 12 s that callers wait.
+pub const FILES_READY_TIMEOUT: Duration = Duration::from_millis(1800);
+/// Until a chunk, a peer or a comparison that has failed is tried again.
+pub const FILE_FAILURE_DELAY: Duration = Duration::from_secs(5);
+/// Until chunks are requested again that no voter had.
 pub const FILE_RETRY_DELAY: Duration = Duration::from_secs(60);
+/// Missing chunks that a comparison collects before it fetches some: about 64 MiB.
+pub const FILE_BACKLOG_MAX: u64 = 1024 * 1024;
+/// Chunks that are fetched at the same time, as by a backup. Each may need 1 MiB of memory.
+pub const FILE_FETCHES_MAX: usize = 16;
+/// Chunks that share two syncs of the file system, …
+pub const FILE_BATCH_CHUNKS_MAX: usize = 4096;
+/// … if they arrive within this time. Deletions and the reported progress wait for a batch.
+pub const FILE_BATCH_DURATION: Duration = Duration::from_secs(2);
+/// Fewer chunks are synced one by one, because a sync of the file system can delay that of the log.
+pub const FILE_BATCH_STAGED_MIN: usize = 32;
+/// What a chunk may take beside its bytes: the rest of its last block, and the directory of its file.
+pub const FILE_OVERHEAD_BYTES: u64 = 8 * 1024;
+/// An upload may store this many times its size in addition, for requests that break off or race, …
+pub const FILE_SURPLUS_FACTOR: u64 = 3;
+/// … but not more than this. A gateway that fails leaves at most 3 MiB.
+pub const FILE_SURPLUS_BYTES_MAX: u64 = 64 * 1024 * 1024;
 /// How often the whole state is compared with the disk, and every chunk is verified.
 pub const FILE_CHECK_INTERVAL: Duration = Duration::from_secs(24 * 60 * 60);
 /// Between two chunks that are verified: at most 20 MiB per second.
 pub const FILE_CHECK_PAUSE: Duration = Duration::from_millis(50);
-/// Chunks per read of the state.
+/// Chunks or files per read of the state.
 pub const FILE_CHUNKS_PAGE: u32 = 1000;
 /// For one chunk of another replica.
 pub const FILE_CHUNK_TIMEOUT: Duration = Duration::from_secs(10);

@@ -9,6 +9,7 @@ pub mod client;
 pub mod cluster;
 pub mod flow;
 pub mod log;
+pub mod many_files;
 pub mod process;
 pub mod released;
 pub mod replacement;

@@ -123,6 +123,36 @@ fn notes(replica: &Replica) -> Vec<String> {
              they are repaired from other replicas\n  to do: check the disk"
         ));
     }
+    notes.extend(
+        file_notes(replica)
+            .into_iter()
+            .map(|note| format!("{label}: {note}")),
+    );
+    notes
+}
+
+fn file_notes(replica: &Replica) -> Vec<String> {
+    let mut notes = Vec::new();
+    let missing = replica.missing_chunks.unwrap_or(0);
+    if missing > 0 {
+        let remedy = if replica.no_space_for_files {
+            "its disk has no space for them: free some, or enlarge the volume"
+        } else if replica.doubtful_chunks > 0 {
+            "start the unreachable voter, which alone may have some (docs/runbooks/node-dead.md)"
+        } else {
+            "wait while it fetches them; if the number does not fall, its log says why"
+        };
+        notes.push(format!(
+            "{missing} chunks of files are missing\n  to do: {remedy}"
+        ));
+    }
+    if replica.lost_chunks > 0 {
+        notes.push(format!(
+            "{} chunks of files are on no voter\n  to do: copy them from a backup \
+             (docs/runbooks/node-dead.md)",
+            replica.lost_chunks
+        ));
+    }
     notes
 }
 

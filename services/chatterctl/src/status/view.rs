@@ -78,6 +78,14 @@ pub(crate) struct Replica {
     pub(crate) no_space: bool,
     /// Damaged undecided rows that are not repaired yet.
     pub(crate) damaged_slots: u64,
+    /// Chunks of files that it still has to fetch; `None` until it has counted them.
+    pub(crate) missing_chunks: Option<u64>,
+    /// Those of them that only an unreachable voter may have.
+    pub(crate) doubtful_chunks: u64,
+    /// Chunks that it and all voters lack.
+    pub(crate) lost_chunks: u64,
+    /// Its disk has space for the log, but not for more files.
+    pub(crate) no_space_for_files: bool,
     /// Why it does not take part, and what the operator should do.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) why: Option<String>,
@@ -160,6 +168,10 @@ impl Replica {
             suspected,
             no_space: status.no_space,
             damaged_slots: status.damaged_slots,
+            missing_chunks: Some(status.missing_chunks).filter(|count| member && *count < u64::MAX),
+            doubtful_chunks: status.doubtful_chunks,
+            lost_chunks: status.lost_chunks,
+            no_space_for_files: status.no_space_for_files,
             why: non_empty(status.why),
             remedy: non_empty(status.remedy),
             version: Some(status.version),

@@ -58,7 +58,7 @@ pub use error::Error;
 pub use ids::{FileId, ProducerSessionId, RoomId, Seq, UserId};
 pub use machine::Machine;
 pub use queries::directory::{AccountKey, Credentials, SessionInfo, SessionUser, Settings};
-pub use queries::files::{Chunk, StoredFile};
+pub use queries::files::{Chunk, FinalContent, StoredFile};
 pub use queries::hash::StateHash;
 pub use queries::history::{History, HistoryRange};
 pub use queries::interrupt::Interrupter;

@@ -27,6 +27,7 @@ struct ReplicaGauges {
     peers_heard: Gauge,
     no_space: Gauge,
     missing_chunks: Gauge,
+    lost_chunks: Gauge,
     log_bytes: Gauge,
     state_bytes: Gauge,
     uptime_seconds: Gauge,
@@ -99,6 +100,11 @@ impl ReplicaGauges {
                 "Chunks of files that this replica still has to fetch",
                 &self.missing_chunks,
             ),
+            (
+                "file_chunks_lost",
+                "Chunks of files that this replica and all voters lack",
+                &self.lost_chunks,
+            ),
         ] {
             registry.register(name, help, gauge.clone());
         }
@@ -148,7 +154,9 @@ impl ReplicaGauges {
         self.uptime_seconds.set(gauge(shared.uptime_ms() / 1000));
         if let Stage::Member(member) = stage {
             self.applied.set(gauge(member.signals.applied().0));
-            self.missing_chunks.set(gauge(member.files.missing()));
+            let chunks = member.files.progress().chunks;
+            self.missing_chunks.set(gauge(chunks.missing()));
+            self.lost_chunks.set(gauge(chunks.lost));
             self.set_status(&member.driver.status());
         } else {
             // The last values are no longer true.

@@ -59,6 +59,7 @@ pub(crate) fn non_member(shared: &Shared) -> pb::GetStatusResponse {
 pub(crate) async fn member(shared: &Shared, member: &Member) -> pb::GetStatusResponse {
     let status = member.driver.status_now().await;
     let configuration = &status.configuration;
+    let files = member.files.progress();
     pb::GetStatusResponse {
         cluster_id: member.cluster.cluster_id.to_string(),
         cluster_name: member.cluster.cluster_name.clone(),
@@ -92,11 +93,14 @@ pub(crate) async fn member(shared: &Shared, member: &Member) -> pb::GetStatusRes
         remedy: String::new(),
         epoch_ready: status.ready,
         client_epoch: member.cluster.restore_generation(),
-        missing_chunks: member.files.missing(),
-        unavailable_chunks: member.files.unavailable(),
-        // If the disk does not answer, the log will report why.
+        missing_chunks: files.reported_missing(),
+        unavailable_chunks: files.chunks.unavailable(),
+        files_checked_to: Some(files.checked_to.map_or(0, |slot| slot.0)),
+        doubtful_chunks: files.chunks.doubtful,
+        lost_chunks: files.chunks.lost,
         shares_files: member.files.storage.is_shared(),
-        no_space_for_files: !member.files.has_space().unwrap_or(true),
+        // If the disk does not answer, the log will report why.
+        no_space_for_files: !member.files.space.is_left().unwrap_or(true),
     }
 }
 

@@ -15,9 +15,13 @@ mod membership {
     mod two_services;
 }
 
+mod files {
+    mod repair;
+}
+
 mod faults {
     mod clock;
-    mod disk_full;
+    pub(crate) mod disk_full;
     mod disk_identity;
     mod startup;
 }

@@ -12,7 +12,7 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 const MIB: usize = 1024 * 1024;
 
 /// Moves the data of a replica to the small disk and restarts the replica there.
-fn move_data_to(cluster: &mut Cluster, index: usize, small: &SmallDisk) -> Result<()> {
+pub(crate) fn move_data_to(cluster: &mut Cluster, index: usize, small: &SmallDisk) -> Result<()> {
     let replica = &mut cluster.replicas[index];
     replica.process.stop(TIMEOUT)?;
     for entry in fs::read_dir(&replica.data)? {
