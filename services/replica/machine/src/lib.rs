@@ -61,7 +61,7 @@ pub use ids::{FileId, ProducerSessionId, RoomId, Seq, UserId};
 pub use machine::Machine;
 pub use queries::deletions::Deletions;
 pub use queries::directory::{AccountKey, Credentials, SessionInfo, SessionUser, Settings};
-pub use queries::files::{Chunk, StoredFile};
+pub use queries::files::{Chunk, FinalContent, StoredFile};
 pub use queries::hash::StateHash;
 pub use queries::history::{History, HistoryRange};
 pub use queries::interrupt::Interrupter;
