@@ -5,15 +5,11 @@ use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
 use bytes::Bytes;
-use rusty_s3::S3Action as _;
+use rusty_s3::Method;
 use rusty_s3::actions::CreateMultipartUpload;
 
-use crate::{Bucket, Error, SIGNATURE_VALIDITY, describe};
-
-/// A larger file is sent in parts of this size.
-const PART_BYTES: u64 = 32 * 1024 * 1024;
-/// The limit of S3.
-const PARTS_MAX: u64 = 10_000;
+use crate::limits::PARTS_MAX;
+use crate::{Bucket, Error};
 
 impl Bucket {
     /// # Errors
@@ -21,63 +17,80 @@ impl Bucket {
     pub async fn put_file(&self, name: &str, path: &Path) -> Result<(), Error> {
         let file = File::open(path)?;
         let length = file.metadata()?.len();
-        let part_bytes = PART_BYTES.max(length.div_ceil(PARTS_MAX));
+        let part_bytes = self.part_bytes.max(length.div_ceil(PARTS_MAX));
         if length <= part_bytes {
             return self.put(name, read(&file, 0, length)?).await;
         }
-        let (credentials, key) = (Some(&self.credentials), self.key(name));
-        let create = self.bucket.create_multipart_upload(credentials, &key);
-        let created = self.request(&create, Bytes::new()).await?.text().await?;
+        let create = self.request(Method::Post, name).query("uploads", "");
+        let created = self.call(&create).await?.xml();
         let created = CreateMultipartUpload::parse_response(&created).map_err(|_| Error::Answer)?;
         let upload = created.upload_id();
         let sent = self
-            .put_parts(&key, upload, &file, length, part_bytes)
+            .put_parts(name, upload, &file, length, part_bytes)
             .await;
         if sent.is_err() {
             // Otherwise the parts would be stored, and paid for, for ever.
-            let abort = self
-                .bucket
-                .abort_multipart_upload(credentials, &key, upload);
-            let url = abort.sign(SIGNATURE_VALIDITY);
-            let _ = self.http.delete(url).send().await;
+            let abort = self.request(Method::Delete, name).query("uploadId", upload);
+            let _ = self.call(&abort).await;
         }
         sent
     }
 
     async fn put_parts(
         &self,
-        key: &str,
+        name: &str,
         upload: &str,
         file: &File,
         length: u64,
         part_bytes: u64,
     ) -> Result<(), Error> {
-        let credentials = Some(&self.credentials);
-        let (mut tags, mut offset) = (Vec::new(), 0);
-        for number in 1.. {
+        let mut tags = Vec::new();
+        for index in 0..length.div_ceil(part_bytes) {
+            let offset = index * part_bytes;
             let part = read(file, offset, part_bytes.min(length - offset))?;
-            let action = self.bucket.upload_part(credentials, key, number, upload);
-            let response = self.request(&action, part).await?;
-            let tag = response.headers().get("etag");
-            let tag = tag.and_then(|tag| tag.to_str().ok()).ok_or(Error::Answer)?;
-            tags.push(tag.to_owned());
-            offset += part_bytes;
-            if offset >= length {
-                break;
-            }
+            let request = self
+                .request(Method::Put, name)
+                .query("partNumber", &(index + 1).to_string())
+                .query("uploadId", upload);
+            let request = request.content(part).await?;
+            let answer = self.call(&request).await?;
+            tags.push(answer.header("etag").ok_or(Error::Answer)?.to_owned());
         }
-        let tags = tags.iter().map(String::as_str);
-        let complete = self
+        let parts = self.list_of_parts(name, upload, &tags);
+        self.complete(name, upload, parts, length).await
+    }
+
+    fn list_of_parts(&self, name: &str, upload: &str, tags: &[String]) -> Bytes {
+        let (key, tags) = (self.key(name), tags.iter().map(String::as_str));
+        let action = self
             .bucket
-            .complete_multipart_upload(credentials, key, upload, tags);
-        let url = complete.sign(SIGNATURE_VALIDITY);
-        let answer = self.http.post(url).body(complete.body()).send().await;
-        let answer = answer.map_err(reqwest::Error::without_url)?;
-        let (status, text) = (answer.status(), answer.text().await?);
-        // An error after the first byte arrives with status 200.
-        match status.is_success() && !text.contains("<Error>") {
-            true => Ok(()),
-            false => Err(describe(status, &text)),
+            .complete_multipart_upload(None, &key, upload, tags);
+        Bytes::from(action.body())
+    }
+
+    async fn complete(
+        &self,
+        name: &str,
+        upload: &str,
+        parts: Bytes,
+        length: u64,
+    ) -> Result<(), Error> {
+        let request = self.request(Method::Post, name).query("uploadId", upload);
+        let request = request.body(parts);
+        let mut failures = 0;
+        loop {
+            let Err(error) = self.call_once(&request).await else {
+                return Ok(());
+            };
+            // An earlier attempt, whose answer was lost, may have completed the upload.
+            if failures > 0 && error.has_code("NoSuchUpload") {
+                let head = self.call(&self.request(Method::Head, name)).await;
+                let length = length.to_string();
+                if head.is_ok_and(|head| head.header("content-length") == Some(length.as_str())) {
+                    return Ok(());
+                }
+            }
+            self.prepare_retry(&mut failures, error).await?;
         }
     }
 }

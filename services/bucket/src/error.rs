@@ -1,0 +1,127 @@
+//! Why a request failed, and whether another attempt may succeed.
+
+use reqwest::StatusCode;
+
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    #[error("`{0}` must be s3://BUCKET or s3://BUCKET/FOLDER")]
+    Url(String),
+    #[error(
+        "S3 needs a key: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE; the role of \
+         a machine is used only if AWS_EC2_METADATA_SERVICE_ENDPOINT names its address"
+    )]
+    NoKey,
+    /// A variable or a profile is wrong. The text names it, and the remedy.
+    #[error("{0}")]
+    Setting(String),
+    #[error("cannot get a key from {origin}: {cause}")]
+    Key {
+        origin: &'static str,
+        cause: Box<Self>,
+    },
+    #[error("{code}: {message}")]
+    Refused {
+        status: StatusCode,
+        code: String,
+        message: String,
+    },
+    #[error("the server answers {0}")]
+    Status(StatusCode),
+    #[error("the answer of the server cannot be read")]
+    Answer,
+    #[error(transparent)]
+    Http(reqwest::Error),
+    #[error(transparent)]
+    Io(#[from] std::io::Error),
+}
+
+impl From<reqwest::Error> for Error {
+    fn from(error: reqwest::Error) -> Self {
+        // The URL contains the signature.
+        Self::Http(error.without_url())
+    }
+}
+
+/// Failures that pass, and that can arrive with the status 200, 400 or 409.
+const TEMPORARY_CODES: [&str; 9] = [
+    "BadDigest",
+    "IDPCommunicationError",
+    "IncompleteBody",
+    "InternalError",
+    "OperationAborted",
+    "RequestTimeout",
+    "ServiceUnavailable",
+    "SlowDown",
+    "Throttling",
+];
+
+impl Error {
+    /// The error of a response with this status and this body.
+    pub(crate) fn of_response(status: StatusCode, text: &str) -> Self {
+        match element(text, "Code") {
+            Some(code) => Self::Refused {
+                status,
+                code: code.to_owned(),
+                message: element(text, "Message").unwrap_or("refused").to_owned(),
+            },
+            None => Self::Status(status),
+        }
+    }
+
+    pub(crate) fn has_code(&self, wanted: &str) -> bool {
+        matches!(self, Self::Refused { code, .. } if code == wanted)
+    }
+
+    pub(crate) fn is_missing_object(&self) -> bool {
+        // The answer to HEAD has no body.
+        self.has_code("NoSuchKey")
+            || matches!(self, Self::Status(status) if *status == StatusCode::NOT_FOUND)
+    }
+
+    /// Whether the storage refuses the key in a way that a renewed one may mend.
+    pub(crate) fn is_stale_key(&self) -> bool {
+        let codes = ["ExpiredToken", "InvalidToken", "TokenRefreshRequired"];
+        codes.iter().any(|code| self.has_code(code))
+    }
+
+    pub(crate) fn is_temporary(&self) -> bool {
+        match self {
+            Self::Refused { status, code, .. } => {
+                is_temporary(*status) || TEMPORARY_CODES.contains(&code.as_str())
+            }
+            Self::Status(status) => is_temporary(*status),
+            Self::Key { cause, .. } => cause.is_temporary(),
+            Self::Http(error) => !error.is_builder(),
+            Self::Url(_) | Self::NoKey | Self::Setting(_) | Self::Answer | Self::Io(_) => false,
+        }
+    }
+}
+
+fn is_temporary(status: StatusCode) -> bool {
+    status == StatusCode::REQUEST_TIMEOUT
+        || status == StatusCode::TOO_MANY_REQUESTS
+        || (status.is_server_error() && status != StatusCode::NOT_IMPLEMENTED)
+}
+
+/// The text of the first XML element with this name.
+pub(crate) fn element<'a>(xml: &'a str, name: &str) -> Option<&'a str> {
+    let (_, rest) = xml.split_once(&format!("<{name}>"))?;
+    rest.split_once("</").map(|(value, _)| value.trim())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Error, StatusCode};
+
+    #[test]
+    fn reports_the_reason_of_the_storage() {
+        let text = "<?xml version=\"1.0\"?><Error><Code>NoSuchBucket</Code><Message>The bucket does \
+                    not exist</Message></Error>";
+        let error = Error::of_response(StatusCode::NOT_FOUND, text);
+        assert_eq!(error.to_string(), "NoSuchBucket: The bucket does not exist");
+        assert!(!error.is_missing_object());
+        assert!(Error::of_response(StatusCode::NOT_FOUND, "").is_missing_object());
+        let error = Error::of_response(StatusCode::BAD_GATEWAY, "<html>").to_string();
+        assert!(error.contains("502"), "{error}");
+    }
+}

@@ -1,0 +1,28 @@
+//! Every bound of this crate, with its reason.
+
+use std::time::Duration;
+
+/// Attempts of one request. With the pauses between them, they outlast a failure of 15 seconds.
+pub(crate) const ATTEMPTS_MAX: u32 = 6;
+/// The pause after the first failure. Each further one is twice as long.
+pub(crate) const FIRST_PAUSE: Duration = Duration::from_millis(500);
+/// For one request, which is at most a part, at a tenth of a megabyte per second. A longer download
+/// continues with another request.
+pub(crate) const REQUEST_TIMEOUT: Duration = Duration::from_secs(600);
+pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a signed request may be used; the clocks of both ends may differ by minutes.
+pub(crate) const SIGNATURE_VALIDITY_SECONDS: u64 = 3600;
+
+/// A larger file is sent in parts of this size.
+pub(crate) const PART_BYTES: u64 = 32 * 1024 * 1024;
+/// The limit of S3.
+pub(crate) const PARTS_MAX: u64 = 10_000;
+
+/// For a request for a key. All requests to the storage wait for it.
+pub(crate) const KEY_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long before its end a key is renewed. Amazon's machines have the next one by then.
+pub(crate) const KEY_RENEWAL_SECONDS: i64 = 300;
+/// How long a key without a known end is used before its file is read again.
+pub(crate) const KEY_REREAD_SECONDS: i64 = 300;
+/// Time between two renewals, so that a source that fails does not delay every request.
+pub(crate) const KEY_RENEWAL_PAUSE_SECONDS: i64 = 30;
