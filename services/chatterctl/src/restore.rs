@@ -24,7 +24,7 @@ pub(crate) fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Result<Exi
     ensure!(
         !args.end_sessions || access.accounts == 0 || access.owners_with_password > 0,
         "no owner has a password in this backup, so no owner could sign in without an existing session: \
-         restore it without --end-sessions, and let an owner set a password in the new cluster"
+         restore it without --end-sessions, and set one in the new cluster with `chatterbox reset-password`"
     );
     let source = json!({
         "backup": backup.directory(),
@@ -40,6 +40,9 @@ pub(crate) fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Result<Exi
         ..backup.source()
     };
     output.line(&access_summary(&access, args.end_sessions))?;
+    if let Some(integrations) = integrations_summary(&access) {
+        output.line(&integrations)?;
+    }
     new.create(&state, &audit("restore", source, None), output)?;
     Ok(ExitCode::SUCCESS)
 }
@@ -57,8 +60,8 @@ fn access_summary(access: &Access, end_sessions: bool) -> String {
                  changed after it have their old values.";
     if end_sessions {
         return format!(
-            "All {sessions} sessions and {invitations} invitations of the backup are ended. Its {accounts} \
-             active accounts must sign in with their passwords.\n{undone}\nAccounts without a password: \
+            "All {sessions} sessions and {invitations} invitations of the backup are ended, personal access \
+             tokens included. Its {accounts} active accounts must sign in with their passwords.\n{undone}\nAccounts without a password: \
              {without_password}. They cannot sign in until an owner or admin sets one."
         );
     }
@@ -67,6 +70,17 @@ fn access_summary(access: &Access, end_sessions: bool) -> String {
          which all work again.\n{undone} Sessions that were ended and invitations that were used or \
          revoked after the backup are valid again.\nTo end all sessions and invitations, restore with --end-sessions."
     )
+}
+
+/// A secret that was withdrawn after the backup is valid again, and only an admin knows which one.
+fn integrations_summary(access: &Access) -> Option<String> {
+    let (webhooks, bot_tokens) = (access.webhooks, access.bot_tokens);
+    (webhooks > 0 || bot_tokens > 0).then(|| {
+        format!(
+            "{webhooks} webhooks and slash commands and {bot_tokens} tokens of bots keep working, also those \
+             that were deleted after the backup. An admin has to delete these again on the page."
+        )
+    })
 }
 
 #[cfg(test)]
@@ -81,7 +95,11 @@ mod tests {
             owners_with_password: 1,
             sessions: 31,
             invitations: 2,
+            webhooks: 4,
+            bot_tokens: 5,
         };
+        let integrations = integrations_summary(&access).expect("there are some");
+        assert!(integrations.contains("4 webhooks and slash commands and 5 tokens of bots keep"));
         let kept = access_summary(&access, false);
         assert!(kept.contains("12 active accounts, 31 sessions, 2 invitations"));
         assert!(kept.contains("--end-sessions") && kept.contains("deactivated"));

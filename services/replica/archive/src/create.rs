@@ -40,7 +40,8 @@ pub struct Source {
     pub files: PathBuf,
     /// Describes the copy, which is verified against it.
     pub manifest: snapshot::Manifest,
-    /// Ends all sessions and invitations, so that every user has to sign in again.
+    /// Ends all sessions and invitations, so that every user has to sign in again. Webhooks and the
+    /// tokens of bots stay.
     pub end_sessions: bool,
 }
 

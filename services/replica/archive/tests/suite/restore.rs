@@ -253,12 +253,13 @@ fn accepts_trailing_slash() {
 /// A backup reports who could sign in after a restore. On request a restore ends all sessions and
 /// invitations, with the same result on every replica.
 #[test]
-fn ends_sessions_and_invitations_on_request() {
+fn ends_sessions_and_invitations_on_request_and_keeps_integrations() {
     let root = tempfile::tempdir().unwrap();
     let made = backup_of(&root.path().join("b"), &people());
     let access = made.access().unwrap();
     assert_eq!((access.accounts, access.without_password), (2, 1));
-    assert_eq!((access.sessions, access.invitations), (2, 1));
+    assert_eq!((access.sessions, access.invitations), (3, 1));
+    assert_eq!((access.webhooks, access.bot_tokens), (2, 1));
     assert_eq!(access.owners_with_password, 1);
     for end_sessions in [false, true] {
         let source = Source {
@@ -281,6 +282,12 @@ fn ends_sessions_and_invitations_on_request() {
             };
             assert_eq!(now, expected);
             hashes.push(Machine::open(&state).unwrap().state_hash().unwrap());
+            let machine = Machine::open(&state).unwrap();
+            let mut reader = machine.reader().unwrap();
+            let personal = reader.session(&[3; 32]).unwrap().value;
+            assert_eq!(personal.is_none(), end_sessions);
+            assert!(reader.session(&[4; 32]).unwrap().value.is_some());
+            assert!(reader.hook(&[5; 32]).unwrap().value.is_some());
         }
         assert!(hashes.iter().all(|hash| *hash == hashes[0]), "{hashes:?}");
     }

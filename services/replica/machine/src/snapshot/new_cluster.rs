@@ -3,7 +3,8 @@
 //! Accounts, rooms and messages stay. What identifies the old cluster is removed: its registered
 //! nodes, whose disks must not be known in the new cluster, and its configuration, which the new
 //! genesis replaces. Node ids stay unique, because they are slots, and the new log continues after
-//! the old one. Sessions and invitations stay valid, unless the caller ends them.
+//! the old one. Sessions and invitations stay valid, unless the caller ends them. Integrations
+//! always stay: no program can sign in again, and the name of its bot would stay taken.
 //!
 //! Tests: tests/suite/snapshot/make.rs, archive/tests/suite/restore.rs.
 
@@ -20,19 +21,27 @@ use crate::snapshot::manifest::Manifest;
 use crate::snapshot::verify::{Verified, verify};
 use crate::storage::{durable, migrate, open, schema};
 
-/// The accounts that could sign in to a cluster with this state.
+/// The sessions that are tokens of bots (role 6).
+const BOT_TOKENS: &str = "SELECT s.token_hash FROM sessions s
+     CROSS JOIN tokens t ON t.token_hash = s.token_hash
+     CROSS JOIN accounts a ON a.id = s.user WHERE a.role = 6";
+
+/// The people and programs that would have access to a cluster with this state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Access {
-    /// Active accounts.
+    /// Active accounts of people.
     pub accounts: u64,
     /// Active accounts that can be used only through an existing session.
     pub without_password: u64,
     /// Active owners who can sign in.
     pub owners_with_password: u64,
-    /// Signed-in devices.
+    /// Signed-in devices, and personal access tokens.
     pub sessions: u64,
     /// Valid invitations.
     pub invitations: u64,
+    /// Webhooks of both directions, and slash commands.
+    pub webhooks: u64,
+    pub bot_tokens: u64,
 }
 
 impl Access {
@@ -53,22 +62,35 @@ impl Access {
         let accounts = |condition: &str| {
             count(&format!(
                 "SELECT count(*) FROM {table}
-                 WHERE coalesce(deactivated_slot, 0) = 0 AND {condition}"
+                 WHERE coalesce(deactivated_slot, 0) = 0 AND role IS NOT 6 AND {condition}"
             ))
         };
+        // An earlier format lacks the tables of integrations.
+        let rows = |table: &str, query: &str| -> Result<u64, Error> {
+            match count(&format!(
+                "SELECT count(*) FROM sqlite_schema WHERE name = '{table}'"
+            ))? {
+                0 => Ok(0),
+                _ => count(&format!("SELECT count(*) FROM ({query})")),
+            }
+        };
+        let bot_tokens = rows("tokens", BOT_TOKENS)?;
         Ok(Self {
             accounts: accounts("1")?,
             without_password: accounts("coalesce(password, '') = ''")?,
             owners_with_password: accounts("role = 1 AND coalesce(password, '') <> ''")?,
-            sessions: count("SELECT count(*) FROM sessions")?,
+            sessions: count("SELECT count(*) FROM sessions")? - bot_tokens,
             invitations: count("SELECT count(*) FROM invitations WHERE uses_left > 0")?,
+            webhooks: rows("hooks", "SELECT 1 FROM hooks")?
+                + rows("outgoing_hooks", "SELECT 1 FROM outgoing_hooks")?,
+            bot_tokens,
         })
     }
 }
 
 /// Changes the copy of a snapshot in place, durably. Slot, chain and time stay, because the log of
-/// the new cluster continues after them. `end_sessions`: signs everyone out, and ends all
-/// invitations.
+/// the new cluster continues after them. `end_sessions`: signs all people out, and ends
+/// their access tokens and all invitations.
 ///
 /// # Errors
 ///
@@ -106,14 +128,12 @@ fn remove_cluster(connection: &mut Connection, end_sessions: bool) -> Result<(),
     schema::write_applied(&transaction, &applied)?;
     transaction.execute("DELETE FROM nodes", [])?;
     if end_sessions {
-        transaction.execute_batch(
-            "DELETE FROM sessions;
-             DELETE FROM tokens;
-             DELETE FROM token_uses;
-             DELETE FROM hooks;
-             DELETE FROM outgoing_hooks;
-             UPDATE invitations SET uses_left = 0;",
-        )?;
+        transaction.execute_batch(&format!(
+            "DELETE FROM sessions WHERE token_hash NOT IN ({BOT_TOKENS});
+             DELETE FROM tokens WHERE token_hash NOT IN (SELECT token_hash FROM sessions);
+             DELETE FROM token_uses WHERE token_hash NOT IN (SELECT token_hash FROM tokens);
+             UPDATE invitations SET uses_left = 0;"
+        ))?;
     }
     Ok(transaction.commit()?)
 }

@@ -11,7 +11,8 @@ use paxos::output::PersistOp;
 use prost::Message as _;
 use proto::v1::command::Body;
 use proto::v1::{
-    BackupHeader, Command, CreateAccount, CreateInvitation, Genesis, GenesisVoter, SnapshotChunk,
+    BackupHeader, Command, CreateAccount, CreateBot, CreateHook, CreateInvitation,
+    CreateOutgoingHook, CreateToken, Genesis, GenesisVoter, SnapshotChunk, TokenScope,
 };
 use serde_json::json;
 use uuid::Uuid;
@@ -112,7 +113,8 @@ pub(crate) fn stream(directory: &Path) -> (BackupHeader, Vec<SnapshotChunk>) {
     (header, chunks)
 }
 
-/// An owner with a password and a member without one, both signed in, and an invitation.
+/// An owner with a password and a member without one, both signed in, and an invitation. The owner
+/// has an access token (hash 3, 3 …), a bot (4, 4 …), a webhook (5, 5 …) and a slash command.
 pub(crate) fn people() -> Vec<Entry> {
     let account = |number: u8, password: &str| {
         Body::CreateAccount(CreateAccount {
@@ -128,10 +130,37 @@ pub(crate) fn people() -> Vec<Entry> {
         role: 4,
         ..CreateInvitation::default()
     });
+    let token = Body::CreateToken(CreateToken {
+        token_hash: vec![3; 32],
+        name: "script".to_owned(),
+        scope: TokenScope::Read.into(),
+        ..CreateToken::default()
+    });
+    let bot = Body::CreateBot(CreateBot {
+        name: "Deploys".to_owned(),
+        token_hash: vec![4; 32],
+    });
+    let hook = Body::CreateHook(CreateHook {
+        name: "Alerts".to_owned(),
+        secret_hash: vec![5; 32],
+        room: 1,
+        ..CreateHook::default()
+    });
+    let slash_command = Body::CreateOutgoingHook(CreateOutgoingHook {
+        name: "Weather".to_owned(),
+        url: "https://weather.example/".to_owned(),
+        secret: "a secret of the team".to_owned(),
+        command: "weather".to_owned(),
+        ..CreateOutgoingHook::default()
+    });
     let bodies = [
         (0, account(1, "$argon2id$x")),
         (0, account(2, "")),
         (1, invitation),
+        (1, token),
+        (1, bot),
+        (1, hook),
+        (1, slash_command),
     ];
     let commands = (1..).zip(bodies).map(|(cid, (author, body))| Command {
         cid: vec![cid; 16].into(),
