@@ -63,6 +63,8 @@ pub(crate) enum Command {
     /// Create the data of a new cluster from a stopped replica, if a majority of its cluster is
     /// lost for good. Reports what may be lost and asks for confirmation.
     Rescue(RescueArgs),
+    /// Give an owner a new password, and print it. Ends the owner's sessions and access tokens.
+    ResetPassword(ResetPasswordArgs),
     /// Compare the logs and states of all replicas. Exits with 1 if one differs.
     Verify(ClusterArgs),
     /// Show the replicated log of one replica.
@@ -291,9 +293,13 @@ pub(crate) struct BackupArgs {
     #[arg(long, value_name = "NUMBER", conflicts_with = "target", value_parser = parse_keep)]
     pub(crate) keep: Option<usize>,
     /// Also copy the backup to S3-compatible storage, s3://BUCKET/FOLDER, where --keep holds as well.
-    /// Uses AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL.
-    #[arg(long, value_name = "URL")]
+    /// Uses the settings of the AWS tools, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY,
+    /// AWS_PROFILE, AWS_REGION and AWS_ENDPOINT_URL.
+    #[arg(long, env = "CHATTERBOX_COPY_TO", value_name = "URL")]
     pub(crate) copy_to: Option<String>,
+    /// Leave out files whose content only a voter that does not respond may have, instead of failing.
+    #[arg(long, conflicts_with = "keep")]
+    pub(crate) allow_missing_files: bool,
     /// The replica to copy, such as r2 [default: one that does not lead].
     #[arg(long, value_name = "NODE")]
     pub(crate) from: Option<String>,
@@ -369,11 +375,21 @@ pub(crate) struct RestoreArgs {
     /// Directory of the backup.
     #[arg(value_name = "BACKUP")]
     pub(crate) backup: PathBuf,
-    /// End all sessions and invitations of the backup, so that everyone must sign in again.
+    /// End all sessions, personal access tokens and invitations of the backup, so that everyone must
+    /// sign in again. Webhooks, slash commands and bots keep working.
     #[arg(long)]
     pub(crate) end_sessions: bool,
     #[command(flatten)]
     pub(crate) new: NewClusterArgs,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ResetPasswordArgs {
+    /// The name of the owner.
+    #[arg(value_name = "NAME")]
+    pub(crate) name: String,
+    #[command(flatten)]
+    pub(crate) cluster: ClusterArgs,
 }
 
 #[derive(Debug, Args)]
@@ -543,7 +559,9 @@ mod tests {
             "chatterbox backup b --from r2 --membership http://m:1051",
             "chatterbox backup --into backups --keep 14",
             "chatterbox backup --into backups --copy-to s3://bucket/chat",
+            "chatterbox backup b --allow-missing-files",
             "chatterbox backup check b --work /tmp",
+            "chatterbox reset-password Ann --membership http://m:1051",
             "chatterbox backup fetch s3://bucket/chat/2026-12-20T03-00-00Z b",
             "chatterbox restore b --data new --replicas 5 --port 2050 --end-sessions",
             "chatterbox restore b --voter d1=h:1 --voter d2=h:2 --cluster name",
@@ -584,7 +602,9 @@ mod tests {
             "chatterbox backup b --keep 3",
             "chatterbox backup --into d --keep 0",
             "chatterbox backup b --into d",
+            "chatterbox backup --into d --keep 1 --allow-missing-files",
             "chatterbox backup check",
+            "chatterbox reset-password",
             "chatterbox restore b",
             "chatterbox restore b --data d --voter d=h:1",
             "chatterbox rescue --data d",

@@ -14,6 +14,7 @@ mod node;
 mod output;
 mod remote;
 mod rescue;
+mod reset_password;
 mod restore;
 mod state_files;
 mod status;
@@ -56,6 +57,11 @@ pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
             return ExitCode::FAILURE;
         }
     };
+    // A backup goes on when its reader leaves, so a closed pipe in its error is that of a connection.
+    let is_backup = matches!(cli.command, Command::Backup(_));
+    if is_backup {
+        output.ignore_errors();
+    }
     let result = runtime.block_on(async {
         // Containers set an empty variable for plain text.
         let directory = cli.tls.filter(|directory| !directory.is_empty());
@@ -67,7 +73,7 @@ pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
     match result {
         Ok(code) => code,
         // A reader such as `head` has closed the pipe.
-        Err(error) if output::is_closed_pipe(&error) => ExitCode::SUCCESS,
+        Err(error) if !is_backup && output::is_closed_pipe(&error) => ExitCode::SUCCESS,
         Err(error) => {
             Output::stderr_line(&format!("error: {}", ops::errors::chain(&*error)));
             ExitCode::FAILURE
@@ -99,6 +105,7 @@ async fn run(
         Command::Backup(args) => backup::run(args, services, output).await,
         Command::Restore(args) => restore::run(&args, output),
         Command::Rescue(args) => rescue::run(args, &mut std::io::stdin().lock(), output).await,
+        Command::ResetPassword(args) => reset_password::run(args, output).await,
         Command::Verify(args) => verify::run(args, output).await,
         Command::Log(args) => log::run(args, output).await,
         Command::Logs(args) => local::logs::run(args, output).await,

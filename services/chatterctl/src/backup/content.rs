@@ -1,115 +1,191 @@
 //! Adds the content of files to a backup: from the backup before it, or from the replicas.
+//!
+//! Must hold: a file is left out only if every voter has answered that it lacks the content, or if the
+//! operator allows it. Otherwise a backup without it could displace the last one that has it.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, ensure};
+use anyhow::{Context, bail};
 use archive::{Chunk, ChunkStore, Content, PartialFiles};
-use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use proto::v1::GetChunkRequest;
 use proto::v1::files_client::FilesClient;
+use tokio::task::spawn_blocking;
 use tonic::Code;
 use tonic::transport::Channel;
 
 use crate::output::Output;
 use crate::remote;
-use crate::status::view::Replica;
+use crate::status::view::View;
 
-/// Requests at the same time. Each waits for the network, and for a disk unless its file is recent.
+/// Chunks at the same time. Each waits for the network, and for a disk unless its file is recent.
 const PARALLEL: usize = 16;
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// `previous`: a backup on the same disk, whose chunks need no second copy.
+/// Where the content comes from, and where it goes.
+struct Transfer<'a> {
+    store: Arc<ChunkStore>,
+    previous: Option<Arc<ChunkStore>>,
+    /// The replicas that respond, by name.
+    replicas: Vec<(&'a str, FilesClient<Channel>)>,
+    voters: &'a [String],
+    allow_missing: bool,
+}
+
+/// `previous`: a backup on the same disk, whose chunks need no second copy. `allow_missing`: leaves out
+/// content that a voter without an answer may have.
 pub(super) async fn fetch(
     partial: &mut PartialFiles,
-    replicas: &[Replica],
+    view: &View,
     previous: Option<PathBuf>,
+    allow_missing: bool,
     output: &mut Output,
 ) -> anyhow::Result<()> {
-    let mut after = None;
-    let mut sources = Vec::new();
-    let (store, previous) = (partial.store(), previous.map(|path| ChunkStore::new(&path)));
+    let transfer = Transfer {
+        store: partial.store(),
+        previous: previous.as_deref().map(ChunkStore::new).map(Arc::new),
+        replicas: connect(view).await,
+        voters: &view.voter_names,
+        allow_missing,
+    };
+    let (mut after, mut damaged) = (None, BTreeSet::new());
     loop {
         let chunks = partial.chunks(after)?;
         let Some(last) = chunks.last().copied() else {
             break;
         };
         after = Some(last);
-        let mut wanted = Vec::new();
-        for chunk in chunks {
-            let has_chunk = match &previous {
-                Some(previous) => store.link_from(previous, chunk.file, &chunk.hash)?,
-                None => false,
-            };
-            if !has_chunk {
-                wanted.push(chunk);
+        let added = stream::iter(chunks).map(|chunk| transfer.add(chunk));
+        let added: Vec<Added> = added.buffer_unordered(PARALLEL).try_collect().await?;
+        for one in added {
+            if one.is_missing {
+                partial.note_missing([one.chunk.file]);
+            }
+            if one.was_damaged {
+                damaged.insert(one.chunk.file.0);
             }
         }
-        if sources.is_empty() && !wanted.is_empty() {
-            sources = connect(replicas).await?;
-        }
-        let fetched = stream::iter(wanted).map(|chunk| {
-            let (store, sources) = (std::sync::Arc::clone(&store), sources.clone());
-            async move {
-                let Some(data) = fetch_one(sources, chunk).await? else {
-                    return anyhow::Ok(Some(chunk.file));
-                };
-                let stored = move || store.put(chunk.file, &Content::verify(chunk.hash, data)?);
-                tokio::task::spawn_blocking(stored)
-                    .await?
-                    .context("store a file")?;
-                Ok(None)
-            }
-        });
-        let missing: Vec<_> = fetched.buffer_unordered(PARALLEL).try_collect().await?;
-        partial.note_missing(missing.into_iter().flatten());
+    }
+    if let (Some(previous), Some(first)) = (&previous, damaged.first()) {
+        output.line(&format!(
+            "{} files are damaged in {}, the first of them files/{first}; they were fetched again. \
+             Earlier backups may share the damage: check this disk",
+            damaged.len(),
+            previous.display()
+        ))?;
     }
     if partial.missing() > 0 {
+        let reason = match allow_missing {
+            true => "no replica that responds has their content",
+            false => {
+                "they were deleted while the backup ran, or `chatterbox verify` reports their loss"
+            }
+        };
         output.line(&format!(
-            "{} files have no content at any replica: they were deleted while the backup ran",
+            "{} files are left out: {reason}",
             partial.missing()
         ))?;
     }
     Ok(())
 }
 
-async fn connect(replicas: &[Replica]) -> anyhow::Result<Vec<FilesClient<Channel>>> {
-    let mut sources = Vec::new();
+async fn connect(view: &View) -> Vec<(&str, FilesClient<Channel>)> {
+    let mut replicas: Vec<_> = view.replicas.iter().collect();
+    replicas.retain(|replica| replica.is_reachable());
     // Followers first, to keep the load off the leader.
-    let (leader, others): (Vec<_>, Vec<_>) = replicas
-        .iter()
-        .partition(|replica| replica.role == "leader");
-    for replica in others.into_iter().chain(leader) {
+    replicas.sort_by_key(|replica| replica.role == "leader");
+    let mut clients = Vec::new();
+    for replica in replicas {
         if let Ok(channel) = remote::channel(&replica.address).await {
-            sources.push(FilesClient::new(channel));
+            clients.push((replica.name.as_str(), FilesClient::new(channel)));
         }
     }
-    ensure!(!sources.is_empty(), "no replica responds");
-    Ok(sources)
+    clients
 }
 
-/// `None`: no replica has it.
-async fn fetch_one(
-    sources: Vec<FilesClient<Channel>>,
+/// What became of a chunk.
+struct Added {
     chunk: Chunk,
-) -> anyhow::Result<Option<Bytes>> {
-    let mut failure = None;
-    for mut source in sources {
-        let request = GetChunkRequest {
-            file: chunk.file.0,
-            sha256: chunk.hash.to_vec(),
+    is_missing: bool,
+    /// The previous backup has a chunk of this name, but not whole.
+    was_damaged: bool,
+}
+
+impl Transfer<'_> {
+    async fn add(&self, chunk: Chunk) -> anyhow::Result<Added> {
+        let mut added = Added {
+            chunk,
+            is_missing: false,
+            was_damaged: false,
         };
-        match tokio::time::timeout(TIMEOUT, source.get_chunk(request)).await {
-            Ok(Ok(answer)) => return Ok(Some(answer.into_inner().data)),
-            Ok(Err(status)) if status.code() == Code::NotFound => {}
-            Ok(Err(status)) => failure = Some(remote::describe(status)),
-            Err(_) => failure = Some(anyhow::anyhow!("a replica does not respond")),
+        if let Some(previous) = &self.previous
+            && previous.has(chunk.file, &chunk.hash)
+        {
+            let (store, previous) = (Arc::clone(&self.store), Arc::clone(previous));
+            // A link shares the damage of its original, so that is read first. A chunk that cannot
+            // be read is as damaged as one with other content.
+            let link = move || match previous.verify(chunk.file, &chunk.hash) {
+                Ok(true) => store.link_from(&previous, chunk.file, &chunk.hash),
+                Ok(false) | Err(_) => Ok(false),
+            };
+            if spawn_blocking(link).await?.context("store a file")? {
+                return Ok(added);
+            }
+            added.was_damaged = true;
         }
+        match self.download(chunk).await? {
+            Some(content) => {
+                let store = Arc::clone(&self.store);
+                let stored = spawn_blocking(move || store.put(chunk.file, &content)).await?;
+                stored.context("store a file")?;
+            }
+            None => added.is_missing = true,
+        }
+        Ok(added)
     }
-    // The one that did not respond may have it.
-    match failure {
-        Some(failure) => Err(failure.context("fetch the content of a file")),
-        None => Ok(None),
+
+    /// `None`: the backup goes without it.
+    async fn download(&self, chunk: Chunk) -> anyhow::Result<Option<Content>> {
+        let mut undecided: Vec<&str> = self.voters.iter().map(String::as_str).collect();
+        let mut failures = Vec::new();
+        for (name, client) in &self.replicas {
+            match download_from(client.clone(), chunk).await {
+                Ok(Some(content)) => return Ok(Some(content)),
+                Ok(None) => undecided.retain(|voter| voter != name),
+                Err(error) => failures.push(format!(" ({name}: {error:#})")),
+            }
+        }
+        if undecided.is_empty() || self.allow_missing {
+            return Ok(None);
+        }
+        bail!(
+            "no replica delivers the content of files/{}, and {} may have it{}: try again when all \
+             voters respond, or leave it out with --allow-missing-files",
+            chunk.file.0,
+            undecided.join(" or "),
+            failures.concat()
+        );
     }
+}
+
+/// `None`: the replica lacks it.
+async fn download_from(
+    mut client: FilesClient<Channel>,
+    chunk: Chunk,
+) -> anyhow::Result<Option<Content>> {
+    let request = GetChunkRequest {
+        file: chunk.file.0,
+        sha256: chunk.hash.to_vec(),
+    };
+    let answer = tokio::time::timeout(TIMEOUT, client.get_chunk(request)).await;
+    let data = match answer.context("no answer in time")? {
+        Ok(answer) => answer.into_inner().data,
+        Err(status) if status.code() == Code::NotFound => return Ok(None),
+        Err(status) => return Err(remote::describe(status)),
+    };
+    let content = spawn_blocking(move || Content::verify(chunk.hash, data)).await??;
+    Ok(Some(content))
 }

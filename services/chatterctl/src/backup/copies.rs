@@ -1,65 +1,90 @@
 //! Copies of backups in S3-compatible storage: one folder for each, with the files of the backup.
 //!
-//! `backup.json` is sent last, so a folder that has it is complete.
+//! [`OWNER`] is sent first and `backup.json` last. So a folder with `backup.json` is complete, and one
+//! without it still names the cluster that may delete it.
 
-use std::collections::BTreeSet;
-use std::io::Write as _;
-use std::path::Path;
+use std::io::ErrorKind;
+use std::path::PathBuf;
 
-use anyhow::Context;
-use archive::{Backup, CONTENT_DIRECTORY, Content, PartialCopy, PartialFiles, chunk_name};
+use anyhow::{Context, bail};
+use archive::{Backup, CONTENT_DIRECTORY, Manifest};
 use bucket::Bucket;
+use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use uuid::Uuid;
 
 use super::series;
-use crate::output::{Output, bytes};
+use crate::output::Output;
 
 /// Requests for small objects at the same time.
-const PARALLEL: usize = 8;
+pub(super) const PARALLEL: usize = 8;
+/// The object with the id of the cluster.
+const OWNER: &str = "cluster-id.txt";
 
-/// Sends a backup, then deletes the oldest ones in the folder until `keep` are left.
+/// What a folder contains.
+#[derive(Clone, Copy)]
+enum Folder {
+    /// A whole backup of this cluster.
+    Complete(Uuid),
+    /// A copy of this cluster that has failed, or that is still being sent.
+    Incomplete(Uuid),
+    /// Nothing that this program recognises.
+    Unknown,
+}
+
+/// Sends a backup. Only after that has succeeded are older copies deleted, until `keep` are left.
 pub(super) async fn store(
     bucket: &Bucket,
     backup: &Backup,
     keep: Option<usize>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
-    let (directory, url) = (backup.directory(), bucket.url());
-    let name = directory.file_name().and_then(|name| name.to_str());
+    let name = backup.directory().file_name();
+    let name = name.and_then(|name| name.to_str());
     let name = name.context("the backup has no name")?;
-    send_content(bucket, backup, name)
-        .await
-        .with_context(|| format!("copy the files to {url}/{name}"))?;
-    for file in Backup::FILES {
-        let path = directory.join(file);
-        let sent = bucket.put_file(&format!("{name}/{file}"), &path).await;
-        sent.with_context(|| format!("copy {} to {url}/{name}", path.display()))?;
-    }
+    let (url, cluster) = (bucket.url(), backup.manifest().cluster_id);
+    let sent = send(bucket, backup, name).await;
+    sent.with_context(|| {
+        format!("the backup is on this disk, but its copy to {url}/{name} failed")
+    })?;
     output.line(&format!("copied to {url}/{name}"))?;
     let Some(keep) = keep else { return Ok(()) };
-    let mut names = bucket.folders().await?;
-    names.retain(|name| series::is_ours(name));
-    names.sort_unstable();
-    for old in names.iter().take(names.len().saturating_sub(keep)) {
-        if old != name {
-            // Incomplete from the first step on.
-            let files = Backup::FILES.iter().rev();
-            let files = files.map(|file| format!("{old}/{file}"));
-            let content = format!("{old}/{CONTENT_DIRECTORY}/");
-            for object in files.chain(bucket.list(&content).await?) {
-                bucket.delete(&object).await?;
-            }
-            output.line(&format!("deleted an old backup: {url}/{old}"))?;
-        }
+    let pruned = prune(bucket, cluster, name, keep, output).await;
+    pruned.with_context(|| format!("delete old backups in {url}"))
+}
+
+async fn send(bucket: &Bucket, backup: &Backup, name: &str) -> anyhow::Result<()> {
+    let cluster = backup.manifest().cluster_id;
+    // Two clusters with one schedule choose the same names. A key that may only write cannot
+    // check this, and must still be able to send.
+    if series::is_ours(name)
+        && let Ok(Folder::Complete(other) | Folder::Incomplete(other)) = inspect(bucket, name).await
+        && other != cluster
+    {
+        bail!("cluster {other} has a copy with this name: give each cluster a folder of its own");
+    }
+    let owner = Bytes::from(format!("{cluster}\n"));
+    bucket.put(&format!("{name}/{OWNER}"), owner).await?;
+    let sent = stream::iter(content_paths(backup)?).map(|path| async move {
+        let below = path.strip_prefix(backup.directory())?.to_str();
+        let below = below.context("a name that is not UTF-8")?;
+        anyhow::Ok(bucket.put_file(&format!("{name}/{below}"), &path).await?)
+    });
+    sent.buffer_unordered(PARALLEL).try_collect::<()>().await?;
+    for file in Backup::FILES {
+        let path = backup.directory().join(file);
+        let sent = bucket.put_file(&format!("{name}/{file}"), &path).await;
+        sent.with_context(|| format!("send {file}"))?;
     }
     Ok(())
 }
 
-/// Sends the content of files, each chunk as an object.
-async fn send_content(bucket: &Bucket, backup: &Backup, name: &str) -> anyhow::Result<()> {
+/// The chunks of files, each of which becomes an object, and the list of files without content.
+fn content_paths(backup: &Backup) -> anyhow::Result<Vec<PathBuf>> {
     let root = backup.directory().join(CONTENT_DIRECTORY);
-    let Ok(directories) = std::fs::read_dir(&root) else {
-        return Ok(());
+    let directories = match std::fs::read_dir(&root) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
+        read => read.with_context(|| format!("read {}", root.display()))?,
     };
     let mut paths = Vec::new();
     for entry in directories {
@@ -72,67 +97,64 @@ async fn send_content(bucket: &Bucket, backup: &Backup, name: &str) -> anyhow::R
             paths.push(path);
         }
     }
-    let sent = stream::iter(paths).map(|path| async move {
-        let below = path.strip_prefix(backup.directory())?.to_str();
-        let below = below.context("a name that is not UTF-8")?;
-        anyhow::Ok(bucket.put_file(&format!("{name}/{below}"), &path).await?)
-    });
-    sent.buffer_unordered(PARALLEL).try_collect().await
+    Ok(paths)
 }
 
-/// `chatterbox backup fetch`: fetches a backup into a new directory, and verifies it.
-pub(super) async fn fetch(url: &str, target: &Path, output: &mut Output) -> anyhow::Result<()> {
-    let fetched = fetch_all(&Bucket::open(url)?, target).await;
-    let backup = fetched.with_context(|| format!("fetch {url}"))?;
-    let length = backup.manifest().snapshot.length;
-    output.line(&format!(
-        "{}: {}; verified",
-        target.display(),
-        bytes(length)
-    ))?;
+/// Deletes the oldest complete copies of the cluster until `keep` are left, and its abandoned ones.
+/// The copy `new` is always kept, and so is everything of another cluster.
+async fn prune(
+    bucket: &Bucket,
+    cluster: Uuid,
+    new: &str,
+    keep: usize,
+    output: &mut Output,
+) -> anyhow::Result<()> {
+    let mut names = bucket.folders().await?;
+    names.retain(|name| series::is_ours(name));
+    // Their names sort by time.
+    names.sort_unstable();
+    let (mut complete, mut abandoned) = (Vec::new(), Vec::new());
+    for name in names {
+        match inspect(bucket, &name).await? {
+            Folder::Complete(owner) if owner == cluster => complete.push(name),
+            Folder::Incomplete(owner) if owner == cluster && series::is_long_before(&name, new) => {
+                abandoned.push(name);
+            }
+            _ => {}
+        }
+    }
+    complete.truncate(complete.len().saturating_sub(keep));
+    complete.retain(|name| name != new);
+    for (names, what) in [(complete, "an old backup"), (abandoned, "a failed copy")] {
+        for name in names {
+            delete(bucket, &name).await?;
+            output.line(&format!("deleted {what}: {}/{name}", bucket.url()))?;
+        }
+    }
     Ok(())
 }
 
-async fn fetch_all(bucket: &Bucket, target: &Path) -> anyhow::Result<Backup> {
-    let copy = PartialCopy::begin(target)?;
-    for name in Backup::FILES {
-        let mut response = bucket.get(name).await?;
-        let mut file = copy.create_file(name)?;
-        while let Some(chunk) = response.chunk().await? {
-            file.write_all(&chunk)?;
-        }
-        file.sync_all()?;
+async fn inspect(bucket: &Bucket, name: &str) -> Result<Folder, bucket::Error> {
+    if let Some(json) = bucket.find(&format!("{name}/{}", Backup::MANIFEST)).await? {
+        let cluster = Manifest::from_json(&json).map(|manifest| manifest.cluster_id);
+        return Ok(cluster.map_or(Folder::Unknown, Folder::Complete));
     }
-    let mut partial = copy.finish_state()?;
-    fetch_content(bucket, &mut partial).await?;
-    Ok(tokio::task::spawn_blocking(move || partial.publish()).await??)
+    let owner = bucket.find(&format!("{name}/{OWNER}")).await?;
+    let owner = owner.and_then(|id| Uuid::try_parse_ascii(id.trim_ascii()).ok());
+    Ok(owner.map_or(Folder::Unknown, Folder::Incomplete))
 }
 
-async fn fetch_content(bucket: &Bucket, partial: &mut PartialFiles) -> anyhow::Result<()> {
-    let store = partial.store();
-    let prefix = format!("{CONTENT_DIRECTORY}/");
-    let names: BTreeSet<String> = bucket.list(&prefix).await?.into_iter().collect();
-    let mut after = None;
-    loop {
-        let chunks = partial.chunks(after)?;
-        let Some(last) = chunks.last().copied() else {
-            return Ok(());
-        };
-        after = Some(last);
-        let fetched = stream::iter(chunks).map(|chunk| {
-            let name = format!("{prefix}{}", chunk_name(chunk.file, &chunk.hash));
-            let (store, is_there) = (&store, names.contains(&name));
-            async move {
-                if !is_there {
-                    // The backup lacked it, too.
-                    return anyhow::Ok(Some(chunk.file));
-                }
-                let bytes = bucket.get(&name).await?.bytes().await?;
-                store.put(chunk.file, &Content::verify(chunk.hash, bytes)?)?;
-                Ok(None)
-            }
-        });
-        let missing: Vec<_> = fetched.buffer_unordered(PARALLEL).try_collect().await?;
-        partial.note_missing(missing.into_iter().flatten());
+/// The folder is incomplete from the first step on, and keeps its owner until the last, so a later run
+/// finishes a deletion that was interrupted.
+async fn delete(bucket: &Bucket, name: &str) -> Result<(), bucket::Error> {
+    for file in Backup::FILES.into_iter().rev() {
+        bucket.delete(&format!("{name}/{file}")).await?;
     }
+    let content = bucket.list(&format!("{name}/{CONTENT_DIRECTORY}/")).await?;
+    let deleted = stream::iter(content).map(|object| async move { bucket.delete(&object).await });
+    deleted
+        .buffer_unordered(PARALLEL)
+        .try_collect::<()>()
+        .await?;
+    bucket.delete(&format!("{name}/{OWNER}")).await
 }

@@ -4,6 +4,7 @@
 mod check;
 mod content;
 mod copies;
+mod fetch;
 mod series;
 
 use std::cmp::Reverse;
@@ -40,13 +41,14 @@ pub(crate) async fn run(
     match &args.command {
         Some(BackupCommand::Check(args)) => return check::run(args, programs, output).await,
         Some(BackupCommand::Fetch { url, target }) => {
-            copies::fetch(url, target, output).await?;
+            fetch::run(url, target, output).await?;
             return Ok(ExitCode::SUCCESS);
         }
         None => {}
     }
     // A wrong setting is reported before the work.
-    let bucket = args.copy_to.as_deref().map(Bucket::open).transpose()?;
+    let copy_to = args.copy_to.as_deref().filter(|url| !url.is_empty());
+    let bucket = copy_to.map(Bucket::open).transpose()?;
     let target = match (&args.target, &args.into) {
         (Some(target), _) => target.clone(),
         (None, Some(directory)) => series::next(directory, SystemTime::now()),
@@ -72,15 +74,30 @@ pub(crate) async fn run(
     }
     let mut partial = tokio::task::spawn_blocking(move || draft.finish_state()).await??;
     let previous = args.into.as_deref().and_then(series::newest);
-    content::fetch(&mut partial, &view.replicas, previous, output).await?;
+    content::fetch(
+        &mut partial,
+        &view,
+        previous,
+        args.allow_missing_files,
+        output,
+    )
+    .await?;
     let backup = tokio::task::spawn_blocking(move || partial.publish()).await??;
     output.line(&summary(&backup))?;
-    if let Some(bucket) = bucket {
-        copies::store(&bucket, &backup, args.keep, output).await?;
+    // Each step runs whatever became of the other: a bucket that refuses must not fill the disk, and a
+    // directory that cannot be deleted must not prevent the copy.
+    let pruned = match args.keep {
+        Some(keep) => series::prune(&backup, keep, output),
+        None => Ok(()),
+    };
+    let copied = match &bucket {
+        Some(bucket) => copies::store(bucket, &backup, args.keep, output).await,
+        None => Ok(()),
+    };
+    if let (Err(_), Err(error)) = (&copied, &pruned) {
+        Output::stderr_line(&format!("error: {error:#}"));
     }
-    if let Some(keep) = args.keep {
-        series::prune(&backup, keep, output)?;
-    }
+    copied.and(pruned)?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -12,6 +12,9 @@ use crate::output::Output;
 /// An interrupted backup that has not grown for this long is deleted. A running one grows all the
 /// time.
 const ABANDONED_AFTER: Duration = Duration::from_secs(24 * 3600);
+/// How far names get ahead of the clock when backups follow each other within a second. A name further
+/// ahead comes from a wrong clock, and is not followed.
+const AHEAD_MAX: Duration = Duration::from_secs(60);
 
 /// The name of a backup that is made at this time, such as `2026-12-20T03-00-00Z`. Colons would need
 /// quotes in a shell and are invalid on other file systems.
@@ -22,8 +25,12 @@ fn name(time: SystemTime) -> String {
 }
 
 /// The directory for a backup that is made at this time. A second one in the same second gets the
-/// next.
+/// next. A name that `--keep` has freed is not used again, because a bucket may still have its copy.
 pub(crate) fn next(parent: &Path, mut time: SystemTime) -> PathBuf {
+    let newest = newest(parent).and_then(|path| time_of(path.file_name()?.to_str()?));
+    if let Some(newest) = newest.filter(|newest| (time..time + AHEAD_MAX).contains(newest)) {
+        time = newest;
+    }
     loop {
         let path = parent.join(name(time));
         if path.symlink_metadata().is_err() {
@@ -43,10 +50,19 @@ pub(crate) fn newest(parent: &Path) -> Option<PathBuf> {
 
 /// Whether [`name`] made this name. Other files in the directory are never touched.
 pub(crate) fn is_ours(name: &str) -> bool {
-    let Some((day, time)) = name.split_once('T') else {
-        return false;
-    };
-    humantime::parse_rfc3339(&format!("{day}T{}", time.replace('-', ":"))).is_ok()
+    time_of(name).is_some()
+}
+
+/// Whether the run that began the backup `name` must have ended by the time of the backup `new`.
+pub(crate) fn is_long_before(name: &str, new: &str) -> bool {
+    let times = time_of(name).zip(time_of(new));
+    let age = times.and_then(|(old, new)| new.duration_since(old).ok());
+    age.is_some_and(|age| age > ABANDONED_AFTER)
+}
+
+fn time_of(name: &str) -> Option<SystemTime> {
+    let (day, time) = name.split_once('T')?;
+    humantime::parse_rfc3339(&format!("{day}T{}", time.replace('-', ":"))).ok()
 }
 
 /// Deletes the oldest backups of the same cluster until `keep` are left, and abandoned partial ones.
@@ -119,6 +135,9 @@ mod tests {
         std::fs::create_dir(&first).expect("create");
         let second = next(directory.path(), time);
         assert_eq!(second.file_name().expect("a name"), "2026-12-20T03-00-01Z");
+        std::fs::rename(&first, &second).expect("rename");
+        let third = next(directory.path(), time);
+        assert_eq!(third.file_name().expect("a name"), "2026-12-20T03-00-02Z");
         for other in [
             "latest",
             "2026-12-20",

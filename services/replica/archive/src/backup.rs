@@ -26,6 +26,8 @@ impl Backup {
     /// The names of its files, besides the directory [`files::DIRECTORY`]. With the last one it is
     /// complete.
     pub const FILES: [&str; 3] = [STATE, SUMS, MANIFEST];
+    /// The name of the file with its [`Manifest`].
+    pub const MANIFEST: &str = MANIFEST;
 
     /// Reads the manifest and verifies it. The state itself is verified by [`Backup::check`].
     ///
@@ -84,7 +86,7 @@ impl Backup {
         content::check(&self.directory.join(STATE), &self.directory)
     }
 
-    /// Counts the accounts, sessions and invitations that a restore would bring back.
+    /// Counts the accounts, sessions, invitations and integrations that a restore would bring back.
     ///
     /// # Errors
     /// [`Error::State`] when the state cannot be read.

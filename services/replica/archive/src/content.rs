@@ -17,7 +17,7 @@ use crate::Error;
 use crate::durable::io;
 
 /// In the directory of the files: the ids of those without content, one per line.
-pub(crate) const MISSING: &str = "missing.txt";
+pub const MISSING: &str = "missing.txt";
 /// Chunks that are listed at once.
 pub(crate) const PAGE: u32 = 1000;
 

@@ -95,8 +95,11 @@ impl Manifest {
         Ok(bytes)
     }
 
-    /// Decodes the file, or returns the reason why it cannot be used.
-    pub(crate) fn from_json(bytes: &[u8]) -> Result<Self, String> {
+    /// Decodes the file.
+    ///
+    /// # Errors
+    /// The reason why it cannot be used.
+    pub fn from_json(bytes: &[u8]) -> Result<Self, String> {
         let json: serde_json::Value =
             serde_json::from_slice(bytes).map_err(|error| error.to_string())?;
         let format = json.get("format").and_then(serde_json::Value::as_u64);

@@ -1,5 +1,7 @@
 //! Backups under load, and new clusters made from a backup or from a surviving replica.
 
+mod series;
+
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};

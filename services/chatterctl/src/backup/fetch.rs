@@ -1,0 +1,102 @@
+//! `chatterbox backup fetch`: brings a copy back from S3-compatible storage, and verifies it.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use anyhow::{Context, bail};
+use archive::{
+    Backup, CONTENT_DIRECTORY, Chunk, Content, MISSING_LIST, PartialCopy, PartialFiles, chunk_name,
+};
+use bucket::Bucket;
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+
+use super::copies::PARALLEL;
+use crate::output::{Output, bytes};
+
+/// Downloads of a chunk, after which its damage is taken to be in the bucket and not on the way.
+const DOWNLOADS_MAX: usize = 3;
+
+pub(super) async fn run(url: &str, target: &Path, output: &mut Output) -> anyhow::Result<()> {
+    let fetched = fetch_all(&Bucket::open(url)?, target).await;
+    let (backup, lost) = fetched.with_context(|| format!("fetch {url}"))?;
+    let (target, length) = (target.display(), backup.manifest().snapshot.length);
+    // The backup is kept, because it may be all that is left of the chat.
+    if let Some(first) = lost.first() {
+        bail!(
+            "the content of {} files is missing or damaged in {url}, the first of them files/{first}: \
+             {target} can be restored without them, or fetch another copy",
+            lost.len()
+        );
+    }
+    output.line(&format!("{target}: {}; verified", bytes(length)))?;
+    Ok(())
+}
+
+/// Also returns the ids of the files whose content the backup had and the bucket has lost.
+async fn fetch_all(bucket: &Bucket, target: &Path) -> anyhow::Result<(Backup, BTreeSet<u64>)> {
+    let copy = PartialCopy::begin(target)?;
+    // The manifest comes first: without it the copy is incomplete, and the rest is of no use.
+    for name in Backup::FILES.into_iter().rev() {
+        let file = copy.create_file(name)?;
+        let fetched = bucket.get_file(name, &file).await;
+        fetched.with_context(|| format!("download {name}"))?;
+        file.sync_all()?;
+    }
+    let mut partial = copy.finish_state()?;
+    let mut lost = fetch_content(bucket, &mut partial).await?;
+    let list = format!("{CONTENT_DIRECTORY}/{MISSING_LIST}");
+    let list = bucket.find(&list).await?.unwrap_or_default();
+    for line in String::from_utf8_lossy(&list).lines() {
+        if let Ok(file) = line.parse::<u64>() {
+            lost.remove(&file);
+        }
+    }
+    let backup = tokio::task::spawn_blocking(move || partial.publish()).await??;
+    Ok((backup, lost))
+}
+
+/// Returns the ids of the files that lack content.
+async fn fetch_content(
+    bucket: &Bucket,
+    partial: &mut PartialFiles,
+) -> anyhow::Result<BTreeSet<u64>> {
+    let store = partial.store();
+    let store = &*store;
+    let (mut after, mut lacking) = (None, BTreeSet::new());
+    loop {
+        let chunks = partial.chunks(after)?;
+        let Some(last) = chunks.last().copied() else {
+            return Ok(lacking);
+        };
+        after = Some(last);
+        let fetched = stream::iter(chunks).map(|chunk| async move {
+            let Some(content) = fetch_chunk(bucket, chunk).await? else {
+                return anyhow::Ok(Some(chunk.file));
+            };
+            store.put(chunk.file, &content)?;
+            Ok(None)
+        });
+        let missing: Vec<_> = fetched.buffer_unordered(PARALLEL).try_collect().await?;
+        for file in missing.into_iter().flatten() {
+            lacking.insert(file.0);
+            partial.note_missing([file]);
+        }
+    }
+}
+
+/// `None`: it is missing or damaged in the bucket.
+async fn fetch_chunk(bucket: &Bucket, chunk: Chunk) -> anyhow::Result<Option<Content>> {
+    let name = format!(
+        "{CONTENT_DIRECTORY}/{}",
+        chunk_name(chunk.file, &chunk.hash)
+    );
+    for _ in 0..DOWNLOADS_MAX {
+        let Some(data) = bucket.find(&name).await? else {
+            break;
+        };
+        if let Ok(content) = Content::verify(chunk.hash, data) {
+            return Ok(Some(content));
+        }
+    }
+    Ok(None)
+}

@@ -1,0 +1,241 @@
+//! Regular backups with their copies in a bucket, while disks, replicas and the storage fail.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use scenarios::client::GENERAL;
+use scenarios::process::binary;
+use scenarios::{Client, Cluster};
+use testkit::s3::{FakeS3, Fault};
+use uuid::Uuid;
+
+const TIMEOUT: Duration = Duration::from_secs(40);
+const CONTENT: &[u8] = b"the plan";
+
+/// A cluster with one file, a directory for its backups, and a bucket.
+struct Series {
+    cluster: Cluster,
+    s3: FakeS3,
+    directory: tempfile::TempDir,
+    file: String,
+}
+
+impl Series {
+    async fn start() -> Result<Self> {
+        let cluster = Cluster::start(3).await?;
+        let mut alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
+        alice.connect().await?;
+        let file = alice.send_file(GENERAL, "plan.txt", CONTENT).await?;
+        Ok(Self {
+            cluster,
+            s3: FakeS3::start()?,
+            directory: tempfile::tempdir()?,
+            file,
+        })
+    }
+
+    /// Runs a command in the directory. It has no variable of this process, so it knows no storage but
+    /// the test's. Returns its output, and whether it succeeded.
+    async fn run(&self, args: &[&str], copy_to: &str) -> Result<(String, bool)> {
+        let output = tokio::process::Command::new(binary("chatterctl")?)
+            .args(args)
+            .current_dir(self.directory.path())
+            .env_clear()
+            .env("AWS_ENDPOINT_URL", self.s3.url())
+            .env("AWS_ACCESS_KEY_ID", "id")
+            .env("AWS_SECRET_ACCESS_KEY", "secret")
+            .env("CHATTERBOX_COPY_TO", copy_to)
+            .output()
+            .await?;
+        let succeeded = output.status.success();
+        let text = [output.stdout, output.stderr].concat();
+        Ok((String::from_utf8_lossy(&text).into_owned(), succeeded))
+    }
+
+    async fn back_up(&self, options: &[&str], copy_to: &str) -> Result<(String, bool)> {
+        let membership = self.cluster.membership_url.as_str();
+        let command = ["backup", "--into", "series", "--membership", membership];
+        self.run(&[&command[..], options].concat(), copy_to).await
+    }
+
+    /// The names of the backups on the disk, the oldest first.
+    fn names(&self) -> Result<Vec<String>> {
+        let mut names = Vec::new();
+        for entry in std::fs::read_dir(self.directory.path().join("series"))? {
+            names.push(entry?.file_name().to_string_lossy().into_owned());
+        }
+        names.sort();
+        Ok(names)
+    }
+
+    fn newest(&self) -> Result<String> {
+        self.names()?.pop().context("no backup")
+    }
+
+    /// The chunk of the file in a backup or in the data of a replica, once it is whole.
+    fn chunk_in(&self, directory: &Path) -> Option<PathBuf> {
+        let entries = std::fs::read_dir(directory.join("files").join(&self.file)).ok()?;
+        let whole = entries
+            .flatten()
+            .find(|entry| entry.file_name().len() == 64);
+        whole.map(|entry| entry.path())
+    }
+
+    fn newest_chunk(&self) -> Result<PathBuf> {
+        let backup = self.directory.path().join("series").join(self.newest()?);
+        self.chunk_in(&backup).context("the backup lacks the file")
+    }
+
+    fn has_copy(&self, name: &str) -> bool {
+        self.s3
+            .object(&format!("chat/{name}/backup.json"))
+            .is_some()
+    }
+
+    fn has_objects(&self, name: &str) -> bool {
+        self.s3.keys().iter().any(|key| key.contains(name))
+    }
+}
+
+/// `--keep` counts only complete copies of its own cluster, and a failed copy does not fill the disk.
+#[tokio::test(flavor = "multi_thread")]
+async fn keeps_good_copies_beside_failed_and_foreign_ones() -> Result<()> {
+    let series = Series::start().await?;
+    let (s3, url, keep) = (&series.s3, "s3://bucket/chat", ["--keep", "2"]);
+    let (output, made) = series.back_up(&keep, url).await?;
+    ensure!(made, "{output}");
+    let first = series.newest()?;
+
+    let manifest = s3.object(&format!("chat/{first}/backup.json"));
+    let mut manifest: serde_json::Value = serde_json::from_slice(&manifest.context("a copy")?)?;
+    let own = manifest["cluster_id"].as_str().context("an id")?.to_owned();
+    let other = Uuid::now_v7().to_string();
+    manifest["cluster_id"] = other.as_str().into();
+    let (foreign, foreign_failed) = ("2020-01-01T03-00-00Z", "2020-01-02T03-00-00Z");
+    let abandoned = "2020-01-03T03-00-00Z";
+    for (name, object, content) in [
+        (foreign, "backup.json", manifest.to_string()),
+        (foreign_failed, "cluster-id.txt", other),
+        (abandoned, "cluster-id.txt", own),
+        (abandoned, "files/1/chunk", "content".to_owned()),
+    ] {
+        s3.set_object(&format!("chat/{name}/{object}"), Some(content.into_bytes()));
+    }
+
+    s3.fail_once("PUT", "state.db", Fault::Refuse(403, "AccessDenied"));
+    let (output, made) = series.back_up(&keep, url).await?;
+    ensure!(!made && output.contains("AccessDenied"), "{output}");
+    let failed = series.newest()?;
+    let (output, made) = series.back_up(&keep, url).await?;
+    ensure!(made, "{output}");
+    let third = series.newest()?;
+    ensure!(
+        series.has_copy(&first) && series.has_copy(&third),
+        "{output}"
+    );
+    ensure!(!series.has_objects(abandoned), "{output}");
+    ensure!(
+        series.has_objects(&failed),
+        "a recent copy may still be running"
+    );
+
+    s3.fail_once("PUT", "state.db", Fault::Refuse(403, "AccessDenied"));
+    let (output, made) = series.back_up(&keep, url).await?;
+    ensure!(!made && series.has_copy(&first), "{output}");
+    ensure!(series.names()?.len() == 2, "the disk fills up: {output}");
+
+    let (output, made) = series.back_up(&keep, url).await?;
+    ensure!(made && !series.has_objects(&first), "{output}");
+    ensure!(
+        series.has_copy(&third) && series.has_copy(foreign),
+        "{output}"
+    );
+    ensure!(series.has_objects(foreign_failed), "{output}");
+
+    let membership = series.cluster.membership_url.as_str();
+    let namesake = ["backup", foreign, "--membership", membership];
+    let (output, made) = series.run(&namesake, url).await?;
+    ensure!(!made && output.contains("a folder of its own"), "{output}");
+    fetches_through_failures(&series, &third).await
+}
+
+/// A download that breaks off or arrives damaged is repeated. A chunk that the bucket has lost is reported.
+async fn fetches_through_failures(series: &Series, name: &str) -> Result<()> {
+    let (s3, url) = (&series.s3, format!("s3://bucket/chat/{name}"));
+    let folder = format!("{name}/files/{}/", series.file);
+    s3.fail_once("GET", "state.db", Fault::BreakOff);
+    s3.fail_once("GET", &folder, Fault::Garble);
+    let (output, fetched) = series.run(&["backup", "fetch", &url, "whole"], "").await?;
+    ensure!(fetched && s3.pending_faults() == 0, "{output}");
+    let chunk = series.chunk_in(&series.directory.path().join("whole"));
+    ensure!(std::fs::read(chunk.context("a chunk")?)? == CONTENT);
+
+    let key = s3.keys().into_iter().find(|key| key.contains(&folder));
+    s3.set_object(&key.context("a chunk")?, None);
+    let (output, fetched) = series.run(&["backup", "fetch", &url, "rest"], "").await?;
+    let report = format!("the first of them files/{}", series.file);
+    ensure!(!fetched && output.contains(&report), "{output}");
+    ensure!(series.directory.path().join("rest/state.db").exists());
+    Ok(())
+}
+
+/// A command such as `chatterbox backup … | head -1` must not report success without a backup.
+async fn finishes_without_a_reader(series: &Series) -> Result<()> {
+    let (reader, writer) = std::io::pipe()?;
+    drop(reader);
+    let membership = series.cluster.membership_url.as_str();
+    let status = tokio::process::Command::new(binary("chatterctl")?)
+        .args(["backup", "unread", "--membership", membership])
+        .current_dir(series.directory.path())
+        .env_clear()
+        .stdout(writer)
+        .status()
+        .await?;
+    ensure!(status.success() && series.directory.path().join("unread").exists());
+    Ok(())
+}
+
+/// A backup takes a chunk from wherever it is whole, and does not take a silent voter for one that lacks
+/// it.
+#[tokio::test(flavor = "multi_thread")]
+async fn fetches_damaged_chunks_again_and_waits_for_silent_voters() -> Result<()> {
+    let mut series = Series::start().await?;
+    let (output, made) = series.back_up(&[], "").await?;
+    ensure!(made, "{output}");
+    std::fs::write(series.newest_chunk()?, "the plot")?;
+    let (output, made) = series.back_up(&[], "").await?;
+    ensure!(made && output.contains("1 files are damaged"), "{output}");
+    ensure!(std::fs::read(series.newest_chunk()?)? == CONTENT);
+
+    finishes_without_a_reader(&series).await?;
+
+    let deadline = tokio::time::Instant::now() + TIMEOUT;
+    let chunks: Vec<PathBuf> = loop {
+        let replicas = series.cluster.replicas.iter();
+        let chunks: Option<Vec<PathBuf>> = replicas.map(|one| series.chunk_in(&one.data)).collect();
+        if let Some(chunks) = chunks {
+            break chunks;
+        }
+        ensure!(
+            tokio::time::Instant::now() < deadline,
+            "a replica lacks the file"
+        );
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    };
+    let leader = series.cluster.leader(TIMEOUT).await?;
+    let silent = (leader + 1) % 3;
+    series.cluster.replicas[silent].process.kill();
+    for index in series.cluster.others(silent) {
+        std::fs::remove_file(&chunks[index])?;
+    }
+    std::fs::remove_file(series.newest_chunk()?)?;
+    let before = series.names()?;
+    let (output, made) = series.back_up(&["--keep", "1"], "").await?;
+    ensure!(!made && output.contains("may have it"), "{output}");
+    ensure!(series.names()? == before, "{output}");
+    let (output, made) = series.back_up(&["--allow-missing-files"], "").await?;
+    ensure!(made && output.contains("1 files are left out"), "{output}");
+    ensure!(!output.contains("deleted"), "{output}");
+    Ok(())
+}
