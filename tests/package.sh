@@ -68,9 +68,9 @@ start_s3() {
 
 # copy_to_bucket PROGRAM DATA: copies backups to a bucket, and fetches the one that is left.
 copy_to_bucket() {
-    for _ in 1 2; do
-        "$1" backup --data "$2" --into "$work/copied" --keep 1 --copy-to s3://backups/team/chat
-    done
+    "$1" backup --data "$2" --into "$work/copied" --keep 1 --copy-to s3://backups/team/chat
+    # As the unit of the package names the bucket.
+    CHATTERBOX_COPY_TO=s3://backups/team/chat "$1" backup --data "$2" --into "$work/copied" --keep 1
     name=$(ls "$work/copied")
     "$1" backup fetch "s3://backups/team/chat/$name" "$work/fetched/"
     [ -z "$(find "$work/fetched" -perm /077)" ] || fail "others can read the fetched backup"
@@ -173,10 +173,35 @@ test_cargo() {
     rm -rf "${CARGO_HOME:-$HOME/.cargo}"/git/*/chatterbox-package-test-*
 }
 
+# is_private FILE: only root and the service can read it.
+is_private() {
+    [ "$(stat -c '%U:%G %a' "$1")" = 'root:chatterbox 640' ] || fail "others can read $1"
+}
+
+# units_started_by COMMAND…: prints what the scripts of the package ask systemd to start. The view of the
+# machine has no systemd, so two scripts stand in for it.
+units_started_by() {
+    mkdir -p "$work/systemd" /run/systemd/system
+    cat >"$work/systemd/systemctl" <<'SCRIPT'
+#!/bin/sh
+case $2 in
+    is-enabled) test -L "/etc/systemd/system/multi-user.target.wants/$3" ;;
+    is-active) exit 3 ;;
+esac
+SCRIPT
+    printf '#!/bin/sh\necho "$*" >>"%s"\n' "$work/systemd/calls" >"$work/systemd/deb-systemd-invoke"
+    chmod 755 "$work/systemd/systemctl" "$work/systemd/deb-systemd-invoke"
+    : >"$work/systemd/calls"
+    PATH="$work/systemd:$PATH" "$@" >&2
+    rmdir /run/systemd/system
+    cat "$work/systemd/calls"
+}
+
 # Runs in the view of the machine: installs, upgrades and removes the .deb like an administrator.
 test_machine() {
     dpkg --install "$work"/1.0/*.deb
     [ "$(stat -c '%U %a' /var/lib/chatterbox)" = 'chatterbox 700' ] || fail "/var/lib/chatterbox is readable"
+    is_private /etc/default/chatterbox
     # There is no systemd here, so this does what the unit does.
     ctl() {
         runuser -u chatterbox -- env CHATTERBOX_DATA=/var/lib/chatterbox XDG_STATE_HOME=/tmp \
@@ -190,13 +215,19 @@ test_machine() {
     ctl up --port "$PORT"
     has "$(chat chatterbox Ana 'from the package')" 'Ana: from the package'
     ctl backup --into /var/backups/chatterbox --keep 14
-    dpkg --install "$work"/1.1/*.deb
+    # As an earlier release has left it.
+    chmod 644 /etc/default/chatterbox
+    started=$(units_started_by dpkg --install "$work"/1.1/*.deb)
+    [ -z "$started" ] || fail "an upgrade starts stopped units: $started"
+    is_private /etc/default/chatterbox
     ctl down
     ctl up
     has "$(chat chatterctl Ben 'after the upgrade')" 'Ana: from the package' 'Ben: after the upgrade'
     ctl down
     dpkg --remove chatterbox
     ! have chatterbox || fail "the program is still there"
+    started=$(units_started_by dpkg --install "$work"/1.1/*.deb)
+    [ "$started" = 'start chatterbox.service' ] || fail "an installation after a removal starts: $started"
     dpkg --purge chatterbox
     [ -e /var/lib/chatterbox/r1/log.db ] || fail "the messages are gone"
     dpkg --install "$work"/1.1/*.deb

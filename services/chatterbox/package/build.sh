@@ -91,7 +91,8 @@ debian() {
     # The other names are too general for /usr/bin.
     ln -s chatterbox "$root/usr/bin/chatterctl"
     cp "$here"/systemd/* "$root/lib/systemd/system/"
-    cp "$here/debian/default" "$root/etc/default/chatterbox"
+    # It is the place for secrets. postinst lets the group of the service read it.
+    install -m 600 "$here/debian/default" "$root/etc/default/chatterbox"
     documents "$root/usr/share/doc/chatterbox"
     cp LICENSE "$root/usr/share/doc/chatterbox/copyright"
     # The newest glibc whose symbols the program uses.
@@ -114,7 +115,7 @@ Description: team chat that survives dying machines
  http://localhost:1050. It also has units for the nodes of a larger cluster.
 TEXT
     printf '/etc/default/chatterbox\n' >"$root/DEBIAN/conffiles"
-    for script in postinst prerm postrm; do
+    for script in preinst postinst prerm postrm; do
         install -m 755 "$here/debian/$script" "$root/DEBIAN/$script"
     done
     dpkg-deb --root-owner-group --build "$root" "$out/chatterbox_${VERSION}_$architecture.deb" \
