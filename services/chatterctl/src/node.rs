@@ -167,7 +167,7 @@ async fn transfer(args: TransferArgs, output: &mut Output) -> anyhow::Result<()>
 }
 
 /// Connects to the leader, which must have a quorum.
-async fn leader(cluster: &ClusterArgs) -> anyhow::Result<AdminClient<Channel>> {
+pub(crate) async fn leader(cluster: &ClusterArgs) -> anyhow::Result<AdminClient<Channel>> {
     let services = Services::of(cluster)?;
     let view = collect(&services).await;
     let name = view.leader.clone().with_context(|| {

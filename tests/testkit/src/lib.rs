@@ -1,9 +1,11 @@
-//! What the tests of every crate share: ports that no other test takes, a disk that fills up, and
-//! the report of a test that cannot run on this machine.
+//! What the tests of every crate share: ports that no other test takes, a disk that fills up, servers
+//! that fail on request, and the report of a test that cannot run on this machine.
 
+pub mod http;
 mod not_run;
 pub mod ports;
 mod preload;
+pub mod s3;
 mod small_disk;
 
 pub use not_run::not_run;

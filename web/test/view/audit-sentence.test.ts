@@ -25,6 +25,7 @@ test("writes what an admin did to whom", () => {
   for (const [sentence, action, about] of [
     ["Ann made Ben an admin", "role_changed", { user: ben, role: "admin" }],
     ["Ann is now a member", "role_changed", { user: ann, role: "member" }],
+    ["An operator reset the password of Ann", "password_reset", { author: { id: 0, name: "" }, user: ann }],
     ["Ann deactivated Ben", "deactivated", { user: ben }],
     ["Ann deactivated their own account", "deactivated", { user: ann }],
     ["Ann created an invitation", "invitation_created", { role: "member" }],

@@ -298,6 +298,11 @@ impl Context<'_> {
         body: command::Body,
     ) -> Result<Answer, CommandError> {
         self.permission = permissions::permission_for(&body, self.rules);
+        if let command::Body::ResetPassword(command) = &body
+            && self.is_operator(author)
+        {
+            return self.reset_owner_password(command);
+        }
         self.require_account(author)?;
         match body {
             command::Body::CreateAccount(command) => self.create_account(author, &command),

@@ -37,6 +37,8 @@ pub(crate) const ACCESS: Table = &[
     ("chatterbox.v1.Admin/ReadLog", &[Operator]),
     ("chatterbox.v1.Admin/Backup", &[Operator]),
     ("chatterbox.v1.Admin/HashState", &[Operator]),
+    // For a team whose owners cannot sign in.
+    ("chatterbox.v1.Admin/ResetOwnerPassword", &[Operator]),
     // Only with the setting `demo`.
     ("chatterbox.v1.Demo/", &[Gateway]),
     // Only in builds for tests.

@@ -2,6 +2,7 @@
 
 mod backup;
 pub(super) mod changes;
+mod owner_password;
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -156,6 +157,15 @@ impl admin_server::Admin for Admin {
         let member = self.0.member()?;
         let slot = Slot(request.into_inner().slot);
         Ok(Response::new(backup::hash(&member, slot).await?))
+    }
+
+    async fn reset_owner_password(
+        &self,
+        request: Request<pb::ResetOwnerPasswordRequest>,
+    ) -> Result<Response<pb::ResetOwnerPasswordResponse>, Status> {
+        let member = self.0.member()?;
+        let reset = owner_password::reset(&member, request.into_inner()).await?;
+        Ok(Response::new(reset))
     }
 }
 

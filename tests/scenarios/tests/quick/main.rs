@@ -4,6 +4,7 @@ mod backup;
 mod classic;
 mod failover;
 mod files;
+mod owner_password;
 mod product;
 mod promises;
 mod restart;

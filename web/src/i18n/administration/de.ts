@@ -105,6 +105,7 @@ export const de: AdministrationWords = {
   },
   audit: {
     sentences,
+    operator: "Der Betreiber",
     actions: {
       signed_in: "Anmeldungen",
       signed_up: "Neue Konten",

@@ -132,6 +132,7 @@ export const en = {
   },
   audit: {
     sentences,
+    operator: "An operator",
     actions,
     everything: "All changes",
     kind: "Changes",

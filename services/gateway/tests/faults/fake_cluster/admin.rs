@@ -109,6 +109,13 @@ impl Admin for FakeReplica {
         Err(Status::unimplemented("gateways do not call this"))
     }
 
+    async fn reset_owner_password(
+        &self,
+        _: Request<ResetOwnerPasswordRequest>,
+    ) -> Result<Response<ResetOwnerPasswordResponse>, Status> {
+        Err(Status::unimplemented("gateways do not call this"))
+    }
+
     async fn hash_state(
         &self,
         _: Request<HashStateRequest>,

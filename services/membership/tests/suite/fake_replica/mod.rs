@@ -140,6 +140,13 @@ impl Admin for FakeAdmin {
         Err(Status::unimplemented("not part of the fake"))
     }
 
+    async fn reset_owner_password(
+        &self,
+        _: Request<v1::ResetOwnerPasswordRequest>,
+    ) -> Result<Response<v1::ResetOwnerPasswordResponse>, Status> {
+        Err(Status::unimplemented("not part of the fake"))
+    }
+
     async fn hash_state(
         &self,
         _: Request<v1::HashStateRequest>,

@@ -1,6 +1,7 @@
 //! The sign-up, and what other commands need to know about an account.
 
 pub(crate) mod invitations;
+pub(crate) mod owner_password;
 pub(crate) mod profiles;
 pub(crate) mod sessions;
 pub(crate) mod settings;

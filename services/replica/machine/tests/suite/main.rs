@@ -29,6 +29,7 @@ mod commands {
     mod names;
     mod nodes;
     mod notifications;
+    mod owner_password;
     mod permissions;
     mod producers;
     mod read_markers;

@@ -4,11 +4,12 @@ import type { AuditEntry } from "../../../generated/frames.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 
 export function sentenceOf({ author, action, user, room_name, role }: AuditEntry): string {
-  const { sentences } = administration.value.audit;
+  const { sentences, operator } = administration.value.audit;
   // The gateway may be newer than this page.
   const write = sentences[action] ?? sentences.other;
   return write({
-    author: isolated(author.name),
+    // An operator has no account.
+    author: author.id === 0 ? operator : isolated(author.name),
     user: isolated(user?.name ?? ""),
     room: room_name === undefined || room_name === "" ? room_name : isolated(room_name),
     role,
