@@ -176,7 +176,7 @@ async fn transfer(args: TransferArgs, output: &mut Output) -> anyhow::Result<()>
 }
 
 /// Connects to the leader, which must have a quorum.
-async fn leader(cluster: &ClusterArgs) -> anyhow::Result<AdminClient<Channel>> {
+pub(crate) async fn leader(cluster: &ClusterArgs) -> anyhow::Result<AdminClient<Channel>> {
     let services = Services::of(cluster)?;
     leader_of(&collect(&services).await).await
 }

@@ -5,6 +5,7 @@ mod bugs;
 mod classic;
 mod failover;
 mod files;
+mod owner_password;
 mod product;
 mod promises;
 mod restart;
