@@ -1,0 +1,109 @@
+//! What the lives have reached. A generator that misses a goal finds no bug behind it.
+
+use std::collections::BTreeSet;
+
+use machine::limits::CID_BYTES;
+use proto::v1::command::Body;
+use proto::v1::outcome::Result as Answer;
+use proto::v1::{Command, Outcome};
+
+use crate::kind::Kind;
+use crate::oracle::queries::QUERIES_WITH_MARKS;
+use crate::oracle::{accepted, is_out_of_order};
+use crate::origin::{Origin, VERSIONS};
+use crate::step::Step;
+use crate::team::{Standing, Team};
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Goal {
+    Accepted(Kind),
+    /// For its author or its content, not for its cid or its order.
+    Refused(Kind),
+    Author(Standing),
+    Target(Standing),
+    TargetIsAuthor,
+    Retry,
+    OutOfOrder,
+    /// A gateway has sent the due reminder of an account with this standing.
+    Reminded(Standing),
+    Origin(Origin),
+    Version(u32),
+    Step(&'static str),
+    /// This query has shown a mark to a reader who may see it.
+    Shown(&'static str),
+}
+
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
+pub struct Coverage {
+    pub commands: u64,
+    reached: BTreeSet<Goal>,
+}
+
+impl Coverage {
+    pub fn add(&mut self, other: &Self) {
+        self.commands += other.commands;
+        self.reached.extend(&other.reached);
+    }
+
+    /// The goals that were not reached.
+    #[must_use]
+    pub fn missed(&self) -> Vec<String> {
+        let mut goals = vec![Goal::TargetIsAuthor, Goal::Retry, Goal::OutOfOrder];
+        goals.extend(Kind::ALL.iter().copied().map(Goal::Accepted));
+        goals.extend(Kind::ALL.iter().copied().map(Goal::Refused));
+        goals.extend(Standing::ALL.map(Goal::Author));
+        goals.extend(Standing::ALL.map(Goal::Target));
+        goals.extend([Standing::Member, Standing::Service].map(Goal::Reminded));
+        goals.extend(Origin::ALL.map(Goal::Origin));
+        goals.extend(VERSIONS.map(Goal::Version));
+        goals.extend(Step::NAMES.map(Goal::Step));
+        goals.extend(QUERIES_WITH_MARKS.map(Goal::Shown));
+        goals.retain(|goal| !self.reached.contains(goal));
+        goals.iter().map(|goal| format!("{goal:?}")).collect()
+    }
+
+    pub(crate) fn reach(&mut self, goal: Goal) {
+        self.reached.insert(goal);
+    }
+
+    /// `team`: as it was before the command.
+    pub(crate) fn count(&mut self, team: &Team, command: &Command, outcome: &Outcome, now_ms: u64) {
+        self.commands += 1;
+        match &command.body {
+            _ if outcome.duplicate => self.reach(Goal::Retry),
+            _ if is_out_of_order(outcome) => self.reach(Goal::OutOfOrder),
+            Some(body) if command.cid.len() == CID_BYTES => {
+                self.count_accounts(team, command.author, body);
+                if let Some(Answer::Refusal(_)) = &outcome.result {
+                    self.reach(Goal::Refused(Kind::of(body)));
+                } else {
+                    self.reach(Goal::Accepted(Kind::of(body)));
+                }
+            }
+            _ => {}
+        }
+        if let (Some(Body::SendReminder(send)), Some(_)) = (&command.body, accepted(outcome))
+            && let Some((user, at_ms)) = team.reminders.get(&send.reminder)
+            && *at_ms <= now_ms
+        {
+            self.reach(Goal::Reminded(team.standing(*user)));
+        }
+    }
+
+    fn count_accounts(&mut self, team: &Team, author: u64, body: &Body) {
+        self.reach(Goal::Author(team.standing(author)));
+        let target = match body {
+            Body::SetRole(command) => command.user,
+            Body::SetActive(command) => command.user,
+            Body::ResetPassword(command) => command.user,
+            Body::AddMember(command) => command.user,
+            Body::RemoveMember(command) => command.user,
+            Body::DeleteHook(command) => command.hook,
+            _ => return,
+        };
+        self.reach(Goal::Target(team.standing(target)));
+        if target == author {
+            self.reach(Goal::TargetIsAuthor);
+        }
+    }
+}

@@ -1,0 +1,641 @@
+//! Draws the author and the fields of each kind of command.
+
+use machine::{UserId, limits};
+use proto::v1::command::Body;
+use proto::v1::{self, Role, notice};
+
+use crate::generator::COMMON_WORD;
+use crate::generator::draw::Draw;
+use crate::kind::Kind;
+use crate::team::{Account, File, GATEWAY, Message, Purpose};
+
+/// A [`Body`] whose other fields have their defaults.
+macro_rules! body {
+    ($name:ident { $($field:ident $(: $value:expr)?),+ $(,)? }) => {
+        Body::$name(v1::$name { $($field $(: $value)?,)+ ..Default::default() })
+    };
+}
+
+const fn anyone(_: &Account) -> bool {
+    true
+}
+
+fn is_person(account: &Account) -> bool {
+    account.purpose == Purpose::Person
+}
+
+fn is_webhook(account: &Account) -> bool {
+    account.purpose == Purpose::Webhook
+}
+
+impl Draw<'_> {
+    /// The author and the body of a command.
+    pub(super) fn body(&mut self, kind: Kind) -> (u64, Body) {
+        let team = self.team;
+        match kind {
+            // Accounts.
+            Kind::CreateAccount => {
+                let invitation = self.one_of(&team.invitations).filter(|_| self.chance(600));
+                let invitation = invitation
+                    .map(|(_, hash, _)| hash.clone())
+                    .unwrap_or_default();
+                let password = if self.chance(800) {
+                    self.password()
+                } else {
+                    String::new()
+                };
+                let (name, token_hash, device) = (self.person_name(), self.hash(), self.device());
+                let body = body!(CreateAccount {
+                    name,
+                    token_hash,
+                    password,
+                    invitation,
+                    device
+                });
+                (self.or_anybody(GATEWAY), body)
+            }
+            Kind::CreateSession => {
+                let author = self.account(|account| account.password_slot > 0);
+                let password_slot = self.password_slot(author);
+                let (token_hash, device) = (self.hash(), self.device());
+                (
+                    author,
+                    body!(CreateSession {
+                        token_hash,
+                        password_slot,
+                        device
+                    }),
+                )
+            }
+            Kind::RevokeSession => {
+                let (user, token_hash) = self.secret();
+                (self.or_anybody(user), body!(RevokeSession { token_hash }))
+            }
+            Kind::SetPassword => {
+                let (user, kept_token_hash) = self.secret();
+                let author = self.or_anybody(user);
+                let (password, password_slot) = (self.password(), self.password_slot(author));
+                (
+                    author,
+                    body!(SetPassword {
+                        password,
+                        password_slot,
+                        kept_token_hash
+                    }),
+                )
+            }
+            Kind::ResetPassword => {
+                let author = self.account(Account::is_admin);
+                let (user, password) = (self.target(author), self.password());
+                (author, body!(ResetPassword { user, password }))
+            }
+            Kind::ChangeProfile => {
+                let name = if self.chance(600) {
+                    self.person_name()
+                } else {
+                    String::new()
+                };
+                let colour = self.chance(500).then(|| self.near_u32(12));
+                let status = self.chance(500).then(|| v1::Status {
+                    emoji: self.emoji(),
+                    text: self.word(&["", "away", "away", "a\nb"]),
+                    until_ms: self.time(),
+                    ..Default::default()
+                });
+                (
+                    self.account(anyone),
+                    body!(ChangeProfile {
+                        name,
+                        colour,
+                        status
+                    }),
+                )
+            }
+            Kind::SetActive => {
+                let active = self.chance(400);
+                let mut inactive: Vec<u64> = team.accounts.keys().copied().collect();
+                inactive.retain(|user| active && !team.is_active(*user));
+                let author = self.account(Account::is_admin);
+                let user = self
+                    .random
+                    .pick_any(&inactive)
+                    .unwrap_or_else(|| self.target(author));
+                let author = if self.chance(100) { user } else { author };
+                (author, body!(SetActive { user, active }))
+            }
+            Kind::SetRole => {
+                let author = self.account(Account::is_admin);
+                let (user, role) = (self.target(author), self.variant(&[1, 2, 2, 3, 3, 4, 5, 6]));
+                (author, body!(SetRole { user, role }))
+            }
+            Kind::SetSignUpMode => {
+                let mode = self.variant(&[0, 1, 1, 1, 2, 3]);
+                let name = self
+                    .chance(500)
+                    .then(|| self.word(&["", " Team ", "a\u{202e}"]));
+                (
+                    self.account(Account::is_owner),
+                    body!(SetSignUpMode { mode, team: name }),
+                )
+            }
+            Kind::CreateInvitation => {
+                let (author, room) = self.seat(Account::is_admin);
+                let room = if self.chance(700) { room } else { 0 };
+                let role = self.variant(&[Role::Guest as i32, Role::Member as i32]);
+                let (secret_hash, uses) = (self.hash(), self.near_u32(2));
+                (
+                    author,
+                    body!(CreateInvitation {
+                        secret_hash,
+                        uses,
+                        role,
+                        room
+                    }),
+                )
+            }
+            Kind::RevokeInvitation => {
+                let ids: Vec<u64> = team.invitations.iter().map(|(id, _, _)| *id).collect();
+                let invitation = self.id(&ids);
+                (
+                    self.account(Account::is_admin),
+                    body!(RevokeInvitation { invitation }),
+                )
+            }
+            Kind::OpenSenderSession => (
+                self.account(anyone),
+                Body::OpenSenderSession(v1::OpenSenderSession::default()),
+            ),
+            Kind::CloseSenderSession => {
+                let ids: Vec<u64> = team.producers.keys().copied().collect();
+                let session = self.id(&ids);
+                let owner = team.producers.get(&session).map(|(user, _)| *user);
+                (
+                    self.owner_or_any(owner),
+                    body!(CloseSenderSession { session }),
+                )
+            }
+
+            // Rooms.
+            Kind::CreateRoom => {
+                let (name, private) = (self.room_name(), self.chance(600));
+                (
+                    self.account(Account::is_insider),
+                    body!(CreateRoom { name, private }),
+                )
+            }
+            Kind::OpenDirectRoom => {
+                let author = self.account(anyone);
+                let count = self.random.pick(&[0, 1, 1, 1, 1, 2, 7, 9]);
+                let people: Vec<u64> = (0..count).map(|_| self.target(author)).collect();
+                (author, body!(OpenDirectRoom { people }))
+            }
+            Kind::JoinRoom => {
+                let room = self.room();
+                (self.account(anyone), body!(JoinRoom { room }))
+            }
+            Kind::LeaveRoom => {
+                let (author, room) = self.seat(anyone);
+                (author, body!(LeaveRoom { room }))
+            }
+            Kind::AddMember => {
+                let (author, room) = self.seat(Account::is_insider);
+                let user = self.target(author);
+                (author, body!(AddMember { room, user }))
+            }
+            Kind::RemoveMember => {
+                let (author, room) = self.manager();
+                let user = if self.chance(800) {
+                    self.member(room, anyone)
+                } else {
+                    self.target(author)
+                };
+                (author, body!(RemoveMember { room, user }))
+            }
+            Kind::RenameRoom => {
+                let ((author, room), name) = (self.manager(), self.room_name());
+                (author, body!(RenameRoom { room, name }))
+            }
+            Kind::SetTopic => {
+                let (author, room) = self.seat(Account::is_insider);
+                let topic = self.marked(" about ", limits::TOPIC_CHARS_MAX);
+                (author, body!(SetTopic { room, topic }))
+            }
+            Kind::ArchiveRoom => {
+                let ((author, room), archived) = (self.manager(), self.chance(400));
+                (author, body!(ArchiveRoom { room, archived }))
+            }
+
+            // Messages.
+            Kind::PostMessage => self.post(),
+            Kind::EditMessage => {
+                let (Message { room, seq, author }, body) = (self.message(), self.text());
+                (
+                    self.or_anybody(author),
+                    body!(EditMessage { room, seq, body }),
+                )
+            }
+            Kind::DeleteMessage => {
+                let Message { room, seq, author } = self.message();
+                (self.or_anybody(author), body!(DeleteMessage { room, seq }))
+            }
+            Kind::TakeAwayMessage => {
+                let Message { room, seq, .. } = self.message();
+                (
+                    self.member(room, Account::is_moderator),
+                    body!(TakeAwayMessage { room, seq }),
+                )
+            }
+            Kind::AddReaction => {
+                let (Message { room, seq, .. }, emoji) = (self.message(), self.emoji());
+                (
+                    self.member(room, anyone),
+                    body!(AddReaction { room, seq, emoji }),
+                )
+            }
+            Kind::RemoveReaction => {
+                let (Message { room, seq, .. }, emoji) = (self.message(), self.emoji());
+                (
+                    self.member(room, anyone),
+                    body!(RemoveReaction { room, seq, emoji }),
+                )
+            }
+            Kind::PinMessage => {
+                let Message { room, seq, .. } = self.message();
+                (self.member(room, anyone), body!(PinMessage { room, seq }))
+            }
+            Kind::UnpinMessage => {
+                let Message { room, seq, .. } = self.message();
+                (self.member(room, anyone), body!(UnpinMessage { room, seq }))
+            }
+            Kind::MarkRead => {
+                let (Message { room, seq, .. }, unread) = (self.message(), self.chance(400));
+                (
+                    self.member(room, anyone),
+                    body!(MarkRead { room, seq, unread }),
+                )
+            }
+            Kind::SetRoomWishes => {
+                let ((author, room), level) = (self.seat(anyone), self.variant(&[0, 1, 1, 2]));
+                let (favourite, muted_until_ms) = (self.chance(500), self.time());
+                (
+                    author,
+                    body!(SetRoomWishes {
+                        room,
+                        level,
+                        favourite,
+                        muted_until_ms
+                    }),
+                )
+            }
+            Kind::PostNotice => {
+                let notice = Some(v1::Notice {
+                    kind: Some(self.cluster_event()),
+                    ..Default::default()
+                });
+                (
+                    self.or_anybody(UserId::REPLICAS.0),
+                    body!(PostNotice { notice }),
+                )
+            }
+
+            // Files.
+            Kind::CreateFile => {
+                let name = self.marked("file ", limits::FILE_NAME_BYTES_MAX);
+                let size = self
+                    .random
+                    .pick(&[0, 10, 10, 10, 20, limits::FILE_BYTES_MAX]);
+                let body = body!(CreateFile {
+                    name,
+                    size: self.near(size),
+                    width: self.near_u32(300),
+                    height: self.near_u32(200),
+                    account_bytes_max: self.near(0),
+                    total_bytes_max: self.near(0),
+                    blurhash: self.word(&["", "LEHV6nWB", "\u{e9}"])
+                });
+                (self.account(anyone), body)
+            }
+            Kind::AppendFile => {
+                let (file, upload) = self
+                    .file(|file| file.received < file.size)
+                    .unwrap_or_default();
+                let count = if self.odd() { self.random.index(4) } else { 1 };
+                let chunks: Vec<v1::FileChunk> = (0..count).map(|_| self.chunk()).collect();
+                let (offset, media_type) =
+                    (self.near(upload.received), self.word(&["", "image/png"]));
+                (
+                    self.or_anybody(upload.owner),
+                    body!(AppendFile {
+                        file,
+                        offset,
+                        chunks,
+                        media_type
+                    }),
+                )
+            }
+            Kind::DeleteFile => {
+                let (file, upload) = self.file(|_| true).unzip();
+                let file = self.near(file.unwrap_or(0));
+                (
+                    self.owner_or_any(upload.map(|found| found.owner)),
+                    body!(DeleteFile { file }),
+                )
+            }
+
+            // Notifications.
+            Kind::ChangeNotifications => {
+                let count = self.random.pick(&[0, 1, 1, 2, limits::KEYWORDS_MAX + 1]);
+                let words = [COMMON_WORD, COMMON_WORD, "Ann Lee", "Jos\u{e9}", "?"];
+                let preferences = self.chance(900).then(|| v1::NotificationPreferences {
+                    paused_until_ms: self.time(),
+                    quiet_from: self.near_u32(24 * 60 - 1),
+                    quiet_until: self.near_u32(0),
+                    time_zone: self.word(&["", "Europe/Berlin"]),
+                    keywords: (0..count).map(|_| self.word(&words)).collect(),
+                    hide_text: self.chance(300),
+                    ..Default::default()
+                });
+                (
+                    self.account(anyone),
+                    body!(ChangeNotifications { preferences }),
+                )
+            }
+            Kind::SubscribePush => {
+                let (user, token_hash) = self.secret();
+                let endpoint =
+                    self.marked("https://push.invalid/", limits::PUSH_ENDPOINT_BYTES_MAX);
+                let p256dh = self.bytes(limits::PUSH_KEY_BYTES);
+                let auth = self.bytes(limits::PUSH_SECRET_BYTES);
+                (
+                    self.or_anybody(user),
+                    body!(SubscribePush {
+                        token_hash,
+                        endpoint,
+                        p256dh,
+                        auth
+                    }),
+                )
+            }
+            Kind::StartPush => {
+                let private_key = self.bytes(limits::PUSH_PRIVATE_KEY_BYTES_MAX);
+                (self.or_anybody(GATEWAY), body!(StartPush { private_key }))
+            }
+            Kind::ClaimNotifications => {
+                // The id of an event begins with its slot.
+                let next_event = self.slot << 16;
+                let done = next_event - self.random.pick(&[0, 0, 1 << 18]);
+                let (sender, done, claimed) =
+                    (self.sender(), self.near(done), self.near(next_event));
+                (
+                    self.or_anybody(GATEWAY),
+                    body!(ClaimNotifications {
+                        sender,
+                        done,
+                        claimed
+                    }),
+                )
+            }
+            Kind::SetMailAddress => {
+                let address = self.marked("ann@", limits::MAIL_ADDRESS_BYTES_MAX);
+                let language = self.word(&["", "de"]);
+                (
+                    self.account(anyone),
+                    body!(SetMailAddress { address, language }),
+                )
+            }
+            Kind::ClaimMail => {
+                let users: Vec<u64> = team.mails.keys().copied().collect();
+                let user = self.id(&users);
+                let sent_ms = self.near(team.mails.get(&user).copied().unwrap_or(0));
+                (self.or_anybody(GATEWAY), body!(ClaimMail { user, sent_ms }))
+            }
+            Kind::AddReminder => {
+                let (at_ms, text) = (self.time(), self.text());
+                (self.account(anyone), body!(AddReminder { at_ms, text }))
+            }
+            Kind::DeleteReminder => {
+                let ids: Vec<u64> = team.reminders.keys().copied().collect();
+                let reminder = self.id(&ids);
+                let owner = team.reminders.get(&reminder).map(|(user, _)| *user);
+                (self.owner_or_any(owner), body!(DeleteReminder { reminder }))
+            }
+            Kind::SendReminder => {
+                let until_ms = if self.chance(800) {
+                    self.now_ms
+                } else {
+                    u64::MAX
+                };
+                let due = team
+                    .reminders
+                    .iter()
+                    .filter(|(_, (_, at_ms))| *at_ms <= until_ms);
+                let ids: Vec<u64> = due.map(|(id, _)| *id).collect();
+                let reminder = self.id(&ids);
+                (self.or_anybody(GATEWAY), body!(SendReminder { reminder }))
+            }
+
+            // Integrations.
+            Kind::CreateHook => {
+                let (author, room) = self.seat(Account::is_admin);
+                let (name, secret_hash, calls_room) =
+                    (self.person_name(), self.hash(), self.chance(500));
+                (
+                    author,
+                    body!(CreateHook {
+                        name,
+                        secret_hash,
+                        room,
+                        calls_room
+                    }),
+                )
+            }
+            Kind::CreateOutgoingHook => {
+                let (author, room) = self.seat(Account::is_admin);
+                let count = self.random.index(3);
+                let body = body!(CreateOutgoingHook {
+                    name: self.person_name(),
+                    url: "https://hook.invalid/".to_owned(),
+                    secret: self.marked("a-long-secret-", *limits::HOOK_SECRET_BYTES.end()),
+                    command: self.word(&["", "", "", "deploy", "roll", "No!"]),
+                    description: self.word(&["", "Does something"]),
+                    room,
+                    words: (0..count)
+                        .map(|_| self.word(&[COMMON_WORD, "!go"]))
+                        .collect()
+                });
+                (author, body)
+            }
+            Kind::DeleteHook => {
+                let author = self.account(Account::is_admin);
+                let hook = if self.chance(600) {
+                    self.account(is_webhook)
+                } else {
+                    self.target(author)
+                };
+                (author, body!(DeleteHook { hook }))
+            }
+            Kind::ClaimDelivery => {
+                let (hook, sender) = (self.account(is_webhook), self.sender());
+                let (done, for_ms) = (self.message().seq, self.near_u32(5000));
+                (
+                    self.or_anybody(GATEWAY),
+                    body!(ClaimDelivery {
+                        hook,
+                        sender,
+                        done,
+                        for_ms
+                    }),
+                )
+            }
+            Kind::CreateBot => {
+                let (name, token_hash) = (self.person_name(), self.hash());
+                (
+                    self.account(Account::is_admin),
+                    body!(CreateBot { name, token_hash }),
+                )
+            }
+            Kind::CreateToken => {
+                let author = if self.chance(700) {
+                    self.account(is_person)
+                } else {
+                    self.account(anyone)
+                };
+                let (token_hash, name) = (self.hash(), self.device());
+                let (scope, until_ms) = (self.variant(&[1, 2, 3]), self.time());
+                (
+                    author,
+                    body!(CreateToken {
+                        token_hash,
+                        name,
+                        scope,
+                        until_ms
+                    }),
+                )
+            }
+            Kind::ReportTokenUse => {
+                let count = self.random.index(4);
+                let token_hashes: Vec<Vec<u8>> = (0..count).map(|_| self.secret().1).collect();
+                (
+                    self.or_anybody(GATEWAY),
+                    body!(ReportTokenUse { token_hashes }),
+                )
+            }
+        }
+    }
+
+    /// A message, a reply, or a message with files.
+    fn post(&mut self) -> (u64, Body) {
+        let (mut author, mut room) = self.seat(anyone);
+        let (mut reply_to, mut files) = (0, Vec::new());
+        let upload = self.file(|file| !file.sent && file.received == file.size);
+        if self.chance(300) {
+            let parent = self.message();
+            (author, room, reply_to) = (self.member(parent.room, anyone), parent.room, parent.seq);
+        } else if let Some((file, upload)) = upload
+            && self.chance(500)
+        {
+            let team = self.team;
+            let mut rooms: Vec<u64> = team.rooms.keys().copied().collect();
+            rooms.retain(|room| team.may_read(upload.owner, *room));
+            (author, room) = (self.or_anybody(upload.owner), self.id(&rooms));
+            files.push(self.near(file));
+            files.extend(
+                self.file(|file| !file.sent)
+                    .filter(|_| self.odd())
+                    .map(|(id, _)| id),
+            );
+        }
+        let has_text = files.is_empty() || self.chance(600);
+        let body = body!(PostMessage {
+            room,
+            body: if has_text { self.text() } else { String::new() },
+            reply_to,
+            files,
+            shown_name: self.word(&["", "", "", "", "Builder"]),
+            calls_room: self.chance(300),
+            shown_emoji: if self.chance(200) {
+                self.emoji()
+            } else {
+                String::new()
+            }
+        });
+        (author, body)
+    }
+
+    fn cluster_event(&mut self) -> notice::Kind {
+        let node = self.random.between(1, 3);
+        let (silent_node, silent_slot) = self.team.silence;
+        match self.random.index(10) {
+            0..4 => notice::Kind::Elected(v1::LeaderElected {
+                epoch: 1,
+                round: self.random.between(1, 4),
+                node: self.near(node),
+                voters: vec![1, 2, self.near(3)],
+                ..Default::default()
+            }),
+            4..7 => notice::Kind::Silent(v1::NodeSilent {
+                node: self.near(node),
+                for_ms: self.time(),
+                ..Default::default()
+            }),
+            7..9 => notice::Kind::Heard(v1::NodeHeard {
+                node: silent_node,
+                silent_slot: self.near(silent_slot),
+                ..Default::default()
+            }),
+            _ => notice::Kind::Voters(v1::VotersChanged::default()),
+        }
+    }
+
+    /// An account and a room that it may be able to manage: as a moderator, or as its creator.
+    fn manager(&mut self) -> (u64, u64) {
+        if self.chance(700) {
+            return self.seat(Account::is_moderator);
+        }
+        self.seat(anyone)
+    }
+
+    fn owner_or_any(&mut self, owner: Option<u64>) -> u64 {
+        match owner {
+            Some(owner) => self.or_anybody(owner),
+            None => self.account(anyone),
+        }
+    }
+
+    fn password_slot(&mut self, user: u64) -> u64 {
+        let account = self.team.accounts.get(&user);
+        let slot = account.map_or(0, |account| account.password_slot);
+        self.near(slot)
+    }
+
+    fn device(&mut self) -> String {
+        self.marked("device ", limits::DEVICE_BYTES_MAX)
+    }
+
+    fn file(&mut self, fits: fn(&File) -> bool) -> Option<(u64, File)> {
+        let files = self.team.files.iter().filter(|(_, file)| fits(file));
+        let files: Vec<(u64, File)> = files.map(|(id, file)| (*id, *file)).collect();
+        self.random.pick_any(&files)
+    }
+
+    fn chunk(&mut self) -> v1::FileChunk {
+        v1::FileChunk {
+            sha256: self.bytes(32),
+            size: self.near_u32(10),
+            ..Default::default()
+        }
+    }
+
+    /// Bytes of this length, or else none or one more.
+    fn bytes(&mut self, length: usize) -> Vec<u8> {
+        if self.odd() {
+            return vec![7; self.random.pick(&[0, length + 1])];
+        }
+        vec![7; length]
+    }
+
+    /// The id of one of two gateways.
+    fn sender(&mut self) -> Vec<u8> {
+        vec![self.random.pick(&[1, 1, 2]); 16]
+    }
+}

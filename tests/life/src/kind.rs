@@ -1,0 +1,85 @@
+//! The kinds of commands, and how often each is drawn.
+
+use proto::v1::command::Body;
+
+/// One table gives the enum, its list and the exhaustive `match` over [`Body`], so a new command
+/// does not compile until it is in all of them.
+macro_rules! kinds {
+    ($($name:ident = $weight:literal,)+) => {
+        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+        pub(crate) enum Kind {
+            $($name,)+
+        }
+
+        impl Kind {
+            pub(crate) const ALL: &[Self] = &[$(Self::$name,)+];
+
+            pub(crate) const fn of(body: &Body) -> Self {
+                match body {
+                    $(Body::$name(_) => Self::$name,)+
+                }
+            }
+
+            pub(crate) const fn weight(self) -> usize {
+                match self {
+                    $(Self::$name => $weight,)+
+                }
+            }
+        }
+    };
+}
+
+kinds! {
+    CreateAccount = 3,
+    CreateSession = 2,
+    RevokeSession = 2,
+    SetPassword = 2,
+    ResetPassword = 2,
+    ChangeProfile = 2,
+    SetActive = 3,
+    SetRole = 3,
+    SetSignUpMode = 2,
+    CreateInvitation = 2,
+    RevokeInvitation = 2,
+    OpenSenderSession = 2,
+    CloseSenderSession = 2,
+    CreateRoom = 2,
+    OpenDirectRoom = 2,
+    JoinRoom = 3,
+    LeaveRoom = 2,
+    AddMember = 5,
+    RemoveMember = 3,
+    RenameRoom = 2,
+    SetTopic = 2,
+    ArchiveRoom = 2,
+    PostMessage = 20,
+    EditMessage = 4,
+    DeleteMessage = 2,
+    TakeAwayMessage = 2,
+    AddReaction = 3,
+    RemoveReaction = 2,
+    PinMessage = 2,
+    UnpinMessage = 2,
+    MarkRead = 2,
+    SetRoomWishes = 2,
+    PostNotice = 2,
+    CreateFile = 4,
+    AppendFile = 5,
+    DeleteFile = 2,
+    ChangeNotifications = 2,
+    SubscribePush = 3,
+    StartPush = 2,
+    ClaimNotifications = 2,
+    SetMailAddress = 2,
+    ClaimMail = 2,
+    AddReminder = 5,
+    DeleteReminder = 2,
+    SendReminder = 5,
+    CreateHook = 2,
+    CreateOutgoingHook = 2,
+    DeleteHook = 2,
+    ClaimDelivery = 2,
+    CreateBot = 2,
+    CreateToken = 2,
+    ReportTokenUse = 2,
+}

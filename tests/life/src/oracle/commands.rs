@@ -1,0 +1,82 @@
+//! The invariant `permitted`: what an author needs at least, in every batch version.
+//!
+//! The machine may refuse more. Its own tests compare each cell of the table of permissions.
+
+use machine::UserId;
+use proto::v1::command::Body;
+use proto::v1::{Command, Outcome, Role};
+
+use crate::oracle::accepted;
+use crate::team::{Account, GATEWAY, Purpose, Team};
+use crate::violation::{Checked, brief, require};
+
+/// `team`: as it was before the command.
+pub(crate) fn check(team: &Team, command: &Command, outcome: &Outcome) -> Checked {
+    let (Some(body), Some(_)) = (&command.body, accepted(outcome)) else {
+        return Ok(());
+    };
+    let author = command.author;
+    let holds = has_permission(team, author, body) && !takes_over_a_program(team, author, body);
+    require(holds, "permitted", || {
+        let standing = team.standing(author);
+        format!("accepted from {standing:?}: {}", brief(command))
+    })
+}
+
+fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
+    let is_in = |room: u64| team.may_read(author, room);
+    let is_admin = team.is(author, Account::is_admin);
+    let is_insider = team.is(author, Account::is_insider);
+    match body {
+        Body::PostNotice(_) => author == UserId::REPLICAS.0,
+        Body::CreateAccount(_)
+        | Body::StartPush(_)
+        | Body::ClaimNotifications(_)
+        | Body::ClaimMail(_)
+        | Body::ClaimDelivery(_)
+        | Body::SendReminder(_)
+        | Body::ReportTokenUse(_) => author == GATEWAY,
+        Body::SetSignUpMode(_) => team.is(author, Account::is_owner),
+        Body::SetActive(set) => is_admin || (set.user == author && team.is_active(author)),
+        Body::SetRole(_)
+        | Body::ResetPassword(_)
+        | Body::RevokeInvitation(_)
+        | Body::DeleteHook(_)
+        | Body::CreateBot(_) => is_admin,
+        Body::CreateInvitation(new) => is_admin && (new.room == 0 || is_in(new.room)),
+        Body::CreateHook(new) => is_admin && is_in(new.room),
+        Body::CreateOutgoingHook(new) => is_admin && (!new.command.is_empty() || is_in(new.room)),
+        Body::CreateRoom(_) => is_insider,
+        Body::JoinRoom(join) => team.may_see_room(author, join.room),
+        Body::AddMember(change) => is_insider && is_in(change.room),
+        Body::SetTopic(change) => is_insider && is_in(change.room),
+        Body::LeaveRoom(change) => is_in(change.room),
+        Body::RemoveMember(change) => is_in(change.room),
+        Body::RenameRoom(change) => is_in(change.room),
+        Body::ArchiveRoom(change) => is_in(change.room),
+        Body::PostMessage(change) => is_in(change.room),
+        Body::EditMessage(change) => is_in(change.room),
+        Body::DeleteMessage(change) => is_in(change.room),
+        Body::TakeAwayMessage(change) => is_in(change.room),
+        Body::AddReaction(change) => is_in(change.room),
+        Body::RemoveReaction(change) => is_in(change.room),
+        Body::PinMessage(change) => is_in(change.room),
+        Body::UnpinMessage(change) => is_in(change.room),
+        Body::MarkRead(change) => is_in(change.room),
+        Body::SetRoomWishes(change) => is_in(change.room),
+        _ => team.is_active(author),
+    }
+}
+
+/// From batch version 12 on, the account of a program gets no session, password or other role.
+fn takes_over_a_program(team: &Team, author: u64, body: &Body) -> bool {
+    let user = match body {
+        Body::CreateSession(_) | Body::SetPassword(_) => author,
+        Body::ResetPassword(reset) => reset.user,
+        Body::SetRole(set) if set.role() != Role::Bot => set.user,
+        _ => return false,
+    };
+    let is_program =
+        |account: &Account| account.purpose != Purpose::Person && account.role == Role::Bot;
+    team.version >= 12 && team.accounts.get(&user).is_some_and(is_program)
+}

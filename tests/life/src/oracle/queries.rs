@@ -1,0 +1,309 @@
+//! The invariants `private` and `readable`: runs the queries of some accounts and of the gateway.
+//!
+//! Every answer is searched for marks as a whole, in its debug output, so a new field is covered
+//! without a change here.
+
+use std::fmt::Debug;
+
+use machine::search::{Index, Search};
+use machine::{Caller, FileId, HistoryRange, ReadRefusal, Reader, Related, RoomId, Seq, UserId};
+use simulator::environment::random::Random;
+
+use crate::coverage::{Coverage, Goal};
+use crate::generator::{COMMON_WORD, EDGES};
+use crate::limits::{INSPECTED_ACCOUNTS_MAX, INSPECTED_ITEMS_MAX};
+use crate::marks::{mark, marks_in};
+use crate::replica::{Replica, all_effects};
+use crate::team::{Account, GATEWAY, Purpose, Team};
+use crate::violation::{Checked, require};
+
+/// Queries that must have shown a mark to someone, or the search for leaks in them proves nothing.
+pub(crate) const QUERIES_WITH_MARKS: [&str; 13] = [
+    "history",
+    "related",
+    "threads",
+    "mentions",
+    "search",
+    "file",
+    "rooms",
+    "sessions",
+    "reminders",
+    "audit",
+    "hooks",
+    "notifications",
+    "tail",
+];
+
+struct Inspection<'a> {
+    reader: Reader,
+    team: &'a Team,
+    coverage: &'a mut Coverage,
+    random: Random,
+}
+
+pub(crate) fn inspect(
+    replica: &mut Replica,
+    team: &Team,
+    coverage: &mut Coverage,
+    seed: u64,
+) -> Checked {
+    replica.commit()?;
+    let mut random = Random::new(seed);
+    let mut index = Index::open(&replica.path())?;
+    // An index that is behind must hide the same messages.
+    if random.per_mille(800) {
+        while !index.catch_up()?.is_complete() {}
+    }
+    let mut inspection = Inspection {
+        reader: replica.reader()?,
+        team,
+        coverage,
+        random,
+    };
+    let unknown = team.accounts.len() as u64 + 1;
+    let users = team.accounts.keys().copied().chain([unknown]).collect();
+    for user in inspection.some_of(users, INSPECTED_ACCOUNTS_MAX) {
+        inspection.account(user)?;
+    }
+    inspection.gateway()
+}
+
+impl Inspection<'_> {
+    fn account(&mut self, user: u64) -> Checked {
+        let rooms = self.team.rooms.keys().copied();
+        let rooms = rooms.chain([0, RoomId::CLUSTER.0]).collect();
+        for room in self.some_of(rooms, INSPECTED_ITEMS_MAX) {
+            self.room(user, room)?;
+        }
+        self.directory(user)?;
+        self.activity(user)?;
+        self.belongings(user)?;
+        self.administration(user)
+    }
+
+    fn room(&mut self, user: u64, room: u64) -> Checked {
+        let (team, caller, id) = (self.team, Caller::User(UserId(user)), RoomId(room));
+        let range = match self.cursor() {
+            None => HistoryRange::Newest,
+            Some(seq) if self.random.per_mille(500) => HistoryRange::Before(Seq(seq)),
+            Some(seq) => HistoryRange::After(Seq(seq)),
+        };
+        let limit = self.limit();
+        let history = self.reader.history(caller, id, range, limit)?.value;
+        self.reads_room(user, room, "history", &history)?;
+        let members = self.reader.members(caller, id)?.value;
+        self.reads_room(user, room, "members", &members)?;
+        for member in members.iter().flatten() {
+            let may = team.may_see_account(user, member.user);
+            allow(may, user, "members", &member.user)?;
+        }
+        let messages = team.messages.iter().filter(|one| one.room == room);
+        let messages: Vec<u64> = messages.map(|one| one.seq).collect();
+        let seq = Seq(self.random.pick_any(&messages).unwrap_or(u64::MAX));
+        for which in [
+            Related::Replies(seq, Seq(0)),
+            Related::Versions(seq, Seq(0)),
+            Related::Pinned,
+            Related::WithFiles(Seq(u64::MAX)),
+        ] {
+            let related = self.reader.related(caller, id, which, limit)?.value;
+            self.reads_room(user, room, "related", &related)?;
+        }
+        Ok(())
+    }
+
+    fn directory(&mut self, user: u64) -> Checked {
+        let (team, id) = (self.team, UserId(user));
+        let rooms = self.reader.rooms(id)?.value;
+        self.shows(user, "rooms", &rooms)?;
+        for listed in &rooms {
+            allow(team.may_see_room(user, listed.room), user, "rooms", listed)?;
+        }
+        let state = self.reader.user_state(id)?.value;
+        self.shows(user, "user state", &state)?;
+        for joined in state.iter().flat_map(|state| &state.rooms) {
+            allow(team.may_read(user, joined.room), user, "user state", joined)?;
+        }
+        let people = self.reader.people(id)?.value;
+        self.shows(user, "people", &people)?;
+        for person in &people {
+            let may = team.may_see_account(user, person.user);
+            allow(may, user, "people", person)?;
+        }
+        Ok(())
+    }
+
+    /// The queries over all rooms.
+    fn activity(&mut self, user: u64) -> Checked {
+        let (team, id) = (self.team, UserId(user));
+        let (cursor, limit) = (self.cursor(), self.limit());
+        let threads = self.reader.threads(id, cursor, limit)?.value;
+        self.shows(user, "threads", &threads)?;
+        for thread in &threads.threads {
+            let room = thread.message.room;
+            allow(team.may_read(user, room), user, "threads", &room)?;
+        }
+        let mentions = self.reader.mentions(id, cursor, limit)?.value;
+        self.shows(user, "mentions", &mentions)?;
+        let mut search = Search {
+            words: vec![COMMON_WORD.to_owned()],
+            cursor,
+            ..Search::default()
+        };
+        match self.random.index(8) {
+            0 => (search.words, search.has_file) = (Vec::new(), true),
+            1 => search.from = Some("ann".to_owned()),
+            2 => search.in_room = Some("mark".to_owned()),
+            3 => search.before_ms = Some(self.random.pick(&EDGES)),
+            _ => {}
+        }
+        let found = self.reader.search(id, &search, limit)?;
+        self.shows(user, "search", &found)?;
+        for hit in mentions.hits.iter().chain(&found.hits) {
+            let is_deleted = team.deleted.contains(&(hit.room.0, hit.seq.0));
+            let may = team.may_read(user, hit.room.0) && !is_deleted;
+            allow(may, user, "search or mentions", hit)?;
+        }
+        Ok(())
+    }
+
+    fn belongings(&mut self, user: u64) -> Checked {
+        let id = UserId(user);
+        let files = self.team.files.keys().copied().collect();
+        for file in self.some_of(files, INSPECTED_ITEMS_MAX) {
+            let found = self.reader.file(id, FileId(file))?.value;
+            self.shows(user, "file", &found)?;
+        }
+        let sessions = self.reader.sessions(id)?.value;
+        self.shows(user, "sessions", &sessions)?;
+        let reminders = self.reader.reminders_of(id)?.value;
+        self.shows(user, "reminders", &reminders)?;
+        let preferences = self.reader.notification_preferences(id)?.value;
+        self.shows(user, "preferences", &preferences)
+    }
+
+    fn administration(&mut self, user: u64) -> Checked {
+        let id = UserId(user);
+        let (before, limit) = (self.cursor().unwrap_or(0), self.limit());
+        let audit = self.reader.audit(id, before, limit)?.value;
+        self.shows_admins(user, "audit", audit.as_ref())?;
+        let storage = self.reader.storage(id)?.value;
+        self.shows_admins(user, "storage", storage.as_ref())?;
+        let invitations = self.reader.invitations(id)?.value;
+        self.shows_admins(user, "invitations", invitations.as_ref())?;
+        let incoming = self.reader.hooks(id)?.value;
+        self.shows_admins(user, "hooks", incoming.as_ref())?;
+        let outgoing = self.reader.outgoing_hooks(Caller::User(id))?.value;
+        self.shows_admins(user, "hooks", outgoing.as_ref())?;
+        let mut rooms: Vec<u64> = invitations.iter().flatten().map(|one| one.room).collect();
+        rooms.extend(incoming.iter().flatten().map(|one| one.room));
+        rooms.extend(outgoing.iter().flatten().map(|one| one.room));
+        for room in rooms {
+            let may = room == 0 || self.team.may_see_room(user, room);
+            allow(may, user, "invitations or hooks", &room)?;
+        }
+        Ok(())
+    }
+
+    /// What a gateway reads for itself, or to pass it on to a user.
+    fn gateway(&mut self) -> Checked {
+        let team = self.team;
+        let effects = all_effects(&mut self.reader)?;
+        self.shows(GATEWAY, "tail", &effects)?;
+        // After the first possible event, and so also those that count as sent.
+        let page = self.reader.notifications(1)?.value;
+        for one in page.iter().flat_map(|page| &page.notifications) {
+            let may = team.may_read(one.user, one.room);
+            allow(may, one.user, "notifications", &one.room)?;
+            self.shows(one.user, "notifications", one)?;
+        }
+        for one in self.reader.mail_addresses()?.value {
+            allow(team.is_active(one.user), one.user, "mail", &one)?;
+        }
+        let now_ms = self.random.pick(&EDGES);
+        let due = self.reader.due_reminders(now_ms)?.value;
+        self.shows(GATEWAY, "due reminders", &due)?;
+        for (_, hash) in self.some_of(team.secrets.clone(), INSPECTED_ITEMS_MAX) {
+            let session = self.reader.session(&hash)?.value.map(|found| found.user.0);
+            let hook = self.reader.hook(&hash)?.value.map(|found| found.hook);
+            for user in session.into_iter().chain(hook) {
+                allow(team.is_active(user), user, "a secret", &"its account")?;
+            }
+        }
+        // These contain no text of a user, or secrets that are meant for the gateway.
+        self.reader.outgoing_hooks(Caller::Gateway)?;
+        self.reader.settings()?;
+        self.reader.nodes()?;
+        Ok(())
+    }
+
+    /// Checks that the user may see every mark in the answer.
+    fn shows(&mut self, user: u64, query: &'static str, answer: &impl Debug) -> Checked {
+        let text = format!("{answer:?}");
+        for number in marks_in(&text) {
+            require(self.team.may_see_mark(user, number), "private", || {
+                let (word, places) = (mark(number), self.team.places.of(number));
+                format!("{query} shows user {user} the word {word}, whose places are {places:?}")
+            })?;
+            self.coverage.reach(Goal::Shown(query));
+        }
+        Ok(())
+    }
+
+    fn shows_admins<T: Debug>(
+        &mut self,
+        user: u64,
+        query: &'static str,
+        answer: Option<&T>,
+    ) -> Checked {
+        let may = answer.is_none() || self.team.is(user, Account::is_admin);
+        allow(may, user, query, &"what only admins may read")?;
+        self.shows(user, query, &answer)
+    }
+
+    /// Checks the answer of a query about one room, including what a refusal reveals.
+    fn reads_room<T: Debug>(
+        &mut self,
+        user: u64,
+        room: u64,
+        query: &'static str,
+        answer: &Result<T, ReadRefusal>,
+    ) -> Checked {
+        let may_read = self.team.may_read(user, room);
+        let refusal = match answer {
+            Ok(found) => {
+                allow(may_read, user, query, &RoomId(room))?;
+                return self.shows(user, query, found);
+            }
+            Err(refusal) => *refusal,
+        };
+        let may = refusal == ReadRefusal::NoSuchRoom || self.team.may_see_room(user, room);
+        allow(may, user, query, &(refusal, RoomId(room)))?;
+        // The account of a program may have ended without an answer that names it.
+        let is_person = self.team.is(user, |one| one.purpose == Purpose::Person);
+        require(!(may_read && is_person), "readable", || {
+            format!("{query} refuses user {user} the room {room}: {refusal:?}")
+        })
+    }
+
+    fn some_of<T>(&mut self, mut all: Vec<T>, count: usize) -> Vec<T> {
+        self.random.shuffle(&mut all);
+        all.truncate(count);
+        all
+    }
+
+    fn cursor(&mut self) -> Option<u64> {
+        let edge = self.random.pick(&EDGES);
+        self.random.per_mille(150).then_some(edge)
+    }
+
+    fn limit(&mut self) -> usize {
+        self.random.pick(&[0, 1, 5, 20, 20, 20, 50, usize::MAX])
+    }
+}
+
+fn allow(may: bool, user: u64, query: &str, shown: &impl Debug) -> Checked {
+    require(may, "private", || {
+        format!("{query} shows user {user} {shown:?}")
+    })
+}

@@ -1,0 +1,37 @@
+//! The invariant `once`: a retry gets the first answer, and posts no second message.
+
+use std::collections::BTreeMap;
+
+use proto::v1::Outcome;
+use proto::v1::outcome::Result as Answer;
+
+use crate::oracle::is_out_of_order;
+use crate::violation::{Checked, require};
+
+/// The latest execution of each author and cid. The machine forgets the answers to some kinds of
+/// commands, and executes a late retry of those again.
+#[derive(Default, Debug)]
+pub(crate) struct Answers(BTreeMap<(u64, Vec<u8>), Outcome>);
+
+impl Answers {
+    pub(crate) fn check(&mut self, outcome: &Outcome) -> Checked {
+        if is_out_of_order(outcome) {
+            return Ok(());
+        }
+        let key = (outcome.author, outcome.cid.clone());
+        if let Some(first) = self.0.get(&key) {
+            let holds = if outcome.duplicate {
+                first.slot == outcome.slot && first.result == outcome.result
+            } else {
+                !matches!(first.result, Some(Answer::MessagePosted(_)))
+            };
+            require(holds, "once", || {
+                format!("the answer {first:?} became {outcome:?}")
+            })?;
+        }
+        if !outcome.duplicate {
+            self.0.insert(key, outcome.clone());
+        }
+        Ok(())
+    }
+}

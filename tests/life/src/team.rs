@@ -1,0 +1,207 @@
+//! What is known about the team, and what each account may see.
+//!
+//! The generator takes its ids from here, and the oracle its table of permissions. That table is
+//! written from docs/protocol.md and shares no code with the state machine. The team follows the
+//! machine's answers and predicts none, so it may believe in more than exists: an ended session, or
+//! an active account for a deleted webhook.
+
+mod learn;
+mod read;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use machine::{RoomId, UserId};
+use proto::v1::{Role, RoomKind};
+
+use crate::marks::{Place, Places};
+
+/// The author of a gateway's own commands, and the caller of its own queries.
+pub(crate) const GATEWAY: u64 = 0;
+
+#[derive(Default, Debug)]
+pub(crate) struct Team {
+    /// The batch version whose rules apply.
+    pub(crate) version: u32,
+    pub(crate) accounts: BTreeMap<u64, Account>,
+    /// Without the cluster room.
+    pub(crate) rooms: BTreeMap<u64, Room>,
+    pub(crate) messages: Vec<Message>,
+    /// Room and `seq` of each deleted message.
+    pub(crate) deleted: BTreeSet<(u64, u64)>,
+    pub(crate) places: Places,
+    /// The account and the hash of each session, token and incoming webhook.
+    pub(crate) secrets: Vec<(u64, Vec<u8>)>,
+    /// The id, the hash and the role of each invitation.
+    pub(crate) invitations: Vec<(u64, Vec<u8>, Role)>,
+    pub(crate) files: BTreeMap<u64, File>,
+    /// The account and the time of each waiting reminder.
+    pub(crate) reminders: BTreeMap<u64, (u64, u64)>,
+    /// The account and the next number of each producer session.
+    pub(crate) producers: BTreeMap<u64, (u64, u64)>,
+    /// The time of the last mail to each account that has an address.
+    pub(crate) mails: BTreeMap<u64, u64>,
+    /// The node and the slot of the latest report of an unreachable voter.
+    pub(crate) silence: (u64, u64),
+}
+
+#[derive(Debug)]
+pub(crate) struct Account {
+    /// At its creation.
+    pub(crate) name: String,
+    pub(crate) purpose: Purpose,
+    pub(crate) role: Role,
+    pub(crate) active: bool,
+    pub(crate) password_slot: u64,
+}
+
+/// What an account was created for. A change of its role does not change that.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Purpose {
+    Person,
+    Bot,
+    Webhook,
+    /// The account that sends reminders.
+    Service,
+}
+
+#[derive(Default, Debug)]
+pub(crate) struct Room {
+    pub(crate) kind: RoomKind,
+    pub(crate) members: BTreeSet<u64>,
+}
+
+#[derive(Clone, Copy, Default, Debug)]
+pub(crate) struct Message {
+    pub(crate) room: u64,
+    pub(crate) seq: u64,
+    pub(crate) author: u64,
+}
+
+#[derive(Clone, Copy, Default, Debug)]
+pub(crate) struct File {
+    pub(crate) owner: u64,
+    pub(crate) size: u64,
+    pub(crate) received: u64,
+    pub(crate) sent: bool,
+}
+
+/// What the author or the target of a command can be.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Standing {
+    Owner,
+    Admin,
+    Moderator,
+    Member,
+    Guest,
+    Bot,
+    Webhook,
+    Service,
+    Deactivated,
+    Gateway,
+    Replicas,
+    Unknown,
+}
+
+impl Standing {
+    pub(crate) const ALL: [Self; 12] = [
+        Self::Owner,
+        Self::Admin,
+        Self::Moderator,
+        Self::Member,
+        Self::Guest,
+        Self::Bot,
+        Self::Webhook,
+        Self::Service,
+        Self::Deactivated,
+        Self::Gateway,
+        Self::Replicas,
+        Self::Unknown,
+    ];
+}
+
+impl Account {
+    pub(crate) fn is_owner(&self) -> bool {
+        self.role == Role::Owner
+    }
+
+    pub(crate) fn is_admin(&self) -> bool {
+        self.is_owner() || self.role == Role::Admin
+    }
+
+    pub(crate) fn is_moderator(&self) -> bool {
+        self.is_admin() || self.role == Role::Moderator
+    }
+
+    pub(crate) fn is_insider(&self) -> bool {
+        self.is_moderator() || self.role == Role::Member
+    }
+}
+
+impl Team {
+    pub(crate) fn new(version: u32) -> Self {
+        Self {
+            version,
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn standing(&self, user: u64) -> Standing {
+        let Some(account) = self.accounts.get(&user) else {
+            return match user {
+                GATEWAY => Standing::Gateway,
+                _ if user == UserId::REPLICAS.0 => Standing::Replicas,
+                _ => Standing::Unknown,
+            };
+        };
+        match (account.purpose, account.role) {
+            _ if !account.active => Standing::Deactivated,
+            (Purpose::Service, _) => Standing::Service,
+            (Purpose::Webhook, _) => Standing::Webhook,
+            (_, Role::Owner) => Standing::Owner,
+            (_, Role::Admin) => Standing::Admin,
+            (_, Role::Moderator) => Standing::Moderator,
+            (_, Role::Member) => Standing::Member,
+            (_, Role::Guest) => Standing::Guest,
+            (_, Role::Bot | Role::Unspecified) => Standing::Bot,
+        }
+    }
+
+    /// Whether the account exists, is active, and passes the test.
+    pub(crate) fn is(&self, user: u64, test: fn(&Account) -> bool) -> bool {
+        let account = self.accounts.get(&user);
+        account.is_some_and(|account| account.active && test(account))
+    }
+
+    pub(crate) fn is_active(&self, user: u64) -> bool {
+        self.is(user, |_| true)
+    }
+
+    pub(crate) fn may_read(&self, user: u64, room: u64) -> bool {
+        let found = self.rooms.get(&room);
+        let is_member = found.is_some_and(|found| found.members.contains(&user));
+        self.is_active(user) && (is_member || room == RoomId::CLUSTER.0)
+    }
+
+    /// Whether the room exists for the account.
+    pub(crate) fn may_see_room(&self, user: u64, room: u64) -> bool {
+        let found = self.rooms.get(&room);
+        let is_public = found.is_some_and(|found| found.kind == RoomKind::Public);
+        self.may_read(user, room) || (is_public && self.is(user, Account::is_insider))
+    }
+
+    pub(crate) fn may_see_account(&self, user: u64, other: u64) -> bool {
+        let is_shared = |room: &Room| room.members.contains(&user) && room.members.contains(&other);
+        self.is(user, Account::is_insider)
+            || (self.is_active(user) && (user == other || self.rooms.values().any(is_shared)))
+    }
+
+    pub(crate) fn may_see_mark(&self, user: u64, mark: u64) -> bool {
+        self.places.of(mark).iter().any(|place| match *place {
+            Place::Message { room, seq } if self.deleted.contains(&(room, seq)) => false,
+            _ if user == GATEWAY => true,
+            Place::Message { room, .. } => self.may_read(user, room),
+            Place::Room(room) => self.may_see_room(user, room),
+            Place::Account(owner) => user == owner,
+        })
+    }
+}

@@ -1,0 +1,224 @@
+//! Follows the answers and the effects of the log.
+
+use proto::v1::command::Body;
+use proto::v1::outcome::Result as Answer;
+use proto::v1::{
+    AccountCreated, Command, Effect, Outcome, Role, RoomEvent, UserEvent, effect, notice,
+    room_event, user_event,
+};
+
+use crate::marks::Place;
+use crate::oracle::{accepted, is_out_of_order};
+use crate::team::{Account, File, Message, Purpose, Team};
+
+impl Team {
+    /// `index`: the command's position in its batch. Call it before [`Self::learn_effects`].
+    pub(crate) fn learn(
+        &mut self,
+        command: &Command,
+        outcome: &Outcome,
+        index: usize,
+        now_ms: u64,
+    ) {
+        self.learn_sequence(command, outcome);
+        let (Some(body), Some(answer)) = (&command.body, accepted(outcome)) else {
+            return;
+        };
+        let (author, own) = (command.author, Place::Account(command.author));
+        match (body, answer) {
+            (_, Answer::AccountCreated(created)) => self.learn_account(body, created, outcome.slot),
+            (_, Answer::SenderSessionOpened(opened)) => {
+                self.producers.insert(opened.session, (author, 1));
+            }
+            (Body::CreateSession(session), _) => {
+                self.secrets.push((author, session.token_hash.clone()));
+                self.places.add(&session.device, own);
+            }
+            (Body::CreateToken(token), _) => {
+                self.secrets.push((author, token.token_hash.clone()));
+                self.places.add(&token.name, own);
+            }
+            (Body::SetPassword(_), _) => {
+                self.change(author, |account| account.password_slot = outcome.slot);
+            }
+            (Body::ResetPassword(reset), _) => {
+                self.change(reset.user, |account| account.password_slot = outcome.slot);
+            }
+            (Body::SetRole(set), _) => self.change(set.user, |account| account.role = set.role()),
+            (Body::SetActive(set), _) => {
+                self.change(set.user, |account| account.active = set.active);
+            }
+            (Body::CreateInvitation(invitation), Answer::InvitationCreated(created)) => {
+                let (hash, role) = (invitation.secret_hash.clone(), invitation.role());
+                self.invitations.push((created.invitation, hash, role));
+            }
+            (Body::CreateFile(file), Answer::FileCreated(created)) => {
+                let upload = File {
+                    owner: author,
+                    size: file.size,
+                    ..File::default()
+                };
+                self.files.insert(created.file, upload);
+                self.places.add(&file.name, own);
+            }
+            (Body::AppendFile(append), _) => {
+                let bytes: u64 = append.chunks.iter().map(|one| u64::from(one.size)).sum();
+                if let Some(file) = self.files.get_mut(&append.file) {
+                    file.received = file.received.max(append.offset.saturating_add(bytes));
+                }
+            }
+            (Body::AddReminder(reminder), _) => {
+                // The answer does not contain the id, which is the command's position in the log.
+                let id = (outcome.slot << 16) | index as u64;
+                self.reminders.insert(id, (author, reminder.at_ms));
+                self.places.add(&reminder.text, own);
+            }
+            (Body::DeleteReminder(delete), _) => self
+                .reminders
+                .retain(|id, (user, _)| *id != delete.reminder || *user != author),
+            (Body::SendReminder(send), _) => {
+                self.reminders
+                    .retain(|id, (_, at_ms)| *id != send.reminder || *at_ms > now_ms);
+                if let Answer::MessagePosted(_) = answer {
+                    self.learn_service_account();
+                }
+            }
+            (Body::SubscribePush(push), _) => self.places.add(&push.endpoint, own),
+            (Body::SetMailAddress(mail), _) => {
+                self.mails.insert(author, now_ms);
+                self.places.add(&mail.address, own);
+            }
+            (Body::ClaimMail(claim), _) => {
+                self.mails.insert(claim.user, now_ms);
+            }
+            _ => {}
+        }
+    }
+
+    pub(crate) fn learn_effects(&mut self, effects: &[Effect]) {
+        for one in effects {
+            match &one.kind {
+                Some(effect::Kind::Room(event)) => self.learn_room_event(event),
+                Some(effect::Kind::User(event)) => self.learn_user_event(event),
+                None => {}
+            }
+        }
+    }
+
+    fn learn_sequence(&mut self, command: &Command, outcome: &Outcome) {
+        let Some((owner, next)) = self.producers.get_mut(&command.sender_session) else {
+            return;
+        };
+        match &outcome.result {
+            _ if *owner != command.author => {}
+            Some(Answer::Refusal(refusal)) if is_out_of_order(outcome) => {
+                *next = refusal.next_sender_seq;
+            }
+            _ => *next += u64::from(command.sender_seq == *next),
+        }
+    }
+
+    fn learn_account(&mut self, body: &Body, created: &AccountCreated, slot: u64) {
+        let user = created.user;
+        let mut account = program(Purpose::Webhook, &created.name);
+        match body {
+            Body::CreateAccount(sign_up) => {
+                let mut invitations = self.invitations.iter();
+                let used = invitations.find(|(_, hash, _)| *hash == sign_up.invitation);
+                account.purpose = Purpose::Person;
+                account.role = match used {
+                    _ if self.accounts.is_empty() => Role::Owner,
+                    Some((_, _, role)) => *role,
+                    None => Role::Member,
+                };
+                account.password_slot = if sign_up.password.is_empty() { 0 } else { slot };
+                self.secrets.push((user, sign_up.token_hash.clone()));
+                self.places.add(&sign_up.device, Place::Account(user));
+            }
+            Body::CreateBot(bot) => {
+                account.purpose = Purpose::Bot;
+                self.secrets.push((user, bot.token_hash.clone()));
+            }
+            Body::CreateHook(hook) => self.secrets.push((user, hook.secret_hash.clone())),
+            _ => {}
+        }
+        self.accounts.insert(user, account);
+    }
+
+    /// No answer names the account that the first reminder creates. It has the next id.
+    fn learn_service_account(&mut self) {
+        if self
+            .accounts
+            .values()
+            .all(|one| one.purpose != Purpose::Service)
+        {
+            let user = self.accounts.len() as u64 + 1;
+            self.accounts
+                .insert(user, program(Purpose::Service, "Reminders"));
+        }
+    }
+
+    pub(super) fn learn_room_event(&mut self, event: &RoomEvent) {
+        let (room, seq, author) = (event.room, event.seq, event.author);
+        if let Some(room_event::Kind::Notice(reported)) = &event.kind {
+            if let Some(notice::Kind::Silent(silent)) = &reported.kind {
+                self.silence = (silent.node, event.slot);
+            }
+            return;
+        }
+        self.rooms.entry(room).or_default();
+        match &event.kind {
+            Some(room_event::Kind::Message(message)) => {
+                let place = Place::Message { room, seq };
+                self.messages.push(Message { room, seq, author });
+                self.places.publish(&message.body, place);
+                for file in &message.files {
+                    self.places.publish(&file.name, place);
+                    self.files.entry(file.file).or_default().sent = true;
+                }
+            }
+            Some(room_event::Kind::Edited(edited)) => {
+                let seq = edited.target;
+                self.places.add(&edited.body, Place::Message { room, seq });
+            }
+            Some(room_event::Kind::Deleted(deleted)) => {
+                self.deleted.insert((room, deleted.target));
+            }
+            Some(room_event::Kind::Created(new)) => self.places.add(&new.name, Place::Room(room)),
+            Some(room_event::Kind::Renamed(new)) => self.places.add(&new.name, Place::Room(room)),
+            Some(room_event::Kind::Topic(new)) => self.places.add(&new.topic, Place::Room(room)),
+            _ => {}
+        }
+    }
+
+    fn learn_user_event(&mut self, event: &UserEvent) {
+        match &event.kind {
+            Some(user_event::Kind::Joined(joined)) => {
+                let room = self.rooms.entry(joined.room).or_default();
+                room.kind = joined.kind();
+                room.members.insert(event.user);
+            }
+            Some(user_event::Kind::Left(room)) => {
+                let room = self.rooms.entry(*room).or_default();
+                room.members.remove(&event.user);
+            }
+            _ => {}
+        }
+    }
+
+    fn change(&mut self, user: u64, change: impl FnOnce(&mut Account)) {
+        if let Some(account) = self.accounts.get_mut(&user) {
+            change(account);
+        }
+    }
+}
+
+fn program(purpose: Purpose, name: &str) -> Account {
+    Account {
+        name: name.to_owned(),
+        purpose,
+        role: Role::Bot,
+        active: true,
+        password_slot: 0,
+    }
+}

@@ -1,0 +1,155 @@
+//! The seeds of the quick tier, and proof that the oracle and the shrinker work.
+
+use proto::v1::command::Body;
+use proto::v1::{Batch, Command, CreateAccount, CreateRoom, PostMessage, Role};
+
+use crate::life::Life;
+use crate::marks::{mark, marks_in};
+use crate::shrink::shrink;
+use crate::{Content, Coverage, Origin, Proposal, Run, Step};
+
+/// At least this many seeds run, and more until every goal is reached. So a change of the generator
+/// or of the machine needs no search for lucky seeds.
+const SEEDS_MIN: u64 = 16;
+const SEEDS_MAX: u64 = 300;
+
+#[test]
+fn keeps_every_invariant_and_reaches_every_goal() {
+    let mut coverage = Coverage::default();
+    for seed in 0..SEEDS_MAX {
+        match Run::of_seed(seed).result {
+            Ok(report) => coverage.add(&report.coverage),
+            Err(violation) => {
+                panic!("VIOLATION seed={seed} {violation}\n  shrink: make sim OF=life SEED={seed}")
+            }
+        }
+        if seed + 1 >= SEEDS_MIN && coverage.missed().is_empty() {
+            return;
+        }
+    }
+    panic!("{SEEDS_MAX} seeds miss {:?}", coverage.missed());
+}
+
+#[test]
+fn repeats_a_life_from_its_seed_and_from_its_steps() {
+    let (first, second) = (Run::of_seed(1), Run::of_seed(1));
+    assert!(first.steps == second.steps, "a seed has two lives");
+    let again = Run::of_steps(second.origin, second.steps).result.unwrap();
+    let first = first.result.unwrap();
+    assert_eq!(first.digest, again.digest);
+    assert_eq!(first.coverage, again.coverage);
+}
+
+fn command(number: u8, author: u64, body: Body) -> Command {
+    Command {
+        cid: vec![number; 16].into(),
+        author,
+        body: Some(body),
+        ..Default::default()
+    }
+}
+
+fn batch(slot: u64, commands: Vec<Command>) -> Step {
+    Step::Propose(Proposal {
+        slot,
+        at_ms: slot,
+        commits: true,
+        content: Content::Batch(Batch {
+            version: machine::limits::BATCH_VERSION,
+            commands,
+            ..Default::default()
+        }),
+    })
+}
+
+fn sign_up(number: u8) -> Command {
+    let account = CreateAccount {
+        name: format!("Ann {number}"),
+        token_hash: vec![number; 32],
+        ..Default::default()
+    };
+    command(number, 0, Body::CreateAccount(account))
+}
+
+fn create_private_room(number: u8) -> Command {
+    let room = CreateRoom {
+        name: mark(number.into()),
+        private: true,
+        ..Default::default()
+    };
+    command(number, 1, Body::CreateRoom(room))
+}
+
+fn post(number: u8, room: u64) -> Command {
+    let message = PostMessage {
+        room,
+        body: mark(number.into()),
+        ..Default::default()
+    };
+    command(number, 1, Body::PostMessage(message))
+}
+
+/// The owner has written the third event of the private room 2.
+fn owner_with_a_secret() -> Life {
+    let commands = vec![sign_up(1), create_private_room(2), post(3, 2)];
+    Life::after(Origin::Empty, &[batch(1024, commands)]).unwrap()
+}
+
+/// Gives the oracle a false belief, so that the correct machine looks like one with a bug.
+fn violated_with(belief: fn(&mut Life), step: &Step) -> Option<&'static str> {
+    let mut life = owner_with_a_secret();
+    belief(&mut life);
+    life.take(step).err().map(|violation| violation.invariant)
+}
+
+fn is_no_member(life: &mut Life) {
+    life.team.rooms.get_mut(&2).unwrap().members.clear();
+}
+
+#[test]
+fn reports_what_a_query_must_not_show() {
+    let inspect = Step::Inspect { seed: 0 };
+    assert_eq!(violated_with(|_| {}, &inspect), None);
+    assert_eq!(violated_with(is_no_member, &inspect), Some("private"));
+    let is_no_admin = |life: &mut Life| life.team.accounts.get_mut(&1).unwrap().role = Role::Member;
+    assert_eq!(violated_with(is_no_admin, &inspect), Some("private"));
+    let is_deleted = |life: &mut Life| life.team.deleted.extend([(2, 3)]);
+    assert_eq!(violated_with(is_deleted, &inspect), Some("private"));
+}
+
+#[test]
+fn reports_a_command_without_permission() {
+    let posts = batch(1025, vec![post(4, 2)]);
+    assert_eq!(violated_with(|_| {}, &posts), None);
+    assert_eq!(violated_with(is_no_member, &posts), Some("permitted"));
+}
+
+#[test]
+fn shrinks_a_failure_to_its_cause() {
+    // The machine fails on a command without a body, which no leader proposes.
+    let mut unknown = post(9, 1);
+    unknown.body = None;
+    let steps = vec![
+        batch(1024, vec![sign_up(1), sign_up(2)]),
+        Step::CheckForDamage,
+        batch(1025, vec![post(3, 1)]),
+        batch(1026, vec![post(4, 1), unknown.clone(), post(5, 1)]),
+    ];
+    let shrunk = Run::of_steps(Origin::Empty, steps).shrunk();
+    assert_eq!(shrunk.steps, [batch(1026, vec![unknown])]);
+    assert!(shrunk.result.is_err());
+}
+
+#[test]
+fn keeps_steps_that_fail_only_together() {
+    let steps: Vec<Step> = (0..50).map(|seed| Step::Replay { seed }).collect();
+    let cause = [3, 24, 25, 49].map(|seed| Step::Replay { seed });
+    let shrunk = shrink(steps, |steps| cause.iter().all(|one| steps.contains(one)));
+    assert_eq!(shrunk, cause);
+}
+
+#[test]
+fn finds_only_whole_marks() {
+    let text = format!("marker {}, mark1… markx a{}b", mark(12), mark(7));
+    assert_eq!(marks_in(&text).collect::<Vec<_>>(), [12, 7]);
+}
