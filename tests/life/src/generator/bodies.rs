@@ -85,7 +85,12 @@ impl Draw<'_> {
                 )
             }
             Kind::ResetPassword => {
-                let author = self.account(Account::is_admin);
+                // An operator sends it without an account.
+                let author = if self.chance(200) {
+                    GATEWAY
+                } else {
+                    self.account(Account::is_admin)
+                };
                 let (user, password) = (self.target(author), self.password());
                 (author, body!(ResetPassword { user, password }))
             }

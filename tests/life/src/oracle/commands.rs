@@ -38,6 +38,10 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         | Body::ReportTokenUse(_) => author == GATEWAY,
         Body::SetSignUpMode(_) => team.is(author, Account::is_owner),
         Body::SetActive(set) => is_admin || (set.user == author && team.is_active(author)),
+        // An operator sets the password of an owner.
+        Body::ResetPassword(reset) if author == GATEWAY => {
+            team.version >= 12 && team.is(reset.user, Account::is_owner)
+        }
         Body::SetRole(_)
         | Body::ResetPassword(_)
         | Body::RevokeInvitation(_)

@@ -230,8 +230,12 @@ impl Inspection<'_> {
                 allow(team.is_active(user), user, "a secret", &"its account")?;
             }
         }
-        // These contain no text of a user, or secrets that are meant for the gateway.
-        self.reader.outgoing_hooks(Caller::Gateway)?;
+        // The gateway sends the messages of the room to every webhook in this list.
+        let outgoing = self.reader.outgoing_hooks(Caller::Gateway)?.value;
+        for one in outgoing.iter().flatten() {
+            let may = one.room == 0 || team.may_read(one.hook, one.room);
+            allow(may, one.hook, "outgoing hooks", &RoomId(one.room))?;
+        }
         self.reader.settings()?;
         self.reader.nodes()?;
         Ok(())
