@@ -15,7 +15,9 @@ BUILD := quick
 DATA ?= data
 # The Kubernetes overlay: dev or prod.
 OVERLAY ?= dev
-# Simulated clusters: one seed with its trace, or many.
+# What is simulated: clusters of the protocol (paxos), and teams on the state machine (life).
+OF := paxos life
+# One seed with its trace, or many.
 SEED ?=
 SEEDS ?= 1000
 SEED_START ?= 0
@@ -129,8 +131,10 @@ test-versions: ## Test a rolling upgrade from another revision: FROM=HEAD~1
 	@FROM='$(FROM)' tests/versions.sh
 
 .PHONY: sim
-sim: ## Simulate clusters: SEED=42 replays one, SEEDS=100000 SEED_START=0 runs many
-	@cargo run --quiet --locked --profile sim -p simulator --features tools --bin sim -- $(SIM)
+sim: ## Simulate clusters and teams: SEED=42 replays one, SEEDS=100000 SEED_START=0 runs many, OF=paxos or OF=life selects
+	$(if $(filter-out paxos life,$(or $(OF),none)),$(error OF must be paxos, life or both, not '$(OF)'))
+	@$(if $(filter paxos,$(OF)),cargo run --quiet --locked --profile sim -p simulator --features tools --bin sim -- $(SIM))
+	@$(if $(filter life,$(OF)),cargo run --quiet --locked --profile sim -p life --features tools --bin lives -- $(SIM))
 
 .PHONY: model
 model: ## Check the protocol core exhaustively in small clusters: WORLD=seal checks one
