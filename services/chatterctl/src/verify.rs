@@ -3,7 +3,12 @@
 //! Every replica hashes its state right after the same slot, while the cluster continues to work.
 //! The chain at that slot is a hash of the whole log before it. So each replica reads its state
 //! once, and one row of its log. `verdict.rs` compares the results.
+//!
+//! Equal replicas may still be damaged alike. With `--deep`, each one first checks all its data
+//! (`deep.rs`, or `stopped.rs` for replicas that do not run).
 
+mod deep;
+mod stopped;
 mod verdict;
 
 use std::process::ExitCode;
@@ -16,10 +21,12 @@ use proto::v1::get_status_response::Phase;
 use proto::v1::{HashStateRequest, ReadLogRequest};
 use tonic::Code;
 
+use self::deep::Checked;
 use self::verdict::{Compared, Line, Verdict};
-use crate::cli::ClusterArgs;
+use crate::cli::VerifyArgs;
 use crate::output::{Output, table};
 use crate::remote;
+use crate::status::view::View;
 use crate::status::{Services, collect};
 
 /// Attempts with different slots, if a slot was passed already or not reached in time.
@@ -38,6 +45,7 @@ const ROW_BYTES_MAX: usize = 1024 * 1024;
 struct Member {
     name: String,
     address: String,
+    disk_id: String,
     compacted_to: u64,
     unavailable_chunks: u64,
 }
@@ -49,10 +57,55 @@ enum Hashed {
     Failed(String),
 }
 
-pub(crate) async fn run(args: ClusterArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
-    let services = Services::of(&args)?;
+pub(crate) async fn run(args: VerifyArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
+    if !args.stopped.is_empty() {
+        return stopped::run(&args.stopped, output);
+    }
+    let services = Services::of(&args.cluster)?;
     let view = collect(&services).await;
-    let (mut members, mut lines) = (Vec::new(), Vec::new());
+    let (mut members, mut lines) = find_members(&view).await;
+    if !args.deep {
+        return Ok(exit_code(compare(&members, lines, output).await?));
+    }
+    let requests = members
+        .iter()
+        .map(|member| Checked::request(&member.name, &member.address));
+    let checked = join_all(requests).await;
+    output.line(&deep::report(&checked))?;
+    let is_clean = deep::is_clean(&checked);
+    // A cluster of one replica has nothing to compare it with.
+    if view.voter_names.len() == 1 && members.len() == 1 {
+        return Ok(exit_code(is_clean));
+    }
+    // A replica that meets damage while it hashes its state gives that state up.
+    let mut checks = checked.iter();
+    members.retain(|member| {
+        let is_damaged = checks.next().is_some_and(Checked::has_damaged_state);
+        if is_damaged {
+            let why = "its state is damaged".to_owned();
+            lines.push(Line::absent(&member.name, &member.address, why));
+        }
+        !is_damaged
+    });
+    if members.is_empty() {
+        return Ok(ExitCode::FAILURE);
+    }
+    output.line("")?;
+    let is_equal = compare(&members, lines, output).await?;
+    Ok(exit_code(is_clean && is_equal))
+}
+
+const fn exit_code(is_good: bool) -> ExitCode {
+    if is_good {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    }
+}
+
+/// The replicas that can be compared, and a line for each other one.
+async fn find_members(view: &View) -> (Vec<Member>, Vec<Line>) {
+    let (mut members, mut lines) = (Vec::<Member>::new(), Vec::new());
     for replica in &view.replicas {
         let (name, address) = (replica.name.clone(), replica.address.clone());
         let absent = |why: String| Line::absent(&replica.name, &replica.address, why);
@@ -64,9 +117,17 @@ pub(crate) async fn run(args: ClusterArgs, output: &mut Output) -> anyhow::Resul
             Ok(status) if status.cluster_id != view.cluster_id => {
                 lines.push(absent("belongs to another cluster".to_owned()));
             }
+            // An address of --replica may lead to a replica that advertises another one. Counted
+            // twice, it could outvote a correct one.
+            Ok(status) if members.iter().any(|known| known.disk_id == status.disk_id) => {
+                lines.push(absent(
+                    "this disk also answers at another address".to_owned(),
+                ));
+            }
             Ok(status) if status.phase() == Phase::Member => members.push(Member {
                 name,
                 address,
+                disk_id: status.disk_id,
                 compacted_to: status.compacted_to,
                 unavailable_chunks: status.unavailable_chunks,
             }),
@@ -82,7 +143,17 @@ pub(crate) async fn run(args: ClusterArgs, output: &mut Output) -> anyhow::Resul
             lines.push(Line::absent(name, "", why));
         }
     }
-    let (slot, hashed) = hash_all(&members).await?;
+    (members, lines)
+}
+
+/// Prints the comparison, with `lines` for the replicas that are left out. Returns whether at least
+/// two were compared and all are equal.
+async fn compare(
+    members: &[Member],
+    mut lines: Vec<Line>,
+    output: &mut Output,
+) -> anyhow::Result<bool> {
+    let (slot, hashed) = hash_all(members).await?;
     let mut compared = Vec::new();
     for (member, hashed) in members.iter().zip(hashed) {
         match hashed {
@@ -93,8 +164,9 @@ pub(crate) async fn run(args: ClusterArgs, output: &mut Output) -> anyhow::Resul
         }
     }
     let mut verdict = Verdict::of(compared);
-    find_first_difference(&members, slot, &mut verdict).await;
-    print_verdict(slot, &verdict, lines, output)
+    find_first_difference(members, slot, &mut verdict).await;
+    print_verdict(slot, &verdict, lines, output)?;
+    Ok(verdict.is_equal())
 }
 
 /// Lets all replicas hash their state at the same slot. Under load that slot must be in the future.
@@ -229,7 +301,7 @@ fn print_verdict(
     verdict: &Verdict,
     absent: Vec<Line>,
     output: &mut Output,
-) -> anyhow::Result<ExitCode> {
+) -> anyhow::Result<()> {
     let mut lines = verdict.lines();
     lines.extend(absent);
     lines.sort_by(|a, b| a.name.cmp(&b.name));
@@ -238,9 +310,5 @@ fn print_verdict(
     let head = ["NODE", "ADDRESS", "LOG", "STATE", "RESULT"];
     output.line(&table(&head, &rows, &[]))?;
     output.line(&format!("\n{}", verdict.summary()))?;
-    Ok(if verdict.is_equal() {
-        ExitCode::SUCCESS
-    } else {
-        ExitCode::FAILURE
-    })
+    Ok(())
 }

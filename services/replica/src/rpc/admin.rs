@@ -2,6 +2,7 @@
 
 mod backup;
 pub(super) mod changes;
+mod deep_check;
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -156,6 +157,14 @@ impl admin_server::Admin for Admin {
         let member = self.0.member()?;
         let slot = Slot(request.into_inner().slot);
         Ok(Response::new(backup::hash(&member, slot).await?))
+    }
+
+    async fn deep_check(
+        &self,
+        _: Request<pb::DeepCheckRequest>,
+    ) -> Result<Response<pb::DeepCheckResponse>, Status> {
+        let member = self.0.member()?;
+        Ok(Response::new(deep_check::run(&member).await?))
     }
 }
 

@@ -1,0 +1,177 @@
+//! The deep check: asks a replica to check all its data for damage, and judges the answers.
+
+use std::time::Duration;
+
+use proto::v1::admin_client::AdminClient;
+use proto::v1::{DeepCheckRequest, DeepCheckResponse};
+use tonic::{Code, Status};
+
+use crate::output::table;
+use crate::remote;
+
+/// The check reads every file, which may be hundreds of gigabytes.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(6 * 60 * 60);
+/// A replica that hangs is noticed by pings, long before that timeout.
+const PING_INTERVAL: Duration = Duration::from_secs(20);
+
+const TOO_OLD: &str = "its version has no deep check; upgrade it";
+
+/// The deep check of one replica.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct Checked {
+    pub(super) name: String,
+    /// Its findings, or why it was not checked.
+    pub(super) result: Result<DeepCheckResponse, String>,
+}
+
+impl Checked {
+    pub(super) async fn request(name: &str, address: &str) -> Self {
+        let request = async {
+            let endpoint = remote::endpoint(address)?.http2_keep_alive_interval(PING_INTERVAL);
+            let mut admin = AdminClient::new(remote::connect(address, &endpoint).await?);
+            let answer = admin.deep_check(DeepCheckRequest {});
+            match tokio::time::timeout(CHECK_TIMEOUT, answer).await {
+                Ok(Ok(found)) => anyhow::Ok(found.into_inner()),
+                Ok(Err(status)) => Err(refusal(status)),
+                Err(_) => Err(anyhow::anyhow!("returned no result in time")),
+            }
+        };
+        Self {
+            name: name.to_owned(),
+            result: request.await.map_err(|error| format!("{error:#}")),
+        }
+    }
+
+    pub(super) fn has_damaged_state(&self) -> bool {
+        let found = self.result.as_ref();
+        found.is_ok_and(|found| found.state_finding.is_some())
+    }
+
+    fn findings(&self) -> Vec<String> {
+        let Ok(found) = &self.result else {
+            return Vec::new();
+        };
+        let parts = [
+            ("state", &found.state_finding),
+            ("log", &found.log_finding),
+            ("files", &found.files_finding),
+        ];
+        let findings = parts
+            .into_iter()
+            .filter_map(|(part, finding)| Some(format!("its {part}: {}", finding.as_ref()?)));
+        findings.collect()
+    }
+
+    fn cells(&self) -> Vec<String> {
+        let findings = self.findings();
+        let result = match &self.result {
+            Err(why) => format!("not checked: {why}"),
+            Ok(_) if findings.is_empty() => "no damage".to_owned(),
+            Ok(_) => format!("DAMAGED: {}", findings.join("; ")),
+        };
+        vec![self.name.clone(), result]
+    }
+}
+
+fn refusal(status: Status) -> anyhow::Error {
+    match status.code() {
+        Code::Unimplemented => anyhow::anyhow!(TOO_OLD),
+        // With TLS a replica refuses a method that it does not know, as it refuses a wrong role.
+        Code::PermissionDenied => anyhow::anyhow!(
+            "{TOO_OLD}, unless this is not the certificate of an operator: {}",
+            status.message()
+        ),
+        _ => remote::describe(status),
+    }
+}
+
+/// Whether there is a replica, and all were checked without a finding.
+pub(super) fn is_clean(all: &[Checked]) -> bool {
+    let is_clean = |one: &Checked| one.result.is_ok() && one.findings().is_empty();
+    !all.is_empty() && all.iter().all(is_clean)
+}
+
+/// A table with a line per replica, and the result in a sentence.
+pub(super) fn report(all: &[Checked]) -> String {
+    let rows: Vec<Vec<String>> = all.iter().map(Checked::cells).collect();
+    let lines = table(&["NODE", "DEEP CHECK"], &rows, &[]);
+    format!("{lines}\n\n{}", summary(all))
+}
+
+fn summary(all: &[Checked]) -> String {
+    let (mut damaged, mut unchecked) = (Vec::new(), Vec::new());
+    for one in all {
+        if one.result.is_err() {
+            unchecked.push(one.name.as_str());
+        } else if !one.findings().is_empty() {
+            damaged.push(one.name.as_str());
+        }
+    }
+    let mut sentences = Vec::new();
+    if !damaged.is_empty() {
+        let names = damaged.join(", ");
+        sentences.push(format!(
+            "DAMAGED: {names}; see docs/runbooks/replica-differs.md"
+        ));
+    }
+    if !unchecked.is_empty() {
+        sentences.push(format!("NOT CHECKED: {}", unchecked.join(", ")));
+    }
+    match (all.len(), sentences.is_empty()) {
+        (0, _) => "nothing to check: no active replica responds".to_owned(),
+        (1, true) => "1 replica: no damage found".to_owned(),
+        (count, true) => format!("{count} replicas: no damage found"),
+        (_, false) => sentences.join("\n"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn whole(name: &str) -> Checked {
+        Checked {
+            name: name.to_owned(),
+            result: Ok(DeepCheckResponse::default()),
+        }
+    }
+
+    #[test]
+    fn names_the_replica_and_the_part_of_each_finding() {
+        assert!(is_clean(&[whole("r1"), whole("r2")]));
+        assert!(!is_clean(&[]), "no replica proves nothing");
+        let found = DeepCheckResponse {
+            state_finding: None,
+            log_finding: Some("slot 1030".to_owned()),
+            files_finding: Some("file 7".to_owned()),
+        };
+        let damaged = Checked {
+            result: Ok(found),
+            ..whole("r2")
+        };
+        assert!(!damaged.has_damaged_state());
+        let all = [whole("r1"), damaged];
+        let text = report(&all);
+        assert!(!is_clean(&all));
+        assert!(
+            text.contains("its log: slot 1030; its files: file 7"),
+            "{text}"
+        );
+        assert!(text.contains("DAMAGED: r2;"), "{text}");
+    }
+
+    #[test]
+    fn names_an_old_replica_and_does_not_count_it_as_clean() {
+        for status in [Status::unimplemented(""), Status::permission_denied("no")] {
+            let old = Checked {
+                result: Err(refusal(status).to_string()),
+                ..whole("r2")
+            };
+            let all = [whole("r1"), old];
+            let text = report(&all);
+            assert!(!is_clean(&all));
+            assert!(text.contains(TOO_OLD), "{text}");
+            assert!(text.ends_with("NOT CHECKED: r2"), "{text}");
+        }
+    }
+}

@@ -1,0 +1,138 @@
+//! Runs every check for damage over all data of this replica, for `chatterbox verify --deep`.
+//!
+//! Must hold: a finding is only reported. Nothing here tells `Signals` about damage or deletes a
+//! chunk, so an operator can ask without making a replica give up its state. Tests: verify.rs in
+//! tests/scenarios.
+
+use machine::{CheckCursor, Chunk, Reader};
+use paxos::ids::Slot;
+use proto::v1 as pb;
+use tokio::sync::oneshot;
+use tokio::time::{Instant, sleep};
+
+use crate::errors::RpcError;
+use crate::lifecycle::stage::Member;
+use crate::limits::{
+    DEEP_CHECK_CHUNK_TIMEOUT, DEEP_CHECK_EVENTS, DEEP_CHECK_PAUSE, FILE_CHUNKS_PAGE, SCRUB_SLOTS,
+};
+
+/// Checks the state, the log and the chunks. Dropping the future ends the check after its current
+/// portion.
+pub(super) async fn run(member: &Member) -> Result<pb::DeepCheckResponse, RpcError> {
+    let check = async {
+        // Commands are acknowledged before their transaction is committed. A read waits for that.
+        member.reads.read(0, |_| Ok(())).await?;
+        let state_finding = state(member).await?;
+        let log_finding = log(member).await?;
+        let files_finding = files(member).await?;
+        Ok::<_, RpcError>(pb::DeepCheckResponse {
+            state_finding,
+            log_finding,
+            files_finding,
+        })
+    };
+    tokio::select! {
+        checked = check => checked,
+        () = member.stop.cancelled() => Err(RpcError::Stopping),
+    }
+}
+
+/// The first damage in `state.db`.
+async fn state(member: &Member) -> Result<Option<String>, RpcError> {
+    let states = &member.pinned_states;
+    if let Err(error) = states.inspect(Reader::check_as_at_start).await? {
+        return Ok(Some(error.finding()));
+    }
+    let mut from = CheckCursor::default();
+    loop {
+        let check = move |reader: &mut Reader| reader.check_events(from, DEEP_CHECK_EVENTS);
+        match states.inspect(check).await? {
+            Ok(next) if next == CheckCursor::default() => return Ok(None),
+            Ok(next) => from = next,
+            Err(error) => return Ok(Some(error.finding())),
+        }
+    }
+}
+
+/// The first damaged row among the decided ones of `log.db`.
+async fn log(member: &Member) -> Result<Option<String>, RpcError> {
+    // Under load the commit index may grow as fast as the scrub advances.
+    let last = member.signals.applied();
+    let mut from = Slot::FIRST;
+    loop {
+        let (reply, answer) = oneshot::channel();
+        let report: wal::ScrubReply = Box::new(move |found| {
+            // If this fails, the operator has disconnected.
+            let _ = reply.send(found);
+        });
+        let found = match member.wal.scrub(from, SCRUB_SLOTS, report) {
+            Ok(()) => answer.await.unwrap_or(Err(wal::Error::Stopped)),
+            Err(error) => Err(error),
+        };
+        match found {
+            Ok(found) => {
+                if let Some(slot) = found.damaged.first() {
+                    return Ok(Some(format!(
+                        "the row of slot {slot} is damaged or missing"
+                    )));
+                }
+                match found.next {
+                    Some(next) if next <= last => from = next,
+                    _ => return Ok(None),
+                }
+            }
+            // The scrub of the background has its turn.
+            Err(wal::Error::Busy) => sleep(DEEP_CHECK_PAUSE).await,
+            Err(wal::Error::Stopped) => return Err(RpcError::Stopping),
+            Err(error) => return Ok(Some(ops::errors::chain(&error))),
+        }
+    }
+}
+
+/// Reads every chunk that the state names, and describes those that are missing or damaged.
+async fn files(member: &Member) -> Result<Option<String>, RpcError> {
+    let (mut after, mut count, mut first) = (None::<Chunk>, 0_u64, None::<u64>);
+    loop {
+        let list = move |reader: &mut Reader| reader.chunks(after, FILE_CHUNKS_PAGE);
+        let page = match member.pinned_states.inspect(list).await? {
+            Ok(page) => page.value,
+            Err(error) => return Ok(Some(format!("cannot list them: {}", error.finding()))),
+        };
+        let Some(last) = page.last().copied() else {
+            break;
+        };
+        after = Some(last);
+        // A majority is enough for an upload, so the newest chunks may still be on their way here.
+        // Once there is a finding, waiting would only make its count more exact.
+        let deadline = Instant::now() + DEEP_CHECK_CHUNK_TIMEOUT;
+        let mut bad = bad_chunks(member, page).await?;
+        while !bad.is_empty() && first.is_none() && Instant::now() < deadline {
+            sleep(DEEP_CHECK_PAUSE).await;
+            bad = bad_chunks(member, bad).await?;
+        }
+        count += bad.len() as u64;
+        if first.is_none() {
+            first = bad.first().map(|chunk| chunk.file.0);
+        }
+    }
+    Ok(first.map(|file| format!("missing or damaged chunks: {count}, the first in file {file}")))
+}
+
+/// Those of these chunks that cannot be read whole, unless their file was deleted meanwhile.
+async fn bad_chunks(member: &Member, chunks: Vec<Chunk>) -> Result<Vec<Chunk>, RpcError> {
+    let mut bad = Vec::new();
+    for chunk in chunks {
+        let is_whole = member.files.storage.is_whole(chunk.file, chunk.hash).await;
+        if !is_whole.unwrap_or_default() {
+            bad.push(chunk);
+        }
+    }
+    if bad.is_empty() {
+        return Ok(bad);
+    }
+    let drop_deleted = move |reader: &mut Reader| {
+        bad.retain(|chunk| !reader.has_file(chunk.file).is_ok_and(|known| !known.value));
+        Ok::<_, machine::Error>(bad)
+    };
+    Ok(member.pinned_states.inspect(drop_deleted).await??)
+}
