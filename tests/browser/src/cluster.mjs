@@ -2,6 +2,7 @@
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -56,9 +57,13 @@ async function reservePorts() {
 }
 
 export class Cluster {
-  /** Three replicas are for tests that break one, or that look at the cluster. */
-  static async start({ replicas = 1, gateways = 1, env = {} } = {}) {
+  /**
+   * Three replicas are for tests that break one, or that look at the cluster. `deepCheck: false` is for
+   * tests that leave a disk damaged on purpose.
+   */
+  static async start({ replicas = 1, gateways = 1, env = {}, deepCheck = true } = {}) {
     const cluster = new Cluster();
+    cluster.deepCheck = deepCheck;
     cluster.data = await mkdtemp(path.join(tmpdir(), "chatterbox-browser-"));
     cluster.port = await reservePorts();
     cluster.url = `http://localhost:${cluster.port}`;
@@ -170,6 +175,7 @@ export class Cluster {
     });
   }
 
+  /** Stops the cluster and deletes its data. Fails if the deep check finds damage or a difference. */
   async stop() {
     this.resumeRestarts();
     if (this.standby !== undefined) {
@@ -178,6 +184,23 @@ export class Cluster {
       await ended;
     }
     await this.ctl("down").catch(() => undefined);
-    await rm(this.data, { recursive: true, force: true });
+    try {
+      if (this.deepCheck) await this.checkFiles();
+    } finally {
+      await rm(this.data, { recursive: true, force: true });
+    }
+  }
+
+  /** Runs the deep check on the files of the stopped replicas, which needs no quorum. */
+  async checkFiles() {
+    const directories = [...this.replicas, "standby"].map((name) => path.join(this.data, name));
+    // A replica that was removed from the cluster has no log.
+    const disks = directories.filter((directory) => existsSync(path.join(directory, "log.db")));
+    if (disks.length === 0) throw new Error(`the deep check finds no replica in ${this.data}`);
+    try {
+      await this.ctl("verify", "--deep", ...disks.flatMap((directory) => ["--stopped", directory]));
+    } catch (error) {
+      throw new Error(`the deep check at the end of the cluster failed:\n${error.stdout}`, { cause: error });
+    }
   }
 }

@@ -33,6 +33,8 @@ export async function setUp({ cluster: options = {}, chromium = {}, users: names
     for (const entry of names) users.push(await Person.open(browser, cluster, ...[entry].flat()));
   } catch (error) {
     if (browser !== undefined) await savePages(browser, "setup");
+    // A finding of the deep check would hide this error.
+    if (cluster !== undefined) cluster.deepCheck = false;
     await stop();
     throw error;
   }

@@ -2,6 +2,7 @@
 
 mod channel;
 mod compare;
+mod deep_check;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -42,7 +43,8 @@ pub struct Replica {
     pub data: PathBuf,
 }
 
-/// A running cluster. Dropping it ends all processes and deletes their data.
+/// A running cluster. Dropping it ends all processes, fails the test if the deep check finds damage
+/// or a difference in their data, and deletes the data.
 #[derive(Debug)]
 pub struct Cluster {
     /// The first voters in the order of their node ids, so `replicas[0]` is r1. Then the replicas
@@ -60,6 +62,8 @@ pub struct Cluster {
     gateway_env: Vec<(&'static str, String)>,
     /// A directory with the programs of another version; `None` for those of the workspace.
     programs: Option<PathBuf>,
+    /// Whether dropping the cluster runs the deep check.
+    needs_deep_check: bool,
     directory: TempDir,
     _permit: OwnedSemaphorePermit,
 }
@@ -118,9 +122,10 @@ impl Cluster {
             cluster.ready(within).await?;
             cluster.wait_for_cluster_events(1, within).await
         };
-        match ready.await {
+        let ready = ready.await;
+        match ready {
             Ok(()) => Ok(cluster),
-            Err(error) => Err(error.context(cluster.tails())),
+            Err(error) => Err(cluster.failed_start(error)),
         }
     }
 
@@ -153,10 +158,17 @@ impl Cluster {
         let permit = permit().await?;
         let cluster = Self::spawn_in(directory, None, permit, replicas, 1, &[])?;
         // Data of an older format is migrated first.
-        match cluster.ready(Duration::from_secs(60)).await {
+        let ready = cluster.ready(Duration::from_secs(60)).await;
+        match ready {
             Ok(()) => Ok(cluster),
-            Err(error) => Err(error.context(cluster.tails())),
+            Err(error) => Err(cluster.failed_start(error)),
         }
+    }
+
+    /// A finding of the deep check would hide this error.
+    fn failed_start(mut self, error: anyhow::Error) -> anyhow::Error {
+        self.skip_deep_check();
+        error.context(self.tails())
     }
 
     fn spawn_in(
@@ -197,6 +209,8 @@ impl Cluster {
             replica_env: replica_env.to_vec(),
             gateway_env: Vec::new(),
             programs: programs.map(Path::to_owned),
+            // Another version may write another format.
+            needs_deep_check: programs.is_none(),
             directory,
             _permit: permit,
         };

@@ -1,10 +1,13 @@
-//! `chatterbox verify` finds differences between replicas that no other check notices.
+//! `chatterbox verify` finds differences between replicas that no other check notices, and with
+//! `--deep` damage that all replicas share.
 
 use std::fs;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use proto::v1::get_status_response::Phase;
 use scenarios::client::GENERAL;
+use scenarios::process::chatterctl;
 use scenarios::{Client, Cluster};
 use tokio::time::{Instant, sleep};
 
@@ -128,6 +131,115 @@ async fn finds_a_file_that_no_replica_has() -> Result<()> {
     .await?;
     cluster.ready(TIMEOUT).await?;
     ensure!(alice.file(&file).await? == Ok(b"the plan".to_vec()));
+    Ok(())
+}
+
+/// The finding of the deep check after [`LOSE_ANSWERS`].
+const NO_ANSWER: &str = "its state: the answer to its command does not lead to the event";
+
+/// Deletes the stored answers to all messages, as a command would that forgets to store its answer.
+const LOSE_ANSWERS: &str = "DELETE FROM dedupe WHERE kind = 1";
+
+/// Starts a cluster in which every replica has stored a message with a file, and returns the file.
+async fn start_with_a_file(replicas: usize) -> Result<(Cluster, String)> {
+    let cluster = Cluster::start(replicas).await?;
+    let mut alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
+    alice.connect().await?;
+    let file = alice.send_file(GENERAL, "plan.txt", b"the plan").await?;
+    cluster.equal_chains(&cluster.all(), TIMEOUT).await?;
+    let (output, is_whole) = cluster.ctl(&["verify", "--deep"]).await?;
+    ensure!(is_whole && output.contains("no damage found"), "{output}");
+    Ok((cluster, file))
+}
+
+/// Runs a statement on a file of a replica, as soon as it finds rows to change there.
+async fn damage(cluster: &Cluster, index: usize, file: &str, statement: &str) -> Result<()> {
+    let path = cluster.replicas[index].data.join(file);
+    let deadline = Instant::now() + TIMEOUT;
+    while rusqlite::Connection::open(&path)?.execute(statement, [])? == 0 {
+        ensure!(Instant::now() < deadline, "no row for `{statement}`");
+        sleep(Duration::from_millis(20)).await;
+    }
+    Ok(())
+}
+
+/// The same wrong row on all replicas leaves their hashes equal, although the next start of each
+/// would find it. The deep check must report it, and no replica may act on the report.
+#[tokio::test(flavor = "multi_thread")]
+async fn finds_damage_that_all_replicas_share_and_condemns_none() -> Result<()> {
+    let (mut cluster, _) = start_with_a_file(3).await?;
+    for index in cluster.all() {
+        damage(&cluster, index, "state.db", LOSE_ANSWERS).await?;
+    }
+    let (output, is_equal) = cluster.ctl(&["verify"]).await?;
+    ensure!(is_equal, "{output}");
+
+    // The second check meets the same states, because the first one has replaced none.
+    for _ in 0..2 {
+        let (output, is_whole) = cluster.ctl(&["verify", "--deep"]).await?;
+        ensure!(
+            !is_whole && output.matches(NO_ANSWER).count() == 3,
+            "{output}"
+        );
+    }
+    for index in cluster.all() {
+        ensure!(cluster.status(index).await?.phase() == Phase::Member);
+        let log = cluster.replicas[index].process.output();
+        ensure!(!log.contains("damaged"), "{log}");
+    }
+
+    let error = cluster.end_with_deep_check().err();
+    let output = error.context("the stopped replicas pass")?.to_string();
+    ensure!(output.matches(NO_ANSWER).count() == 3, "{output}");
+    Ok(())
+}
+
+/// The deep check must find a changed chunk on a running and on a stopped replica, and leave it
+/// there. It must not open the files of a running replica.
+#[tokio::test(flavor = "multi_thread")]
+async fn finds_a_damaged_chunk_and_leaves_it() -> Result<()> {
+    let (mut cluster, file) = start_with_a_file(1).await?;
+    let data = cluster.replicas[0].data.clone();
+    let chunk = fs::read_dir(data.join("files").join(&file))?.next();
+    let chunk = chunk.context("a chunk")??.path();
+    fs::write(&chunk, "the plot")?;
+    let finding = format!("damaged chunks: 1, the first in file {file}");
+
+    let (output, is_whole) = cluster.ctl(&["verify", "--deep"]).await?;
+    ensure!(!is_whole && output.contains(&finding), "{output}");
+    let directory = data.display().to_string();
+    let (output, is_whole) = chatterctl(&["verify", "--deep", "--stopped", &directory]).await?;
+    ensure!(!is_whole && output.contains("is running"), "{output}");
+
+    let error = cluster.end_with_deep_check().err();
+    let output = error.context("the stopped replica passes")?.to_string();
+    ensure!(output.contains(&finding), "{output}");
+    ensure!(fs::read(&chunk)? == b"the plot");
+    Ok(())
+}
+
+/// The check at the end of every cluster must find a lost row of a log, and a state that differs.
+#[tokio::test(flavor = "multi_thread")]
+async fn finds_a_lost_row_and_a_changed_value_in_stopped_replicas() -> Result<()> {
+    let (mut cluster, _) = start_with_a_file(3).await?;
+    let output = cluster.end_with_deep_check()?;
+    ensure!(output.contains("3 replicas: no damage found"), "{output}");
+
+    // A copy has the slot of its original, wherever the replicas have stopped.
+    let (original, copy) = (&cluster.replicas[0].data, &cluster.replicas[1].data);
+    for file in ["state.db", "state.db-wal", "state.db-shm"] {
+        if original.join(file).exists() {
+            fs::copy(original.join(file), copy.join(file))?;
+        } else if copy.join(file).exists() {
+            fs::remove_file(copy.join(file))?;
+        }
+    }
+    change_a_name(&cluster, 1)?;
+    damage(&cluster, 2, "log.db", "DELETE FROM log WHERE slot = 1024").await?;
+    let error = cluster.end_with_deep_check().err();
+    let output = error.context("the stopped replicas pass")?.to_string();
+    ensure!(output.contains("DIFFERENT: the states of"), "{output}");
+    ensure!(output.contains("its log: the row of slot 1024"), "{output}");
     Ok(())
 }
 
