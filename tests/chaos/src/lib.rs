@@ -4,8 +4,11 @@
 //! 1. [`schedule`] draws steps from the seed, of the kinds in [`kind`].
 //! 2. [`nemesis`] carries them out in an [`environment`], while [`watch`] observes the cluster.
 //! 3. [`run`] collects the evidence and has the checker judge it; [`report`] shows the result.
+//!    Before the verdict, all processes restart, and [`ending`] runs the deep check and restores a
+//!    backup.
 
 pub mod clock;
+pub mod ending;
 pub mod environment;
 pub mod evidence;
 pub mod figures;

@@ -78,3 +78,8 @@ pub const READ_TIMEOUT: Duration = Duration::from_secs(120);
 pub const CONVERGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Replaces the three timeouts above if the cluster did not heal: the run has already failed.
 pub const UNHEALED_TIMEOUT: Duration = Duration::from_secs(5);
+/// For replicas to fetch the chunks that they lack. One that a peer did not return is requested
+/// again after a minute.
+pub const FETCH_TIMEOUT: Duration = Duration::from_secs(150);
+/// Backups that are made until one has the slot of the state that it is compared with.
+pub const BACKUP_ATTEMPTS: u32 = 5;

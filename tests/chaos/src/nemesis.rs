@@ -9,6 +9,7 @@ mod finish;
 mod heal;
 mod install;
 mod partition;
+mod restart;
 mod tolerance;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};

@@ -11,6 +11,7 @@ use tokio::time::{Instant, timeout};
 use workload::Workload;
 
 use crate::clock::{RunStart, now_rfc3339};
+use crate::ending;
 use crate::environment::Environment;
 use crate::evidence;
 use crate::figures::{failovers, samples};
@@ -75,7 +76,12 @@ pub async fn run<G: Environment>(
     nemesis.run(end).await?;
     load.check()?;
     let length_ms = start.ms();
-    let (drain, read, equal) = if nemesis.heal().await? {
+    let is_healthy = nemesis.heal().await? && {
+        // Everything that was ever acknowledged is then read from processes that have restarted.
+        load.drain(DRAIN_TIMEOUT).await?;
+        nemesis.restart_everything().await?
+    };
+    let (drain, read, equal) = if is_healthy {
         (DRAIN_TIMEOUT, READ_TIMEOUT, CONVERGE_TIMEOUT)
     } else {
         (UNHEALED_TIMEOUT, UNHEALED_TIMEOUT, UNHEALED_TIMEOUT)
@@ -90,6 +96,10 @@ pub async fn run<G: Environment>(
     log.line(&format!("files     {files} are as they were sent"));
     done.violations.extend(read_failure(read));
     done.violations.extend(read_failure(kept));
+    if is_healthy {
+        let found = Box::pin(ending::check(&environment, folder, log)).await;
+        done.violations.extend(found);
+    }
     log.line("checking  the histories of all clients, the logs and states of all replicas");
     let marks = watched.marks();
     let record = judge(options, &done, marks, at, length_ms, folder)?;

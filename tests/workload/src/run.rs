@@ -29,6 +29,8 @@ pub struct Workload {
     stop: watch::Sender<Option<Instant>>,
     clients: JoinSet<Result<ClientResult>>,
     uploaders: JoinSet<Result<(Uploader, Vec<SentFile>)>>,
+    /// The results of the clients that have ended.
+    ended: Vec<ClientResult>,
 }
 
 /// The result of a run.
@@ -99,6 +101,7 @@ impl Workload {
             stop,
             clients,
             uploaders,
+            ended: Vec::new(),
         })
     }
 
@@ -120,18 +123,30 @@ impl Workload {
         &self.shared.rooms
     }
 
-    /// Ends the load. Clients send no new messages, and wait at most `drain` for outstanding
-    /// answers. Then every room is read completely from every gateway, which may take `read`. The
-    /// cluster should be healthy by then.
+    /// Ends the load. Clients send no new messages, and wait at most `within` for outstanding
+    /// answers.
+    ///
+    /// # Errors
+    ///
+    /// If a history cannot be written.
+    pub async fn drain(&mut self, within: Duration) -> Result<()> {
+        self.stop.send_replace(Some(Instant::now() + within));
+        while let Some(result) = self.clients.join_next().await {
+            self.ended.push(result.context("the task of a client")??);
+        }
+        Ok(())
+    }
+
+    /// Ends the load as [`Workload::drain`] does, unless that was done. Then every room is read
+    /// completely from every gateway, which may take `read`. The cluster should be healthy by then.
     ///
     /// # Errors
     ///
     /// If a history cannot be written, or a room cannot be read.
     pub async fn stop(mut self, drain: Duration, read: Duration) -> Result<Summary> {
-        self.stop.send_replace(Some(Instant::now() + drain));
+        self.drain(drain).await?;
         let (mut unknown, mut slot) = (0, 0);
-        while let Some(result) = self.clients.join_next().await {
-            let result = result.context("the task of a client")??;
+        for result in &self.ended {
             unknown += result.unknown;
             slot = slot.max(result.min_slot);
         }

@@ -1,0 +1,118 @@
+//! Compares two states table by table. Their digests cannot be compared, because a restore removes
+//! the nodes and voters of the old cluster.
+
+use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::path::Path;
+
+use anyhow::{Context as _, Result, ensure};
+use rusqlite::types::ValueRef;
+use rusqlite::{Connection, OpenFlags};
+
+/// The tables that describe the cluster instead of the chat.
+const OF_THE_CLUSTER: [&str; 2] = ["applied", "nodes"];
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+struct Table {
+    rows: u64,
+    /// The sum of the hashes of its rows, which does not depend on their order.
+    sum: u64,
+}
+
+/// A summary of every table in a `state.db`.
+#[derive(Debug)]
+pub(super) struct Tables {
+    /// The last applied slot.
+    pub(super) slot: i64,
+    tables: BTreeMap<String, Table>,
+}
+
+impl Tables {
+    /// The replica may be running.
+    pub(super) fn read(path: &Path) -> Result<Self> {
+        let connection = Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_ONLY);
+        let tables = Self::of(&connection.with_context(|| format!("open {}", path.display()))?);
+        tables.with_context(|| format!("read {}", path.display()))
+    }
+
+    fn of(connection: &Connection) -> Result<Self> {
+        let transaction = connection.unchecked_transaction()?;
+        let slot = transaction.query_row("SELECT slot FROM applied", [], |row| row.get(0))?;
+        let mut listing =
+            transaction.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'")?;
+        let mut tables = BTreeMap::new();
+        for name in listing.query_map([], |row| row.get::<_, String>(0))? {
+            let name = name?;
+            if !OF_THE_CLUSTER.contains(&name.as_str()) {
+                let table = summarise(connection, &name)?;
+                tables.insert(name, table);
+            }
+        }
+        Ok(Self { slot, tables })
+    }
+
+    /// Returns the number of rows, or fails with the first table that differs.
+    pub(super) fn require_equal(&self, original: &Self) -> Result<u64> {
+        for name in original.tables.keys().chain(self.tables.keys()) {
+            let (found, expected) = (self.tables.get(name), original.tables.get(name));
+            ensure!(
+                found == expected,
+                "at slot {} the restored table {name} is {found:?}, but the original is {expected:?}",
+                self.slot
+            );
+        }
+        Ok(self.tables.values().map(|table| table.rows).sum())
+    }
+}
+
+fn summarise(connection: &Connection, name: &str) -> Result<Table> {
+    let mut statement = connection.prepare(&format!("SELECT * FROM \"{name}\""))?;
+    let columns = statement.column_count();
+    let mut rows = statement.query([])?;
+    let mut table = Table::default();
+    while let Some(row) = rows.next()? {
+        let mut hasher = DefaultHasher::new();
+        for column in 0..columns {
+            match row.get_ref(column)? {
+                ValueRef::Null => 0_u8.hash(&mut hasher),
+                ValueRef::Integer(number) => (1_u8, number).hash(&mut hasher),
+                ValueRef::Real(number) => (2_u8, number.to_bits()).hash(&mut hasher),
+                ValueRef::Text(bytes) | ValueRef::Blob(bytes) => (3_u8, bytes).hash(&mut hasher),
+            }
+        }
+        table.rows += 1;
+        table.sum = table.sum.wrapping_add(hasher.finish());
+    }
+    Ok(table)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn state(change: &str) -> Result<Tables> {
+        let connection = Connection::open_in_memory()?;
+        connection.execute_batch(
+            "CREATE TABLE applied (slot); INSERT INTO applied VALUES (1030);
+             CREATE TABLE nodes (id); INSERT INTO nodes VALUES (1025);
+             CREATE TABLE hooks (id, name); INSERT INTO hooks VALUES (1, 'a'), (2, 'b');",
+        )?;
+        connection.execute_batch(change)?;
+        Tables::of(&connection)
+    }
+
+    #[test]
+    fn finds_every_change_but_those_of_a_restore() -> Result<()> {
+        let original = state("")?;
+        assert_eq!(state("DELETE FROM nodes")?.require_equal(&original)?, 2);
+        for change in [
+            "DELETE FROM hooks WHERE id = 2",
+            "UPDATE hooks SET name = 'c' WHERE id = 2",
+            "DROP TABLE hooks",
+        ] {
+            let error = state(change)?.require_equal(&original).expect_err(change);
+            assert!(error.to_string().contains("table hooks"), "{error}");
+        }
+        Ok(())
+    }
+}
