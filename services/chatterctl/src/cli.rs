@@ -64,7 +64,7 @@ pub(crate) enum Command {
     /// lost for good. Reports what may be lost and asks for confirmation.
     Rescue(RescueArgs),
     /// Compare the logs and states of all replicas. Exits with 1 if one differs.
-    Verify(ClusterArgs),
+    Verify(VerifyArgs),
     /// Show the replicated log of one replica.
     Log(LogArgs),
     /// Show the log files of the local cluster.
@@ -228,6 +228,19 @@ pub(crate) struct ClusterArgs {
     /// URL of a replica, such as http://127.0.0.1:1061. May be repeated.
     #[arg(long, value_name = "URL")]
     pub(crate) replica: Vec<String>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct VerifyArgs {
+    /// Also let every replica check all its data for damage, which changes nothing. Exits with 1
+    /// if one finds damage or cannot check.
+    #[arg(long)]
+    pub(crate) deep: bool,
+    /// Check the data directory of a stopped replica instead of a running cluster. May be repeated.
+    #[arg(long, value_name = "DIR", requires = "deep", conflicts_with_all = ["membership", "replica"])]
+    pub(crate) stopped: Vec<PathBuf>,
+    #[command(flatten)]
+    pub(crate) cluster: ClusterArgs,
 }
 
 #[derive(Debug, Args)]
@@ -550,6 +563,7 @@ mod tests {
             "chatterbox rescue data/r1 --data new --replicas 1",
             "chatterbox rescue r1 --voter d1=h:1 --i-accept sentence",
             "chatterbox verify --replica http://r:1 --replica r:2",
+            "chatterbox verify --deep --stopped data/r1 --stopped data/r2",
             "chatterbox logs r1 -f",
             "chatterbox kill r1",
             "chatterbox pause r1",

@@ -289,6 +289,13 @@ pub const SCRUB_EVENTS: u32 = 2048;
 pub const SCRUB_EVENTS_PAUSE: Duration = Duration::from_secs(10);
 /// From the beginning of one pass over all events to that of the next, at least.
 pub const SCRUB_EVENTS_INTERVAL: Duration = Duration::from_hours(24);
+/// Events that the deep check reads at once, in about a third of a second. A replica that stops
+/// waits for them.
+pub const DEEP_CHECK_EVENTS: u32 = 65_536;
+/// How long the deep check waits for a chunk that this replica lacks: three rounds of the repair.
+pub const DEEP_CHECK_CHUNK_TIMEOUT: Duration = Duration::from_secs(6);
+/// Until the deep check looks for such a chunk again, or requests a busy log again.
+pub const DEEP_CHECK_PAUSE: Duration = Duration::from_millis(250);
 /// How often unused streams, requests and snapshots are removed.
 pub const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 

@@ -25,6 +25,9 @@ mod audit;
 mod create;
 mod survivor;
 
+// The files of a stopped replica.
+mod inspection;
+
 mod durable;
 
 pub use audit::Audit;
@@ -34,6 +37,7 @@ pub use create::{
 };
 pub use error::Error;
 pub use files::{ChunkStore, Content, DIRECTORY as CONTENT_DIRECTORY, chunk_name};
+pub use inspection::{Digest, Inspection, NotInspected, inspect};
 pub use machine::Chunk;
 pub use machine::snapshot::Access;
 pub use manifest::Manifest;

@@ -19,6 +19,7 @@ pub(crate) mod storage;
 pub(crate) mod threads;
 pub(crate) mod user_state;
 
+pub(crate) mod deep_check;
 pub(crate) mod files;
 pub(crate) mod hash;
 pub(crate) mod integrations;

@@ -97,6 +97,19 @@ impl Storage {
         Ok(found.map(Content::into_bytes))
     }
 
+    /// Whether [`Self::get`] would return the chunk. A damaged one stays where it is.
+    pub(crate) async fn is_whole(&self, file: FileId, hash: ChunkHash) -> io::Result<bool> {
+        if let Some(shared) = &self.bucket {
+            let found = shared.bucket.find(&shared.name(file, &hash)).await;
+            if let Some(data) = found.map_err(io::Error::other)?
+                && self.verify(hash, data).await.is_ok()
+            {
+                return Ok(true);
+            }
+        }
+        self.on_disk(move |disk| disk.verify(file, &hash)).await
+    }
+
     pub(crate) async fn delete(&self, file: FileId) -> io::Result<()> {
         if let Some(shared) = &self.bucket {
             let folder = format!("{}/{}/", shared.cluster, file.0);

@@ -37,6 +37,7 @@ pub(crate) const ACCESS: Table = &[
     ("chatterbox.v1.Admin/ReadLog", &[Operator]),
     ("chatterbox.v1.Admin/Backup", &[Operator]),
     ("chatterbox.v1.Admin/HashState", &[Operator]),
+    ("chatterbox.v1.Admin/DeepCheck", &[Operator]),
     // Only with the setting `demo`.
     ("chatterbox.v1.Demo/", &[Gateway]),
     // Only in builds for tests.

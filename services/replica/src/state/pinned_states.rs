@@ -114,6 +114,25 @@ impl PinnedStates {
         task.await.unwrap_or(Err(RpcError::Stopping))
     }
 
+    /// Reads the present state on a new connection, whose cache cannot hide damage. Waits for a
+    /// running hash. Unlike every other read, it leaves an error of `work` to the caller: the
+    /// replica does not act on it.
+    pub(crate) async fn inspect<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&mut Reader) -> Result<T, machine::Error> + Send + 'static,
+    ) -> Result<Result<T, machine::Error>, RpcError> {
+        let permit = Arc::clone(&self.0.permit).acquire_owned().await;
+        let permit = permit.map_err(|_| RpcError::Restoring)?;
+        let state = self.0.state.clone();
+        let task = tokio::task::spawn_blocking(move || {
+            let result = Reader::open(state).and_then(|mut reader| work(&mut reader));
+            // The file is closed by now, so a snapshot may replace it.
+            drop(permit);
+            result
+        });
+        task.await.map_err(|_| RpcError::Stopping)
+    }
+
     /// Removes and returns the entries after the requested slot, so that a transaction can end
     /// there.
     pub(crate) fn split(&self, entries: &mut Verified) -> Verified {

@@ -50,7 +50,9 @@ impl Chatterbox {
             many("CHATTERBOX_GATEWAY_CONNECTIONS_PER_ADDRESS"),
             many("CHATTERBOX_GATEWAY_REQUESTS_PER_SECOND_ADDRESS"),
         ];
-        let cluster = Cluster::start_tuned(replicas, &[], &gateway).await?;
+        let mut cluster = Cluster::start_tuned(replicas, &[], &gateway).await?;
+        // The check would read millions of messages between two measurements.
+        cluster.skip_deep_check();
         Ok(Self { cluster })
     }
 

@@ -109,6 +109,13 @@ impl Admin for FakeReplica {
         Err(Status::unimplemented("gateways do not call this"))
     }
 
+    async fn deep_check(
+        &self,
+        _: Request<DeepCheckRequest>,
+    ) -> Result<Response<DeepCheckResponse>, Status> {
+        Err(Status::unimplemented("gateways do not call this"))
+    }
+
     async fn hash_state(
         &self,
         _: Request<HashStateRequest>,

@@ -140,6 +140,13 @@ impl Admin for FakeAdmin {
         Err(Status::unimplemented("not part of the fake"))
     }
 
+    async fn deep_check(
+        &self,
+        _: Request<v1::DeepCheckRequest>,
+    ) -> Result<Response<v1::DeepCheckResponse>, Status> {
+        Err(Status::unimplemented("not part of the fake"))
+    }
+
     async fn hash_state(
         &self,
         _: Request<v1::HashStateRequest>,
