@@ -80,6 +80,11 @@ pub trait Environment: Send {
         false
     }
 
+    /// Whether the gateways can and may send requests to 127.0.0.1 of this machine.
+    fn reaches_loopback(&self) -> bool {
+        false
+    }
+
     /// All replicas that were not retired, in the order of their creation.
     fn replicas(&self) -> Vec<Endpoint>;
 

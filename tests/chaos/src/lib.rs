@@ -11,6 +11,7 @@ pub mod clock;
 pub mod ending;
 pub mod environment;
 pub mod evidence;
+pub mod features;
 pub mod figures;
 pub mod kind;
 pub mod limits;

@@ -113,6 +113,34 @@ pub struct Verdict {
     pub longest_gap_at_ms: u64,
     /// Empty if all claims hold.
     pub violations: Vec<Violation>,
+    /// What was judged besides messages.
+    #[serde(default)]
+    pub features: Features,
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Features {
+    /// Each feature, and how often it was used with success.
+    pub used: Vec<(String, u64)>,
+    /// Each feature that the run left out, with the reason.
+    pub not_run: Vec<String>,
+}
+
+impl Features {
+    /// A name and a value for each list that is not empty.
+    #[must_use]
+    pub fn lines(&self) -> Vec<(&'static str, String)> {
+        let used = self.used.iter();
+        let used: Vec<String> = used
+            .map(|(name, count)| format!("{name} {count}"))
+            .collect();
+        let mut lines = vec![
+            ("Features used", used.join(", ")),
+            ("Not run", self.not_run.join("; ")),
+        ];
+        lines.retain(|(_, value)| !value.is_empty());
+        lines
+    }
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -8,12 +8,13 @@ use checker::Clock;
 use tokio::sync::watch as channel;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout};
-use workload::Workload;
+use workload::{Product, Workload};
 
 use crate::clock::{RunStart, now_rfc3339};
 use crate::ending;
 use crate::environment::Environment;
 use crate::evidence;
+use crate::features;
 use crate::figures::{failovers, samples};
 use crate::kind::Kind;
 use crate::limits::{
@@ -22,7 +23,7 @@ use crate::limits::{
 use crate::nemesis::{Done, Nemesis};
 use crate::options::Options;
 use crate::progress::{self, Counts, RunLog};
-use crate::record::{Mark, Outcome, Record, Verdict, Violation};
+use crate::record::{Features, Mark, Outcome, Record, Verdict, Violation};
 use crate::schedule;
 use crate::watch::{Watched, watch_cluster};
 
@@ -45,6 +46,9 @@ pub async fn run<G: Environment>(
     }
     watched.endpoints.send_replace(environment.replicas());
     let gateways = environment.gateway_urls();
+    // It comes before the clients, because it needs the first account, which is the owner.
+    let product = Product::start(gateways.clone(), environment.reaches_loopback());
+    let product = Box::pin(product).await?;
     let workload = workload::Options {
         clients: options.clients,
         rooms: options.rooms,
@@ -86,6 +90,9 @@ pub async fn run<G: Environment>(
     } else {
         (UNHEALED_TIMEOUT, UNHEALED_TIMEOUT, UNHEALED_TIMEOUT)
     };
+    log.line("judging   all features");
+    let not_run = product.not_run();
+    let usages = product.finish().await?;
     log.line("reading   all rooms from all gateways");
     let read = load.stop(drain, read).await;
     shown.abort();
@@ -94,6 +101,9 @@ pub async fn run<G: Environment>(
     let kept = evidence::keep(&environment, &done.outages, equal, folder).await;
     let files = read.as_ref().map_or(0, |summary| summary.files);
     log.line(&format!("files     {files} are as they were sent"));
+    let files = (options.uploaders > 0).then_some(files);
+    let (features, violations) = features::judge(usages, &not_run, files);
+    done.violations.extend(violations);
     done.violations.extend(read_failure(read));
     done.violations.extend(read_failure(kept));
     if is_healthy {
@@ -102,7 +112,7 @@ pub async fn run<G: Environment>(
     }
     log.line("checking  the histories of all clients, the logs and states of all replicas");
     let marks = watched.marks();
-    let record = judge(options, &done, marks, at, length_ms, folder)?;
+    let record = judge(options, &done, features, marks, at, length_ms, folder)?;
     // The files help to analyse a violation.
     environment.keep_data(!record.verdict.violations.is_empty());
     Ok(record)
@@ -186,6 +196,7 @@ fn missing_coverage(options: &Options, done: &Done) -> Option<Violation> {
 fn judge(
     options: &Options,
     done: &Done,
+    features: Features,
     marks: Vec<Mark>,
     start: String,
     length_ms: u64,
@@ -212,6 +223,7 @@ fn judge(
             .chain(done.violations.iter().cloned())
             .chain(missing_coverage(options, done))
             .collect(),
+        features,
     };
     let number = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
     Ok(Record {

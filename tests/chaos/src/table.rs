@@ -85,6 +85,9 @@ fn figures(text: &mut String, record: &Record) {
     for (name, words) in lines {
         let _ = writeln!(text, "{name:<14} {words}");
     }
+    for (name, words) in verdict.features.lines() {
+        let _ = writeln!(text, "{:<14} {words}", name.to_lowercase());
+    }
 }
 
 fn latency(record: &Record) -> String {

@@ -50,3 +50,10 @@ pub(crate) const FILE_INTERVAL: Duration = Duration::from_millis(400);
 pub(crate) const FILE_BYTES: std::ops::Range<usize> = 0..64 << 10;
 /// The sizes of a few files: up to three chunks.
 pub(crate) const LARGE_FILE_BYTES: std::ops::Range<usize> = 1 << 20..3 << 20;
+/// The pause between two rounds of a feature. Most faults last longer, so each meets a round.
+pub(crate) const ROUND_INTERVAL: Duration = Duration::from_secs(1);
+/// How long a feature waits for an answer or a delivery: longer than any outage of a run, together
+/// with the takeover of a job by another gateway.
+pub(crate) const FEATURE_TIMEOUT: Duration = Duration::from_secs(180);
+/// The pause before a feature repeats a request.
+pub(crate) const FEATURE_PAUSE: Duration = Duration::from_millis(200);

@@ -57,7 +57,7 @@ async fn request(
 }
 
 /// The room that `done` names, or `None` if the request was refused for good.
-async fn attempt(
+pub(crate) async fn attempt(
     gateway: &str,
     account: &Account,
     cid: Cid,

@@ -206,6 +206,8 @@ impl Local {
             setting("CHATTERBOX_GATEWAY_SOCKETS_PER_USER", 1_000),
             setting("CHATTERBOX_GATEWAY_CONNECTIONS_PER_ADDRESS", 10_000),
             setting("CHATTERBOX_GATEWAY_REQUESTS_PER_SECOND_ADDRESS", 10_000),
+            // The receivers of outgoing webhooks and notifications run in this process.
+            setting("CHATTERBOX_GATEWAY_OUTGOING_NETWORKS", "127.0.0.1"),
         ];
         let gateway = node(&self.root, &name, "gateway", env, address)?;
         self.network.set_process(&name, gateway.process.id());
@@ -251,6 +253,10 @@ impl Environment for Local {
     fn unsupported(&self, kind: Kind) -> Option<String> {
         let needs_root = kind == Kind::DiskFull && !self.can_mount;
         needs_root.then(|| "mounting a small disk requires root".to_owned())
+    }
+
+    fn reaches_loopback(&self) -> bool {
+        true
     }
 
     fn replicas(&self) -> Vec<Endpoint> {

@@ -149,7 +149,7 @@ pub(super) fn key_figures(record: &Record) -> Vec<(&'static str, String)> {
         counted(record.clients as usize, "client", "clients"),
         counted(record.rooms as usize, "room", "rooms"),
     );
-    vec![
+    let mut figures = vec![
         ("Messages sent", number(verdict.sent)),
         ("Acknowledged", number(verdict.acknowledged)),
         ("Acknowledged per second, mean", number(mean.round() as u64)),
@@ -168,5 +168,7 @@ pub(super) fn key_figures(record: &Record) -> Vec<(&'static str, String)> {
         ("Seed", record.seed.to_string()),
         ("Version", record.version.clone()),
         ("Began", date(&record.began)),
-    ]
+    ];
+    figures.extend(verdict.features.lines());
+    figures
 }
