@@ -312,6 +312,13 @@ pub const SCRUB_EVENTS: u32 = 2048;
 pub const SCRUB_EVENTS_PAUSE: Duration = Duration::from_secs(10);
 /// From the beginning of one pass over all events to that of the next, at least.
 pub const SCRUB_EVENTS_INTERVAL: Duration = Duration::from_hours(24);
+/// Events that the deep check reads at once, in about a third of a second. A replica that stops
+/// waits for them.
+pub const DEEP_CHECK_EVENTS: u32 = 65_536;
+/// How long the deep check waits for a chunk that this replica lacks: three rounds of the repair.
+pub const DEEP_CHECK_CHUNK_TIMEOUT: Duration = Duration::from_secs(6);
+/// Until the deep check looks for such a chunk again, or requests a busy log again.
+pub const DEEP_CHECK_PAUSE: Duration = Duration::from_millis(250);
 /// How long after a deletion its text is removed from the log and the other files, …
 pub const WIPE_AFTER: Duration = Duration::from_hours(1);
 /// … and how often such deletions are looked for.
@@ -320,6 +327,8 @@ pub const WIPE_INTERVAL: Duration = Duration::from_mins(10);
 pub const WIPE_RETRY_DELAY: Duration = Duration::from_millis(200);
 /// How long a damaged state and the files of a removed node are kept for analysis.
 pub const ASIDE_KEPT_FOR: Duration = Duration::from_hours(7 * 24);
+/// How often unused streams, requests and snapshots are removed.
+pub const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
 // Telling a bug from a bad disk.
 
@@ -357,8 +366,6 @@ pub const REBUILD_DELAY_MIN: Duration = Duration::from_secs(5);
 pub const REBUILD_DELAY_MAX: Duration = Duration::from_hours(1);
 /// … and starts over after this time without a rebuild.
 pub const REBUILDS_FORGOTTEN_AFTER: Duration = Duration::from_hours(24);
-/// How often unused streams, requests and snapshots are removed.
-pub const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
 // The graceful stop.
 

@@ -2,6 +2,7 @@
 
 mod backup;
 pub(super) mod changes;
+mod deep_check;
 mod owner_password;
 
 use std::pin::Pin;
@@ -166,6 +167,14 @@ impl admin_server::Admin for Admin {
         let member = self.0.member()?;
         let reset = owner_password::reset(&member, request.into_inner()).await?;
         Ok(Response::new(reset))
+    }
+
+    async fn deep_check(
+        &self,
+        _: Request<pb::DeepCheckRequest>,
+    ) -> Result<Response<pb::DeepCheckResponse>, Status> {
+        let member = self.0.member()?;
+        Ok(Response::new(deep_check::run(&member).await?))
     }
 }
 
