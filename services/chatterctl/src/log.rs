@@ -265,7 +265,10 @@ fn body(command: &Command) -> (&'static str, Value) {
             "set_mail_address",
             json!({"has_address": !c.address.is_empty()}),
         ),
-        Body::ClaimMail(c) => ("claim_mail", json!({"user": c.user, "sent_ms": c.sent_ms})),
+        Body::ClaimMail(c) => (
+            "claim_mail",
+            json!({"user": c.user, "sent_ms": c.sent_ms, "unsent_since_ms": c.unsent_since_ms}),
+        ),
         Body::CreateHook(c) => (
             "create_hook",
             json!({"name": c.name, "room": c.room, "calls_room": c.calls_room}),
@@ -306,6 +309,13 @@ fn cluster_event(event: Option<&Notice>) -> Value {
             json!({"heard": event.node, "after_ms": event.after_ms})
         }
         Some(ClusterEvent::Voters(event)) => json!({"epoch": event.epoch, "voters": event.voters}),
+        Some(ClusterEvent::Skipped(step)) => json!({
+            "skipped": step.slot,
+            "part": step.part().as_str_name(),
+            "index": step.index,
+            "attempt": step.attempt,
+        }),
+        Some(ClusterEvent::Finding(finding)) => json!({"finding": finding.fingerprint}),
     }
 }
 
@@ -316,7 +326,7 @@ fn describe(command: &Command) -> String {
 
 #[cfg(test)]
 mod tests {
-    use proto::v1::{Ballot, PostMessage};
+    use proto::v1::{ApplyStep, Ballot, PostMessage, SharedFinding, apply_step};
 
     use super::*;
 
@@ -370,6 +380,23 @@ mod tests {
             "{line:?}"
         );
         assert!(line.ends_with("cdcdcdcdcdcd"), "{line:?}");
+    }
+
+    #[test]
+    fn describes_skipped_steps_and_shared_findings() {
+        let shown = |kind: ClusterEvent| cluster_event(Some(&Notice { kind: Some(kind) }));
+        let step = ApplyStep {
+            slot: 1030,
+            part: apply_step::Part::Command.into(),
+            index: 2,
+            attempt: 1,
+        };
+        assert_eq!(
+            shown(ClusterEvent::Skipped(step)),
+            json!({"skipped": 1030, "part": "PART_COMMAND", "index": 2, "attempt": 1})
+        );
+        let finding = ClusterEvent::Finding(SharedFinding { fingerprint: 7 });
+        assert_eq!(shown(finding), json!({"finding": 7}));
     }
 
     /// A field of Protobuf with a length.

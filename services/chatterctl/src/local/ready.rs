@@ -12,6 +12,7 @@ use super::logs;
 use super::plan::scheme;
 use super::state::{Process, State};
 use crate::output::Output;
+use crate::status::view::could_vote;
 use crate::{http, remote};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(40);
@@ -27,11 +28,11 @@ pub(crate) enum Progress {
     Starting,
     /// How many replicas have joined the cluster, and how many there are.
     Joined(usize, usize),
-    /// The gateways are ready, but a replica is missing.
+    /// The gateways are ready, but a replica is missing or could not vote.
     Usable,
     /// This replica leads, and all others follow it.
     Led(String),
-    /// The same, and all gateways are ready.
+    /// The same, all gateways are ready, and `status` counts every voter.
     Ready(String),
 }
 
@@ -125,10 +126,16 @@ async fn check(state: &State) -> (Progress, String) {
     };
     let mut statuses = Vec::new();
     let mut missing = "membership".to_owned();
+    let mut uncounted = None;
     let all = processes_of(Kind::Replica).count();
     for replica in processes_of(Kind::Replica) {
         match remote::status(&replica.address).await {
-            Ok(status) if status.phase() == Phase::Member => statuses.push(status),
+            Ok(status) if status.phase() == Phase::Member => {
+                if is_uncounted_voter(&status) {
+                    uncounted = Some(replica.name.clone());
+                }
+                statuses.push(status);
+            }
             Ok(_) | Err(_) => missing.clone_from(&replica.name),
         }
     }
@@ -145,10 +152,16 @@ async fn check(state: &State) -> (Progress, String) {
         }
         return (Progress::Joined(statuses.len(), all), missing);
     };
-    match unready_gateway(state).await {
-        Some(gateway) => (Progress::Led(format!("r{leader}")), gateway),
-        None => (Progress::Ready(format!("r{leader}")), missing),
+    match (unready_gateway(state).await, uncounted) {
+        (Some(gateway), _) => (Progress::Led(format!("r{leader}")), gateway),
+        (None, Some(replica)) => (Progress::Usable, replica),
+        (None, None) => (Progress::Ready(format!("r{leader}")), missing),
     }
+}
+
+/// A voter follows its leader before the others have admitted it. A standby is never admitted.
+fn is_uncounted_voter(status: &GetStatusResponse) -> bool {
+    status.voter && !could_vote(status)
 }
 
 /// The name of a gateway that is not ready.
@@ -178,7 +191,7 @@ fn leader(statuses: &[GetStatusResponse], all: usize) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use super::{GetStatusResponse, leader};
+    use super::{GetStatusResponse, Phase, is_uncounted_voter, leader};
 
     fn status(node: u64, leader: u64) -> GetStatusResponse {
         let role = if node == leader { "leader" } else { "follower" };
@@ -188,6 +201,23 @@ mod tests {
             role: role.to_owned(),
             quorum_connected: true,
             ..Default::default()
+        }
+    }
+
+    #[test]
+    fn waits_for_the_admission_of_voters_only() {
+        for (voter, admitted, waits) in [
+            (true, false, true),
+            (true, true, false),
+            (false, false, false),
+        ] {
+            let status = GetStatusResponse {
+                phase: Phase::Member.into(),
+                voter,
+                admitted,
+                ..status(1, 2)
+            };
+            assert_eq!(is_uncounted_voter(&status), waits, "{status:?}");
         }
     }
 

@@ -111,8 +111,8 @@ struct Detail {
     epoch: u64,
     voters: Vec<u64>,
     quorum_connected: bool,
-    /// Whether it is a member whose disk a majority has admitted.
-    admitted: bool,
+    /// See [`could_vote`].
+    could_vote: bool,
     /// What it has lately found to fail alike on a majority.
     bugs: Vec<String>,
     /// Addresses of other replicas.
@@ -156,7 +156,7 @@ impl Replica {
                 };
             }
         };
-        let role = role(&status);
+        let (role, could_vote) = (role(&status), could_vote(&status));
         let non_empty = |text: String| Some(text).filter(|text| !text.is_empty());
         let member = status.phase() == v1::get_status_response::Phase::Member;
         let node = if status.node == 0 { node } else { status.node };
@@ -192,7 +192,7 @@ impl Replica {
                 epoch: status.epoch,
                 voters: status.voters,
                 quorum_connected: status.quorum_connected,
-                admitted: member && status.admitted,
+                could_vote,
                 bugs: status.bugs,
                 peers: {
                     let peers = status.peers.into_iter().map(|peer| peer.address);
@@ -230,11 +230,15 @@ impl Replica {
     fn takes_part(&self) -> bool {
         self.is_reachable() && self.why.is_none()
     }
+}
 
-    /// Whether the cluster could rely on its vote if another voter failed now.
-    fn could_vote(&self) -> bool {
-        self.detail.admitted && !self.no_space && self.damaged_slots == 0 && self.trouble.is_none()
-    }
+/// Whether the cluster could rely on the vote of this replica if another voter failed now.
+pub(crate) fn could_vote(status: &v1::GetStatusResponse) -> bool {
+    status.phase() == v1::get_status_response::Phase::Member
+        && status.admitted
+        && !status.no_space
+        && status.damaged_slots == 0
+        && status.trouble.is_empty()
 }
 
 fn role(status: &v1::GetStatusResponse) -> String {
@@ -331,7 +335,10 @@ impl View {
         let taking_part: Vec<_> = named.filter(|replica| replica.takes_part()).collect();
         // Without a quorum no replica can be admitted, and the operator needs to know which ones run.
         let up = match leader {
-            Some(_) => taking_part.iter().filter(|one| one.could_vote()).count(),
+            Some(_) => taking_part
+                .iter()
+                .filter(|one| one.detail.could_vote)
+                .count(),
             None => taking_part.len(),
         };
         let bugs: BTreeSet<&String> = replicas.iter().flat_map(|one| &one.detail.bugs).collect();
