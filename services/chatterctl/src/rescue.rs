@@ -81,7 +81,12 @@ pub(crate) async fn run(
     // Written first, so that the origin of a new cluster can always be traced.
     audit.write(&note)?;
     let scratch = scratch(&new)?;
-    let source = survivor.export_state(&scratch)?;
+    let (source, skipped) = survivor.export_state(&scratch)?;
+    for failure in skipped {
+        output.line(&format!(
+            "LEFT OUT: {failure}. The cause is a bug, or damage in the state of this replica."
+        ))?;
+    }
     new.create(&source, &audit, output)?;
     fs::remove_dir_all(&scratch).with_context(|| format!("remove {}", scratch.display()))?;
     output.line(&format!(

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use machine::{Machine, snapshot};
+use machine::{Failure, Machine, snapshot};
 use paxos::config::Configuration;
 use paxos::entry::Entry;
 use paxos::ids::{NodeId, Slot};
@@ -145,42 +145,48 @@ impl Survivor {
     }
 
     /// Copies the state into a new directory and applies all recovered rows to the copy. The files
-    /// of this replica are only read.
+    /// of this replica are only read. Also returns the steps that have failed and are left out.
     ///
     /// # Errors
     /// When a row cannot be applied, or a disk fails.
-    pub fn export_state(&self, scratch: &Path) -> Result<Source, Error> {
+    pub fn export_state(&self, scratch: &Path) -> Result<(Source, Vec<Failure>), Error> {
         durable::create_directory(scratch)?;
         let copy = snapshot::make(&self.state, scratch)?;
         let advanced = scratch.join("state.db");
         fs::rename(copy.path(), &advanced).map_err(io("rename", copy.path()))?;
         drop(copy);
         let mut machine = Machine::open(&advanced)?;
+        let mut skipped = Vec::new();
         for page in self.wal.replay(&self.applied, self.decided) {
-            apply_skipping(&mut machine, &page?)?;
+            skipped.extend(apply_skipping(&mut machine, &page?)?);
         }
-        apply_skipping(&mut machine, &self.undecided)?;
+        skipped.extend(apply_skipping(&mut machine, &self.undecided)?);
         machine.checkpoint_durable()?;
         let exported = snapshot::make(&advanced, scratch)?;
         tracing::info!(slot = %exported.manifest().applied.slot, "state of the survivor exported");
-        Ok(Source {
+        let source = Source {
             state: exported.path().to_path_buf(),
             files: self.report.directory.clone(),
             manifest: exported.manifest().clone(),
             end_sessions: false,
-        })
+        };
+        Ok((source, skipped))
     }
 }
 
 /// Applies entries as a single voter would: no other replica is left to ask about a step that fails.
-fn apply_skipping(machine: &mut Machine, entries: &[paxos::Entry]) -> Result<(), machine::Error> {
+fn apply_skipping(
+    machine: &mut Machine,
+    entries: &[paxos::Entry],
+) -> Result<Vec<Failure>, machine::Error> {
+    let mut skipped = Vec::new();
     loop {
         match machine.apply(entries) {
             Err(machine::Error::Failed(failure)) => {
-                tracing::error!(%failure, "this step is left out of the new cluster");
                 machine.skip(failure.step);
+                skipped.push(failure);
             }
-            applied => return applied.map(drop),
+            applied => return applied.map(|_| skipped),
         }
     }
 }

@@ -36,7 +36,8 @@ fn recovers_every_row_that_continues_the_log() {
     assert_eq!((report.node, report.epoch, report.voters.len()), (1, 1, 3));
     assert_eq!(report.last_row_ms, last.timestamp.0);
     let scratch = root.path().join("scratch");
-    let source = opened.export_state(&scratch).unwrap();
+    let (source, skipped) = opened.export_state(&scratch).unwrap();
+    assert!(skipped.is_empty(), "{skipped:?}");
     let target = root.path().join("new");
     create_cluster(&source, &plan(&target, 1), &audit()).unwrap();
     let made = Machine::open(target.join("r1/state.db")).unwrap();
