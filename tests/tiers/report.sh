@@ -6,7 +6,9 @@ begin_report() {
     trap 'rm -rf "$results"' EXIT
     trap 'exit 130' HUP INT TERM
     NOT_RUN_FILE=$results/not-run
-    export NOT_RUN_FILE
+    # For the deep check at the end of a test's cluster: tests/scenarios/src/cluster/deep_check.rs.
+    FINDINGS_FILE=$results/findings
+    export NOT_RUN_FILE FINDINGS_FILE
     touch "$results/started" "$results/passed" "$results/failed" "$NOT_RUN_FILE"
 }
 
@@ -34,6 +36,11 @@ suite() {
     )
     suite_status=$?
     set -e
+    if [ -s "$FINDINGS_FILE" ]; then
+        cat "$FINDINGS_FILE" >&2
+        rm "$FINDINGS_FILE"
+        suite_status=1
+    fi
     if [ "$suite_status" = 0 ]; then
         outcome=passed
     elif [ "$suite_status" = "$IMPOSSIBLE" ] && grep -qF "$suite_name: " "$NOT_RUN_FILE"; then

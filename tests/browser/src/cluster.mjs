@@ -200,7 +200,8 @@ export class Cluster {
     try {
       await this.ctl("verify", "--deep", ...disks.flatMap((directory) => ["--stopped", directory]));
     } catch (error) {
-      throw new Error(`the deep check at the end of the cluster failed:\n${error.stdout}`, { cause: error });
+      const output = `${error.stdout}${error.message}`;
+      throw new Error(`the deep check at the end of the cluster failed:\n${output}`, { cause: error });
     }
   }
 }

@@ -42,8 +42,10 @@ export async function setUp({ cluster: options = {}, chromium = {}, users: names
     if (!t.passed) await savePages(browser, t.name);
   });
   after(async () => {
-    await stop();
-    assert.deepEqual(users.flatMap((user) => user.errors), []);
+    // A finding of the deep check must not hide the errors of the pages.
+    const findings = [];
+    await stop().catch((error) => findings.push(error.message));
+    assert.deepEqual([...users.flatMap((user) => user.errors), ...findings], []);
   });
   const signUp = async (t, name, context) => {
     const user = await Person.open(browser, cluster, name, context);

@@ -393,6 +393,19 @@ impl Cluster {
         chatterctl(&[args, &place].concat()).await
     }
 
+    /// Waits until the output of `chatterbox status` contains all these texts.
+    pub async fn until_shown(&self, within: Duration, texts: &[&str]) -> Result<()> {
+        let deadline = Instant::now() + within;
+        loop {
+            let (shown, _) = self.ctl(&["status"]).await?;
+            if texts.iter().all(|text| shown.contains(*text)) {
+                return Ok(());
+            }
+            ensure!(Instant::now() < deadline, "{texts:?} is not in {shown}");
+            sleep(Duration::from_millis(50)).await;
+        }
+    }
+
     pub(crate) async fn channel(&self, index: usize) -> Result<Channel> {
         channel_to(&self.replicas[index].address).await
     }

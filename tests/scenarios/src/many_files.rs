@@ -13,8 +13,8 @@ use crate::replacement::QUICK_REPLACEMENT;
 use crate::{Client, Cluster, Reply};
 
 const FILES_PER_MESSAGE: usize = 10;
-/// Uploads that wait for their messages. An account can have 100.
-const ROUND: usize = 50;
+/// Uploads at the same time: the share of an account at a gateway. More would wait, and may be refused.
+const ROUND: usize = 16;
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Starts three voters, and sends this many files of `bytes` each through the gateway.

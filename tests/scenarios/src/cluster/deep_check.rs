@@ -4,6 +4,8 @@
 //! The check reads the files of the stopped replicas. So it needs no quorum, and it also covers
 //! replicas that a test has killed or paused.
 
+use std::fs::File;
+use std::io::Write as _;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -75,10 +77,27 @@ impl Drop for Cluster {
             && !std::thread::panicking()
             && let Err(error) = self.end_with_deep_check()
         {
-            panic!(
-                "the deep check at the end of the cluster failed:\n{error:#}\n{}",
+            let thread = std::thread::current();
+            report(&format!(
+                "{}: the deep check at the end of the cluster failed:\n{error:#}\n{}",
+                thread.name().unwrap_or_default(),
                 self.tails()
-            );
+            ));
         }
+    }
+}
+
+/// A cluster is also dropped while its test returns an error. `drop` cannot see that, and a panic
+/// would discard the error. So the tiers collect findings in a file, and fail the suite for them.
+fn report(finding: &str) {
+    let Some(path) = std::env::var_os("FINDINGS_FILE").filter(|path| !path.is_empty()) else {
+        panic!(
+            "{finding}\nTo see whether the test itself fails, too, set FINDINGS_FILE to a path."
+        );
+    };
+    // A single write in append mode keeps the findings of concurrent tests apart.
+    let file = File::options().create(true).append(true).open(&path);
+    if let Err(error) = file.and_then(|mut file| file.write_all(finding.as_bytes())) {
+        panic!("{finding}\ncannot append to FINDINGS_FILE: {error}");
     }
 }

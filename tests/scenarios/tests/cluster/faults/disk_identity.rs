@@ -110,11 +110,9 @@ async fn quarantines_a_rolled_back_disk() -> Result<()> {
     ensure!(found.remedy.contains("empty"), "{}", found.remedy);
     cluster.replicas[third].process.restart()?;
     cluster.leader(TIMEOUT).await?;
-    let (shown, _) = cluster.ctl(&["status"]).await?;
-    ensure!(
-        shown.contains("quarantined") && shown.contains("2 of 3 replicas"),
-        "{shown}"
-    );
+    cluster
+        .until_shown(TIMEOUT, &["quarantined", "2 of 3 replicas ·"])
+        .await?;
     alice
         .send_until_acked(GENERAL, "with two voters", TIMEOUT)
         .await?;

@@ -67,8 +67,7 @@ async fn a_wiped_replica_returns_as_a_new_node() -> Result<()> {
         "{:?}",
         promoted.voters
     );
-    let (shown, _) = cluster.ctl(&["status"]).await?;
-    ensure!(shown.contains("3 of 3 replicas"), "{shown}");
+    cluster.until_shown(TIMEOUT, &["3 of 3 replicas"]).await?;
     // The majority needs the new voter.
     cluster.replicas[other].process.kill();
     alice.send_until_acked(GENERAL, "after", TIMEOUT).await?;

@@ -147,8 +147,7 @@ async fn replaces_an_unstable_voter_at_most_once() -> Result<()> {
         cluster.replicas[unstable].process.kill();
         cluster.epoch_stays(2, Duration::from_secs(5)).await?;
     }
-    let (shown, _) = cluster.ctl(&["status"]).await?;
-    ensure!(shown.contains("3 of 3 replicas"), "{shown}");
+    cluster.until_shown(TIMEOUT, &["3 of 3 replicas"]).await?;
     Ok(())
 }
 

@@ -10,6 +10,7 @@ use scenarios::ports;
 use scenarios::process::binary;
 use serde_json::Value;
 use tokio::sync::OwnedSemaphorePermit;
+use tokio::time::Instant;
 
 /// Ports of one cluster, of which the first is that of the gateway.
 const PORTS: u16 = 40;
@@ -60,6 +61,19 @@ impl Local {
         let text = [output.stdout, output.stderr].concat();
         let text = String::from_utf8_lossy(&text).into_owned();
         Ok((text, output.status.success()))
+    }
+
+    /// Waits until `status` succeeds with this text.
+    pub(super) async fn until_shown(&self, within: Duration, text: &str) -> Result<()> {
+        let deadline = Instant::now() + within;
+        loop {
+            let (output, ok) = self.run(&["status"]).await?;
+            if ok && output.contains(text) {
+                return Ok(());
+            }
+            ensure!(Instant::now() < deadline, "{text}: {output}");
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
     }
 
     pub(super) fn data(&self) -> String {

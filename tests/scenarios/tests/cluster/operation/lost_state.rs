@@ -20,6 +20,7 @@ async fn finds_all_replicas_without_its_file() -> Result<()> {
     let local = Local::up_with(&["--replicas", "5"], &[]).await?;
     let mut alice = Client::sign_up(&local.gateway(), "alice").await?;
     alice.send_until_acked(GENERAL, "before", TIMEOUT).await?;
+    local.until_shown(TIMEOUT, "5 of 5 replicas").await?;
     let file = Path::new(&local.data()).join("cluster.json");
 
     // While the cluster runs, the supervisor writes the file again.
@@ -49,8 +50,7 @@ async fn finds_all_replicas_without_its_file() -> Result<()> {
         local.port + 11
     );
     ensure!(ok && output.contains(&options), "{output}");
-    let (output, ok) = local.run(&["status"]).await?;
-    ensure!(ok && output.contains("5 of 5 replicas"), "{output}");
+    local.until_shown(TIMEOUT, "5 of 5 replicas").await?;
     let history = alice.whole_history(GENERAL).await?;
     ensure!(history.iter().any(|event| event["body"] == "before"));
     fs::remove_file(&file)?;

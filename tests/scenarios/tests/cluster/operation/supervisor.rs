@@ -24,8 +24,7 @@ async fn survives_hangups_and_the_death_of_the_supervisor() -> Result<()> {
     alice.send_until_acked(GENERAL, "one", TIMEOUT).await?;
     ensure!(local.log("r1")?.contains("SIGHUP has no effect"));
     ensure!(local.pids()? == pids, "a service was restarted");
-    let (output, ok) = local.run(&["status"]).await?;
-    ensure!(ok, "{output}");
+    local.until_shown(TIMEOUT, "3 of 3 replicas").await?;
 
     local.kill_supervisor().await?;
     alice.send_until_acked(GENERAL, "two", TIMEOUT).await?;

@@ -51,6 +51,8 @@ async fn finds_a_changed_value() -> Result<()> {
         "{output}"
     );
 
+    // If the test fails before the repair, a finding of its own damage would hide the error.
+    cluster.skip_deep_check();
     change_a_name(&cluster, victim)?;
     cluster.replicas[victim].process.restart()?;
     alice
@@ -79,7 +81,7 @@ async fn finds_a_changed_value() -> Result<()> {
     cluster.equal_chains(&cluster.all(), TIMEOUT).await?;
     let (output, equal) = cluster.ctl(&["verify"]).await?;
     ensure!(equal && output.contains("3 replicas"), "{output}");
-    Ok(())
+    cluster.end_with_deep_check().map(drop)
 }
 
 /// All disks lose a file, which leaves their states equal. `verify` must report it until the file is
@@ -142,7 +144,9 @@ const LOSE_ANSWERS: &str = "DELETE FROM dedupe WHERE kind = 1";
 
 /// Starts a cluster in which every replica has stored a message with a file, and returns the file.
 async fn start_with_a_file(replicas: usize) -> Result<(Cluster, String)> {
-    let cluster = Cluster::start(replicas).await?;
+    let mut cluster = Cluster::start(replicas).await?;
+    // These tests leave damage, and run the closing check themselves.
+    cluster.skip_deep_check();
     let mut alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
     alice.connect().await?;
     let file = alice.send_file(GENERAL, "plan.txt", b"the plan").await?;

@@ -121,6 +121,8 @@ async fn a_lost_state_is_rebuilt_from_a_snapshot() -> Result<()> {
     let (mut cluster, alice) = start().await?;
     bulk_load(&alice, 12).run(&cluster, TIMEOUT).await?;
     let leader = cluster.leader(TIMEOUT).await?;
+    // If the test fails before the repair, a finding of its own damage would hide the error.
+    cluster.skip_deep_check();
     for (index, damage) in cluster.others(leader).into_iter().zip([false, true]) {
         let before = cluster
             .until(index, TIMEOUT, |status| status.compacted_to > 1023)
@@ -158,7 +160,7 @@ async fn a_lost_state_is_rebuilt_from_a_snapshot() -> Result<()> {
         }
     }
     cluster.equal_chains(&cluster.all(), TIMEOUT).await?;
-    Ok(())
+    cluster.end_with_deep_check().map(drop)
 }
 
 /// A flipped bit in an old message must be found although no user reads it. The replica must get
@@ -172,6 +174,8 @@ async fn repairs_a_flipped_bit_in_an_old_message() -> Result<()> {
         .await?;
     bulk_load(&alice, 12).run(&cluster, TIMEOUT).await?;
     let leader = cluster.leader(TIMEOUT).await?;
+    // If the test fails before the repair, a finding of its own damage would hide the error.
+    cluster.skip_deep_check();
     // First a follower, then the leader.
     for index in [cluster.others(leader)[0], leader] {
         let aside = cluster.replicas[index].data.join("state.db.damaged");
@@ -184,7 +188,7 @@ async fn repairs_a_flipped_bit_in_an_old_message() -> Result<()> {
     cluster.equal_chains(&cluster.all(), TIMEOUT).await?;
     let (output, equal) = cluster.ctl(&["verify"]).await?;
     ensure!(equal, "{output}");
-    Ok(())
+    cluster.end_with_deep_check().map(drop)
 }
 
 /// Flips a bit while the replica is stopped, and waits until it has another state. If the replica fell
