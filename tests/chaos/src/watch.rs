@@ -84,6 +84,7 @@ impl View {
                 && (status.admitted || !status.voter)
                 && status.damaged_slots == 0
                 && !status.no_space
+                && status.trouble.is_empty()
                 && status.epoch == self.epoch
                 && status.decided + CAUGHT_UP_SLOTS >= self.decided
         })

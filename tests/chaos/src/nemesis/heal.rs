@@ -42,6 +42,7 @@ impl<G: Environment> Nemesis<G> {
                 if self.replace_damaged_disks(&mut verified).await? {
                     continue;
                 }
+                self.report_bugs();
                 self.log.line("healed    all voters are healthy");
                 return Ok(true);
             }
@@ -55,6 +56,18 @@ impl<G: Environment> Nemesis<G> {
                 return Ok(false);
             }
             sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// The chat goes on when a command or a check fails alike on a majority, but the run must fail.
+    fn report_bugs(&mut self) {
+        let statuses = self.view().statuses.into_values();
+        let bugs: BTreeSet<String> = statuses.flat_map(|status| status.bugs).collect();
+        for words in bugs {
+            self.done.violations.push(Violation {
+                kind: "bug".to_owned(),
+                words,
+            });
         }
     }
 
@@ -197,6 +210,8 @@ fn state(view: &View, name: Option<&Name>) -> String {
     let Some(status) = view.statuses.get(name) else {
         return "unreachable".to_owned();
     };
+    // Only a member has trouble, and only other replicas have a `why`.
+    let why = format!("{}{}", status.why, status.trouble);
     format!(
         "{} in epoch {}, slot {} of {}{}",
         status
@@ -207,10 +222,10 @@ fn state(view: &View, name: Option<&Name>) -> String {
         status.epoch,
         status.decided,
         view.decided,
-        if status.why.is_empty() {
+        if why.is_empty() {
             String::new()
         } else {
-            format!(": {}", status.why)
+            format!(": {why}")
         }
     )
 }
