@@ -10,6 +10,8 @@ pub(crate) mod media_type;
 pub(crate) mod metadata;
 pub(crate) mod names;
 pub(crate) mod preview;
+#[cfg(any(test, fuzzing))]
+pub(crate) mod properties;
 pub(crate) mod range;
 mod shares;
 pub(crate) mod upload;
@@ -247,14 +249,4 @@ pub(crate) fn no_space() -> Error {
 /// The same for a file that does not exist and for one that the user may not read.
 pub(crate) fn no_such_file() -> Error {
     Error::new(ErrorCode::NotFound, "there is no such file")
-}
-
-/// The same cases in every run of the property tests; `PROPTEST_RNG_SEED` selects others.
-#[cfg(test)]
-fn seeded() -> proptest::test_runner::Config {
-    proptest::test_runner::Config {
-        rng_seed: proptest::test_runner::RngSeed::Fixed(1),
-        failure_persistence: None,
-        ..proptest::test_runner::Config::with_cases(1000)
-    }
 }

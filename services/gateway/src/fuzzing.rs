@@ -3,6 +3,7 @@
 
 use std::time::{Duration, UNIX_EPOCH};
 
+use crate::files;
 use crate::integrations::{incoming, programs};
 use crate::replicas::search_query;
 
@@ -33,6 +34,25 @@ pub fn retry_after(input: &[u8]) {
 /// The text in the search field.
 pub fn search_query(input: &[u8]) {
     search_query::properties::check_query(&String::from_utf8_lossy(input));
+}
+
+/// The size of a file, a line break, and the value of the header `Range`.
+pub fn file_range(input: &[u8]) {
+    let (size, header) = first_line(input);
+    let size = size.parse().unwrap_or(u64::MAX);
+    files::properties::check_range(&String::from_utf8_lossy(header), size);
+}
+
+/// The value of the header `Upload-Metadata`.
+pub fn upload_metadata(input: &[u8]) {
+    files::properties::check_metadata(input);
+}
+
+/// The name of a file, as it is stored and as it is written into `Content-Disposition`.
+pub fn file_name(input: &[u8]) {
+    let name = String::from_utf8_lossy(input);
+    files::properties::check_stored_name(&name);
+    files::properties::check_disposition(&name);
 }
 
 fn first_line(input: &[u8]) -> (String, &[u8]) {
@@ -75,5 +95,8 @@ mod tests {
         pass("program_answer", program_answer);
         pass("retry_after", retry_after);
         pass("search_query", search_query);
+        pass("file_range", file_range);
+        pass("upload_metadata", upload_metadata);
+        pass("file_name", file_name);
     }
 }

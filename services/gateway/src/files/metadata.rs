@@ -41,7 +41,8 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::files::seeded;
+    use crate::files::properties::check_metadata;
+    use crate::fuzzing::seeded;
 
     #[test]
     fn reads_metadata_and_tolerates_nonsense() {
@@ -58,7 +59,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(seeded())]
+        #![proptest_config(seeded(1000))]
 
         #[test]
         fn returns_what_was_encoded_in_any_order(
@@ -90,6 +91,7 @@ mod tests {
             header.extend_from_slice(b",filename cGxhbi5wZGY=");
             header.extend_from_slice(after.as_bytes());
             prop_assert_eq!(parse_metadata(&header).name, "plan.pdf");
+            check_metadata(&header);
         }
     }
 }

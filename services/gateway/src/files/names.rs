@@ -49,12 +49,12 @@ fn trim(name: &str) -> &str {
 }
 
 /// Marks that change the direction of text: they would show `gpj.exe` as `exe.jpg`.
-const fn turns_text(c: char) -> bool {
+pub(super) const fn turns_text(c: char) -> bool {
     matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 /// Names of devices, under which Windows saves no file.
-fn is_reserved(name: &str) -> bool {
+pub(super) fn is_reserved(name: &str) -> bool {
     let stem = name
         .split('.')
         .next()
@@ -97,7 +97,8 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::files::seeded;
+    use crate::files::properties::{check_disposition, check_stored_name};
+    use crate::fuzzing::seeded;
 
     #[test]
     fn stores_names_that_every_system_can_save() {
@@ -154,27 +155,16 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(seeded())]
+        #![proptest_config(seeded(1000))]
 
         #[test]
         fn makes_any_name_safe_in_one_pass(sent in name()) {
-            let stored = tidy(&sent);
-            let is_unsafe = |c: char| c.is_control() || turns_text(c) || c == '/' || c == '\\';
-            prop_assert!((1..=FILE_NAME_BYTES_MAX).contains(&stored.len()));
-            prop_assert!(!stored.chars().any(is_unsafe) && !is_reserved(&stored));
-            prop_assert!(!stored.starts_with(['.', ' ']) && !stored.ends_with(['.', ' ']));
-            let again = tidy(&stored);
-            prop_assert_eq!(again, stored);
+            check_stored_name(&sent);
         }
 
         #[test]
         fn carries_any_name_through_the_header(sent in name()) {
-            let header = disposition(&sent, false);
-            prop_assert!(header.bytes().all(|byte| matches!(byte, b' '..=b'~')));
-            prop_assert_eq!(header.matches('"').count(), 2);
-            let encoded = header.rsplit("UTF-8''").next().unwrap_or_default();
-            let decoded = percent_encoding::percent_decode_str(encoded).decode_utf8_lossy();
-            prop_assert_eq!(decoded.into_owned(), sent);
+            check_disposition(&sent);
         }
     }
 }

@@ -41,7 +41,8 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::files::seeded;
+    use crate::files::properties::check_range;
+    use crate::fuzzing::seeded;
 
     #[test]
     fn returns_one_range_and_ignores_nonsense() {
@@ -80,16 +81,14 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(seeded())]
+        #![proptest_config(seeded(1000))]
 
         #[test]
         fn stays_within_the_file_for_any_header(
             header in prop_oneof!["bytes=[0-9]{0,21}-[0-9]{0,21}", "bytes=[0-9, +-]{0,12}", ".{0,20}"],
             size in number(),
         ) {
-            if let Part::Range(range) = parse_range(&header, size) {
-                prop_assert!(range.start < range.end && range.end <= size);
-            }
+            check_range(&header, size);
         }
 
         #[test]

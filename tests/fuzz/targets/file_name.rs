@@ -1,0 +1,5 @@
+//! Fuzzes the names of files, and the header `Content-Disposition`.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway::fuzzing::file_name(input));

@@ -1,0 +1,5 @@
+//! Fuzzes the header `Range`.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway::fuzzing::file_range(input));

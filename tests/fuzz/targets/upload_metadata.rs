@@ -1,0 +1,5 @@
+//! Fuzzes the header `Upload-Metadata`.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|input: &[u8]| gateway::fuzzing::upload_metadata(input));
