@@ -27,6 +27,8 @@ const OFFSET: HeaderName = HeaderName::from_static("upload-offset");
 const LENGTH: HeaderName = HeaderName::from_static("upload-length");
 const EXPIRES: HeaderName = HeaderName::from_static("upload-expires");
 const CONTENT: &str = "application/offset+octet-stream";
+/// The end of the year 9999, since 1970. `httpdate` panics for a later time.
+const HTTP_DATE_MAX: Duration = Duration::from_secs(253_402_300_799);
 
 /// Why a request is no valid one of the protocol. Each has a status of its own: clients repeat a
 /// request that is answered with 400.
@@ -208,6 +210,21 @@ fn number(headers: &HeaderMap, name: HeaderName) -> Option<u64> {
     headers.get(name)?.to_str().ok()?.parse().ok()
 }
 
+/// `created_ms` comes from the leader's clock, which can show any time.
 fn expiry(created_ms: u64) -> String {
-    httpdate::fmt_http_date(UNIX_EPOCH + Duration::from_millis(created_ms) + UPLOAD_KEPT_FOR)
+    let since_1970 = Duration::from_millis(created_ms).saturating_add(UPLOAD_KEPT_FOR);
+    httpdate::fmt_http_date(UNIX_EPOCH + since_1970.min(HTTP_DATE_MAX))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn writes_an_expiry_for_any_time_of_the_leader() {
+        assert_eq!(expiry(0), "Fri, 02 Jan 1970 00:00:00 GMT");
+        for created_ms in [253_402_300_799_000, u64::MAX] {
+            assert_eq!(expiry(created_ms), "Fri, 31 Dec 9999 23:59:59 GMT");
+        }
+    }
 }
