@@ -1,32 +1,9 @@
-//! What an access token allows on a socket, and how long the things last that it creates.
+//! How long the access lasts that an access token creates.
 //!
-//! Must hold: an access token with an end creates no token that is valid after it.
-
-use proto::v1::command::Body;
+//! Must hold: an access token with an end creates no access to its account that is valid after it.
 
 use crate::errors::Error;
-use crate::frames::{ErrorCode, Me, TokenScope};
-
-/// Rejects a request on a socket that needs a wider scope. With `write` a program takes part in
-/// rooms; managing their members, their names and the messages of others needs `all`.
-pub(crate) fn require_scope(caller: &Me, request: &Body) -> Result<(), Error> {
-    let manages_room = matches!(
-        request,
-        Body::AddMember(_)
-            | Body::RemoveMember(_)
-            | Body::RenameRoom(_)
-            | Body::ArchiveRoom(_)
-            | Body::TakeAwayMessage(_)
-    );
-    match caller.scope {
-        None | Some(TokenScope::All) => Ok(()),
-        Some(TokenScope::Write) if !manages_room => Ok(()),
-        Some(TokenScope::Write | TokenScope::Read) => Err(Error::new(
-            ErrorCode::Forbidden,
-            "the scope of the access token does not allow this request: use one with the scope all",
-        )),
-    }
-}
+use crate::frames::{ErrorCode, Me};
 
 /// The end of a new token: as requested, but not after that of the caller's token. 0 means never.
 pub(crate) fn end_of_new_token(caller: &Me, requested_ms: u64) -> u64 {

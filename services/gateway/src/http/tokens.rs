@@ -10,7 +10,7 @@ use proto::v1::{self, command};
 
 use crate::app::App;
 use crate::auth::Token;
-use crate::auth::tokens::{end_of_new_token, require_no_end};
+use crate::auth::tokens::end_of_new_token;
 use crate::errors::Error;
 use crate::frames::validate;
 use crate::frames::{
@@ -75,7 +75,6 @@ pub(crate) async fn create_bot(
     Admin(admin): Admin,
     JsonBody(request): JsonBody<CreateBot>,
 ) -> Result<(StatusCode, Json<TokenAnswer>), Error> {
-    require_no_end(&admin.user, "create a bot")?;
     validate::secret(&request.secret)?;
     let token = Token::from_secret(request.cid, &request.secret);
     let body = command::Body::CreateBot(v1::CreateBot {

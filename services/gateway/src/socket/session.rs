@@ -17,7 +17,6 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, Sleep, sleep, sleep_until, timeout};
 
 use crate::app::{App, Identity};
-use crate::auth::tokens::require_scope;
 use crate::config::Options;
 use crate::errors::Error;
 use crate::frames::{
@@ -353,7 +352,6 @@ impl Session {
             return Err(Error::rate_limited(message, 100));
         }
         self.permit.count_request()?;
-        require_scope(&self.user, &request.body)?;
         let author = self.user.id;
         self.app.router.submit(Submission {
             key: (author, request.cid),

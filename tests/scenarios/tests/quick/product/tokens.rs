@@ -4,7 +4,6 @@ use anyhow::{Context as _, Result};
 use scenarios::client::GENERAL;
 use serde_json::{Value, json};
 use tokio::time::timeout;
-use uuid::Uuid;
 use wire::Socket;
 
 use super::support::chat::Chat;
@@ -136,23 +135,24 @@ async fn lets_a_token_create_none_that_outlives_it() -> Result<()> {
         let listed = entry(owner, &child.await?).await?;
         assert_eq!(listed["until_ms"], expected_ms, "{name}");
     }
-    let bot = json!({"name": "Robot", "secret": secret()});
-    parent.expect(403, "POST bots", bot.clone()).await?;
-    let endless = owner.token_with_scope("all").await?;
-    endless.expect(201, "POST bots", bot).await?;
+    // A bot is an account of its own, so its token does not depend on that of its creator.
+    let bot = parent.token("POST bots", json!({"name": "Robot"})).await?;
+    assert_fields(
+        &bot.get("me").await?["user"],
+        &json!({"role": "bot", "until_ms": null}),
+    );
     Ok(())
 }
 
+/// Release 2925fb2b promises the whole WebSocket to the scope `write`.
 #[tokio::test(flavor = "multi_thread")]
-async fn manages_rooms_on_a_socket_only_with_the_scope_all() -> Result<()> {
+async fn manages_rooms_on_a_socket_with_the_scope_write() -> Result<()> {
     let chat = Chat::start().await?;
     let (owner, mia) = (&chat.owner, chat.member("Mia").await?);
     let write = owner.token_with_scope("write").await?;
-    let all = owner.token_with_scope("all").await?;
     let create = json!({"t": "create", "name": "lab"});
     let room = write.over_socket(create).await?;
     let seq = mia.post(GENERAL, "hello").await?;
-    let mut socket = write.connect().await?;
     for request in [
         json!({"t": "invite", "room": room, "user": mia.id}),
         json!({"t": "remove", "room": room, "user": mia.id}),
@@ -160,13 +160,8 @@ async fn manages_rooms_on_a_socket_only_with_the_scope_all() -> Result<()> {
         json!({"t": "archive", "room": room, "archived": true}),
         json!({"t": "take_away", "room": GENERAL, "seq": seq}),
     ] {
-        let mut frame = request.clone();
-        frame["cid"] = json!(Uuid::now_v7());
-        socket.write(&frame).await?;
-        let is_answer = |frame: &Value| frame["t"] == "done" || frame["t"] == "err";
-        let answer = socket.wait_for(TIMEOUT, is_answer).await?;
-        assert_eq!(answer["code"], "forbidden", "{request}: {answer}");
-        all.over_socket(request).await?;
+        let expected = request["room"].as_u64();
+        assert_eq!(Some(write.over_socket(request).await?), expected);
     }
     Ok(())
 }
