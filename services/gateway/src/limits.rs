@@ -186,8 +186,8 @@ pub(crate) const LINK_BACKOFF: Duration = Duration::from_millis(25);
 /// Before a command is sent again that an overloaded replica rejected without naming a time.
 pub(crate) const OVERLOADED_BACKOFF: Duration = Duration::from_millis(50);
 
-/// How long a connection is read after its last answer. Closing it with unread bytes would reset
-/// it, and the client might lose the answer.
+/// After its last answer, a connection is read until the client pauses for this long. Closing it with
+/// unread bytes would reset it, and the client might lose the answer.
 pub(crate) const LINGER_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// After the system refused a new connection, for example for lack of file descriptors.

@@ -1,12 +1,14 @@
 //! The HTTP API.
 
+use std::time::Duration;
+
 use futures_util::future::{join_all, select_all};
 use gateway::config::Options;
 use machine::UserId;
 use serde_json::json;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use crate::client::{GENERAL, Gateway, SOON, cid, start};
 use crate::fake_cluster::{FakeCluster, OnSubmit};
@@ -456,4 +458,32 @@ async fn bounds_the_large_bodies_of_webhooks_and_goes_on_serving_small_ones() {
     assert_eq!(response.status(), 404);
     assert_eq!(response.text().await.unwrap(), "expired_url");
     assert_eq!(gateway.get("/api/v1/cluster", None).await.0, 200);
+}
+
+/// Python's `urllib` and many other clients read the response only after they have sent the body.
+#[tokio::test(flavor = "multi_thread")]
+async fn delivers_the_refusal_of_a_large_body_to_a_client_that_goes_on_sending() {
+    let cluster = FakeCluster::start().await;
+    let gateway = Gateway::start(Options {
+        body_timeout_ms: 60_000,
+        ..cluster.options()
+    });
+    let gateway = gateway.await;
+    let address = gateway.base.strip_prefix("http://").unwrap();
+    let mut stream = TcpStream::connect(address).await.unwrap();
+    let (piece, count) = (vec![b'x'; 64 << 10], 32);
+    let length = piece.len() * count;
+    let head =
+        format!("POST /hooks/x HTTP/1.1\r\nHost: {address}\r\nContent-Length: {length}\r\n\r\n");
+    stream.write_all(head.as_bytes()).await.unwrap();
+    // The pauses imitate a slow line, on which the body takes longer than `LINGER_TIMEOUT`.
+    for _ in 0..count {
+        stream.write_all(&piece).await.expect("no reset");
+        sleep(Duration::from_millis(50)).await;
+    }
+    let mut response = String::new();
+    let read = timeout(SOON, stream.read_to_string(&mut response)).await;
+    read.expect("the end in time").expect("no reset");
+    assert!(response.starts_with("HTTP/1.1 413"), "{response}");
+    assert!(response.contains("invalid_payload"), "{response}");
 }

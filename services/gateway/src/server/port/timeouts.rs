@@ -101,6 +101,9 @@ pub(super) struct Timeouts {
     pub(super) head: Duration,
     idle: Duration,
     stall: Duration,
+    /// How long a client can go on sending after the last answer. Many clients read the refusal of a
+    /// body only when they have sent all of it, so they get the time that a body has.
+    linger: Duration,
 }
 
 impl Timeouts {
@@ -110,6 +113,7 @@ impl Timeouts {
             head: ms(options.head_timeout_ms),
             idle: ms(options.idle_timeout_ms),
             stall: ms(options.stall_timeout_ms),
+            linger: ms(options.body_timeout_ms).max(LINGER_TIMEOUT),
         }
     }
 
@@ -137,6 +141,8 @@ pub(super) struct TimedStream<S> {
     writing: Deadline,
     /// Set when the last answer was sent: what the client still sends is discarded until then.
     lingering: Deadline,
+    /// Each byte that arrives postpones `lingering`, but not beyond this time.
+    linger_end: Option<Instant>,
     /// Returned when the connection closes, even if it has become a WebSocket.
     _permit: Permit,
 }
@@ -155,6 +161,7 @@ impl<S> TimedStream<S> {
             reading: None,
             writing: None,
             lingering: None,
+            linger_end: None,
             _permit: permit,
         }
     }
@@ -277,20 +284,29 @@ impl<S: AsyncRead + Unpin> TimedStream<S> {
     /// Reads and discards, as RFC 9112 recommends in section 9.6, so that the client gets the
     /// answer.
     fn poll_linger(&mut self, context: &mut Context<'_>) -> Poll<()> {
-        let until = match &self.lingering {
-            Some(deadline) => deadline.deadline(),
-            None => Instant::now() + LINGER_TIMEOUT,
-        };
-        if has_passed(&mut self.lingering, until, context) {
+        let now = Instant::now();
+        let latest = now + self.timeouts.linger;
+        let end = *self.linger_end.get_or_insert(latest);
+        if now >= end {
             return Poll::Ready(());
         }
+        let after_pause = end.min(now + LINGER_TIMEOUT);
+        let mut until = match &self.lingering {
+            Some(deadline) => deadline.deadline(),
+            None => after_pause,
+        };
         let mut bytes = [0; 4096];
         loop {
             let mut discarded = ReadBuf::new(&mut bytes);
-            match ready!(Pin::new(&mut self.stream).poll_read(context, &mut discarded)) {
-                Ok(()) if !discarded.filled().is_empty() => {}
-                Ok(()) | Err(_) => return Poll::Ready(()),
+            match Pin::new(&mut self.stream).poll_read(context, &mut discarded) {
+                Poll::Ready(Ok(())) if !discarded.filled().is_empty() => until = after_pause,
+                Poll::Ready(_) => return Poll::Ready(()),
+                Poll::Pending => break,
             }
+        }
+        match has_passed(&mut self.lingering, until, context) {
+            true => Poll::Ready(()),
+            false => Poll::Pending,
         }
     }
 }
