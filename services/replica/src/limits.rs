@@ -340,7 +340,7 @@ pub const FAILURE_PATIENCE: Duration = Duration::from_secs(2);
 pub const FAILURE_RETRY_DELAY_MIN: Duration = Duration::from_millis(10);
 /// … up to this.
 pub const FAILURE_RETRY_DELAY_MAX: Duration = Duration::from_millis(500);
-/// How long the speed of the log is measured before states are compared, …
+/// How long the speed of the log is measured, twice, before states are compared, …
 pub const COMPARE_SPEED_INTERVAL: Duration = Duration::from_millis(100);
 /// … and how many such intervals ahead the compared slot lies.
 pub const COMPARE_AHEAD_INTERVALS: u64 = 3;

@@ -101,10 +101,14 @@ fn judge(voters: &Voters, are_equal: &[bool], is_patient: bool) -> Option<Verdic
 
 /// A slot that no replica has passed when it is asked: the present one of an idle cluster.
 async fn slot_ahead(member: &Member) -> Slot {
-    let before = member.signals.acknowledged();
+    let first = member.signals.acknowledged();
+    sleep(COMPARE_SPEED_INTERVAL).await;
+    let second = member.signals.acknowledged();
     sleep(COMPARE_SPEED_INTERVAL).await;
     let now = member.signals.acknowledged();
-    Slot(now.0 + now.distance_above(before) * COMPARE_AHEAD_INTERVALS)
+    // After a short burst, such as an election, all replicas would wait for a slot that never comes.
+    let speed = second.distance_above(first).min(now.distance_above(second));
+    Slot(now.0 + speed * COMPARE_AHEAD_INTERVALS)
 }
 
 /// The hash of a voter's state, if it answers.

@@ -137,7 +137,7 @@ mod tests {
     fn skips_only_what_a_majority_shares_and_no_voter_has_applied() {
         let (bug, damage) = (Some(Verdict::Bug), Some(Verdict::Damage(NodeId(3))));
         let (voter, standby) = (true, false);
-        let cases: [(u64, bool, &[Experience], bool, Option<Verdict>); 13] = [
+        let cases: [(u64, bool, &[Experience], bool, _); 13] = [
             (3, voter, &[FailsAlike, FailsAlike], true, bug),
             (3, voter, &[FailsAlike], true, bug),
             (3, voter, &[FailsAlike, NotYet], true, None),

@@ -159,7 +159,8 @@ impl Storage {
             let mut result = Ok(());
             for (file, named) in &files {
                 // One broken directory must not keep the others from being tidied.
-                result = result.and(disk.keep_only(*file, named));
+                let tidied = disk.keep_only(*file, named);
+                result = result.and(tidied);
             }
             result
         })

@@ -21,7 +21,7 @@ const LOST_ANSWERS: &str = "DELETE FROM dedupe WHERE kind = 1";
 
 /// A cluster with one message that all replicas have, its author, and its `seq`.
 async fn start() -> Result<(Cluster, Client, u64)> {
-    let cluster = Cluster::start(3).await?;
+    let cluster = Box::pin(Cluster::start(3)).await?;
     let mut alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
     let Reply::Ack { seq, .. } = alice.send_until_acked(GENERAL, "before", TIMEOUT).await? else {
         bail!("the message was not sent");
@@ -136,6 +136,10 @@ async fn refuses_a_command_that_fails_everywhere() -> Result<()> {
     is_reported(&cluster, &alice, "planted", "skipped").await?;
     ensure!(rebuilt(&cluster).is_empty());
 
+    // The trigger would travel in a snapshot, and no replica opens a state with a foreign one.
+    for index in cluster.all() {
+        change_state(&cluster, index, "DROP TRIGGER bug")?;
+    }
     // A replica without the bug applies the whole log, and must not keep the reaction.
     cluster.replicas[late].process.stop(TIMEOUT)?;
     for file in ["state.db", "state.db-wal", "state.db-shm"] {
@@ -212,6 +216,8 @@ async fn keeps_a_state_in_which_a_check_fails_everywhere_but_not_one_alone() -> 
     ensure!(rebuilt(&cluster) == [0]);
     std::fs::remove_file(cluster.replicas[0].data.join("state.db.damaged"))?;
 
+    // All replicas keep the planted fault to the end.
+    cluster.skip_deep_check();
     for index in cluster.all() {
         cluster.replicas[index].process.stop(TIMEOUT)?;
         change_state(&cluster, index, LOST_ANSWERS)?;

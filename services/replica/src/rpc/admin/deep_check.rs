@@ -71,7 +71,7 @@ async fn log(member: &Member) -> Result<Option<String>, RpcError> {
         };
         match found {
             Ok(found) => {
-                if let Some(slot) = found.damaged.first() {
+                if let Some(Slot(slot)) = found.damaged.first() {
                     return Ok(Some(format!(
                         "the row of slot {slot} is damaged or missing"
                     )));
@@ -131,7 +131,10 @@ async fn bad_chunks(member: &Member, chunks: Vec<Chunk>) -> Result<Vec<Chunk>, R
         return Ok(bad);
     }
     let drop_deleted = move |reader: &mut Reader| {
-        bad.retain(|chunk| !reader.has_file(chunk.file).is_ok_and(|known| !known.value));
+        bad.retain(|chunk| match reader.file_size(chunk.file) {
+            Ok(size) => size.value.is_some(),
+            Err(_) => true,
+        });
         Ok::<_, machine::Error>(bad)
     };
     Ok(member.pinned_states.inspect(drop_deleted).await??)
