@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use machine::limits::CID_BYTES;
 use proto::v1::command::Body;
 use proto::v1::outcome::Result as Answer;
-use proto::v1::{Command, Outcome};
+use proto::v1::{Command, Outcome, notice};
 
 use crate::kind::Kind;
 use crate::oracle::queries::QUERIES_WITH_MARKS;
@@ -24,6 +24,9 @@ pub(crate) enum Goal {
     TargetIsAuthor,
     Retry,
     OutOfOrder,
+    MailGivenBack,
+    FindingAccepted,
+    SkippedStepRefused,
     /// A gateway has sent the due reminder of an account with this standing.
     Reminded(Standing),
     Origin(Origin),
@@ -49,6 +52,11 @@ impl Coverage {
     #[must_use]
     pub fn missed(&self) -> Vec<String> {
         let mut goals = vec![Goal::TargetIsAuthor, Goal::Retry, Goal::OutOfOrder];
+        goals.extend([
+            Goal::MailGivenBack,
+            Goal::FindingAccepted,
+            Goal::SkippedStepRefused,
+        ]);
         goals.extend(Kind::ALL.iter().copied().map(Goal::Accepted));
         goals.extend(Kind::ALL.iter().copied().map(Goal::Refused));
         goals.extend(Standing::ALL.map(Goal::Author));
@@ -74,6 +82,7 @@ impl Coverage {
             _ if is_out_of_order(outcome) => self.reach(Goal::OutOfOrder),
             Some(body) if command.cid.len() == CID_BYTES => {
                 self.count_accounts(team, command.author, body);
+                self.count_variants(team, body, accepted(outcome).is_some());
                 if let Some(Answer::Refusal(_)) = &outcome.result {
                     self.reach(Goal::Refused(Kind::of(body)));
                 } else {
@@ -88,6 +97,22 @@ impl Coverage {
         {
             self.reach(Goal::Reminded(team.standing(*user)));
         }
+    }
+
+    /// Counts commands whose fields make them do something else than the others of their kind.
+    fn count_variants(&mut self, team: &Team, body: &Body, is_accepted: bool) {
+        let goal = match body {
+            Body::ClaimMail(claim) if is_accepted && team.gives_back(claim) => Goal::MailGivenBack,
+            Body::PostNotice(post) => {
+                match post.notice.as_ref().and_then(|one| one.kind.as_ref()) {
+                    Some(notice::Kind::Finding(_)) if is_accepted => Goal::FindingAccepted,
+                    Some(notice::Kind::Skipped(_)) if !is_accepted => Goal::SkippedStepRefused,
+                    _ => return,
+                }
+            }
+            _ => return,
+        };
+        self.reach(goal);
     }
 
     fn count_accounts(&mut self, team: &Team, author: u64, body: &Body) {

@@ -89,10 +89,10 @@ impl Replica {
         Ok(self.machine.state_hash()?)
     }
 
-    /// Runs the full check, and the one that a replica runs in the background.
+    /// Runs the checks of a start, the full check, and the one that a replica runs in the background.
     pub(crate) fn check_for_damage(&mut self) -> Checked {
         let mut reader = self.reader()?;
-        reader.check()?;
+        reader.check_as_at_start()?;
         let mut from = CheckCursor::default();
         loop {
             from = reader.check_events(from, 100)?;

@@ -11,7 +11,7 @@ mod read;
 use std::collections::{BTreeMap, BTreeSet};
 
 use machine::{RoomId, UserId};
-use proto::v1::{Role, RoomKind};
+use proto::v1::{ClaimMail, Role, RoomKind};
 
 use crate::marks::{Place, Places};
 
@@ -174,6 +174,11 @@ impl Team {
 
     pub(crate) fn is_active(&self, user: u64) -> bool {
         self.is(user, |_| true)
+    }
+
+    /// Whether the command returns a claim whose mail could not be sent.
+    pub(crate) const fn gives_back(&self, claim: &ClaimMail) -> bool {
+        self.version >= 12 && claim.unsent_since_ms != 0
     }
 
     pub(crate) fn may_read(&self, user: u64, room: u64) -> bool {

@@ -17,8 +17,8 @@ use crate::refusal::CommandRefusal;
 /// Why the state machine cannot be used, or cannot continue.
 ///
 /// An error of [`crate::Machine`] stops the replica, unless it is [`Error::Failed`]; a command that
-/// is merely invalid gets a `Refusal` instead. An error of [`crate::snapshot`] ends the operation and leaves the state as it
-/// was.
+/// is merely invalid gets a `Refusal` instead. An error of [`crate::snapshot`] ends the operation
+/// and leaves the state as it was.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {

@@ -120,6 +120,12 @@ pub(crate) const fn to_sql(number: u64) -> i64 {
     number.cast_signed()
 }
 
+/// For a number from outside that SQL compares or sorts. With [`to_sql`], one of 2^63 or more would be
+/// negative, and so lower than all others.
+pub(crate) fn to_sql_saturating(number: u64) -> i64 {
+    i64::try_from(number).unwrap_or(i64::MAX)
+}
+
 /// Increments a counter that a row stores. A damaged row may contain the highest number.
 pub(crate) fn next(number: u64) -> Result<u64, StorageError> {
     match number.checked_add(1) {

@@ -412,7 +412,15 @@ impl Draw<'_> {
                 let users: Vec<u64> = team.mails.keys().copied().collect();
                 let user = self.id(&users);
                 let sent_ms = self.near(team.mails.get(&user).copied().unwrap_or(0));
-                (self.or_anybody(GATEWAY), body!(ClaimMail { user, sent_ms }))
+                let unsent_since_ms = if self.chance(400) { self.time() } else { 0 };
+                (
+                    self.or_anybody(GATEWAY),
+                    body!(ClaimMail {
+                        user,
+                        sent_ms,
+                        unsent_since_ms
+                    }),
+                )
             }
             Kind::AddReminder => {
                 let (at_ms, text) = (self.time(), self.text());
@@ -570,7 +578,7 @@ impl Draw<'_> {
     fn cluster_event(&mut self) -> notice::Kind {
         let node = self.random.between(1, 3);
         let (silent_node, silent_slot) = self.team.silence;
-        match self.random.index(10) {
+        match self.random.index(14) {
             0..4 => notice::Kind::Elected(v1::LeaderElected {
                 epoch: 1,
                 round: self.random.between(1, 4),
@@ -586,6 +594,18 @@ impl Draw<'_> {
             7..9 => notice::Kind::Heard(v1::NodeHeard {
                 node: silent_node,
                 silent_slot: self.near(silent_slot),
+                ..Default::default()
+            }),
+            9..11 => notice::Kind::Finding(v1::SharedFinding {
+                fingerprint: self.near_u32(7),
+                ..Default::default()
+            }),
+            // No step is skipped in a life, and the machine fails on purpose if the leader names one
+            // that it has applied. So the part is one that does not exist.
+            11..13 => notice::Kind::Skipped(v1::ApplyStep {
+                slot: self.near(self.slot),
+                part: self.random.pick(&[0, -1, i32::MAX]),
+                index: self.near_u32(0),
                 ..Default::default()
             }),
             _ => notice::Kind::Voters(v1::VotersChanged::default()),

@@ -195,6 +195,9 @@ impl Inspection<'_> {
         self.shows_admins(user, "hooks", incoming.as_ref())?;
         let outgoing = self.reader.outgoing_hooks(Caller::User(id))?.value;
         self.shows_admins(user, "hooks", outgoing.as_ref())?;
+        for one in outgoing.iter().flatten().filter(|one| one.room == 0) {
+            allow(one.head == 0 && one.done == 0, user, "hooks", one)?;
+        }
         let mut rooms: Vec<u64> = invitations.iter().flatten().map(|one| one.room).collect();
         rooms.extend(incoming.iter().flatten().map(|one| one.room));
         rooms.extend(outgoing.iter().flatten().map(|one| one.room));

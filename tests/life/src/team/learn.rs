@@ -89,7 +89,11 @@ impl Team {
                 self.places.add(&mail.address, own);
             }
             (Body::ClaimMail(claim), _) => {
-                self.mails.insert(claim.user, now_ms);
+                let sent_ms = match self.gives_back(claim) {
+                    true => claim.unsent_since_ms.min(claim.sent_ms),
+                    false => now_ms,
+                };
+                self.mails.insert(claim.user, sent_ms);
             }
             _ => {}
         }

@@ -81,12 +81,14 @@ impl Context<'_> {
         Ok(outcome::Result::AccountCreated(created).into())
     }
 
-    pub(crate) fn require_new_name(&self, name: &Name) -> Result<(), CommandError> {
-        let is_taken = self
-            .connection
+    pub(crate) fn is_name_taken(&self, name: &Name) -> rusqlite::Result<bool> {
+        self.connection
             .prepare_cached("SELECT 1 FROM accounts WHERE name_folded = ?1")?
-            .exists([&name.folded])?;
-        match is_taken {
+            .exists([&name.folded])
+    }
+
+    pub(crate) fn require_new_name(&self, name: &Name) -> Result<(), CommandError> {
+        match self.is_name_taken(name)? {
             true => Err(CommandRefusal::PersonNameTaken.into()),
             false => Ok(()),
         }

@@ -76,9 +76,10 @@ impl Context<'_> {
             )?
             .execute(params![to_sql(author.0), command.token_hash])?;
         if !ends {
+            // Another account may have left a row behind, from an ended session with this hash.
             self.connection
                 .prepare_cached(
-                    "INSERT INTO push_subscriptions (token_hash, user, endpoint, p256dh, auth)
+                    "INSERT OR REPLACE INTO push_subscriptions (token_hash, user, endpoint, p256dh, auth)
                      SELECT token_hash, user, ?3, ?4, ?5 FROM sessions
                      WHERE token_hash = ?2 AND user = ?1",
                 )?

@@ -27,9 +27,14 @@ pub(crate) fn is_program(connection: &Connection, user: UserId) -> rusqlite::Res
     if is_listed {
         return Ok(true);
     }
+    // A password that was set in the slot of the creation, but by a later command, has left an event
+    // in the account's own stream. A sign-up without a room leaves none.
     let is_bot_without_first_password = connection
         .prepare_cached(
-            "SELECT 1 FROM accounts WHERE id = ?1 AND role = 6 AND password_slot <> created_slot",
+            "SELECT 1 FROM accounts a WHERE a.id = ?1 AND a.role = 6
+               AND (a.password_slot <> a.created_slot OR EXISTS (SELECT 1 FROM user_events u
+                 WHERE u.eid BETWEEN a.created_slot << 16 AND (a.created_slot << 16) + 65535
+                   AND +u.user = a.id))",
         )?
         .exists([to_sql(user.0)])?;
     Ok(is_bot_without_first_password && !joined_at_sign_up(connection, user)?)

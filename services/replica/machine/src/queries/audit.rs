@@ -5,7 +5,7 @@ use proto::v1::{AuditEntry, AuditRecord};
 use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
-use crate::ids::{UserId, from_sql, to_sql};
+use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::{Read, reader_role};
 use crate::queries::reader::{Reader, View};
 use crate::{Error, limits};
@@ -26,7 +26,7 @@ impl Reader {
             let before = if before == 0 {
                 i64::MAX
             } else {
-                to_sql(before)
+                to_sql_saturating(before)
             };
             let limit = limit.min(limits::AUDIT_LISTED_MAX) as i64;
             let mut statement = connection.prepare_cached(

@@ -1,7 +1,10 @@
-//! The checks of a start and of a snapshot, on request and for a state that may be in use.
+//! The checks of `storage/damage.rs`, on request and for a state that may be in use.
 //!
-//! Together with [`Reader::check_events`] they are all that `storage/damage.rs` knows. Tests:
-//! verify.rs in tests/scenarios.
+//! Tests: tests/suite/storage/damage.rs, and verify.rs in tests/scenarios.
+
+use std::path::Path;
+
+use rusqlite::Connection;
 
 use crate::queries::reader::Reader;
 use crate::storage::{damage, schema};
@@ -11,13 +14,21 @@ impl Reader {
     /// Runs the checks of [`crate::Machine::open`] and of [`Reader::check`] on one version of the
     /// state. The file must have the [current format](Reader::has_current_format).
     pub fn check_as_at_start(&mut self) -> Result<(), Error> {
+        self.check_one_version(damage::check_as_at_start)
+    }
+
+    /// [`Reader::check_as_at_start`], and [`Reader::check_events`] for all events. A caller that has
+    /// to stop in between calls those two itself.
+    pub fn check_deeply(&mut self) -> Result<(), Error> {
+        self.check_one_version(damage::check_deeply)
+    }
+
+    fn check_one_version(
+        &mut self,
+        check: fn(&Connection, &Path) -> Result<(), Error>,
+    ) -> Result<(), Error> {
         let path = self.path.clone();
-        let checked = self.read(|connection| {
-            // The file without its WAL can be read only before any connection is open.
-            let at_open = damage::check_at_open(connection, &path, None);
-            Ok(at_open.and_then(|()| damage::check_all(connection, &path)))
-        });
-        checked?.value
+        self.read(|connection| Ok(check(connection, &path)))?.value
     }
 
     /// Whether the file needs no migration. Readers also open older formats.

@@ -4,7 +4,7 @@ use paxos::ids::Slot;
 use rusqlite::OptionalExtension as _;
 
 use crate::Error;
-use crate::ids::{EventId, to_sql};
+use crate::ids::{EventId, to_sql_saturating};
 use crate::queries::reader::Reader;
 use crate::storage::event_kind::room_event_kind;
 
@@ -27,7 +27,11 @@ impl Reader {
                  ORDER BY eid DESC LIMIT 1",
             )?;
             let mut last_of = |kind: Option<i64>| {
-                let bounds = (EventId::last_of(after).to_sql(), to_sql(until_ms), kind);
+                let bounds = (
+                    EventId::last_of(after).to_sql(),
+                    to_sql_saturating(until_ms),
+                    kind,
+                );
                 let slot = |row: &rusqlite::Row<'_>| Ok(EventId::from_sql(row.get(0)?).slot());
                 statement.query_row(bounds, slot).optional()
             };

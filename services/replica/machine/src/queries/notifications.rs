@@ -28,7 +28,7 @@ use crate::commands::notifications::mail;
 use crate::commands::notifications::room_settings;
 use crate::error::StorageError;
 use crate::fold::fold_for_search;
-use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::programs::is_program;
 use crate::queries::reader::{Reader, View};
 use crate::storage::event_kind::user_event_kind;
@@ -189,7 +189,7 @@ fn messages_after(
             "SELECT eid, room, seq, author, reply_to, kind = 1 AND deleted = 0 FROM events
              WHERE eid > ?1 ORDER BY eid LIMIT ?2",
         )?
-        .query_map(params![to_sql(after), limit], |row| {
+        .query_map(params![to_sql_saturating(after), limit], |row| {
             let eid = row.get(0)?;
             let message = Message {
                 eid,

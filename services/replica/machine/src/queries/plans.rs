@@ -100,6 +100,16 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "a page of events",
     ),
     (
+        "SELECT event, eid FROM events WHERE room = ?1 ORDER BY seq DESC",
+        "events_by_room",
+        "the cluster events of the last UPKEEP_PAUSE_SLOTS, once per start",
+    ),
+    (
+        "(?3 IS NULL OR kind = ?3)",
+        "INTEGER PRIMARY KEY (rowid>?)",
+        "in the background, the events since the previous search",
+    ),
+    (
         "FROM texts_to_forget",
         "SCAN texts_to_forget",
         "takes the first row",

@@ -145,11 +145,6 @@ impl Reader {
         self.read(|connection| skipped::skipped_at(connection, slot))
     }
 
-    /// [`Reader::check`], and [`Reader::check_events`] for all events.
-    pub fn check_deeply(&mut self) -> Result<(), Error> {
-        damage::check_deeply(&self.connection, &self.path)
-    }
-
     pub(crate) fn read<T>(
         &mut self,
         query: impl FnOnce(&Connection) -> Result<T, StorageError>,

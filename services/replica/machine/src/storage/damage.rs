@@ -189,9 +189,16 @@ pub(crate) fn check_structure(connection: &Connection, path: &Path) -> Result<()
     schema::check(connection, path, "PRAGMA integrity_check(1)")
 }
 
-/// The full check, and a whole pass of the background check.
+/// The checks of a start, and the full check.
+pub(crate) fn check_as_at_start(connection: &Connection, path: &Path) -> Result<(), Error> {
+    // The file without its WAL can be read only before any connection is open.
+    check_at_open(connection, path, None)?;
+    check_all(connection, path)
+}
+
+/// Every check: [`check_as_at_start`], and a whole pass of the background check.
 pub(crate) fn check_deeply(connection: &Connection, path: &Path) -> Result<(), Error> {
-    check_all(connection, path)?;
+    check_as_at_start(connection, path)?;
     let mut from = CheckCursor::default();
     loop {
         from = check_rows(connection, from, u32::MAX).map_err(|error| error.at("check", path))?;

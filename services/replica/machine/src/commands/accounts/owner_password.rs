@@ -3,10 +3,9 @@
 //! The command is a `ResetPassword` with the author 0. Before batch version 12 every release refuses it
 //! alike, so it is safe in the log during an upgrade. Tests: tests/suite/commands/owner_password.rs.
 
-use proto::v1::{AuditAction, ProfileChanged, ResetPassword, user_event};
+use proto::v1::ResetPassword;
 
 use crate::commands::accounts::profiles::require_password;
-use crate::commands::audit;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::ids::UserId;
@@ -21,7 +20,7 @@ impl Context<'_> {
         author == OPERATOR && self.rules.include_version_12()
     }
 
-    /// Sets the password of an active owner, and ends the owner's sessions.
+    /// Sets the password of an active owner, and ends the owner's sessions and mails.
     pub(crate) fn reset_owner_password(
         &mut self,
         command: &ResetPassword,
@@ -35,10 +34,6 @@ impl Context<'_> {
         if account.role != Role::Owner || !account.active {
             return Err(CommandRefusal::RoleTooLow.into());
         }
-        self.store_password(user, &command.password)?;
-        self.end_sessions(user, &[])?;
-        self.emit_user_event(user, user_event::Kind::ProfileChanged(ProfileChanged {}))?;
-        self.record(OPERATOR, AuditAction::PasswordReset, audit::about(user))?;
-        Ok(Answer::done())
+        self.replace_password(OPERATOR, user, &command.password)
     }
 }

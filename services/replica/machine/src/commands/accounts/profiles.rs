@@ -62,12 +62,22 @@ impl Context<'_> {
         if user == author || !actor.may_manage(self.other_account(user)?.role) {
             return Err(CommandRefusal::RoleTooLow.into());
         }
+        self.replace_password(author, user, &command.password)
+    }
+
+    /// Carries out a reset that the author may make. `password`: a valid hash.
+    pub(super) fn replace_password(
+        &mut self,
+        author: UserId,
+        user: UserId,
+        password: &str,
+    ) -> Result<Answer, CommandError> {
         self.require_no_program(user)?;
         if self.rules.include_version_12() {
             // The address may be that of an intruder who knew the old password.
             self.delete_mail_address(user)?;
         }
-        self.store_password(user, &command.password)?;
+        self.store_password(user, password)?;
         self.end_sessions(user, &[])?;
         self.profile_changed(user)?;
         self.record(author, AuditAction::PasswordReset, audit::about(user))?;

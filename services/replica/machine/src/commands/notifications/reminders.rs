@@ -10,7 +10,7 @@ use crate::commands::messages::require_text;
 use crate::commands::notifications::require_gateway;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
-use crate::ids::{EventId, UserId, from_sql, to_sql};
+use crate::ids::{EventId, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
 use crate::{Error, limits, names, permissions};
@@ -36,16 +36,15 @@ impl Context<'_> {
         }
         let id = EventId::new(self.slot, index as u64);
         let id = id.ok_or(Error::Unnumberable { slot: self.slot })?;
+        let at_ms = match self.rules.include_version_12() {
+            true => to_sql_saturating(command.at_ms),
+            false => to_sql(command.at_ms),
+        };
         self.connection
             .prepare_cached(
                 "INSERT INTO reminders (id, user, at_ms, text) VALUES (?1, ?2, ?3, ?4)",
             )?
-            .execute(params![
-                id.to_sql(),
-                to_sql(author.0),
-                to_sql(command.at_ms),
-                command.text
-            ])?;
+            .execute(params![id.to_sql(), to_sql(author.0), at_ms, command.text])?;
         Ok(Answer::done())
     }
 
@@ -116,7 +115,7 @@ impl Context<'_> {
         }
         let mut name = names::person("Reminders", self.rules)?;
         let mut number = 1;
-        while self.require_new_name(&name).is_err() {
+        while self.is_name_taken(&name)? {
             number += 1;
             name = names::person(&format!("Reminders {number}"), self.rules)?;
         }

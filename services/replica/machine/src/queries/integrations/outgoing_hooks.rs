@@ -27,7 +27,15 @@ impl Reader {
                 Caller::User(_) => return Ok(None),
             };
             let mut hooks = hooks(connection, user)?;
-            hooks.retain(|hook| caller != Caller::Gateway || !hook.suspended);
+            if caller == Caller::Gateway {
+                hooks.retain(|hook| !hook.suspended);
+            } else {
+                // The progress would tell how much is written in a hidden room, and when.
+                for hook in hooks.iter_mut().filter(|hook| hook.room == 0) {
+                    (hook.done, hook.head, hook.claimed_until_ms) = (0, 0, 0);
+                    hook.sender.clear();
+                }
+            }
             Ok(Some(hooks))
         })
     }

@@ -3,7 +3,7 @@
 use proto::v1::Reminder;
 
 use crate::Error;
-use crate::ids::{UserId, from_sql, to_sql};
+use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::limits;
 use crate::queries::reader::{Reader, View};
 
@@ -16,11 +16,13 @@ impl Reader {
         )
     }
 
-    /// Those of all users that are due at this time.
+    /// Those of all users that are due at this time. Before batch version 12, a time of 2^63 or more
+    /// was stored as a negative number; such a reminder is never due.
     pub fn due_reminders(&mut self, now_ms: u64) -> Result<View<Vec<Reminder>>, Error> {
         self.reminders(
-            "SELECT id, at_ms, text FROM reminders WHERE at_ms <= ?1 ORDER BY at_ms LIMIT ?2",
-            to_sql(now_ms),
+            "SELECT id, at_ms, text FROM reminders WHERE at_ms BETWEEN 0 AND ?1
+             ORDER BY at_ms LIMIT ?2",
+            to_sql_saturating(now_ms),
         )
     }
 

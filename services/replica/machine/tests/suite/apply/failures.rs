@@ -3,9 +3,9 @@
 use machine::{AppliedEntry, Error, Failure, Machine, Part, Step, cluster_event_command, limits};
 use paxos::entry::{Entry, EntryKind};
 use proto::v1::notice::Kind;
-use proto::v1::{Command, outcome};
+use proto::v1::{AddReminder, Command, SendReminder, command::Body, outcome};
 
-use crate::support::{Fixture, delete, edit, post, react, register, room_effects};
+use crate::support::{Fixture, command, delete, edit, post, react, register, room_effects};
 
 const ANN: u64 = 1;
 const GENERAL: u64 = 1;
@@ -26,6 +26,11 @@ fn change(fixture: &Fixture, sql: &str) {
 fn plant(fixture: &Fixture, on: &str) {
     let raise = "BEGIN SELECT RAISE(ABORT, 'planted'); END";
     change(fixture, &format!("CREATE TRIGGER bug AFTER {on} {raise}"));
+}
+
+/// The check for damage at the end of a test accepts no trigger.
+fn mend(fixture: &Fixture) {
+    change(fixture, "DROP TRIGGER bug");
 }
 
 /// Applies the entry as a replica does whose failures a majority shares.
@@ -83,6 +88,7 @@ fn refuses_only_the_failing_command_and_answers_its_retry_alike() {
     let (retry, _) = fixture.one_applied(failing);
     assert!(retry.duplicate);
     assert_eq!(retry.result, applied.outcomes[1].result);
+    mend(&fixture);
 }
 
 #[test]
@@ -105,6 +111,7 @@ fn reaches_one_state_wherever_transactions_end() {
                 apply_skipping(&mut fixture.machine, entry);
             }
         }
+        mend(&fixture);
         fixture.machine.state_hash().unwrap()
     });
     assert_eq!(hashes[0], hashes[1]);
@@ -122,6 +129,7 @@ fn goes_on_when_even_the_refusal_or_the_report_fails() {
         let (applied, steps) = batch_skipping(&mut fixture, vec![post(2, ANN, GENERAL, "lost")]);
         assert_eq!(parts(&steps), expected, "{table}");
         assert_eq!(refusals(&applied), [true], "{table}");
+        mend(&fixture);
     }
 }
 
@@ -136,6 +144,24 @@ fn skips_a_registration_that_fails() {
     assert_eq!(failures[0].step.part, Part::Entry);
     assert_eq!(failures[0].what, "planted");
     assert!(applied.registration.is_none());
+    mend(&fixture);
+}
+
+/// The first reminder tries names until one is free, and must not take an error for a name in use.
+#[test]
+fn reports_an_error_while_it_names_the_bot_of_reminders() {
+    let (mut fixture, _) = team();
+    let (at_ms, text) = (0, "tea".to_owned());
+    let add = Body::AddReminder(AddReminder { at_ms, text });
+    fixture.one(command(2, ANN, add));
+    let mut reader = fixture.machine.reader().unwrap();
+    let reminder = reader.due_reminders(1).unwrap().value[0].reminder;
+    change(&fixture, "ALTER TABLE accounts RENAME name_folded TO gone");
+    let send = command(3, 0, Body::SendReminder(SendReminder { reminder }));
+    let entry = fixture.log.batch(vec![send]);
+    let (_, failures) = apply_skipping(&mut fixture.machine, &entry);
+    assert!(failures[0].what.contains("name_folded"), "{failures:?}");
+    change(&fixture, "ALTER TABLE accounts RENAME gone TO name_folded");
 }
 
 /// The pause must follow from the state alone, or a replica that restarts would end it earlier.
@@ -148,7 +174,7 @@ fn pauses_failing_upkeep_also_over_a_restart() {
     assert_eq!(parts(&steps), [(Part::Upkeep, 0)]);
     assert_eq!(refusals(&applied), [false]);
     fixture.apply(Vec::new());
-    change(&fixture, "DROP TRIGGER bug");
+    mend(&fixture);
     fixture.machine = Machine::open(fixture.path()).unwrap();
     let waits = |fixture: &Fixture| {
         let connection = rusqlite::Connection::open(fixture.path()).unwrap();
@@ -170,6 +196,7 @@ fn stops_a_replica_that_has_applied_what_the_leader_skipped() {
     let (mut with_bug, seq) = team();
     plant(&with_bug, "INSERT ON reactions");
     let (_, steps) = batch_skipping(&mut with_bug, vec![react(2, ANN, GENERAL, seq, "👍")]);
+    mend(&with_bug);
     let confirmation = cluster_event_command(Kind::Skipped(steps[0].to_wire()));
     let confirmed = with_bug.apply(vec![confirmation]);
     assert_eq!(refusals(&confirmed), [false]);

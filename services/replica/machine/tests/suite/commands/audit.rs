@@ -53,6 +53,16 @@ fn records_who_changed_what_and_from_where() {
 }
 
 #[test]
+fn lists_all_entries_below_the_highest_numbers() {
+    let fixture = Fixture::with_people(&["Ann", "Ben"]);
+    let mut reader = fixture.machine.reader().unwrap();
+    for before in [1 << 63, u64::MAX] {
+        let found = reader.audit(UserId(ANN), before, 100).unwrap().value;
+        assert_eq!(found.unwrap().len(), 2, "{before}");
+    }
+}
+
+#[test]
 fn records_neither_refusals_nor_changes_without_effect() {
     let mut fixture = Fixture::with_people(&["Ann", "Ben"]);
     let before = entries(&fixture, ANN).unwrap().len();

@@ -227,6 +227,28 @@ fn ends_a_subscription() {
 }
 
 #[test]
+fn subscribes_with_the_hash_of_an_ended_session_of_another_account() {
+    let mut fixture = people();
+    fixture.fresh(|cid| revoke(cid, BEN, BEN));
+    fixture.fresh(|cid| sign_up(cid, "Dan", BEN));
+    let (dan, endpoint) = (4, "https://push.example/dan");
+    assert!(is_done(&do_as(&mut fixture, dan, subscribe(BEN, endpoint))));
+    posted(&mut fixture, ANN, GENERAL, "@Ben and @Dan");
+    assert_eq!(notified(&fixture), [(dan, Reason::Mention)]);
+    let notification = page(&fixture, 0).notifications.remove(0);
+    assert_eq!(notification.subscriptions[0].endpoint, endpoint);
+}
+
+#[test]
+fn finds_no_notification_after_the_highest_numbers() {
+    let mut fixture = people();
+    posted(&mut fixture, ANN, GENERAL, "hello @Ben");
+    for after in [1 << 63, u64::MAX] {
+        assert!(page(&fixture, after).notifications.is_empty(), "{after}");
+    }
+}
+
+#[test]
 fn ends_a_subscription_when_its_token_expires() {
     let mut fixture = people();
     let now_ms = fixture.log.entries.last().unwrap().timestamp.0;

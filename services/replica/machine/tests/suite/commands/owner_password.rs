@@ -3,7 +3,9 @@
 use machine::{AccountKey, UserId};
 use paxos::entry::EntryKind;
 use prost::Message as _;
-use proto::v1::{AuditAction, Batch, Command, RefusalCode, ResetPassword, command::Body, outcome};
+use proto::v1::{
+    AuditAction, Batch, Command, RefusalCode, ResetPassword, SetMailAddress, command::Body, outcome,
+};
 
 use crate::support::{Fixture, code, command, sign_up, token};
 
@@ -38,6 +40,20 @@ fn resets_the_password_of_the_only_owner_and_records_it() {
     let record = entries[0].record.as_ref().unwrap();
     assert_eq!(record.action(), AuditAction::PasswordReset);
     assert_eq!((entries[0].author, record.user), (0, OWNER));
+}
+
+#[test]
+fn removes_the_mail_address_of_the_owner() {
+    let mut fixture = Fixture::with_people(&["Ann"]);
+    let address = SetMailAddress {
+        address: "intruder@example.org".to_owned(),
+        language: String::new(),
+    };
+    fixture.one(command(1, OWNER, Body::SetMailAddress(address)));
+    let mut reader = fixture.machine.reader().unwrap();
+    assert_eq!(reader.mail_addresses().unwrap().value.len(), 1);
+    fixture.one(reset(2, OWNER, PHC));
+    assert!(reader.mail_addresses().unwrap().value.is_empty());
 }
 
 #[test]

@@ -326,6 +326,8 @@ fn detects_damage_at_open() {
         let error = Machine::open(&path).unwrap_err();
         assert!(matches!(error, Error::Damaged { .. }), "{damage}: {error}");
         assert!(error.to_string().contains(expected), "{damage}: {error}");
+        let error = Reader::open(&path).unwrap().check_deeply().unwrap_err();
+        assert!(error.finding().contains(expected), "{damage}: {error}");
     }
 }
 

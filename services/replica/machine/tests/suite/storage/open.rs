@@ -189,7 +189,7 @@ fn reports_truncated_files() {
     assert!(matches!(error, Error::Damaged { .. }), "{error}");
 }
 
-/// Property: rows that contradict each other stop the replica.
+/// Property: no entry is applied to rows that contradict each other.
 #[test]
 fn reports_contradicting_rows() {
     for damage in [
@@ -222,10 +222,12 @@ fn reports_contradicting_rows() {
         let error = Machine::open(&file.path)
             .and_then(|mut machine| machine.apply(&[entry]))
             .expect_err(damage);
-        assert!(
-            matches!(error, Error::Damaged { .. } | Error::Gap { .. }),
-            "{damage}: {error}"
-        );
+        // A row that contradicts an entry may also be the work of a bug.
+        let is_expected = match damage.contains("applied") {
+            true => matches!(error, Error::Damaged { .. }),
+            false => matches!(error, Error::Failed(_)),
+        };
+        assert!(is_expected, "{damage}: {error}");
     }
 }
 

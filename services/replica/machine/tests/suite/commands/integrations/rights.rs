@@ -259,6 +259,34 @@ fn ignores_passwords_and_sessions_of_programs_from_older_rules() {
     assert_eq!(team.in_use(), [slash, outgoing]);
 }
 
+#[test]
+fn ignores_a_password_that_a_bot_got_in_the_slot_of_its_creation() {
+    let mut team = Team::new(RELEASED);
+    let (bot, name, token_hash) = (3, "Robot".to_owned(), token(SECRET));
+    let commands = vec![
+        command(1, ADMIN, Body::CreateBot(CreateBot { name, token_hash })),
+        command(2, ADMIN, reset(bot)),
+    ];
+    let version = RELEASED;
+    let payload = Batch { version, commands }.encode_to_vec().into();
+    let entry = team.fixture.log.push(EntryKind::Batch, payload);
+    let password_slot = entry.slot.0;
+    team.fixture.machine.apply(&[entry]).unwrap();
+    team.must(bot, sign_in(600, password_slot));
+    team.version = CURRENT;
+    assert!(!team.has_credentials(bot) && !team.has_session(600));
+    team.forbids(bot, sign_in(601, password_slot));
+}
+
+#[test]
+fn lets_no_operator_reset_a_program_that_older_rules_made_an_owner() {
+    let mut team = Team::new(RELEASED);
+    let hook = team.create(incoming(GENERAL));
+    team.must(OWNER, set_role(hook, Role::Owner));
+    team.version = CURRENT;
+    team.forbids(0, reset(hook));
+}
+
 /// In the first release, this was the only way to make a bot.
 #[test]
 fn keeps_the_sign_in_of_a_program_that_signed_up() {
@@ -333,6 +361,19 @@ fn suspends_an_outgoing_webhook_while_its_bot_is_not_in_the_room() {
     team.must(OWNER, add(outgoing));
     let hooks = team.outgoing(Caller::Gateway);
     assert_eq!((hooks[0].done, hooks[2].done), (undelivered, missed));
+}
+
+#[test]
+fn hides_the_progress_of_a_webhook_from_an_admin_outside_its_room() {
+    let mut team = Team::new(CURRENT);
+    team.create(Body::CreateOutgoingHook(outgoing_hook(PRIVATE, 1)));
+    let progress = |team: &Team| {
+        let hook = team.outgoing(Caller::User(UserId(OWNER))).remove(0);
+        [hook.room, hook.done, hook.head]
+    };
+    assert!(!progress(&team).contains(&0));
+    team.must(ADMIN, remove(OWNER));
+    assert_eq!(progress(&team), [0, 0, 0]);
 }
 
 #[test]

@@ -1,9 +1,11 @@
 //! Reminders: when they are sent, to whom, and how often.
 
 use machine::{RoomId, UserId};
+use paxos::entry::EntryKind;
+use prost::Message as _;
 use proto::v1::{
-    AddReminder, Command, DeleteReminder, RefusalCode, SendReminder, SetActive, command::Body,
-    outcome, room_event,
+    AddReminder, Batch, Command, DeleteReminder, RefusalCode, SendReminder, SetActive,
+    command::Body, outcome, room_event,
 };
 
 use crate::support::{Fixture, command, room_effects, sign_up};
@@ -107,6 +109,39 @@ fn sends_although_an_owner_has_deactivated_the_bot() {
     let answer = fixture.fresh(|cid| command(cid, 0, body));
     let is_posted = matches!(answer, outcome::Result::MessagePosted(_));
     assert!(is_posted, "{answer:?}");
+}
+
+#[test]
+fn keeps_a_reminder_for_the_highest_times_waiting() {
+    let mut fixture = Fixture::with_people(&["Ann", "Ben"]);
+    for at_ms in [1 << 63, u64::MAX, NEVER] {
+        fixture.fresh(add(ANN, at_ms, "some day"));
+    }
+    assert!(due(&fixture).is_empty());
+    let mut reader = fixture.machine.reader().unwrap();
+    let waiting = reader.reminders_of(UserId(ANN)).unwrap().value;
+    assert_eq!(waiting[0].at_ms, NEVER, "the next one is first");
+    for one in waiting {
+        assert_eq!(send(&mut fixture, one.reminder), None);
+    }
+    assert_eq!(reader.due_reminders(u64::MAX).unwrap().value.len(), 3);
+}
+
+/// A replica of the release stores the bits of the time, so this one has to store them, too.
+#[test]
+fn offers_no_reminder_for_the_highest_time_from_older_rules() {
+    let mut fixture = Fixture::new();
+    let batch = Batch {
+        version: 11,
+        commands: vec![sign_up(1, "Ann", 1), add(ANN, u64::MAX, "some day")(2)],
+    };
+    let payload = batch.encode_to_vec().into();
+    let entry = fixture.log.push(EntryKind::Batch, payload);
+    fixture.machine.apply(&[entry]).unwrap();
+    let mut reader = fixture.machine.reader().unwrap();
+    let waiting = reader.reminders_of(UserId(ANN)).unwrap().value;
+    assert_eq!(waiting[0].at_ms, u64::MAX);
+    assert!(due(&fixture).is_empty());
 }
 
 #[test]
