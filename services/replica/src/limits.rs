@@ -358,6 +358,8 @@ pub const SHARED_FINDING_PAUSE_MIN: Duration = Duration::from_mins(1);
 pub const SHARED_FINDING_PAUSE_MAX: Duration = Duration::from_hours(1);
 /// How long status and metrics show a bug: longer than from one daily check to the next.
 pub const BUG_REPORTED_FOR: Duration = Duration::from_hours(25);
+/// How long a leader holds back commands that resemble one which has caused a panic.
+pub const SUSPECT_HELD_FOR: Duration = Duration::from_mins(10);
 /// Bugs that the status lists, and events about them that wait to be posted.
 pub const BUGS_KEPT_MAX: usize = 16;
 /// The time from one rebuild of the state to the second. It doubles with each further one …

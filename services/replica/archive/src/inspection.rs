@@ -24,6 +24,9 @@ pub enum NotInspected {
     Running,
     #[error("its state.db has an older format: start the replica once, which migrates it")]
     OlderFormat,
+    /// The files may be sound, but this program cannot open them here.
+    #[error("{0}")]
+    Unopened(String),
 }
 
 /// The first damage in each part of a replica's files.
@@ -60,6 +63,12 @@ pub fn inspect(directory: &Path) -> Result<Inspection, NotInspected> {
         Ok(wal) if !wal.identity().confirmed => return Ok(found),
         Ok(wal) => Some(wal),
         Err(wal::Error::InUse { .. }) => return Err(NotInspected::Running),
+        Err(
+            error @ (wal::Error::LowSpace { .. }
+            | wal::Error::NoSpace { .. }
+            | wal::Error::NewerFormat { .. }
+            | wal::Error::Io { .. }),
+        ) => return Err(NotInspected::Unopened(error.to_string())),
         Err(error) => {
             found.log_finding = Some(error.to_string());
             None
@@ -145,5 +154,5 @@ fn scrub(wal: Wal) -> Result<Option<String>, wal::Error> {
     writer.handle().scrub(Slot::FIRST, u64::MAX, report)?;
     let report = answer.recv().unwrap_or(Err(wal::Error::Stopped))?;
     let first = report.damaged.first();
-    Ok(first.map(|slot| format!("the row of slot {slot} is damaged or missing")))
+    Ok(first.map(|Slot(slot)| format!("the row of slot {slot} is damaged or missing")))
 }

@@ -20,6 +20,9 @@ use proto::v1::{ApplyFailure, ApplyStep, apply_step};
 use crate::storage::durable;
 use crate::{Error, limits};
 
+/// How the text of a failure begins if it was a panic.
+const PANIC: &str = "a panic: ";
+
 /// A part of the work for an entry that can be left out by itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Part {
@@ -101,6 +104,10 @@ impl Failure {
     pub(crate) fn new(step: Step, what: &str) -> Self {
         let what = what.chars().take(limits::FAILURE_CHARS_MAX).collect();
         Self { step, what }
+    }
+
+    pub(crate) fn is_panic(&self) -> bool {
+        self.what.starts_with(PANIC)
     }
 
     #[must_use]
@@ -207,7 +214,7 @@ pub fn note_panic(message: &str) -> Result<(), Error> {
     };
     // Several steps of one entry may panic, each in a process of its own.
     let mut panics = read_panics(&file)?;
-    panics.push(Failure::new(step, &format!("a panic: {message}")));
+    panics.push(Failure::new(step, &format!("{PANIC}{message}")));
     let newest = &panics[panics.len().saturating_sub(limits::PANICS_KEPT_MAX)..];
     let encoded = newest
         .iter()

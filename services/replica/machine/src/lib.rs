@@ -41,6 +41,7 @@ mod applied;
 mod apply;
 mod context;
 mod machine;
+mod suspect;
 
 mod commands;
 mod queries;
@@ -77,3 +78,4 @@ pub use refusal::{ReadRefusal, RegistrationRefusal};
 pub use roles::Role;
 pub use storage::damage::CheckCursor;
 pub use storage::flusher::Flusher;
+pub use suspect::Suspect;

@@ -17,7 +17,6 @@ impl Rules {
     /// The rules of the first release, commit 34fe70b.
     pub(crate) const RELEASED: Self = Self(limits::BATCH_VERSION_RELEASED);
 
-    #[cfg(test)]
     pub(crate) const CURRENT: Self = Self(limits::BATCH_VERSION);
 
     /// Whether the rules of batch version 8 apply: the permissions of today, invitations that end

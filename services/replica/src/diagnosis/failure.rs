@@ -10,7 +10,7 @@ use paxos::ids::NodeId;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::compare_failure_response::Experience;
 use proto::v1::peer_client::PeerClient;
-use proto::v1::{CompareFailureRequest, GetStatusRequest};
+use proto::v1::{CompareFailureRequest, GetStatusRequest, ReportSkippedRequest};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::{Code, Status};
 
@@ -105,6 +105,37 @@ async fn ask(member: &Member, node: NodeId, failure: &Failure) -> Result<Experie
             })
         }
         Err(status) => Err(status),
+    }
+}
+
+/// Tells each new leader which steps were skipped here. A leader that could not be asked may have applied
+/// them, and only the confirmation in the log lets it find that out. Runs until it is dropped.
+pub(crate) async fn report_skipped(member: &Member) {
+    let mut reported = None;
+    loop {
+        let status = member.driver.next_status().await;
+        let Some(leader) = status.leader.filter(|leader| *leader != status.node) else {
+            continue;
+        };
+        let steps = member.findings.unconfirmed();
+        let request = ReportSkippedRequest {
+            hello: None,
+            steps: steps.iter().map(|step| step.to_wire()).collect(),
+        };
+        let report = Some((status.promised, steps));
+        if request.steps.is_empty() || report == reported {
+            continue;
+        }
+        let sent = async {
+            let hello = Some(member.local_node.hello(leader));
+            let mut peer = PeerClient::new(connect(member, leader).await?);
+            peer.report_skipped(ReportSkippedRequest { hello, ..request })
+                .await
+        };
+        match timeout(FAILURE_ANSWER_TIMEOUT, sent).await {
+            Ok(Ok(_)) => reported = report,
+            _ => sleep(FAILURE_RETRY_DELAY_MAX).await,
+        }
     }
 }
 

@@ -4,11 +4,12 @@ use std::collections::VecDeque;
 use std::sync::{Condvar, Mutex, MutexGuard, Once, PoisonError};
 use std::time::Instant;
 
-use machine::{Failure, Step};
+use machine::{Failure, Step, Suspect};
+use proto::v1::Command;
 use proto::v1::notice::Kind as ClusterEvent;
 use tokio::sync::Notify;
 
-use crate::limits::{BUG_REPORTED_FOR, BUGS_KEPT_MAX};
+use crate::limits::{BUG_REPORTED_FOR, BUGS_KEPT_MAX, SUSPECT_HELD_FOR};
 
 /// Shared by the apply thread, the tasks that ask other replicas, and the services.
 #[derive(Debug, Default)]
@@ -30,6 +31,8 @@ struct State {
     bugs: VecDeque<(Instant, String)>,
     /// What this replica posts when it leads. Oldest first.
     events: VecDeque<ClusterEvent>,
+    /// Oldest first.
+    suspects: VecDeque<(Instant, Suspect)>,
     /// Whether the member ends.
     is_closed: bool,
 }
@@ -105,8 +108,32 @@ impl Findings {
             .collect()
     }
 
+    pub(crate) fn note_suspect(&self, suspect: Suspect) {
+        push_bounded(&mut self.lock().suspects, (Instant::now(), suspect));
+    }
+
+    /// Whether a similar command has caused a panic in the last [`SUSPECT_HELD_FOR`].
+    pub(crate) fn holds_back(&self, command: &Command) -> bool {
+        let state = self.lock();
+        let mut suspects = state.suspects.iter();
+        suspects.any(|(at, suspect)| suspect.resembles(command) && at.elapsed() < SUSPECT_HELD_FOR)
+    }
+
     pub(crate) fn queue_event(&self, event: ClusterEvent) {
-        push_bounded(&mut self.lock().events, event);
+        let events = &mut self.lock().events;
+        if !events.contains(&event) {
+            push_bounded(events, event);
+        }
+    }
+
+    /// Skipped steps whose confirmation this replica has not posted.
+    pub(super) fn unconfirmed(&self) -> Vec<Step> {
+        let state = self.lock();
+        let steps = state.events.iter().filter_map(|event| match event {
+            ClusterEvent::Skipped(step) => Step::from_wire(step),
+            _ => None,
+        });
+        steps.collect()
     }
 
     pub(crate) fn next_event(&self) -> Option<ClusterEvent> {

@@ -301,6 +301,7 @@ async fn run_member(
         () = membership.send_heartbeats(shared, &member) => Ended::Stopping,
         () = sweep(&member) => Ended::Stopping,
         () = cluster_events::post(&member) => Ended::Stopping,
+        () = failure::report_skipped(&member) => Ended::Stopping,
         () = scrub::log(&member) => Ended::Stopping,
         () = scrub::state(&member) => Ended::Stopping,
         () = wipe::run(&member, shared.data()) => Ended::Stopping,

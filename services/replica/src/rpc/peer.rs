@@ -9,11 +9,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use futures_util::Stream;
 use paxos::ids::{NodeId, Slot, Timestamp};
+use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::peer_server;
 use proto::v1::{
     CompareFailureRequest, CompareFailureResponse, CompareStateRequest, CompareStateResponse,
-    PeerFrame, PeerHello, PeerMessages, PeerReply, SnapshotPiece, SnapshotRequest,
-    peer_frame::Kind,
+    PeerFrame, PeerHello, PeerMessages, PeerReply, ReportSkippedRequest, ReportSkippedResponse,
+    SnapshotPiece, SnapshotRequest, peer_frame::Kind,
 };
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -116,6 +117,19 @@ impl peer_server::Peer for Peer {
         Ok(Response::new(CompareFailureResponse {
             experience: experience.into(),
         }))
+    }
+
+    async fn report_skipped(
+        &self,
+        request: Request<ReportSkippedRequest>,
+    ) -> Result<Response<ReportSkippedResponse>, Status> {
+        let request = request.into_inner();
+        let member = self.0.member()?;
+        authenticate_caller(&member, &request.hello.unwrap_or_default())?;
+        for step in request.steps {
+            member.findings.queue_event(ClusterEvent::Skipped(step));
+        }
+        Ok(Response::new(ReportSkippedResponse {}))
     }
 
     async fn compare_state(

@@ -19,7 +19,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use machine::{AppliedEntry, Failure, Flusher, Machine};
+use machine::{AppliedEntry, Failure, Flusher, Machine, Suspect};
 use ops::traces::Context;
 use paxos::Verified;
 use paxos::entry::{Entry, EntryKind};
@@ -256,7 +256,12 @@ impl Applier {
                 self.advance(entries)?;
             }
             self.sync();
-            self.listeners.findings.wait_until_skipped(failure)?;
+            let findings = &self.listeners.findings;
+            let suspect = rest.first().and_then(|entry| Suspect::of(&failure, entry));
+            findings.wait_until_skipped(failure)?;
+            if let Some(suspect) = suspect {
+                findings.note_suspect(suspect);
+            }
             self.machine.skip(step);
             entries = rest;
         }

@@ -186,6 +186,27 @@ async fn refuses_a_command_that_panics_everywhere() -> Result<()> {
         }
     }
     ends_alike(&cluster, &mut alice).await?;
+    // The same under a new `cid` must not restart the replicas again.
+    let cid = Uuid::now_v7();
+    let again =
+        json!({"t": "react", "cid": cid, "room": GENERAL, "seq": seq, "emoji": "👍", "on": true});
+    let answer = alice.request(again, cid, TIMEOUT).await?;
+    ensure!(
+        matches!(
+            answer,
+            Reply::Err {
+                temporary: true,
+                ..
+            }
+        ),
+        "{answer:?}"
+    );
+    ensure!(
+        cluster
+            .replicas
+            .iter_mut()
+            .all(|one| one.process.is_running())
+    );
     is_reported(&cluster, &alice, "a panic: planted", "skipped").await?;
     ensure!(rebuilt(&cluster).is_empty());
     Ok(())

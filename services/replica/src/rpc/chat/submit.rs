@@ -195,9 +195,12 @@ fn check(
     }))
 }
 
-/// Why a command must wait: a voter may still run the first release, which would stop at it; or the
-/// content of a file is not on enough disks.
+/// Why a command must wait: a voter may still run the first release, which would stop at it; a similar
+/// one has caused a panic; or the content of a file is not on enough disks.
 fn unmet_condition(command: &pb::Command, member: &Member) -> Option<Reason> {
+    if member.findings.holds_back(command) {
+        return Some(Reason::Overloaded);
+    }
     if !is_released(command)
         && !member
             .signals

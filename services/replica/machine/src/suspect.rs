@@ -1,0 +1,52 @@
+//! Recognises commands that resemble one which has caused a panic.
+//!
+//! Skipping covers one slot, but a client or a periodic job may send the command again, and every panic
+//! restarts all replicas. So a leader holds such commands back for some time. This changes no state.
+
+use std::mem::{Discriminant, discriminant};
+
+use bytes::Bytes;
+use paxos::entry::Entry;
+use prost::Message as _;
+use proto::v1::{Batch, Command, command};
+
+use crate::failure::{Failure, Part};
+use crate::rules::Rules;
+use crate::storage::dedupe::Retention;
+
+/// The author and the kind of a command that has caused a panic.
+#[derive(Clone, Debug)]
+pub struct Suspect {
+    author: u64,
+    kind: Discriminant<command::Body>,
+    /// Its `cid`, if a retry gets the stored refusal without running again.
+    answered: Option<Bytes>,
+}
+
+impl Suspect {
+    /// `None` unless the failure is the panic of a command in this entry.
+    #[must_use]
+    pub fn of(failure: &Failure, entry: &Entry) -> Option<Self> {
+        let Part::Command(index) = failure.step.part else {
+            return None;
+        };
+        let batch = Batch::decode(entry.payload.clone()).ok()?;
+        let command = batch.commands.get(index as usize)?;
+        let body = command.body.as_ref().filter(|_| failure.is_panic())?;
+        let is_stored =
+            failure.step.attempt == 0 && Retention::of(body, Rules::CURRENT) != Retention::None;
+        Some(Self {
+            author: command.author,
+            kind: discriminant(body),
+            answered: is_stored.then(|| command.cid.clone()),
+        })
+    }
+
+    /// Whether this command might cause the same panic.
+    #[must_use]
+    pub fn resembles(&self, command: &Command) -> bool {
+        command.author == self.author
+            && command.body.as_ref().map(discriminant) == Some(self.kind)
+            && self.answered.as_ref() != Some(&command.cid)
+    }
+}
