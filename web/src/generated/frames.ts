@@ -179,6 +179,11 @@ export type Notice = {
   voters: Array<NodeId>,
   added: Array<NodeId>,
   removed: Array<NodeId>,
+} | {
+  "what": "skipped",
+  slot: number,
+} | {
+  "what": "finding",
 };
 
 /** The id of a file. A text in JSON, because it can exceed what JavaScript can represent as a number. */

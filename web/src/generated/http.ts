@@ -175,6 +175,8 @@ export type HookEntry = {
   calls_room: boolean,
   created_by: string,
   created_ms: number,
+  /** It does not work, because its creator or its bot has lost a right that it needs. */
+  suspended?: boolean,
 };
 
 /** `POST /api/v1/outgoing-hooks`: a slash command, or a webhook for the messages of a room. */
@@ -216,6 +218,8 @@ export type OutgoingHookEntry = {
   words: Array<string>,
   created_by: string,
   created_ms: number,
+  /** It does not work, because its creator or its bot has lost a right that it needs. */
+  suspended?: boolean,
 };
 
 /** Answers `GET /api/v1/commands`. */

@@ -123,6 +123,7 @@ impl Environment {
             ClusterEvent::Silent(silent) => self.set(silent.node, Some(slot)),
             ClusterEvent::Heard(heard) => self.set(heard.node, None),
             ClusterEvent::Elected(_) | ClusterEvent::Voters(_) => {}
+            ClusterEvent::Skipped(_) | ClusterEvent::Finding(_) => panic!("observed {event:?}"),
         }
     }
 

@@ -139,6 +139,9 @@ fn cluster_event(event: Notice) -> String {
             let (voters, added, removed) = (list(&e.voters), list(&e.added), list(&e.removed));
             format!("voters {} {voters} {added} {removed}", e.epoch)
         }
+        ClusterEvent::Skipped(_) | ClusterEvent::Finding(_) => {
+            panic!("format 10 has no such event")
+        }
     }
 }
 
