@@ -131,7 +131,7 @@ async fn run_stages(
         let Some(recovered) = recover(shared, &mut membership, wal, arrived.take()).await? else {
             return Ok(());
         };
-        arrived = run_member(shared, options, &mut membership, recovered).await?;
+        arrived = Box::pin(run_member(shared, options, &mut membership, recovered)).await?;
     }
     Ok(())
 }

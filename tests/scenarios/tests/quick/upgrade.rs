@@ -78,8 +78,8 @@ async fn restores(directory: TempDir, mut seen: Seen) -> Result<()> {
 }
 
 /// The replicas have replaced their states in a loop, and have then stopped at a log entry that their
-/// program could not apply. They start without a manual step, and that entry posts no message.
-async fn revives(directory: TempDir, seen: Seen) -> Result<()> {
+/// program could not apply. They start without a manual step.
+async fn revives(directory: TempDir, mut seen: Seen) -> Result<()> {
     let mut condemned = Vec::new();
     for index in 0..upgrade::REPLICAS {
         let data = directory.path().join(format!("replica{}", index + 1));
@@ -92,6 +92,16 @@ async fn revives(directory: TempDir, seen: Seen) -> Result<()> {
     }
     let mut cluster = Cluster::start_from(directory, upgrade::REPLICAS).await?;
     cluster.equal_chains(&cluster.all(), SOON).await?;
+    // An admin has signed in as this account, which was a fault of that release.
+    let taken_over = seen.people.pop_if(|person| person.name == "Reminders");
+    let taken_over = taken_over.context("the session of the account Reminders")?;
+    let answer = people::with_session(&cluster.gateway_urls[0], &taken_over)
+        .get("/api/v1/me")
+        .await;
+    ensure!(
+        format!("{answer:?}").contains("401 Unauthorized"),
+        "{answer:?}"
+    );
     uses_everything(&mut cluster, &seen).await?;
     restart_each_replica(&mut cluster, &seen).await?;
     ends_well(&mut cluster, &condemned).await

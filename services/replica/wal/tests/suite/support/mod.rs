@@ -190,19 +190,23 @@ fn child_opens() {
 
 /// Number of rows in the table after a crash at this moment, compacted ones included.
 pub(crate) fn rows_on_disk(dir: &Path) -> u64 {
+    rows_in_copy(dir).unwrap()
+}
+
+fn rows_in_copy(dir: &Path) -> rusqlite::Result<u64> {
     let copy = copy(dir);
-    let connection = rusqlite::Connection::open(copy.path().join("log.db")).unwrap();
+    let connection = rusqlite::Connection::open(copy.path().join("log.db"))?;
     connection
-        .query_row("SELECT count(*) FROM log", [], |row| row.get::<_, i64>(0))
-        .unwrap()
-        .cast_unsigned()
+        .query_row("SELECT count(*) FROM log", [], |row| row.get(0))
+        .map(i64::cast_unsigned)
 }
 
 /// Waits until the table has `count` rows.
 pub(crate) fn wait_for_rows(dir: &Path, count: u64) {
     let arrived = (0..3000).any(|_| {
         std::thread::sleep(Duration::from_millis(20));
-        rows_on_disk(dir) == count
+        // A copy that spans a checkpoint has its two files from different moments, which no crash has.
+        rows_in_copy(dir) == Ok(count)
     });
     assert!(arrived, "{} rows instead of {count}", rows_on_disk(dir));
 }
