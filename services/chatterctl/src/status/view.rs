@@ -332,7 +332,9 @@ impl View {
         let named = replicas
             .iter()
             .filter(|replica| detail.voters.contains(&replica.node));
-        let taking_part: Vec<_> = named.filter(|replica| replica.takes_part()).collect();
+        let mut taking_part: Vec<_> = named.filter(|replica| replica.takes_part()).collect();
+        // A replica can answer at two addresses, such as its own and that of a proxy.
+        taking_part.dedup_by_key(|replica| replica.node);
         // Without a quorum no replica can be admitted, and the operator needs to know which ones run.
         let up = match leader {
             Some(_) => taking_part
@@ -528,6 +530,21 @@ pub(super) mod tests {
         // The leader reaches a majority, but this program reaches only the leader.
         let view = view([None, Some(("leader", 5)), None]);
         assert!(view.writable, "{}", view.summary);
+    }
+
+    #[test]
+    fn counts_a_replica_with_two_addresses_once() {
+        for (nodes, summary) in [
+            ([1, 2, 1, 2], "2 of 3 replicas · none may fail"),
+            ([1, 2, 3, 1], "3 of 3 replicas · one may fail"),
+        ] {
+            let replicas = nodes.map(|node| {
+                let role = if node == 2 { "leader" } else { "follower" };
+                Replica::new(String::new(), None, Ok(status(node, role, 5)))
+            });
+            let view = View::judge(Membership::default(), replicas.into(), Vec::new());
+            assert_eq!(view.summary, summary);
+        }
     }
 
     #[test]
