@@ -1,4 +1,4 @@
-//! Stores many small chunks with two syncs for all, instead of three for each.
+//! Stores many small chunks with two syncs that write all of them, instead of three that write each.
 //!
 //! A chunk is first written to a directory of its own, where nothing counts on it. It gets its name
 //! only after a sync of the whole file system.
@@ -54,6 +54,9 @@ impl ChunkStore {
         self.sync()?;
         self.unsynced_commits.fetch_add(1, Ordering::SeqCst);
         let name = |chunk: &Staged| {
+            // The chunk is written by now. But before Linux 5.8 only a sync of the file itself reports
+            // that this failed, and the simulated power loss of the tests sees no other sync.
+            fs::File::open(&chunk.partial)?.sync_data()?;
             create_private(&self.directory_of(chunk.file))?;
             fs::rename(&chunk.partial, self.path(chunk.file, &chunk.hash))
         };
