@@ -12,7 +12,7 @@
 //! compacted at a time: without an fsync (in memory) a row takes 5 to 30 % longer. The p99 of a
 //! request rises by up to 1.5 ms with 1000 requests outstanding, and not at all with one. On a disk
 //! the fsync outweighs the difference. log.db stays at 4 MiB; without compaction it has 78 MiB
-//! after 5 seconds.
+//! after 5 seconds. These figures leave out `secure_delete`, which writes each freed page once more.
 
 use paxos::ids::Slot;
 use rusqlite::Connection;
