@@ -24,6 +24,9 @@ pub const BATCH_VERSION: u32 = 12;
 pub const BATCH_VERSION_RELEASED: u32 = 7;
 /// The lowest batch version whose programs understand every kind of command.
 pub const BATCH_VERSION_ALL_COMMANDS: u32 = 11;
+/// The lowest batch version whose programs know the cluster events about bugs, and in which rights end
+/// with their origin.
+pub const BATCH_VERSION_BUG_EVENTS: u32 = 12;
 /// For how many slots upkeep rests after it was skipped.
 pub const UPKEEP_PAUSE_SLOTS: u64 = 10_000;
 /// The length to which the text of a failure is cut.

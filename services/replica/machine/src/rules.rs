@@ -37,10 +37,10 @@ impl Rules {
         self.0 >= 11
     }
 
-    /// Whether the rules of batch version 12 apply: rights end with what they were made from, and nobody
-    /// signs in as a bot.
+    /// Whether the rules of batch version 12 apply: rights end with what they were made from, nobody
+    /// signs in as a bot, and the cluster room reports bugs.
     pub(crate) const fn include_version_12(self) -> bool {
-        self.0 >= 12
+        self.0 >= limits::BATCH_VERSION_BUG_EVENTS
     }
 
     pub(crate) const fn version(self) -> u32 {
@@ -57,8 +57,8 @@ pub(crate) fn stored(connection: &Connection) -> rusqlite::Result<Rules> {
     Ok(version.map_or(Rules::RELEASED, Rules))
 }
 
-/// Stores the rules that apply from a batch of this version on. `before`: those of the batch
-/// before.
+/// Stores the rules that apply from a batch of this version on. `before`: the rules of the
+/// previous batch.
 pub(crate) fn advance(
     connection: &Connection,
     before: Rules,

@@ -160,7 +160,7 @@ pub(crate) fn all(connection: &Connection) -> rusqlite::Result<Vec<Node>> {
         .collect()
 }
 
-/// Those of `nodes` that are neither first voters nor registered.
+/// The ids in `nodes` that are neither first voters nor registered.
 pub(crate) fn unknown(
     connection: &Connection,
     nodes: &BTreeSet<NodeId>,

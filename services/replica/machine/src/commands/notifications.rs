@@ -67,7 +67,7 @@ impl Context<'_> {
             return Err(CommandRefusal::PushInvalid.into());
         }
         self.require_no_program(author)?;
-        // Also those of ended sessions.
+        // The subscriptions of ended sessions are deleted as well.
         self.connection
             .prepare_cached(
                 "DELETE FROM push_subscriptions WHERE user = ?1 AND (token_hash = ?2

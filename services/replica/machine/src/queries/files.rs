@@ -62,7 +62,7 @@ impl Reader {
         })
     }
 
-    /// Those of the files whose content is final, in their order. The log will never name another chunk
+    /// The given files whose content is final, in their order. The log will never name another chunk
     /// of them.
     pub fn final_contents(
         &mut self,

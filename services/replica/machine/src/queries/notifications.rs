@@ -349,8 +349,8 @@ fn preferences(
         .map_err(|error| StorageError::Damaged(format!("notification preferences: {error}")))
 }
 
-/// Those of sessions that have not ended, and of access tokens that had not expired at the last entry
-/// of the log. A time above `i64::MAX` is stored as a negative number.
+/// The subscriptions of sessions that have not ended, and of access tokens that had not expired at the
+/// last entry of the log. A time above `i64::MAX` is stored as a negative number.
 fn subscriptions(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<PushSubscription>> {
     let subscriptions: Vec<PushSubscription> = connection
         .prepare_cached(

@@ -5,7 +5,7 @@
 
 use proto::v1::ResetPassword;
 
-use crate::commands::accounts::profiles::require_password;
+use crate::commands::accounts::profiles::require_new_password;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::ids::UserId;
@@ -25,10 +25,7 @@ impl Context<'_> {
         &mut self,
         command: &ResetPassword,
     ) -> Result<Answer, CommandError> {
-        if command.password.is_empty() {
-            return Err(CommandRefusal::PasswordInvalid.into());
-        }
-        require_password(&command.password)?;
+        require_new_password(&command.password)?;
         let user = UserId(command.user);
         let account = self.other_account(user)?;
         if account.role != Role::Owner || !account.active {

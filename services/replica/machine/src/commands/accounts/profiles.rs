@@ -30,10 +30,7 @@ impl Context<'_> {
         command: &SetPassword,
     ) -> Result<Answer, CommandError> {
         require_token_hash(&command.kept_token_hash)?;
-        if command.password.is_empty() {
-            return Err(CommandRefusal::PasswordInvalid.into());
-        }
-        require_password(&command.password)?;
+        require_new_password(&command.password)?;
         self.require_no_program(author)?;
         if self.known_account(author)?.password_slot != command.password_slot {
             return Err(CommandRefusal::PasswordChanged.into());
@@ -51,10 +48,7 @@ impl Context<'_> {
         author: UserId,
         command: &ResetPassword,
     ) -> Result<Answer, CommandError> {
-        if command.password.is_empty() {
-            return Err(CommandRefusal::PasswordInvalid.into());
-        }
-        require_password(&command.password)?;
+        require_new_password(&command.password)?;
         let user = UserId(command.user);
         self.require_role(author, None)?;
         let actor = self.known_account(author)?.role;
@@ -268,6 +262,14 @@ pub(crate) fn require_password(password: &str) -> Result<(), CommandError> {
         return Ok(());
     }
     Err(CommandRefusal::PasswordInvalid.into())
+}
+
+/// Accepts a hash that may replace a password. Only a sign-up can do without one.
+pub(super) fn require_new_password(password: &str) -> Result<(), CommandError> {
+    if password.is_empty() {
+        return Err(CommandRefusal::PasswordInvalid.into());
+    }
+    require_password(password)
 }
 
 fn require_status(status: &Status) -> Result<(), CommandError> {

@@ -8,7 +8,7 @@ use crate::limits;
 use crate::queries::reader::{Reader, View};
 
 impl Reader {
-    /// Those of a user, the next one first.
+    /// The reminders of a user, the next one first.
     pub fn reminders_of(&mut self, user: UserId) -> Result<View<Vec<Reminder>>, Error> {
         self.reminders(
             "SELECT id, at_ms, text FROM reminders WHERE user = ?1 ORDER BY at_ms LIMIT ?2",
@@ -16,8 +16,8 @@ impl Reader {
         )
     }
 
-    /// Those of all users that are due at this time. Before batch version 12, a time of 2^63 or more
-    /// was stored as a negative number; such a reminder is never due.
+    /// The reminders of all users that are due at this time. Before batch version 12, a time of 2^63
+    /// or more was stored as a negative number; such a reminder is never due.
     pub fn due_reminders(&mut self, now_ms: u64) -> Result<View<Vec<Reminder>>, Error> {
         self.reminders(
             "SELECT id, at_ms, text FROM reminders WHERE at_ms BETWEEN 0 AND ?1
