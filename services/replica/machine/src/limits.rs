@@ -10,7 +10,7 @@ pub const SQLITE_VERSION_MIN: i32 = 3_051_003;
 pub const APPLICATION_ID: i32 = 0x4342_5853;
 /// `PRAGMA user_version`: the format that this program writes. It refuses newer formats, and
 /// migrates older ones from [`FORMAT_VERSION_OLDEST`] on (storage/migrate.rs).
-pub const FORMAT_VERSION: i32 = 14;
+pub const FORMAT_VERSION: i32 = 15;
 /// The format of the first release, and the oldest that is migrated. Snapshots may have it, too.
 pub const FORMAT_VERSION_OLDEST: i32 = 7;
 /// Rows that a migration moves in one transaction: some ten milliseconds, and at most 16 MiB of
@@ -145,8 +145,9 @@ pub const DIRECT_MEMBERS_MAX: usize = 8;
 /// Two lines of the room's header.
 pub const TOPIC_CHARS_MAX: usize = 250;
 
-/// A new direct room emits `created`, and `joined` for each member.
-pub const COMMAND_EFFECTS_MAX: usize = 1 + DIRECT_MEMBERS_MAX;
+/// A new password ends the tokens of the bots that one token has created, each with an event, and emits
+/// two events of its own.
+pub const COMMAND_EFFECTS_MAX: usize = (TOKENS_PER_PERSON_MAX as usize - 1) + 2;
 
 /// More than any client requests at once.
 pub const HISTORY_EVENTS_MAX: usize = 500;
@@ -194,6 +195,10 @@ pub const CHUNK_BYTES_MAX: usize = 1024 * 1024;
 pub const RECEIVED_SYNC_BYTES: u64 = 16 * 1024 * 1024;
 
 const _: () = assert!(
+    DIRECT_MEMBERS_MAX < COMMAND_EFFECTS_MAX,
+    "a new direct room emits `created`, and `joined` for each member"
+);
+const _: () = assert!(
     CHUNK_BYTES_MAX as u64 <= RECEIVED_SYNC_BYTES,
     "a sync covers several chunks"
 );
@@ -235,7 +240,8 @@ pub const NOTIFICATION_TEXT_CHARS: usize = 200;
 pub const MAIL_ADDRESS_BYTES_MAX: usize = 254;
 pub const LANGUAGE_BYTES_MAX: usize = 16;
 
-/// Access tokens of a user. Their list is read at once, together with the sessions.
+/// Access tokens of a user, and of the bots that these have created. Their list is read at once,
+/// together with the sessions, and one command may end them all.
 pub const TOKENS_PER_PERSON_MAX: i64 = 50;
 
 /// Reminders of a user that are not sent yet.

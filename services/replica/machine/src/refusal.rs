@@ -147,7 +147,8 @@ command_refusals! {
     TooManyReminders = 68, BadRequest,
         "there are {} reminders, which is the limit: delete some first", limits::REMINDERS_PER_PERSON_MAX;
     TooManyTokens = 69, BadRequest,
-        "there are {} access tokens, which is the limit: end some first", limits::TOKENS_PER_PERSON_MAX;
+        "there are {} access tokens, with those of the bots that they created, which is the limit: end some first",
+        limits::TOKENS_PER_PERSON_MAX;
     TokenScopeMissing = 70, BadRequest, "scope: is missing";
     OutgoingHookInvalid = 71, BadRequest,
         "needs an address of at most {} bytes, and a secret of {} to {}",
@@ -166,6 +167,8 @@ command_refusals! {
          tell an administrator";
     ProgramAccount = 76, Forbidden,
         "this account belongs to a program: it keeps its role, and has no password, further tokens or notifications";
+    ParentTokenEnded = 78, Unauthenticated,
+        "the access token of this request has ended: sign in, or use another one";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -226,7 +229,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=77).collect();
+        let expected: Vec<u64> = (1..=78).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -235,7 +238,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 78] {
+        for unknown in [0, 79] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

@@ -30,6 +30,10 @@ pub struct Integrations {
     pub read_token: String,
     /// The token of the bot "Robot", a member of the first room.
     pub bot_token: String,
+    /// A token of the owner, a token that it has created, and the token of a bot that the second one has
+    /// created. Formats before state 15 have none.
+    #[serde(default)]
+    pub token_chain: Vec<String>,
     /// The path of the incoming webhook "Alerts" of the first room.
     pub hook_path: String,
     /// The public key by which push services know the cluster.
@@ -61,6 +65,18 @@ pub(super) async fn add(
     socket.change(invite).await?;
     let beep = json!({"body": "beep"});
     ask(base, &bot_token, "POST", "rooms/1/messages", beep).await?;
+
+    let mut token_chain: Vec<String> = Vec::new();
+    for (path, mut body) in [
+        ("me/tokens", json!({"name": "Parent", "scope": "all"})),
+        ("me/tokens", json!({"name": "Child", "scope": "all"})),
+        ("bots", json!({"name": "Descendant"})),
+    ] {
+        body["secret"] = json!(secret);
+        let caller = token_chain.last().unwrap_or(&owner.token);
+        let made = ask(base, caller, "POST", path, body).await?;
+        token_chain.push(token(made)?);
+    }
 
     let hook = json!({"name": "Alerts", "secret": secret, "room": GENERAL, "calls_room": true});
     post("hooks", hook).await?;
@@ -112,6 +128,7 @@ pub(super) async fn add(
         signing_secret,
         read_token,
         bot_token,
+        token_chain,
         hook_path,
         push_key: serde_json::from_value(push_key)?,
         reminder_room,

@@ -5,6 +5,7 @@ pub(crate) mod owner_password;
 pub(crate) mod profiles;
 pub(crate) mod sessions;
 pub(crate) mod settings;
+mod token_parents;
 pub(crate) mod tokens;
 
 use proto::v1::{AccountCreated, AuditAction, AuditRecord, CreateAccount, outcome};

@@ -13,9 +13,21 @@ use crate::ids::{EventId, RoomId, UserId, to_sql};
 use crate::{Error, limits};
 
 impl Context<'_> {
-    /// Adds an entry about the current command. A command has one entry, the last.
+    /// Adds the entry about the current command. It replaces that of an inner command.
     pub(crate) fn record(
         &self,
+        author: UserId,
+        action: AuditAction,
+        about: AuditRecord,
+    ) -> Result<(), StorageError> {
+        self.record_numbered(0, author, action, about)
+    }
+
+    /// Adds one of several entries of the current command. `number` is below
+    /// [`limits::COMMAND_EFFECTS_MAX`], so the id fits into the slot like that of an event.
+    pub(crate) fn record_numbered(
+        &self,
+        number: usize,
         author: UserId,
         action: AuditAction,
         about: AuditRecord,
@@ -28,7 +40,8 @@ impl Context<'_> {
             address: self.address.clone(),
             ..about
         };
-        let id = EventId::new(self.slot, self.index as u64);
+        let ordinal = number * paxos::limits::BATCH_COMMANDS_MAX + self.index;
+        let id = EventId::new(self.slot, ordinal as u64);
         let id = id.ok_or(Error::Unnumberable { slot: self.slot })?;
         self.connection
             .prepare_cached(

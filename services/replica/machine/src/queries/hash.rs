@@ -2,6 +2,9 @@
 //!
 //! It covers the rows of every table in the order of the primary key. So it depends on their
 //! content, and not on how SQLite stores them.
+//!
+//! Must hold: a state that format 14 can hold has the hash that a program of that format computes.
+//! Replicas of both formats can then be compared during a rolling upgrade.
 
 use std::fmt;
 
@@ -10,9 +13,14 @@ use rusqlite::types::ValueRef;
 use sha2::{Digest as _, Sha256};
 
 use crate::error::StorageError;
-use crate::limits;
 use crate::storage::checksum;
 use crate::storage::tables::TABLES;
+
+/// The last format that has changed the hash of every state.
+const HASHED_FORMAT: i32 = 14;
+/// Tables of later formats, which count only if they have rows. They stay empty until all voters
+/// know them.
+const LATER_TABLES: [&str; 1] = ["token_parents"];
 
 /// SHA-256 over the content of all tables.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -32,12 +40,15 @@ impl fmt::Debug for StateHash {
 
 pub(crate) fn state_hash(connection: &Connection) -> Result<StateHash, StorageError> {
     let mut hash = Sha256::new();
-    hash.update(limits::FORMAT_VERSION.to_le_bytes());
+    hash.update(HASHED_FORMAT.to_le_bytes());
     for table in TABLES {
+        let mut statement = connection.prepare_cached(&table.rows())?;
+        if LATER_TABLES.contains(&table.name) && !statement.exists([])? {
+            continue;
+        }
         checksum::feed(ValueRef::Text(table.name.as_bytes()), |bytes| {
             hash.update(bytes)
         })?;
-        let mut statement = connection.prepare_cached(&table.rows())?;
         let columns = statement.column_count();
         let mut rows = statement.query([])?;
         let mut rows_count: u64 = 0;
@@ -56,6 +67,21 @@ pub(crate) fn state_hash(connection: &Connection) -> Result<StateHash, StorageEr
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn keeps_the_hash_of_format_14_until_a_later_table_has_rows() {
+        const EMPTY_TABLES_OF_FORMAT_14: &str =
+            "6cb7919974254689380b211456c44628c53dd45e765cbe594dafa614a9663b0a";
+        let connection = Connection::open_in_memory().unwrap();
+        connection
+            .execute_batch(crate::storage::schema::SCHEMA)
+            .unwrap();
+        let hash = || state_hash(&connection).unwrap().to_string();
+        assert_eq!(hash(), EMPTY_TABLES_OF_FORMAT_14);
+        let insert = "INSERT INTO token_parents VALUES (zeroblob(32), zeroblob(32))";
+        connection.execute(insert, []).unwrap();
+        assert_ne!(hash(), EMPTY_TABLES_OF_FORMAT_14);
+    }
 
     /// Property: the hash covers every column of every table.
     #[test]

@@ -4,7 +4,8 @@
 //! nodes, whose disks must not be known in the new cluster, and its configuration, which the new
 //! genesis replaces. Node ids stay unique, because they are slots, and the new log continues after
 //! the old one. Sessions and invitations stay valid, unless the caller ends them. Integrations
-//! always stay: no program can sign in again, and the name of its bot would stay taken.
+//! stay in any case, because no program can sign in again, and the name of its bot would stay taken.
+//! Only a token that another token has created ends with its parent.
 //!
 //! Tests: tests/suite/snapshot/make.rs, archive/tests/suite/restore.rs.
 
@@ -26,6 +27,9 @@ const BOT_TOKENS: &str = "SELECT s.token_hash FROM sessions s
      CROSS JOIN tokens t ON t.token_hash = s.token_hash
      CROSS JOIN accounts a ON a.id = s.user WHERE a.role = 6";
 
+/// A condition for [`BOT_TOKENS`]: the token does not end with another one.
+const HAS_NO_PARENT: &str = "s.token_hash NOT IN (SELECT token_hash FROM token_parents)";
+
 /// The people and programs that would have access to a cluster with this state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Access {
@@ -35,12 +39,13 @@ pub struct Access {
     pub without_password: u64,
     /// Active owners who can sign in.
     pub owners_with_password: u64,
-    /// Signed-in devices, and personal access tokens.
+    /// Signed-in devices, personal access tokens, and the tokens of the bots that these have created.
     pub sessions: u64,
     /// Valid invitations.
     pub invitations: u64,
     /// Webhooks of both directions, and slash commands.
     pub webhooks: u64,
+    /// Tokens of bots without a parent.
     pub bot_tokens: u64,
 }
 
@@ -74,7 +79,8 @@ impl Access {
                 _ => count(&format!("SELECT count(*) FROM ({query})")),
             }
         };
-        let bot_tokens = rows("tokens", BOT_TOKENS)?;
+        let with_parent = format!("{BOT_TOKENS} AND NOT ({HAS_NO_PARENT})");
+        let bot_tokens = rows("tokens", BOT_TOKENS)? - rows("token_parents", &with_parent)?;
         Ok(Self {
             accounts: accounts("1")?,
             without_password: accounts("coalesce(password, '') = ''")?,
@@ -90,7 +96,7 @@ impl Access {
 
 /// Changes the copy of a snapshot in place, durably. Slot, chain and time stay, because the log of
 /// the new cluster continues after them. `end_sessions`: signs all people out, and ends
-/// their access tokens and all invitations.
+/// their access tokens, the descendants of those, and all invitations.
 ///
 /// # Errors
 ///
@@ -129,7 +135,8 @@ fn remove_cluster(connection: &mut Connection, end_sessions: bool) -> Result<(),
     transaction.execute("DELETE FROM nodes", [])?;
     if end_sessions {
         transaction.execute_batch(&format!(
-            "DELETE FROM sessions WHERE token_hash NOT IN ({BOT_TOKENS});
+            "DELETE FROM sessions WHERE token_hash NOT IN ({BOT_TOKENS} AND {HAS_NO_PARENT});
+             DELETE FROM token_parents;
              DELETE FROM tokens WHERE token_hash NOT IN (SELECT token_hash FROM sessions);
              DELETE FROM token_uses WHERE token_hash NOT IN (SELECT token_hash FROM tokens);
              UPDATE invitations SET uses_left = 0;"

@@ -175,7 +175,8 @@ pub(crate) fn migrate(connection: &mut Connection, path: &Path) -> Result<(), Er
 
 fn change_tables(connection: &mut Connection, from: i32) -> Result<(), StorageError> {
     let transaction = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-    if from == 13 {
+    if from >= 13 {
+        // These formats only lack tables, which belong to rules that none of their logs uses.
         schema::create_missing(&transaction)?;
         transaction.pragma_update(None, "user_version", limits::FORMAT_VERSION)?;
         return Ok(transaction.commit()?);
@@ -269,6 +270,6 @@ fn has_table(connection: &Connection, name: &str) -> rusqlite::Result<bool> {
 }
 
 const _: () = assert!(
-    limits::FORMAT_VERSION_OLDEST == 7 && limits::FORMAT_VERSION == 14,
+    limits::FORMAT_VERSION_OLDEST == 7 && limits::FORMAT_VERSION == 15,
     "the steps between them are written here"
 );

@@ -112,6 +112,15 @@ CREATE TABLE token_uses (
     used_ms    INTEGER NOT NULL -- by the leader's clock, milliseconds since 1970
 ) STRICT, WITHOUT ROWID;
 
+-- Access tokens that another token has created, and that end with it (token_parents.rs). Filled from
+-- batch version 12 on.
+CREATE TABLE token_parents (
+    token_hash BLOB PRIMARY KEY CHECK (length(token_hash) = 32), -- as in `tokens`
+    parent     BLOB NOT NULL CHECK (length(parent) = 32)         -- as in `tokens`
+) STRICT, WITHOUT ROWID;
+
+CREATE INDEX tokens_by_parent ON token_parents (parent);
+
 -- At most one row; without it, the defaults.
 CREATE TABLE settings (
     id      INTEGER PRIMARY KEY CHECK (id = 1),
@@ -250,7 +259,8 @@ CREATE TABLE outgoing_hooks (
 
 -- Changes to accounts, rights and integrations (audit.rs).
 CREATE TABLE audit (
-    id     INTEGER PRIMARY KEY, -- `slot << 16 | n`, with the command's position n in the batch
+    id     INTEGER PRIMARY KEY, -- `slot << 16 | n`, with the command's position n in the batch,
+                                -- plus a multiple of 1024 for each ended token
     at_ms  INTEGER NOT NULL,    -- milliseconds since 1970
     author INTEGER NOT NULL,
     record BLOB    NOT NULL     -- `AuditRecord`, encoded

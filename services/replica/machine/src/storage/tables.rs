@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 40] = [
+pub(crate) const TABLES: [Table; 41] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -86,6 +86,11 @@ pub(crate) const TABLES: [Table; 40] = [
     Table {
         name: "token_uses",
         columns: "token_hash, used_ms",
+        key: &["token_hash"],
+    },
+    Table {
+        name: "token_parents",
+        columns: "token_hash, parent",
         key: &["token_hash"],
     },
     Table {

@@ -43,6 +43,7 @@ mod commands {
         mod hooks;
         mod outgoing_hooks;
         mod rights;
+        mod token_parents;
         mod tokens;
     }
 }

@@ -36,7 +36,7 @@ impl Context<'_> {
             return Err(CommandRefusal::PasswordChanged.into());
         }
         self.store_password(author, &command.password)?;
-        self.end_sessions(author, &command.kept_token_hash)?;
+        self.end_sessions(author, author, &command.kept_token_hash)?;
         self.profile_changed(author)?;
         self.record(author, AuditAction::PasswordChanged, AuditRecord::default())?;
         Ok(Answer::done())
@@ -72,7 +72,7 @@ impl Context<'_> {
             self.delete_mail_address(user)?;
         }
         self.store_password(user, password)?;
-        self.end_sessions(user, &[])?;
+        self.end_sessions(author, user, &[])?;
         self.profile_changed(user)?;
         self.record(author, AuditAction::PasswordReset, audit::about(user))?;
         Ok(Answer::done())
@@ -177,7 +177,7 @@ impl Context<'_> {
             .execute(params![to_sql(user.0), to_sql(deactivated_slot)])?;
         self.known_account(user)?.active = command.active;
         if !command.active {
-            self.end_sessions(user, &[])?;
+            self.end_sessions(author, user, &[])?;
         }
         let action = match command.active {
             true => AuditAction::Activated,

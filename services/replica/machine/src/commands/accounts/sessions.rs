@@ -48,7 +48,12 @@ impl Context<'_> {
             Some(owner) if owner != author => return Err(CommandRefusal::ForeignSession.into()),
             Some(_) => {}
         }
-        self.end_session(author, &command.token_hash)?;
+        let is_token = self.end_of_token(author, &command.token_hash)?.is_some();
+        if is_token && self.rules.include_version_12() {
+            self.revoke_token(author, &command.token_hash)?;
+        } else {
+            self.end_session(author, &command.token_hash)?;
+        }
         Ok(Answer::done())
     }
 
@@ -81,9 +86,21 @@ impl Context<'_> {
             .optional()
     }
 
-    /// Ends all sessions of a user except one. `kept`: its token hash, or empty.
-    pub(crate) fn end_sessions(&mut self, user: UserId, kept: &[u8]) -> Result<(), StorageError> {
+    /// Ends all sessions of a user except one, and the tokens of the bots that they have created.
+    /// `kept`: the token hash of the exception, or empty.
+    pub(crate) fn end_sessions(
+        &mut self,
+        author: UserId,
+        user: UserId,
+        kept: &[u8],
+    ) -> Result<(), StorageError> {
+        // A token cannot be kept without its parent, which ends here.
+        let kept: &[u8] = if self.has_parent(kept)? { &[] } else { kept };
+        let of_bots = self.bot_tokens_of(user, kept)?;
+        self.end_tokens(author, &of_bots)?;
         for ended in [
+            "DELETE FROM token_parents WHERE token_hash IN
+               (SELECT token_hash FROM sessions WHERE user = ?1 AND token_hash <> ?2)",
             "DELETE FROM token_uses WHERE token_hash IN
                (SELECT token_hash FROM sessions WHERE user = ?1 AND token_hash <> ?2)",
             "DELETE FROM tokens WHERE token_hash IN
@@ -119,8 +136,14 @@ impl Context<'_> {
         self.end_session(user, &oldest)
     }
 
-    fn end_session(&mut self, user: UserId, token_hash: &[u8]) -> Result<(), StorageError> {
+    /// The caller ends the descendants of an access token.
+    pub(super) fn end_session(
+        &mut self,
+        user: UserId,
+        token_hash: &[u8],
+    ) -> Result<(), StorageError> {
         for ended in [
+            "DELETE FROM token_parents WHERE token_hash = ?1",
             "DELETE FROM token_uses WHERE token_hash = ?1",
             "DELETE FROM tokens WHERE token_hash = ?1",
             "DELETE FROM sessions WHERE token_hash = ?1",

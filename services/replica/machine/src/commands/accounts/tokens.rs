@@ -9,6 +9,7 @@ use proto::v1::{
 use rusqlite::params;
 
 use crate::commands::accounts::sessions::{require_device, require_token_hash};
+use crate::commands::accounts::token_parents::Parent;
 use crate::commands::audit;
 use crate::commands::notifications::require_gateway;
 use crate::context::{Answer, Context};
@@ -30,17 +31,9 @@ impl Context<'_> {
             return Err(CommandRefusal::TokenScopeMissing.into());
         }
         self.require_no_program(author)?;
-        let tokens: i64 = self
-            .connection
-            .prepare_cached(
-                "SELECT count(*) FROM sessions s CROSS JOIN tokens t ON t.token_hash = s.token_hash
-                 WHERE s.user = ?1",
-            )?
-            .query_row([to_sql(author.0)], |row| row.get(0))?;
-        if tokens >= limits::TOKENS_PER_PERSON_MAX {
-            return Err(CommandRefusal::TooManyTokens.into());
-        }
-        self.insert_token(author, command)?;
+        let parent = self.require_parent(author, &command.parent_hash)?;
+        self.require_token_below_limit(author)?;
+        self.insert_token(author, command, parent)?;
         self.record(author, AuditAction::TokenCreated, AuditRecord::default())?;
         Ok(Answer::done())
     }
@@ -53,6 +46,10 @@ impl Context<'_> {
         require_token_hash(&command.token_hash)?;
         let name = names::person(&command.name, self.rules)?;
         self.require_role(author, None)?;
+        let parent = self.require_parent(author, &command.parent_hash)?;
+        if parent.is_some() {
+            self.require_token_below_limit(author)?;
+        }
         self.require_new_name(&name)?;
         if self.session_owner(&command.token_hash)?.is_some() {
             return Err(CommandRefusal::TokenHashUsed.into());
@@ -63,7 +60,7 @@ impl Context<'_> {
             scope: TokenScope::Write.into(),
             ..CreateToken::default()
         };
-        self.insert_token(user, &token)?;
+        self.insert_token(user, &token, parent)?;
         self.record(author, AuditAction::BotCreated, audit::about(user))?;
         let created = AccountCreated {
             user: user.0,
@@ -89,18 +86,42 @@ impl Context<'_> {
         Ok(Answer::done())
     }
 
-    fn insert_token(&self, user: UserId, token: &CreateToken) -> Result<(), CommandError> {
+    /// Refuses one more token at the limit, which includes the bots that the user's tokens have created.
+    fn require_token_below_limit(&self, user: UserId) -> Result<(), CommandError> {
+        let own: i64 = self
+            .connection
+            .prepare_cached(
+                "SELECT count(*) FROM sessions s CROSS JOIN tokens t ON t.token_hash = s.token_hash
+                 WHERE s.user = ?1",
+            )?
+            .query_row([to_sql(user.0)], |row| row.get(0))?;
+        let of_bots = self.bot_tokens_of(user, &[])?.len() as i64;
+        if own + of_bots >= limits::TOKENS_PER_PERSON_MAX {
+            return Err(CommandRefusal::TooManyTokens.into());
+        }
+        Ok(())
+    }
+
+    fn insert_token(
+        &self,
+        user: UserId,
+        token: &CreateToken,
+        parent: Option<Parent<'_>>,
+    ) -> Result<(), CommandError> {
         if self.session_owner(&token.token_hash)?.is_some() {
             return Err(CommandRefusal::TokenHashUsed.into());
         }
         self.create_session(&token.token_hash, user, &token.name)?;
+        let mut until_ms = token.until_ms;
+        if let Some(parent) = parent {
+            until_ms = parent.end_of_child(until_ms);
+            self.connection
+                .prepare_cached("INSERT INTO token_parents (token_hash, parent) VALUES (?1, ?2)")?
+                .execute(params![token.token_hash, parent.hash])?;
+        }
         self.connection
             .prepare_cached("INSERT INTO tokens (token_hash, scope, until_ms) VALUES (?1, ?2, ?3)")?
-            .execute(params![
-                token.token_hash,
-                token.scope,
-                to_sql(token.until_ms)
-            ])?;
+            .execute(params![token.token_hash, token.scope, to_sql(until_ms)])?;
         Ok(())
     }
 }

@@ -166,7 +166,10 @@ const FORMAT_7: &str = "
     DROP TABLE recent_answers; DROP INDEX messages_by_room; DROP INDEX owners;
     PRAGMA user_version = 7;";
 
-/// Turns a file of this format into one of format 13.
+/// Turns a file of this format into one of format 14.
+const FORMAT_14: &str = "DROP TABLE token_parents; PRAGMA user_version = 14;";
+
+/// Turns a file of format 14 into one of format 13.
 const FORMAT_13: &str = "
     DROP TABLE outgoing_hooks; DROP TABLE audit; DROP TABLE token_uses;
     PRAGMA user_version = 13;";
@@ -186,6 +189,10 @@ const FORMAT_11: &str = "
 
 pub(super) fn downgrade(path: &Path, format: i32) {
     let connection = rusqlite::Connection::open(path).unwrap();
+    connection.execute_batch(FORMAT_14).unwrap();
+    if format == 14 {
+        return;
+    }
     connection.execute_batch(FORMAT_13).unwrap();
     if format == 13 {
         return;
@@ -236,7 +243,7 @@ fn hash_after(mut machine: Machine, log: &Log) -> StateHash {
 /// it.
 #[test]
 fn migrates_older_files() {
-    for format in [7, 8, 9, 10, 11, 12, 13] {
+    for format in 7..machine::limits::FORMAT_VERSION {
         let mut log = released_log();
         if format == 12 {
             let file = CreateFile {
@@ -269,7 +276,7 @@ fn migrates_older_files() {
 /// During a rolling upgrade, a replica of the old release may offer its snapshot.
 #[test]
 fn installs_older_snapshots() {
-    for format in [7, 8, 9, 10, 11, 12, 13] {
+    for format in 7..machine::limits::FORMAT_VERSION {
         let log = released_log();
         let mut fixture = Fixture::new();
         fixture.machine.apply(&log.entries).unwrap();

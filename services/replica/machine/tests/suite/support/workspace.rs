@@ -375,6 +375,7 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         Body::CreateBot(CreateBot {
             name: format!("Bot {fresh}"),
             token_hash: token(fresh + (1 << 41)),
+            ..CreateBot::default()
         }),
         Body::AddReminder(AddReminder {
             at_ms: 0,

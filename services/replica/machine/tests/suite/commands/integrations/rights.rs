@@ -94,6 +94,7 @@ impl Team {
         let bot = CreateBot {
             name: "Robot".to_owned(),
             token_hash: token(SECRET),
+            ..CreateBot::default()
         };
         let bot = self.create(Body::CreateBot(bot));
         let hook = self.create(incoming(PRIVATE));
@@ -264,7 +265,15 @@ fn ignores_a_password_that_a_bot_got_in_the_slot_of_its_creation() {
     let mut team = Team::new(RELEASED);
     let (bot, name, token_hash) = (3, "Robot".to_owned(), token(SECRET));
     let commands = vec![
-        command(1, ADMIN, Body::CreateBot(CreateBot { name, token_hash })),
+        command(
+            1,
+            ADMIN,
+            Body::CreateBot(CreateBot {
+                name,
+                token_hash,
+                ..CreateBot::default()
+            }),
+        ),
         command(2, ADMIN, reset(bot)),
     ];
     let version = RELEASED;

@@ -16,6 +16,7 @@ fn create(cid: u64, author: u64, number: u64) -> Command {
         name: "backup script".to_owned(),
         scope: TokenScope::Read.into(),
         until_ms: 5,
+        ..CreateToken::default()
     };
     command(cid, author, Body::CreateToken(token))
 }
@@ -74,6 +75,7 @@ fn creates_a_bot_that_signs_in_with_its_token() {
         let bot = CreateBot {
             name: name.to_owned(),
             token_hash: token(900),
+            ..CreateBot::default()
         };
         command(cid, author, Body::CreateBot(bot))
     };
