@@ -27,6 +27,9 @@ pub(crate) enum Goal {
     MailGivenBack,
     FindingAccepted,
     SkippedStepRefused,
+    /// A token that another token has created was seen to work.
+    ChildWorks,
+    ChildEndedWithParent,
     /// A gateway has sent the due reminder of an account with this standing.
     Reminded(Standing),
     Origin(Origin),
@@ -56,6 +59,8 @@ impl Coverage {
             Goal::MailGivenBack,
             Goal::FindingAccepted,
             Goal::SkippedStepRefused,
+            Goal::ChildWorks,
+            Goal::ChildEndedWithParent,
         ]);
         goals.extend(Kind::ALL.iter().copied().map(Goal::Accepted));
         goals.extend(Kind::ALL.iter().copied().map(Goal::Refused));

@@ -32,7 +32,7 @@ macro_rules! kinds {
 kinds! {
     CreateAccount = 3,
     CreateSession = 2,
-    RevokeSession = 2,
+    RevokeSession = 3,
     SetPassword = 2,
     ResetPassword = 2,
     ChangeProfile = 2,
@@ -79,7 +79,7 @@ kinds! {
     CreateOutgoingHook = 2,
     DeleteHook = 2,
     ClaimDelivery = 2,
-    CreateBot = 2,
-    CreateToken = 2,
+    CreateBot = 3,
+    CreateToken = 5,
     ReportTokenUse = 2,
 }

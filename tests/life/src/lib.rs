@@ -15,6 +15,7 @@
 //! | `permitted` | No command is accepted from an account without the permission. |
 //! | `private` | No query shows what the table of permissions forbids, or a deleted text. |
 //! | `readable` | A member can read the room. |
+//! | `ends-with-parent` | No token works after the end of the token that created it, or expires later. |
 //!
 //! To add a command, give it a weight in `kind.rs` and draw its fields in `generator/bodies.rs`.
 

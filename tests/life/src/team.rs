@@ -31,6 +31,10 @@ pub(crate) struct Team {
     pub(crate) places: Places,
     /// The account and the hash of each session, token and incoming webhook.
     pub(crate) secrets: Vec<(u64, Vec<u8>)>,
+    /// The account and the hash of each personal access token.
+    pub(crate) tokens: Vec<(u64, Vec<u8>)>,
+    /// The hash of the parent of each token that has one, by the hash of that token.
+    pub(crate) parents: BTreeMap<Vec<u8>, Vec<u8>>,
     /// The id, the hash and the role of each invitation.
     pub(crate) invitations: Vec<(u64, Vec<u8>, Role)>,
     pub(crate) files: BTreeMap<u64, File>,

@@ -118,6 +118,13 @@ fn reports_what_a_query_must_not_show() {
 }
 
 #[test]
+fn reports_a_token_that_outlives_its_parent() {
+    let has_ended_parent = |life: &mut Life| life.team.parents.extend([(vec![1; 32], vec![9; 32])]);
+    let violated = violated_with(has_ended_parent, &Step::Inspect { seed: 0 });
+    assert_eq!(violated, Some("ends-with-parent"));
+}
+
+#[test]
 fn reports_a_command_without_permission() {
     let posts = batch(1025, vec![post(4, 2)]);
     assert_eq!(violated_with(|_| {}, &posts), None);

@@ -68,11 +68,11 @@ impl Draw<'_> {
                 )
             }
             Kind::RevokeSession => {
-                let (user, token_hash) = self.secret();
+                let (user, token_hash) = self.secret_to_end();
                 (self.or_anybody(user), body!(RevokeSession { token_hash }))
             }
             Kind::SetPassword => {
-                let (user, kept_token_hash) = self.secret();
+                let (user, kept_token_hash) = self.secret_to_end();
                 let author = self.or_anybody(user);
                 let (password, password_slot) = (self.password(), self.password_slot(author));
                 (
@@ -502,16 +502,21 @@ impl Draw<'_> {
             }
             Kind::CreateBot => {
                 let (name, token_hash) = (self.person_name(), self.hash());
+                let (author, parent_hash) = self.caller(Account::is_admin);
                 (
-                    self.account(Account::is_admin),
-                    body!(CreateBot { name, token_hash }),
+                    author,
+                    body!(CreateBot {
+                        name,
+                        token_hash,
+                        parent_hash
+                    }),
                 )
             }
             Kind::CreateToken => {
-                let author = if self.chance(700) {
-                    self.account(is_person)
-                } else {
-                    self.account(anyone)
+                let (author, parent_hash) = match self.random.index(10) {
+                    0..4 => self.caller(Account::is_admin),
+                    4..7 => self.caller(is_person),
+                    _ => self.caller(anyone),
                 };
                 let (token_hash, name) = (self.hash(), self.device());
                 let (scope, until_ms) = (self.variant(&[1, 2, 3]), self.time());
@@ -521,7 +526,8 @@ impl Draw<'_> {
                         token_hash,
                         name,
                         scope,
-                        until_ms
+                        until_ms,
+                        parent_hash
                     }),
                 )
             }

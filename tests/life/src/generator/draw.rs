@@ -264,6 +264,35 @@ impl Draw<'_> {
         secret.cloned().unwrap_or_default()
     }
 
+    /// An account that fits, and the hash of the access token with which it makes a request. The hash
+    /// is empty for a request from a device.
+    pub(super) fn caller(&mut self, fits: Fits) -> (u64, Vec<u8>) {
+        if self.odd() {
+            let (user, hash) = self.secret();
+            return (self.or_anybody(user), hash);
+        }
+        let team = self.team;
+        let tokens = team.tokens.iter().filter(|(user, _)| team.is(*user, fits));
+        let tokens: Vec<(u64, Vec<u8>)> = tokens.cloned().collect();
+        if let Some(token) = self.one_of(&tokens)
+            && self.chance(700)
+        {
+            return token.clone();
+        }
+        (self.account(fits), Vec::new())
+    }
+
+    /// Like [`Self::secret`], but often a token of a chain, whose end concerns others.
+    pub(super) fn secret_to_end(&mut self) -> (u64, Vec<u8>) {
+        let team = self.team;
+        if let Some(token) = self.one_of(&team.tokens)
+            && self.chance(500)
+        {
+            return token.clone();
+        }
+        self.secret()
+    }
+
     pub(super) fn password(&mut self) -> String {
         self.marked("$argon2id$", machine::limits::PASSWORD_BYTES_MAX)
     }

@@ -1,4 +1,5 @@
-//! The invariants `private` and `readable`: runs the queries of some accounts and of the gateway.
+//! The invariants `private`, `readable` and `ends-with-parent`: runs the queries of some accounts and
+//! of the gateway.
 //!
 //! Every answer is searched for marks as a whole, in its debug output, so a new field is covered
 //! without a change here.
@@ -65,6 +66,7 @@ pub(crate) fn inspect(
     for user in inspection.some_of(users, INSPECTED_ACCOUNTS_MAX) {
         inspection.account(user)?;
     }
+    inspection.descendants()?;
     inspection.gateway()
 }
 
@@ -204,6 +206,29 @@ impl Inspection<'_> {
         for room in rooms {
             let may = room == 0 || self.team.may_see_room(user, room);
             allow(may, user, "invitations or hooks", &room)?;
+        }
+        Ok(())
+    }
+
+    /// A token works only while its parent does, and so only while all its ancestors do.
+    fn descendants(&mut self) -> Checked {
+        let team = self.team;
+        for (child_hash, parent_hash) in &team.parents {
+            let child = self.reader.session(child_hash)?.value;
+            let parent = self.reader.session(parent_hash)?.value;
+            let (holds, goal) = match (&child, &parent) {
+                (Some(child), Some(parent)) => {
+                    let ends_in_time = (1..=parent.until_ms).contains(&child.until_ms);
+                    (parent.until_ms == 0 || ends_in_time, Goal::ChildWorks)
+                }
+                (Some(_), None) => (false, Goal::ChildWorks),
+                (None, Some(_)) => continue,
+                (None, None) => (true, Goal::ChildEndedWithParent),
+            };
+            require(holds, "ends-with-parent", || {
+                format!("the token {child:?} outlives its parent {parent:?}")
+            })?;
+            self.coverage.reach(goal);
         }
         Ok(())
     }

@@ -24,6 +24,7 @@ impl Team {
         let (Some(body), Some(answer)) = (&command.body, accepted(outcome)) else {
             return;
         };
+        self.learn_parent(body);
         let (author, own) = (command.author, Place::Account(command.author));
         match (body, answer) {
             (_, Answer::AccountCreated(created)) => self.learn_account(body, created, outcome.slot),
@@ -36,6 +37,7 @@ impl Team {
             }
             (Body::CreateToken(token), _) => {
                 self.secrets.push((author, token.token_hash.clone()));
+                self.tokens.push((author, token.token_hash.clone()));
                 self.places.add(&token.name, own);
             }
             (Body::SetPassword(_), _) => {
@@ -107,6 +109,21 @@ impl Team {
                 None => {}
             }
         }
+    }
+
+    /// The hash of an ended token can be used again, with another parent or with none.
+    fn learn_parent(&mut self, body: &Body) {
+        let (hash, parent) = match body {
+            Body::CreateAccount(new) => (&new.token_hash, None),
+            Body::CreateSession(new) => (&new.token_hash, None),
+            Body::CreateToken(new) => (&new.token_hash, Some(&new.parent_hash)),
+            Body::CreateBot(new) => (&new.token_hash, Some(&new.parent_hash)),
+            _ => return,
+        };
+        match parent.filter(|parent| self.version >= 12 && !parent.is_empty()) {
+            Some(parent) => self.parents.insert(hash.clone(), parent.clone()),
+            None => self.parents.remove(hash),
+        };
     }
 
     fn learn_sequence(&mut self, command: &Command, outcome: &Outcome) {
