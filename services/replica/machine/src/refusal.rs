@@ -169,6 +169,8 @@ command_refusals! {
         "this account belongs to a program: it keeps its role, and has no password, further tokens or notifications";
     ParentTokenEnded = 78, Unauthenticated,
         "the access token of this request has ended: sign in, or use another one";
+    PasswordOfBot = 79, Forbidden,
+        "the password of this bot cannot be changed: an administrator has to give the account another role first";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -229,7 +231,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=78).collect();
+        let expected: Vec<u64> = (1..=79).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -238,7 +240,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 79] {
+        for unknown in [0, 80] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

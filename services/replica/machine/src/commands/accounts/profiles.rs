@@ -31,7 +31,7 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         require_token_hash(&command.kept_token_hash)?;
         require_new_password(&command.password)?;
-        self.require_no_program(author)?;
+        self.require_changeable_password(author)?;
         if self.known_account(author)?.password_slot != command.password_slot {
             return Err(CommandRefusal::PasswordChanged.into());
         }
@@ -66,7 +66,7 @@ impl Context<'_> {
         user: UserId,
         password: &str,
     ) -> Result<Answer, CommandError> {
-        self.require_no_program(user)?;
+        self.require_changeable_password(user)?;
         if self.rules.include_version_12() {
             // The address may be that of an intruder who knew the old password.
             self.delete_mail_address(user)?;
@@ -223,6 +223,20 @@ impl Context<'_> {
             .execute(params![to_sql(user.0), name.text, name.folded])?;
         names::store_searched_name(self.connection, user, &name, self.rules)?;
         Ok(())
+    }
+
+    /// Refuses a password for a program, and one by which a user would be taken for a program.
+    fn require_changeable_password(&mut self, user: UserId) -> Result<(), CommandError> {
+        self.require_no_program(user)?;
+        // Older rules could make a bot of a guest who signed up without a room. Only its first password
+        // tells that account from a program, so it would never sign in with a second one.
+        let locks_out = self.rules.include_version_12()
+            && self.known_account(user)?.role == Role::Bot
+            && !joined_at_sign_up(self.connection, user)?;
+        match locks_out {
+            true => Err(CommandRefusal::PasswordOfBot.into()),
+            false => Ok(()),
+        }
     }
 
     /// Refuses a role by which a program would become a user, or a user a program.

@@ -309,9 +309,8 @@ fn keeps_the_sign_in_of_a_program_that_signed_up() {
     team.must(ADMIN, set_role(script, Role::Member));
 }
 
-#[test]
-fn makes_no_bot_of_a_guest_who_would_lose_the_account() {
-    let mut team = Team::new(CURRENT);
+/// Signs up a guest with a password and without a room, and returns the account.
+fn guest_without_a_room(team: &mut Team) -> u64 {
     let invitation = CreateInvitation {
         secret_hash: token(SECRET),
         uses: 1,
@@ -324,9 +323,36 @@ fn makes_no_bot_of_a_guest_who_would_lose_the_account() {
         name: "Guest".to_owned(),
         token_hash: token(guest),
         invitation: token(SECRET),
+        password: PHC.to_owned(),
         ..CreateAccount::default()
     };
     team.must(0, Body::CreateAccount(account));
+    guest
+}
+
+#[test]
+fn locks_out_no_guest_whom_older_rules_made_a_bot() {
+    let mut team = Team::new(RELEASED);
+    let guest = guest_without_a_room(&mut team);
+    let change = SetPassword {
+        password: PHC.to_owned(),
+        password_slot: team.fixture.machine.applied().slot.0,
+        kept_token_hash: token(guest),
+    };
+    team.must(ADMIN, set_role(guest, Role::Bot));
+    team.version = CURRENT;
+    team.forbids(guest, Body::SetPassword(change));
+    team.forbids(ADMIN, reset(guest));
+    assert!(team.has_credentials(guest) && team.has_session(guest));
+    team.must(ADMIN, set_role(guest, Role::Guest));
+    team.must(ADMIN, reset(guest));
+    assert!(team.has_credentials(guest));
+}
+
+#[test]
+fn makes_no_bot_of_a_guest_who_would_lose_the_account() {
+    let mut team = Team::new(CURRENT);
+    let guest = guest_without_a_room(&mut team);
     let answer = team.answer(ADMIN, set_role(guest, Role::Bot));
     assert_eq!(answer, Err(RefusalCode::BadRequest));
     assert!(team.has_session(guest));
