@@ -172,7 +172,7 @@ def certificates(overlay, objects):
         if own is None:
             continue
         assert at[own] == f"{name}-tls", f"{name}: {own} holds {at[own]}"
-        # The probes of gateways use HTTP. Those of other services use chatterctl, which needs a
+        # The probes of gateways use HTTP. The probes of other services use chatterctl, which needs a
         # certificate.
         assert name == "gateway" or given["CHATTERBOX_TLS"] in at, f"{name}: its probes use plain text"
         assert spec["securityContext"]["fsGroup"] == spec["securityContext"]["runAsGroup"], name

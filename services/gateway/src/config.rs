@@ -117,7 +117,7 @@ ops::settings! {
         /// Size of all files in MiB; 0: as much as the replicas' disks can hold.
         #[range(0..=1_000_000_000)]
         pub files_mib: u32 = 0,
-        /// How push services reach the operator, `mailto:…` or `https://…`. Those of Apple require it.
+        /// How push services reach the operator, `mailto:…` or `https://…`. Apple's service requires it.
         pub push_contact: String = String::new(),
         /// Mail server for mails about unread messages, such as smtps://USER:PASSWORD@mail.example.org
         /// or smtp://mail.example.org?tls=required; no mails when empty.

@@ -66,7 +66,7 @@ pub struct Standby {
     pub lag: u64,
     /// Chunks of files that it still has to fetch; `u64::MAX`: not counted yet.
     pub missing_chunks: u64,
-    /// Those of them that it has tried and failed to get.
+    /// Missing chunks that the replica has tried and failed to get.
     pub stuck_chunks: u64,
     pub draining: bool,
 }

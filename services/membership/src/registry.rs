@@ -37,7 +37,7 @@ pub struct Server {
     pub caught_up: u32,
     /// Chunks of files that it still has to fetch.
     pub missing_chunks: u64,
-    /// Those of them that it has tried and failed to get.
+    /// Missing chunks that the replica has tried and failed to get.
     pub stuck_chunks: u64,
     /// Result of the last sweep, so that each change is logged once.
     suspected: bool,

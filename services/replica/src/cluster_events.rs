@@ -10,6 +10,7 @@
 
 mod observer;
 
+use machine::limits::BATCH_VERSION_BUG_EVENTS;
 use paxos::status::RoleName;
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::submit_response::Kind;
@@ -22,9 +23,6 @@ use crate::driver::pending_requests::{Key, ReplyStream, Submission};
 use crate::lifecycle::stage::Member;
 use crate::limits::CLUSTER_EVENT_TIMEOUT;
 use observer::Observer;
-
-/// The first version of batches whose programs know the events about bugs.
-const BATCH_VERSION_BUG_EVENTS: u32 = 12;
 
 /// An event that was submitted and has no result yet.
 struct Pending {

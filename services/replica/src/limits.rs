@@ -1,4 +1,4 @@
-//! Every limit of this binary, with its reason. Those of the protocol, the log and the state
+//! Every limit of this binary, with its reason. The limits of the protocol, the log and the state
 //! machine are in the `limits` modules of their crates.
 
 use std::time::Duration;

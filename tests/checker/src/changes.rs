@@ -58,7 +58,7 @@ pub(crate) struct UnreadReport {
 
 #[derive(Debug, Default)]
 pub(crate) struct Changes {
-    /// All requested changes. Those of one author are in the author's order.
+    /// All requested changes. The changes of one author are in the author's order.
     pub(crate) requested: Vec<Change>,
     /// Indices into `requested`, by author and `cid`.
     pub(crate) by_cid: HashMap<(u64, Uuid), usize>,

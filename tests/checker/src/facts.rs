@@ -60,7 +60,7 @@ pub(crate) struct RoomRead {
 pub(crate) struct Facts {
     /// The names of the clients.
     pub(crate) clients: Vec<String>,
-    /// All sent messages. Those of one author and room are in the author's order.
+    /// All sent messages. The messages of one author and room are in the author's order.
     pub(crate) messages: Vec<Message>,
     /// Indices into `messages`, by author and `cid`.
     pub(crate) by_cid: HashMap<(u64, Uuid), usize>,

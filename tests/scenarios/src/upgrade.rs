@@ -75,7 +75,7 @@ pub struct Formats {
 }
 
 impl Formats {
-    /// Those of the replica whose directory this is.
+    /// The formats of the replica whose directory this is.
     ///
     /// # Errors
     /// When a file cannot be read.

@@ -261,7 +261,7 @@ export type CommandAnswer = {
 export type ProgramFailure = "unreachable" | "timed_out" | "refused" | "unreadable";
 
 /** What an entry of the audit log is about. */
-export type AuditAction = "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "token_created" | "room_archived" | "room_restored" | "member_removed" | "message_removed" | "other";
+export type AuditAction = "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "token_created" | "token_revoked" | "room_archived" | "room_restored" | "member_removed" | "message_removed" | "other";
 
 export type AuditEntry = {
   id: string,

@@ -19,7 +19,7 @@ export interface CurrentMessage {
   pinned: boolean;
   /** The number of replies. */
   replies: number;
-  /** Those of them that the page has. */
+  /** The replies that the page has loaded. */
   loaded_replies: readonly MessageEvent[];
   reactions: readonly Reaction[];
   mentions: readonly UserId[];

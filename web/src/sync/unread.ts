@@ -17,7 +17,7 @@ export interface Unread {
   count: number;
   /** Whether there may be more than `count`. */
   more: boolean;
-  /** Those of them that mention the user or `@room`. */
+  /** Unread messages that mention the user or `@room`. */
   mentions: number;
 }
 

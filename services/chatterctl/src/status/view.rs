@@ -84,7 +84,7 @@ pub(crate) struct Replica {
     pub(crate) trouble: Option<String>,
     /// Chunks of files that it still has to fetch; `None` until it has counted them.
     pub(crate) missing_chunks: Option<u64>,
-    /// Those of them that only an unreachable voter may have.
+    /// Missing chunks that only an unreachable voter may have.
     pub(crate) doubtful_chunks: u64,
     /// Chunks that it and all voters lack.
     pub(crate) lost_chunks: u64,

@@ -2,10 +2,20 @@
 //!
 //! Must hold: an access token with an end creates no access to its account that is valid after it.
 
+use crate::app::Identity;
 use crate::errors::Error;
 use crate::frames::{ErrorCode, Me};
 
+/// The parent of a token that the caller creates: the caller's access token, or empty for a device.
+pub(crate) fn parent_hash(caller: &Identity) -> Vec<u8> {
+    match caller.user.scope {
+        Some(_) => caller.token_hash.to_vec(),
+        None => Vec::new(),
+    }
+}
+
 /// The end of a new token: as requested, but not after that of the caller's token. 0 means never.
+/// Replicas enforce this only once all of them know the parents of tokens.
 pub(crate) fn end_of_new_token(caller: &Me, requested_ms: u64) -> u64 {
     let ends = [caller.until_ms, requested_ms].into_iter();
     ends.filter(|end| *end != 0).min().unwrap_or(0)

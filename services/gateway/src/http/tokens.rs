@@ -10,7 +10,7 @@ use proto::v1::{self, command};
 
 use crate::app::App;
 use crate::auth::Token;
-use crate::auth::tokens::end_of_new_token;
+use crate::auth::tokens::{end_of_new_token, parent_hash};
 use crate::errors::Error;
 use crate::frames::validate;
 use crate::frames::{
@@ -34,6 +34,7 @@ pub(crate) async fn create(
         name: request.name.trim().to_owned(),
         scope: request.scope.to_wire().into(),
         until_ms: end_of_new_token(&caller.user, request.until_ms),
+        parent_hash: parent_hash(&caller),
     });
     accepted(
         app.router
@@ -80,6 +81,7 @@ pub(crate) async fn create_bot(
     let body = command::Body::CreateBot(v1::CreateBot {
         name: validate::person_name(&request.name)?.to_owned(),
         token_hash: token.hash().to_vec(),
+        parent_hash: parent_hash(&admin),
     });
     accepted(app.router.execute(admin.user.id, request.cid, body).await?)?;
     Ok(shown(token))

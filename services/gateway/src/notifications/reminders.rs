@@ -31,7 +31,7 @@ pub(crate) async fn run(app: Arc<App>) {
     }
 }
 
-/// Those of a user, or with `UserId(0)` those of all users up to a time.
+/// The reminders of a user, or with `UserId(0)` those of all users up to a time.
 pub(crate) async fn list(app: &App, user: UserId, until_ms: u64) -> Result<Vec<Reminder>, Error> {
     let min_slot = app.reads.at_least(Slot(0));
     let request = ListRemindersRequest {

@@ -77,7 +77,7 @@ enum Exceeded {
     ResponseTime,
 }
 
-/// The layer. Those of tower-http would answer without the bodies that clients expect.
+/// Enforces the limits. The layers of tower-http would answer without the bodies that clients expect.
 pub(super) async fn enforce(
     State(limits): State<Arc<RequestLimits>>,
     request: Request,

@@ -5,7 +5,7 @@ use std::ffi::OsString;
 
 use super::Variables;
 
-/// Variables with their defaults and meanings. Those of OTLP also exist for traces alone:
+/// Variables with their defaults and meanings. The OTLP variables also exist for traces alone:
 /// `OTEL_EXPORTER_OTLP_TRACES_…`.
 const SUPPORTED: [(&str, &str, &str); 25] = [
     (

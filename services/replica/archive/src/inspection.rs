@@ -40,7 +40,7 @@ pub struct Inspection {
     pub digest: Option<Digest>,
 }
 
-/// Identifies a state. Those of one cluster at one slot must be equal.
+/// Identifies a state. The digests of one cluster at one slot must be equal.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Digest {
     pub cluster_id: Uuid,

@@ -47,6 +47,8 @@ fixtures! {
     migrates_state_11: migrates("state11-log2"),
     migrates_state_12: migrates("state12-log2"),
     migrates_state_13: migrates("state13-log2"),
+    // No release has the present format yet.
+    opens_state_15: migrates("state15-log2"),
 }
 
 #[test]

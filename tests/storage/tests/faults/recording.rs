@@ -42,7 +42,7 @@ impl Recording {
     /// A new log on an empty disk.
     ///
     /// # Errors
-    /// Those of the log, if a fault was injected.
+    /// The errors of the log, if a fault was injected.
     pub(crate) fn on(disk: Arc<Disk>, seed: u64) -> Result<Self, Error> {
         let mut wal = Wal::open(disk.path())?;
         let found = verdict::start(&mut wal, &AppliedState::EMPTY)?;
@@ -99,7 +99,7 @@ impl Recording {
     /// Closes the log properly and opens it again.
     ///
     /// # Errors
-    /// Those of the log, if a fault was injected.
+    /// The errors of the log, if a fault was injected.
     pub(crate) fn restart(&mut self) -> Result<(), Error> {
         self.wal = None;
         let mut wal = Wal::open(self.disk.path())?;
@@ -114,7 +114,7 @@ impl Recording {
     /// Executes `count` requests, with a restart in the middle.
     ///
     /// # Errors
-    /// Those of the log, if a fault was injected.
+    /// The errors of the log, if a fault was injected.
     pub(crate) fn steps(&mut self, count: usize) -> Result<(), Error> {
         for number in 0..count {
             if number == count / 2 {

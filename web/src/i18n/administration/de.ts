@@ -43,6 +43,10 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
   hook_deleted: ({ author, user }) => `${author} hat den Webhook ${user} gelöscht`,
   bot_created: ({ author, user }) => `${author} hat den Bot ${user} erstellt`,
   token_created: ({ author }) => `${author} hat ein Zugriffstoken erstellt`,
+  token_revoked: ({ author, user, is_own }) =>
+    is_own
+      ? `${author} hat ein Zugriffstoken widerrufen`
+      : `${author} hat das Zugriffstoken von ${user} widerrufen`,
   room_archived: ({ author, room }) => `${author} hat ${nameOf(room)} archiviert`,
   room_restored: ({ author, room }) => `${author} hat ${nameOf(room)} wiederhergestellt`,
   member_removed: ({ author, user, room }) =>
@@ -124,6 +128,7 @@ export const de: AdministrationWords = {
       hook_deleted: "Gelöschte Webhooks",
       bot_created: "Neue Bots",
       token_created: "Neue Zugriffstokens",
+      token_revoked: "Widerrufene Zugriffstokens",
       settings_changed: "Team-Einstellungen",
       other: "Andere Änderungen",
     },

@@ -49,6 +49,8 @@ const sentences: Record<AuditAction, Sentence> = {
   hook_deleted: ({ author, user }) => `${author} deleted the webhook ${user}`,
   bot_created: ({ author, user }) => `${author} created the bot ${user}`,
   token_created: ({ author }) => `${author} created an access token`,
+  token_revoked: ({ author, user, is_own }) =>
+    is_own ? `${author} revoked an access token` : `${author} revoked the access token of ${user}`,
   room_archived: ({ author, room }) => `${author} archived ${nameOf(room)}`,
   room_restored: ({ author, room }) => `${author} restored ${nameOf(room)}`,
   member_removed: ({ author, user, room }) => `${author} removed ${user}${place("from", room)}`,
@@ -75,6 +77,7 @@ const actions: Record<AuditAction, string> = {
   hook_deleted: "Deleted webhooks",
   bot_created: "New bots",
   token_created: "New access tokens",
+  token_revoked: "Revoked access tokens",
   settings_changed: "Team settings",
   other: "Other changes",
 };

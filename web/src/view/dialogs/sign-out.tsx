@@ -15,7 +15,7 @@ export function SignOut({ workspace, close }: { workspace: Workspace; close(): v
   const unsent = workspace.outbox.value.length;
   const changes = workspace.pending_requests.value.length;
   const drafts = workspace.storage.draft_count;
-  // Those of an unsent message are part of it.
+  // The files of an unsent message count as part of that message.
   const files = workspace.attachments.value.filter((file) => file.place !== undefined).length;
   const { has_password } = workspace.me.value;
   return (

@@ -35,6 +35,7 @@ const fn is_recorded(body: &Body) -> bool {
         body,
         Body::CreateAccount(_)
             | Body::CreateSession(_)
+            | Body::RevokeSession(_)
             | Body::SetPassword(_)
             | Body::ResetPassword(_)
             | Body::SetRole(_)

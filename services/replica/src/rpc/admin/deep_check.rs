@@ -118,7 +118,7 @@ async fn files(member: &Member) -> Result<Option<String>, RpcError> {
     Ok(first.map(|file| format!("missing or damaged chunks: {count}, the first in file {file}")))
 }
 
-/// Those of these chunks that cannot be read whole, unless their file was deleted meanwhile.
+/// The given chunks that cannot be read whole, unless their file was deleted meanwhile.
 async fn bad_chunks(member: &Member, chunks: Vec<Chunk>) -> Result<Vec<Chunk>, RpcError> {
     let mut bad = Vec::new();
     for chunk in chunks {

@@ -135,12 +135,54 @@ async fn lets_a_token_create_none_that_outlives_it() -> Result<()> {
         let listed = entry(owner, &child.await?).await?;
         assert_eq!(listed["until_ms"], expected_ms, "{name}");
     }
-    // A bot is an account of its own, so its token does not depend on that of its creator.
     let bot = parent.token("POST bots", json!({"name": "Robot"})).await?;
     assert_fields(
         &bot.get("me").await?["user"],
-        &json!({"role": "bot", "until_ms": null}),
+        &json!({"role": "bot", "until_ms": end_ms}),
     );
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn ends_the_descendants_of_a_revoked_token_with_their_sockets() -> Result<()> {
+    let chat = Chat::start().await?;
+    let owner = &chat.owner;
+    let new = |name: &str| json!({"name": name, "scope": "all"});
+    let parent = owner.token("POST me/tokens", new("parent")).await?;
+    let child = parent.token("POST me/tokens", new("child")).await?;
+    let grandchild = child.token("POST me/tokens", new("grandchild")).await?;
+    let bot = child.token("POST bots", json!({"name": "Robot"})).await?;
+    let unrelated = owner.token("POST me/tokens", new("unrelated")).await?;
+    let unrelated_bot = owner.token("POST bots", json!({"name": "Deploy"})).await?;
+    let mut sockets = Vec::new();
+    for token in [&child, &grandchild, &bot] {
+        let mut socket = token.open_socket().await?;
+        while !socket.next().await?.contains(r#""t":"ready""#) {}
+        sockets.push((token, socket));
+    }
+
+    let listed = entry(owner, &parent).await?;
+    let id = listed["id"].as_str().context("an id")?;
+    let revoke = format!("DELETE me/sessions/{id}");
+    owner.expect(204, &revoke, NO_BODY).await?;
+    for (token, socket) in sockets {
+        require_signed_out(socket).await?;
+        let deadline = Deadline::start();
+        while token.call("GET rooms", NO_BODY).await?.0 != 401 {
+            deadline.retry("a descendant is still valid").await?;
+        }
+    }
+    unrelated.get("rooms").await?;
+    unrelated_bot.get("rooms").await?;
+
+    let log = owner.get("audit").await?;
+    let entries = log["entries"].as_array().context("entries")?.iter();
+    let revoked = entries.filter(|entry| entry["action"] == "token_revoked");
+    let mut accounts: Vec<_> = revoked
+        .map(|entry| entry["user"]["name"].as_str())
+        .collect();
+    accounts.sort_unstable();
+    assert_eq!(accounts, ["Olga", "Olga", "Olga", "Robot"].map(Some));
     Ok(())
 }
 

@@ -6,6 +6,7 @@ use scenarios::released::Outside;
 use scenarios::upgrade::{Integrations, ask, until_posted};
 use scenarios::{Client, Cluster};
 use serde_json::{Value, json};
+use tokio::time::{Duration, Instant, sleep};
 
 use super::SOON;
 
@@ -31,6 +32,7 @@ pub(super) async fn work(
     outside: &mut Outside,
 ) -> Result<()> {
     tokens_authenticate(base, owner, stored).await?;
+    tokens_end_with_their_parent(base, &stored.token_chain).await?;
     the_hook_posts(base, owner, stored).await?;
     programs_are_called(base, owner, stored, outside).await?;
     the_subscription_is_notified(base, owner, stored, outside).await?;
@@ -78,6 +80,30 @@ async fn tokens_authenticate(base: &str, owner: &Client, stored: &Integrations) 
     post(base, &stored.bot_token, "beep again").await?;
     ensure!(author_of(owner, "beep again").await? == "Robot");
     Ok(())
+}
+
+async fn tokens_end_with_their_parent(base: &str, chain: &[String]) -> Result<()> {
+    let Some(parent) = chain.first() else {
+        return Ok(());
+    };
+    for token in chain {
+        let status = status_of(base, token).await?;
+        ensure!(status == 200, "a token of the chain is answered {status}");
+    }
+    ask(base, parent, "POST", "sign-out", json!({})).await?;
+    let deadline = Instant::now() + SOON;
+    for token in chain {
+        while status_of(base, token).await? != 401 {
+            ensure!(Instant::now() < deadline, "a token outlives its parent");
+            sleep(Duration::from_millis(50)).await;
+        }
+    }
+    Ok(())
+}
+
+async fn status_of(base: &str, token: &str) -> Result<u16> {
+    let request = reqwest::Client::new().get(format!("{base}/api/v1/me"));
+    Ok(request.bearer_auth(token).send().await?.status().as_u16())
 }
 
 async fn the_hook_posts(base: &str, owner: &Client, stored: &Integrations) -> Result<()> {

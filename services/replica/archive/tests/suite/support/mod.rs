@@ -139,6 +139,7 @@ pub(crate) fn people() -> Vec<Entry> {
     let bot = Body::CreateBot(CreateBot {
         name: "Deploys".to_owned(),
         token_hash: vec![4; 32],
+        ..CreateBot::default()
     });
     let hook = Body::CreateHook(CreateHook {
         name: "Alerts".to_owned(),
