@@ -4,9 +4,10 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use lettre::message::header::{Header, HeaderName, HeaderValue};
-use lettre::message::{Mailbox, Message};
+use lettre::message::{Mailbox, Message, SinglePart};
 use lettre::{AsyncSmtpTransport, AsyncTransport as _, Tokio1Executor};
 use tokio::time::Instant;
+use uuid::Uuid;
 
 use crate::ids::UserId;
 use crate::limits::MAIL_QUESTION_PAUSE;
@@ -100,7 +101,10 @@ impl Mailer {
         let Ok(to) = to.parse::<lettre::Address>() else {
             return Err(Failure::Permanent);
         };
+        // Not every mail server adds an id, and some providers refuse a mail without one.
+        let id = format!("<{}@{}>", Uuid::new_v4(), self.from.email.domain());
         let mut message = Message::builder()
+            .message_id(Some(id))
             .from(self.from.clone())
             .to(Mailbox::new(None, to))
             .subject(subject);
@@ -109,7 +113,8 @@ impl Mailer {
                 .header(ListUnsubscribe(stop))
                 .header(ListUnsubscribePost);
         }
-        let Ok(message) = message.body(body) else {
+        // A body without a declared character set counts as ASCII (RFC 2045, section 5.2).
+        let Ok(message) = message.singlepart(SinglePart::plain(body)) else {
             return Err(Failure::Permanent);
         };
         let Err(error) = self.transport.send(message).await else {

@@ -28,6 +28,10 @@ async fn enter_address(chat: &Chat, server: &mut MailServer, user: &User) -> Res
     let mail = server.next().await?;
     assert_eq!([&mail.recipient, mail.header("To")], [&address; 2]);
     assert_eq!(mail.header("From"), "Chat <chat@example.org>");
+    assert_eq!(mail.header("MIME-Version"), "1.0");
+    assert_eq!(mail.header("Content-Type"), "text/plain; charset=utf-8");
+    let id = mail.header("Message-ID");
+    assert!(id.starts_with('<') && id.ends_with("@example.org>"), "{id}");
     Ok(chat.local_url(mail.link()?))
 }
 
