@@ -356,6 +356,8 @@ pub(crate) const MAIL_INTERVAL: Duration = Duration::from_secs(10);
 pub(crate) const MAIL_MESSAGES_EXAMINED: u32 = 100;
 /// Messages of a room that a mail quotes.
 pub(crate) const MAIL_MESSAGES_MAX: usize = 5;
+/// For handing one mail to the mail server. All other mails of the gateway wait meanwhile.
+pub(crate) const MAIL_SEND_TIMEOUT: Duration = Duration::from_secs(60);
 /// Before a gateway tries again to send a mail that the server could not take. Servers that greylist
 /// accept a second attempt after some minutes.
 pub(crate) const MAIL_RETRY_PAUSE_MS: u64 = 5 * 60 * 1000;

@@ -2,21 +2,24 @@
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use lettre::message::header::{Header, HeaderName, HeaderValue};
 use lettre::message::{Mailbox, Message, SinglePart};
 use lettre::{AsyncSmtpTransport, AsyncTransport as _, Tokio1Executor};
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 use uuid::Uuid;
 
 use crate::ids::UserId;
-use crate::limits::MAIL_QUESTION_PAUSE;
+use crate::limits::{MAIL_QUESTION_PAUSE, MAIL_SEND_TIMEOUT};
 use crate::notifications::mail::text;
 
 /// Sends mails of this installation.
 #[derive(Clone, Debug)]
 pub(crate) struct Mailer {
     transport: AsyncSmtpTransport<Tokio1Executor>,
+    /// For a whole mail. The timeout of the transport covers only the setup of the TCP connection.
+    send_timeout: Duration,
     from: Mailbox,
     /// Ends with a slash.
     pub(super) page: String,
@@ -27,7 +30,7 @@ pub(crate) struct Mailer {
 /// Why a mail was not sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Failure {
-    /// The server has answered 4xx, or cannot be reached.
+    /// The server has answered 4xx or not in time, or cannot be reached.
     Temporary,
     /// The same mail would fail again.
     Permanent,
@@ -84,6 +87,7 @@ impl Mailer {
         }
         Ok(Self {
             transport: transport.build(),
+            send_timeout: MAIL_SEND_TIMEOUT,
             from,
             page: format!("{page}/"),
             asked: Arc::default(),
@@ -117,7 +121,11 @@ impl Mailer {
         let Ok(message) = message.singlepart(SinglePart::plain(body)) else {
             return Err(Failure::Permanent);
         };
-        let Err(error) = self.transport.send(message).await else {
+        let Ok(sent) = timeout(self.send_timeout, self.transport.send(message)).await else {
+            tracing::warn!("cannot send a mail: the mail server did not answer in time");
+            return Err(Failure::Temporary);
+        };
+        let Err(error) = sent else {
             return Ok(());
         };
         tracing::warn!(%error, "cannot send a mail");
@@ -148,5 +156,24 @@ impl Mailer {
         let words = text::of(language);
         let body = (words.confirm)(&format!("{}{link}", self.page));
         self.send(to, words.confirm_subject, body, None).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn stops_waiting_for_a_server_that_connects_and_stays_silent() {
+        // The kernel completes the connection, although nothing accepts it.
+        let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("smtp://{}", silent.local_addr().unwrap());
+        let mut mailer = Mailer::new(&url, "chat@example.org", "http://chat.example.org").unwrap();
+        mailer.send_timeout = Duration::from_millis(100);
+        let sending = mailer.confirm("ann@example.org", "en", "link");
+        let sent = timeout(Duration::from_secs(25), sending).await;
+        assert_eq!(sent.ok(), Some(Err(Failure::Temporary)));
     }
 }
