@@ -22,7 +22,8 @@ use crate::errors::Error;
 use crate::frames::{EventKind, NotificationLevel, RoomKind};
 use crate::ids::{Cid, Seq, Slot, UserId};
 use crate::limits::{
-    MAIL_INTERVAL, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX, MAIL_RETRY_PAUSE_MS,
+    COMMAND_RETRY_PAUSE, MAIL_INTERVAL, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX,
+    MAIL_RETRY_PAUSE_MS,
 };
 use crate::notifications::{preferences, schedule};
 use crate::replicas::cluster::SHARD;
@@ -56,9 +57,7 @@ pub(crate) async fn run(app: Arc<App>, mailer: Mailer) {
             match remind(&app, &mailer, &address).await {
                 Ok(Some(Failure::Temporary)) => {
                     retries.insert(address.user, retry_ms);
-                    if let Err(error) = give_back(&app, &address).await {
-                        tracing::warn!(%error, "cannot schedule a mail for another attempt");
-                    }
+                    give_back(&app, &address).await;
                 }
                 Ok(Some(Failure::Permanent) | None) => {}
                 Err(error) => tracing::debug!(?error, "cannot prepare a mail, will retry"),
@@ -122,19 +121,47 @@ async fn remind(
 
 /// Undoes the claim of a mail that was not sent, so that any gateway tries again. `before`: the
 /// address as it was read for that claim.
-async fn give_back(app: &App, before: &MailAddress) -> Result<(), Error> {
-    let mut addresses = addresses(app).await?.into_iter();
+async fn give_back(app: &App, before: &MailAddress) {
+    let addresses = through_outage(|| addresses(app)).await;
     // The user may have removed or confirmed an address in the meantime.
-    let claimed = addresses.find(|found| found.user == before.user && !found.skips_pause);
-    if let Some(claimed) = claimed {
-        let claim = ClaimMail {
-            user: claimed.user,
-            sent_ms: claimed.sent_ms,
-            unsent_since_ms: before.sent_ms,
-        };
-        submit(app, claim).await?;
+    let is_claimed = |found: &MailAddress| {
+        found.user == before.user && found.address == before.address && !found.skips_pause
+    };
+    let Some(claimed) = addresses.unwrap_or_default().into_iter().find(is_claimed) else {
+        return;
+    };
+    // Every attempt names the same claim. If one took effect without a response, and another gateway
+    // has claimed the mail since, the next one is refused and the mail is not sent twice.
+    let claim = ClaimMail {
+        user: claimed.user,
+        sent_ms: claimed.sent_ms,
+        unsent_since_ms: before.sent_ms,
+    };
+    through_outage(|| submit(app, claim)).await;
+}
+
+/// Repeats a step of [`give_back`] until the replicas respond. That delays no other mail, because
+/// none can be claimed meanwhile. `None`: the step has failed for good.
+async fn through_outage<T, F>(step: impl Fn() -> F) -> Option<T>
+where
+    F: Future<Output = Result<T, Error>>,
+{
+    let mut is_logged = false;
+    loop {
+        match step().await {
+            Ok(value) => return Some(value),
+            Err(error) if !error.is_temporary() => {
+                tracing::warn!(%error, "cannot reschedule a mail, so it is lost");
+                return None;
+            }
+            Err(error) if !is_logged => {
+                tracing::warn!(%error, "cannot reschedule a mail, will retry");
+                is_logged = true;
+            }
+            Err(_) => {}
+        }
+        sleep(COMMAND_RETRY_PAUSE).await;
     }
-    Ok(())
 }
 
 /// Returns whether the claim was accepted. It is not if another gateway was first.

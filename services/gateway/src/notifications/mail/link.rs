@@ -113,57 +113,71 @@ fn sign(key: &[u8], content: &Content) -> Result<String, Error> {
     Ok(format!("api/v1/mail/{content}.{}", BASE64.encode(proof)))
 }
 
-/// `None`: the link is not valid.
-async fn read(app: &App, link: &str) -> Option<Followed> {
+/// The signed part of a link, what it says, and the signature.
+fn parse(link: &str) -> Option<(&str, Content, Vec<u8>)> {
     let (signed, proof) = link.split_once('.')?;
-    let content: Content = serde_json::from_slice(&BASE64.decode(signed).ok()?).ok()?;
-    let settings = read_with_key(app, UserId(content.user)).await.ok()?;
-    let proof = BASE64.decode(proof).ok()?;
+    let content = serde_json::from_slice(&BASE64.decode(signed).ok()?).ok()?;
+    Some((signed, content, BASE64.decode(proof).ok()?))
+}
+
+/// `None`: the link is not valid. An error: the replicas cannot tell at present.
+async fn read(app: &App, link: &str) -> Result<Option<Followed>, Error> {
+    let Some((signed, content, proof)) = parse(link) else {
+        return Ok(None);
+    };
+    let settings = read_with_key(app, UserId(content.user)).await?;
     let is_genuine = push::is_signed(&settings.private_key, signed.as_bytes(), &proof);
     if !is_genuine || content.until <= now_ms() / 1000 {
-        return None;
+        return Ok(None);
     }
     let is_current = settings.mail_address == content.address;
     let changes = match content.action {
         // An earlier mailbox gets no mails, and must not end those to the present one.
         Action::Stop => is_current,
         Action::Confirm => {
-            let origin = content.origin.as_ref()?;
+            let Some(origin) = &content.origin else {
+                return Ok(None);
+            };
             let is_unchanged = origin.profile_version == settings.profile_version;
-            let is_valid = is_unchanged && has_session(app, origin).await;
+            let is_valid = is_unchanged && has_session(app, origin).await?;
             // A second press of the button is no error.
             if !is_valid && !is_current {
-                return None;
+                return Ok(None);
             }
             is_valid
         }
     };
-    Some(Followed { content, changes })
+    Ok(Some(Followed { content, changes }))
 }
 
-async fn has_session(app: &App, origin: &Origin) -> bool {
+async fn has_session(app: &App, origin: &Origin) -> Result<bool, Error> {
     let token_hash = BASE64.decode(&origin.session).unwrap_or_default();
     let Ok(token_hash) = <[u8; 32]>::try_from(token_hash) else {
-        return false;
+        return Ok(false);
     };
-    matches!(app.find_session(token_hash, Slot(0)).await, Ok(Some(_)))
+    Ok(app.find_session(token_hash, Slot(0)).await?.is_some())
 }
 
 /// `GET /api/v1/mail/{link}`.
-pub(crate) async fn show(State(app): State<Arc<App>>, Path(link): Path<String>) -> Response {
-    match read(&app, &link).await {
-        Some(Followed { content, .. }) => {
-            let (question, button) = match content.action {
-                Action::Confirm => ("Get mails about unread messages?", "Yes / Ja"),
-                Action::Stop => ("No more mails about unread messages?", "Stop / Beenden"),
-            };
-            page(
-                StatusCode::OK,
-                &format!("<p>{question}</p><form method=\"post\"><button>{button}</button></form>"),
-            )
-        }
-        None => invalid(),
-    }
+pub(crate) async fn show(
+    State(app): State<Arc<App>>,
+    Path(link): Path<String>,
+) -> Result<Response, Error> {
+    let Some(Followed { content, .. }) = read(&app, &link).await? else {
+        return Ok(invalid());
+    };
+    let (question, button) = match content.action {
+        Action::Confirm => (
+            "Get mails about unread messages? / Mails über ungelesene Nachrichten bekommen?",
+            "Yes / Ja",
+        ),
+        Action::Stop => (
+            "No more mails about unread messages? / Keine Mails mehr über ungelesene Nachrichten?",
+            "Stop / Beenden",
+        ),
+    };
+    let form = format!("<p>{question}</p><form method=\"post\"><button>{button}</button></form>");
+    Ok(page(StatusCode::OK, &form))
 }
 
 /// `POST /api/v1/mail/{link}`, by the button or by a mail program.
@@ -171,7 +185,7 @@ pub(crate) async fn follow(
     State(app): State<Arc<App>>,
     Path(link): Path<String>,
 ) -> Result<Response, Error> {
-    let Some(Followed { content, changes }) = read(&app, &link).await else {
+    let Some(Followed { content, changes }) = read(&app, &link).await? else {
         return Ok(invalid());
     };
     let user = UserId(content.user);

@@ -8,6 +8,7 @@ use super::support::chat::{Chat, PUBLIC_URL};
 use super::support::clock::{DAY_MS, HOUR_MS, MINUTE_MS};
 use super::support::smtp::MailServer;
 use super::support::user::{NO_BODY, PASSWORD, User, status_and_body};
+use super::support::wait::Deadline;
 
 /// Starts with the default times: a mail after 10 minutes, and at most one in 4 hours.
 async fn start() -> Result<(Chat, MailServer)> {
@@ -71,6 +72,7 @@ async fn accepts_an_address_only_through_a_valid_link_that_was_sent_to_it() -> R
         page.starts_with("200 ") && page.contains("<button>"),
         "{page}"
     );
+    assert!(page.contains("Mails über ungelesene Nachrichten"), "{page}");
     let content = link.rsplit_once('.').unwrap_or_default().0;
     let other_signature = link_of_bob.rsplit_once('.').unwrap_or_default().1;
     let mixed = format!("{content}.{other_signature}");
@@ -236,5 +238,33 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     assert_eq!(follow(&chat, &chat.local_url(stop)).await?, 200);
     assert_eq!(address(&ann).await?, Value::Null);
     assert_eq!(address(&last).await?, "last@example.org");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keeps_a_refused_mail_and_its_link_through_an_outage_of_the_replicas() -> Result<()> {
+    let (mut chat, mut server) = start().await?;
+    let user = member_with_address(&chat, &mut server, "greylisted").await?;
+    chat.owner.post(GENERAL, "@greylisted hello").await?;
+    let delay = server.delay_refusal().await;
+    chat.clock.advance(10 * MINUTE_MS)?;
+    let refused = server.next().await?;
+    let stop = chat.local_url(refused.link()?);
+
+    chat.cluster.replicas[0].process.kill();
+    drop(delay);
+    let (deadline, failure) = (Deadline::start(), "cannot reschedule a mail");
+    while !chat.cluster.gateways[0].output().contains(failure) {
+        deadline.retry("the gateway has logged no failure").await?;
+    }
+    let status = follow(&chat, &stop).await?;
+    assert!(status >= 500, "{status} calls a valid link invalid");
+
+    chat.cluster.replicas[0].process.restart()?;
+    chat.clock.advance(5 * MINUTE_MS)?;
+    let mail = server.next().await?;
+    assert!(mail.body.contains("Olga: @greylisted hello"), "{mail:?}");
+    assert_eq!(follow(&chat, &stop).await?, 200);
+    assert_eq!(address(&user).await?, Value::Null);
     Ok(())
 }

@@ -4,12 +4,11 @@
 //! such mails is refused with 451, and the test receives it all the same.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use anyhow::{Context as _, Result};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::mpsc;
+use tokio::sync::{Mutex, OwnedMutexGuard, mpsc};
 use tokio::time::timeout;
 
 use super::wait::TIMEOUT;
@@ -23,6 +22,8 @@ pub(crate) struct MailServer {
     pub(crate) url: String,
     /// The recipient of the envelope, and the undecoded mail.
     mails: mpsc::Receiver<(String, String)>,
+    /// Whether the greylisted recipient has had its refusal.
+    has_refused: Arc<Mutex<bool>>,
 }
 
 #[derive(Debug)]
@@ -40,13 +41,23 @@ impl MailServer {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let url = format!("smtp://{}", listener.local_addr()?);
         let (sender, mails) = mpsc::channel(WAITING_MAX);
-        let has_refused = Arc::new(AtomicBool::new(false));
+        let has_refused = Arc::new(Mutex::new(false));
+        let shared = Arc::clone(&has_refused);
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                tokio::spawn(serve(stream, sender.clone(), Arc::clone(&has_refused)));
+                tokio::spawn(serve(stream, sender.clone(), Arc::clone(&shared)));
             }
         });
-        Ok(Self { url, mails })
+        Ok(Self {
+            url,
+            mails,
+            has_refused,
+        })
+    }
+
+    /// Delays the answer to a mail for the greylisted recipient until the guard is dropped.
+    pub(crate) async fn delay_refusal(&self) -> OwnedMutexGuard<bool> {
+        Arc::clone(&self.has_refused).lock_owned().await
     }
 
     pub(crate) async fn next(&mut self) -> Result<Mail> {
@@ -85,7 +96,7 @@ impl Mail {
 async fn serve(
     stream: TcpStream,
     mails: mpsc::Sender<(String, String)>,
-    has_refused: Arc<AtomicBool>,
+    has_refused: Arc<Mutex<bool>>,
 ) -> Result<()> {
     let (reader, mut writer) = stream.into_split();
     let mut lines = BufReader::new(reader).lines();
@@ -105,7 +116,7 @@ async fn serve(
             let is_greylisted =
                 recipient == "greylisted@example.org" && text.contains("List-Unsubscribe");
             mails.send((recipient.clone(), text)).await?;
-            if is_greylisted && !has_refused.swap(true, Ordering::Relaxed) {
+            if is_greylisted && !std::mem::replace(&mut *has_refused.lock().await, true) {
                 writer.write_all(b"451 try again later\r\n").await?;
                 continue;
             }
