@@ -352,7 +352,7 @@ pub(crate) const NOTIFICATION_PRESENT_MAX: usize = 10_000;
 
 /// How often to poll for mails that are due.
 pub(crate) const MAIL_INTERVAL: Duration = Duration::from_secs(10);
-/// The newest events of a room that are searched for unread messages.
+/// The events of a room that are searched for unread messages, back from the last mention.
 pub(crate) const MAIL_MESSAGES_EXAMINED: u32 = 100;
 /// Messages of a room that a mail quotes.
 pub(crate) const MAIL_MESSAGES_MAX: usize = 5;

@@ -13,7 +13,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ops::clock::now_ms;
-use proto::v1::{ClaimMail, ListMailAddressesRequest, MailAddress, command};
+use proto::v1::{
+    ClaimMail, ListMailAddressesRequest, ListMentionsRequest, MailAddress, SearchHit, command,
+};
 use tokio::time::sleep;
 use uuid::Uuid;
 
@@ -23,7 +25,7 @@ use crate::frames::{EventKind, NotificationLevel, RoomKind};
 use crate::ids::{Cid, Seq, Slot, UserId};
 use crate::limits::{
     COMMAND_RETRY_PAUSE, MAIL_INTERVAL, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX,
-    MAIL_RETRY_PAUSE_MS,
+    MAIL_RETRY_PAUSE_MS, SEARCH_PAGE_MAX,
 };
 use crate::notifications::{preferences, schedule};
 use crate::replicas::cluster::SHARD;
@@ -171,6 +173,21 @@ async fn submit(app: &App, claim: ClaimMail) -> Result<bool, Error> {
     Ok(accepted(outcome.await?).is_ok())
 }
 
+/// The newest messages of all rooms that mention the user.
+async fn latest_mentions(app: &App, user: UserId) -> Result<Vec<SearchHit>, Error> {
+    let min_slot = app.reads.at_least(Slot(0));
+    let request = ListMentionsRequest {
+        shard: SHARD,
+        user: user.0,
+        cursor: 0,
+        limit: SEARCH_PAGE_MAX,
+        min_slot: min_slot.0,
+    };
+    let ask = |mut chat: ReplicaClient| async move { chat.list_mentions(request).await };
+    let found = app.reads.read(min_slot, ask).await;
+    Ok(found.map_err(|status| Error::from_status(&status))?.hits)
+}
+
 /// The unread mentions and direct messages since the last mail, by room, and the time of the oldest.
 async fn unread_rooms(
     app: &App,
@@ -179,17 +196,24 @@ async fn unread_rooms(
 ) -> Result<(Vec<UnreadRoom>, u64), Error> {
     let state = app.reads.user_state(user, Slot(0)).await?;
     let (mut unread, mut oldest_ms) = (Vec::new(), u64::MAX);
+    let latest_mentions = match state.rooms.iter().any(|room| room.mentions > 0) {
+        true => latest_mentions(app, user).await?,
+        false => Vec::new(),
+    };
     for room in state.rooms {
         let is_muted = room.level == NotificationLevel::Nothing || room.muted_until_ms > now_ms();
         if room.mentions == 0 || is_muted || room.system {
             continue;
         }
-        let page = Page::Before(Seq(room.head.0 + 1));
+        let is_direct = room.about.kind == RoomKind::Direct;
+        // In a busy room, the last mention can be far behind the newest events.
+        let hits = latest_mentions.iter().filter(|hit| hit.room == room.id.0);
+        let last = hits.map(|hit| hit.seq).max().filter(|_| !is_direct);
+        let page = Page::Before(Seq(last.unwrap_or(room.head.0) + 1));
         let page = app
             .reads
             .history(user, room.id, page, MAIL_MESSAGES_EXAMINED, Slot(0))
             .await?;
-        let is_direct = room.about.kind == RoomKind::Direct;
         let mut summary = UnreadRoom {
             room: (!is_direct).then(|| room.name.clone()),
             count: 0,

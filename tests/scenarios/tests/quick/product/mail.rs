@@ -197,6 +197,10 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
         .await?;
     chat.clock.advance(3 * MINUTE_MS)?;
     owner.post(GENERAL, "@later @busy hello").await?;
+    // These are more events than the gateway examines, and must not hide the mentions before them.
+    for _ in 0..101 {
+        owner.post(GENERAL, "chatter").await?;
+    }
 
     chat.restart().await?;
     let mut page = online.connect().await?;
