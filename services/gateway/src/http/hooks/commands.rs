@@ -102,6 +102,8 @@ pub(crate) async fn answer(
     match late_answers::receive(&app, command_use, answer).await {
         Ok(true) => (StatusCode::OK, "ok").into_response(),
         Ok(false) => expired.into_response(),
+        // The user who ran the command is deactivated.
+        Err(error) if error.code == ErrorCode::Unauthenticated => expired.into_response(),
         Err(error) => Refused::from_error(&error).into_response(),
     }
 }

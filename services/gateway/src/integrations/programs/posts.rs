@@ -5,13 +5,15 @@ use tokio::time::Instant;
 
 use crate::app::App;
 use crate::errors::Error;
+use crate::frames::ErrorCode;
 use crate::ids::{Cid, RoomId, Slot, UserId};
 use crate::replicas::router::accepted;
 
 use super::new_cid;
 
 /// Makes the bot a member of a room, in the name of the user of its command. Returns the slot at which it was a
-/// member. Fails if it is none, and the user has no permission to add it.
+/// member. Fails if it is none and the user has no permission to add it, and if the user is deactivated or
+/// not in the room: a late answer must not post for a user who could not run the command again.
 pub(super) async fn join(
     app: &App,
     hook: &OutgoingHook,
@@ -31,8 +33,12 @@ pub(super) async fn join(
     let Err(refusal) = accepted(outcome) else {
         return Ok(slot);
     };
+    if refusal.code == ErrorCode::Unauthenticated {
+        return Err(refusal);
+    }
     let members = app.reads.members(UserId(0), room, slot).await?;
-    match members.iter().any(|member| member.id.0 == hook.hook) {
+    let is_member = |id: u64| members.iter().any(|member| member.id.0 == id);
+    match is_member(hook.hook) && is_member(user.0) {
         true => Ok(slot),
         false => Err(refusal),
     }

@@ -127,6 +127,35 @@ async fn accepts_five_later_answers_for_half_an_hour_while_the_command_exists() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn posts_later_answers_only_while_the_caller_is_in_the_room() -> Result<()> {
+    let chat = Chat::start().await?;
+    let mut program = register(&chat).await?;
+    let zoe = chat.member("Zoe").await?;
+    let running = run(&zoe, "/deploy");
+    let fields = program.next(&chat).await?.fields;
+    running.await??;
+    let url = chat.local_url(fields["response_url"].as_str().context("an address")?);
+    let answer = |text: &str| {
+        let for_room = json!({"response_type": "in_channel", "text": text});
+        chat.gateway.post(&url, for_room)
+    };
+    assert_eq!(answer("as a member").await?, "200 ok");
+
+    let membership = |change: &str| json!({"t": change, "room": GENERAL, "user": zoe.id});
+    chat.owner.over_socket(membership("remove")).await?;
+    assert_eq!(answer("removed").await?, "200 ok");
+    let direct = zoe.direct_room("Deploy bot").await?;
+    let texts = zoe.texts(direct.context("a direct room")?).await?;
+    assert_eq!(texts, json!(["removed"]));
+
+    chat.owner.over_socket(membership("invite")).await?;
+    chat.change(zoe.id, json!({"active": false})).await?;
+    assert_eq!(answer("deactivated").await?, "404 expired_url");
+    assert_eq!(chat.owner.texts(GENERAL).await?, json!(["as a member"]));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn reports_how_a_program_failed_and_does_not_call_it_again() -> Result<()> {
     let chat = Chat::start().await?;
     let mut program = register(&chat).await?;
