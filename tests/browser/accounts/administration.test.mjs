@@ -70,3 +70,36 @@ test("lets an owner reset a password, and deactivate and reactivate an account",
   await olga.page.keyboard.press("Escape");
   for (const person of [again, reactivated]) await person.close();
 });
+
+test("announces that a deactivation suspends webhooks, marks them, and lets an owner undo it", async () => {
+  await openAccounts();
+  await account("Ada").getByTestId("account-role").selectOption("admin");
+  await ada.id("open-hooks").click();
+  await ada.id("hook-name").fill("Builds");
+  await ada.id("hook-create").click();
+  await ada.id("hook-address").waitFor();
+  await olga.page.reload();
+
+  const hook = olga.page.locator('[data-hook="Builds"]');
+  for (const [name, warning] of [
+    ["Builds", "suspended until you reactivate it"],
+    ["Ada", "they created will be suspended"],
+  ]) {
+    const button = account(name).getByTestId("account-active");
+    await olga.id("administration").click();
+    await button.click();
+    await olga.page.getByText(warning).waitFor();
+    await olga.id("confirm").click();
+    await expect(button).toHaveText("Reactivate");
+    await olga.id("open-hooks").click();
+    await expect(hook).toContainText("Suspended");
+
+    await olga.page.getByRole("dialog").getByTestId("open-people").click();
+    await button.click();
+    await expect(button).toHaveText("Deactivate");
+    await olga.id("open-hooks").click();
+    await hook.waitFor();
+    await expect(hook).not.toContainText("Suspended");
+    await olga.page.keyboard.press("Escape");
+  }
+});

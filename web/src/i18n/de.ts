@@ -189,6 +189,10 @@ export const de: Words = {
       resetWarning: "Alle Geräte werden abgemeldet. Zum Anmelden ist dann das neue Passwort nötig.",
       deactivateWarning:
         "Das Konto wird überall abgemeldet und kann sich nicht mehr anmelden. Die Nachrichten bleiben.",
+      deactivateAdminWarning:
+        "Webhooks und Slash-Befehle, die diese Person angelegt hat, werden ausgesetzt. Ihre Bots laufen weiter.",
+      deactivateBotWarning:
+        "Sein Webhook oder Slash-Befehl ist ausgesetzt, bis du ihn wieder aktivierst. Hat er ein Token, endet es endgültig.",
       resetHint:
         "Kopier es jetzt, es wird nicht noch einmal angezeigt. Gib es persönlich weiter. Nach dem Anmelden sollte es geändert werden.",
       changed: "Gespeichert",
@@ -214,7 +218,8 @@ export const de: Words = {
       "Kopier sie jetzt, sie wird nicht noch einmal angezeigt. Wer sie hat, kann in den Raum schreiben.",
     markdown: "Programme für Mattermost brauchen /markdown am Ende.",
     inRoom: (room, by) => (room === "" ? `in einem privaten Raum, von ${by}` : `in #${room}, von ${by}`),
-    suspended: "Ausgesetzt: Der Bot oder die Person, die ihn angelegt hat, hat keinen Zugriff mehr.",
+    suspended:
+      "Ausgesetzt: Wer ihn angelegt hat oder sein Bot hat keinen Zugriff mehr. Gib den Zugriff zurück oder leg ihn neu an.",
     remove: "Löschen",
     removeOne: (name) => `${name} löschen`,
     removeWarning: "Das wirkt sofort. Die Nachrichten bleiben.",

@@ -187,6 +187,10 @@ export const en = {
       resetDone: (name: string) => `New password for ${name}`,
       resetWarning: "They'll be signed out on all devices and need the new password.",
       deactivateWarning: "They'll be signed out and can't sign in any more. Their messages stay.",
+      deactivateAdminWarning:
+        "Webhooks and slash commands they created will be suspended. Bots they created keep working.",
+      deactivateBotWarning:
+        "Its webhook or slash command is suspended until you reactivate it. If it has a token, that ends for good.",
       resetHint:
         "Copy it now, it won't be shown again. Hand it over in person. It should be changed after signing in.",
       changed: "Saved",
@@ -211,7 +215,7 @@ export const en = {
     secret: "Copy it now, it won't be shown again. Anyone who has it can post into the room.",
     markdown: "Programs made for Mattermost need /markdown at its end.",
     inRoom: (room: string, by: string) => (room === "" ? `in a private room, by ${by}` : `in #${room}, by ${by}`),
-    suspended: "Suspended: its creator or its bot has lost access.",
+    suspended: "Suspended: its creator or its bot has lost access. Restore that, or create it again.",
     remove: "Delete",
     removeOne: (name: string) => `Delete ${name}`,
     removeWarning: "It stops working at once. The messages stay.",

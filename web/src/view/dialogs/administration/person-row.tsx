@@ -82,9 +82,11 @@ export function PersonRow({ workspace, person, is_only_owner, onReset }: PersonR
     };
   };
   const askToDeactivate = () => {
+    const warnings = [is_bot ? text.deactivateBotWarning : text.deactivateWarning];
+    if (rank(role) <= rank("admin")) warnings.push(text.deactivateAdminWarning);
     asked.value = {
       title: `${text.deactivateOne(name)}?`,
-      warning: text.deactivateWarning,
+      warning: warnings.join(" "),
       action: text.deactivate,
       run: () => change({ active: false }),
     };
@@ -123,19 +125,16 @@ export function PersonRow({ workspace, person, is_only_owner, onReset }: PersonR
               {text.reset}
             </button>
           )}
-          {/* The token of a bot has ended with its account. */}
-          {(active || !is_bot) && (
-            <button
-              type="button"
-              class="button button-small"
-              data-testid="account-active"
-              aria-label={active ? text.deactivateOne(name) : text.activateOne(name)}
-              aria-disabled={busy.value}
-              onClick={() => (active ? askToDeactivate() : void change({ active: true }))}
-            >
-              {active ? text.deactivate : text.activate}
-            </button>
-          )}
+          <button
+            type="button"
+            class="button button-small"
+            data-testid="account-active"
+            aria-label={active ? text.deactivateOne(name) : text.activateOne(name)}
+            aria-disabled={busy.value}
+            onClick={() => (active ? askToDeactivate() : void change({ active: true }))}
+          >
+            {active ? text.deactivate : text.activate}
+          </button>
         </span>
       )}
       <Failure of={failure} />

@@ -151,7 +151,7 @@ function Entry({ hook, reload }: { hook: HookEntry; reload(): void }) {
     <li data-hook={hook.name}>
       <span class="people-name">
         {hook.name} <span class="hint">{text.inRoom(hook.room_name, hook.created_by)}</span>
-        {hook.suspended === true && <strong> {text.suspended}</strong>}
+        {hook.suspended === true && <span class="hint hint-error hook-state">{text.suspended}</span>}
       </span>
       <DeleteHook hook={hook} reload={reload} />
     </li>

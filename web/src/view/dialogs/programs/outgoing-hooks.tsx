@@ -80,7 +80,9 @@ export function OutgoingHooks({ workspace, open_id }: OutgoingHooksProps) {
           <li key={hook.id} data-hook={hook.name}>
             <span class="people-name">
               {hook.name} <span class="hint">{describe(hook)}</span>
-              {hook.suspended === true && <strong> {words.value.hooks.suspended}</strong>}
+              {hook.suspended === true && (
+                <span class="hint hint-error hook-state">{words.value.hooks.suspended}</span>
+              )}
             </span>
             <DeleteHook hook={hook} reload={() => void load()} />
           </li>
