@@ -13,7 +13,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ops::clock::now_ms;
-use proto::v1::{ClaimMail, ListMailAddressesRequest, MailAddress, command};
+use proto::v1::{
+    ClaimMail, ListMailAddressesRequest, ListMentionsRequest, MailAddress, SearchHit, command,
+};
 use tokio::time::sleep;
 use uuid::Uuid;
 
@@ -22,7 +24,8 @@ use crate::errors::Error;
 use crate::frames::{EventKind, NotificationLevel, RoomKind};
 use crate::ids::{Cid, Seq, Slot, UserId};
 use crate::limits::{
-    MAIL_INTERVAL, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX, MAIL_RETRY_PAUSE_MS,
+    COMMAND_RETRY_PAUSE, MAIL_INTERVAL, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX,
+    MAIL_RETRY_PAUSE_MS, SEARCH_PAGE_MAX,
 };
 use crate::notifications::{preferences, schedule};
 use crate::replicas::cluster::SHARD;
@@ -56,9 +59,7 @@ pub(crate) async fn run(app: Arc<App>, mailer: Mailer) {
             match remind(&app, &mailer, &address).await {
                 Ok(Some(Failure::Temporary)) => {
                     retries.insert(address.user, retry_ms);
-                    if let Err(error) = give_back(&app, &address).await {
-                        tracing::warn!(%error, "cannot schedule a mail for another attempt");
-                    }
+                    give_back(&app, &address).await;
                 }
                 Ok(Some(Failure::Permanent) | None) => {}
                 Err(error) => tracing::debug!(?error, "cannot prepare a mail, will retry"),
@@ -122,19 +123,47 @@ async fn remind(
 
 /// Undoes the claim of a mail that was not sent, so that any gateway tries again. `before`: the
 /// address as it was read for that claim.
-async fn give_back(app: &App, before: &MailAddress) -> Result<(), Error> {
-    let mut addresses = addresses(app).await?.into_iter();
+async fn give_back(app: &App, before: &MailAddress) {
+    let addresses = through_outage(|| addresses(app)).await;
     // The user may have removed or confirmed an address in the meantime.
-    let claimed = addresses.find(|found| found.user == before.user && !found.skips_pause);
-    if let Some(claimed) = claimed {
-        let claim = ClaimMail {
-            user: claimed.user,
-            sent_ms: claimed.sent_ms,
-            unsent_since_ms: before.sent_ms,
-        };
-        submit(app, claim).await?;
+    let is_claimed = |found: &MailAddress| {
+        found.user == before.user && found.address == before.address && !found.skips_pause
+    };
+    let Some(claimed) = addresses.unwrap_or_default().into_iter().find(is_claimed) else {
+        return;
+    };
+    // Every attempt names the same claim. If one took effect without a response, and another gateway
+    // has claimed the mail since, the next one is refused and the mail is not sent twice.
+    let claim = ClaimMail {
+        user: claimed.user,
+        sent_ms: claimed.sent_ms,
+        unsent_since_ms: before.sent_ms,
+    };
+    through_outage(|| submit(app, claim)).await;
+}
+
+/// Repeats a step of [`give_back`] until the replicas respond. That delays no other mail, because
+/// none can be claimed meanwhile. `None`: the step has failed for good.
+async fn through_outage<T, F>(step: impl Fn() -> F) -> Option<T>
+where
+    F: Future<Output = Result<T, Error>>,
+{
+    let mut is_logged = false;
+    loop {
+        match step().await {
+            Ok(value) => return Some(value),
+            Err(error) if !error.is_temporary() => {
+                tracing::warn!(%error, "cannot reschedule a mail, so it is lost");
+                return None;
+            }
+            Err(error) if !is_logged => {
+                tracing::warn!(%error, "cannot reschedule a mail, will retry");
+                is_logged = true;
+            }
+            Err(_) => {}
+        }
+        sleep(COMMAND_RETRY_PAUSE).await;
     }
-    Ok(())
 }
 
 /// Returns whether the claim was accepted. It is not if another gateway was first.
@@ -142,6 +171,21 @@ async fn submit(app: &App, claim: ClaimMail) -> Result<bool, Error> {
     let body = command::Body::ClaimMail(claim);
     let outcome = app.router.execute(UserId(0), Cid(Uuid::now_v7()), body);
     Ok(accepted(outcome.await?).is_ok())
+}
+
+/// The newest messages of all rooms that mention the user.
+async fn latest_mentions(app: &App, user: UserId) -> Result<Vec<SearchHit>, Error> {
+    let min_slot = app.reads.at_least(Slot(0));
+    let request = ListMentionsRequest {
+        shard: SHARD,
+        user: user.0,
+        cursor: 0,
+        limit: SEARCH_PAGE_MAX,
+        min_slot: min_slot.0,
+    };
+    let ask = |mut chat: ReplicaClient| async move { chat.list_mentions(request).await };
+    let found = app.reads.read(min_slot, ask).await;
+    Ok(found.map_err(|status| Error::from_status(&status))?.hits)
 }
 
 /// The unread mentions and direct messages since the last mail, by room, and the time of the oldest.
@@ -152,17 +196,24 @@ async fn unread_rooms(
 ) -> Result<(Vec<UnreadRoom>, u64), Error> {
     let state = app.reads.user_state(user, Slot(0)).await?;
     let (mut unread, mut oldest_ms) = (Vec::new(), u64::MAX);
+    let latest_mentions = match state.rooms.iter().any(|room| room.mentions > 0) {
+        true => latest_mentions(app, user).await?,
+        false => Vec::new(),
+    };
     for room in state.rooms {
         let is_muted = room.level == NotificationLevel::Nothing || room.muted_until_ms > now_ms();
         if room.mentions == 0 || is_muted || room.system {
             continue;
         }
-        let page = Page::Before(Seq(room.head.0 + 1));
+        let is_direct = room.about.kind == RoomKind::Direct;
+        // In a busy room, the last mention can be far behind the newest events.
+        let hits = latest_mentions.iter().filter(|hit| hit.room == room.id.0);
+        let last = hits.map(|hit| hit.seq).max().filter(|_| !is_direct);
+        let page = Page::Before(Seq(last.unwrap_or(room.head.0) + 1));
         let page = app
             .reads
             .history(user, room.id, page, MAIL_MESSAGES_EXAMINED, Slot(0))
             .await?;
-        let is_direct = room.about.kind == RoomKind::Direct;
         let mut summary = UnreadRoom {
             room: (!is_direct).then(|| room.name.clone()),
             count: 0,
