@@ -8,7 +8,7 @@ use std::path::Path;
 use std::sync::mpsc::sync_channel;
 
 use files::ChunkStore;
-use machine::{CheckCursor, Chunk, Reader};
+use machine::{Chunk, Reader};
 use paxos::ids::Slot;
 use uuid::Uuid;
 use wal::Wal;
@@ -107,11 +107,7 @@ fn check_state(
     if !reader.has_current_format()? {
         return Ok(false);
     }
-    reader.check_as_at_start()?;
-    let mut next = reader.check_events(CheckCursor::default(), INSPECTION_ROWS)?;
-    while next != CheckCursor::default() {
-        next = reader.check_events(next, INSPECTION_ROWS)?;
-    }
+    reader.check_deeply()?;
     found.files_finding = damaged_chunks(&mut reader, &ChunkStore::new(directory))?;
     let view = reader.state_hash()?;
     found.digest = cluster_id.map(|cluster_id| Digest {

@@ -1,6 +1,7 @@
 //! The failure at which the apply thread waits, and the bugs that this process has met.
 
 use std::collections::VecDeque;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Condvar, Mutex, MutexGuard, Once, PoisonError};
 use std::time::Instant;
 
@@ -15,6 +16,9 @@ use crate::limits::{BUG_REPORTED_FOR, BUGS_KEPT_MAX, SUSPECT_HELD_FOR};
 #[derive(Debug, Default)]
 pub(crate) struct Findings {
     state: Mutex<State>,
+    /// Whether the state has suspects, so that a submitted command needs no lock while it has none.
+    /// It changes only under the lock.
+    has_suspects: AtomicBool,
     /// Wakes the task that asks, when the apply thread begins to wait.
     failed: Notify,
     /// Wakes the apply thread.
@@ -109,14 +113,24 @@ impl Findings {
     }
 
     pub(crate) fn note_suspect(&self, suspect: Suspect) {
-        push_bounded(&mut self.lock().suspects, (Instant::now(), suspect));
+        let mut state = self.lock();
+        push_bounded(&mut state.suspects, (Instant::now(), suspect));
+        self.has_suspects.store(true, Ordering::Release);
     }
 
     /// Whether a similar command has caused a panic in the last [`SUSPECT_HELD_FOR`].
     pub(crate) fn holds_back(&self, command: &Command) -> bool {
-        let state = self.lock();
-        let mut suspects = state.suspects.iter();
-        suspects.any(|(at, suspect)| suspect.resembles(command) && at.elapsed() < SUSPECT_HELD_FOR)
+        if !self.has_suspects.load(Ordering::Acquire) {
+            return false;
+        }
+        let mut state = self.lock();
+        let suspects = &mut state.suspects;
+        suspects.retain(|(at, _)| at.elapsed() < SUSPECT_HELD_FOR);
+        self.has_suspects
+            .store(!suspects.is_empty(), Ordering::Release);
+        suspects
+            .iter()
+            .any(|(_, suspect)| suspect.resembles(command))
     }
 
     pub(crate) fn queue_event(&self, event: ClusterEvent) {

@@ -463,12 +463,16 @@ impl Listeners {
     }
 
     fn note_cluster_events(&self, machine: &Machine, applied: &[AppliedEntry]) {
+        let mut may_have_changed = false;
         for event in cluster_events(applied) {
             match event {
                 // The leader confirms it in the log, for replicas that apply the entry later.
                 ClusterEvent::Skipped(_) => self.findings.queue_event(event.clone()),
-                _ => self.note_reported_voters(machine),
+                _ => may_have_changed = true,
             }
+        }
+        if may_have_changed {
+            self.note_reported_voters(machine);
         }
     }
 
