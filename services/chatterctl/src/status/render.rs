@@ -18,12 +18,17 @@ pub(super) fn text(view: &View) -> String {
             text.push_str(&format!(" · voters {}", view.voter_names.join(" ")));
         }
     }
-    for issue in &view.issues {
-        // The summary may contain it already.
-        if !view.summary.ends_with(&issue.message) {
-            text.push_str(&format!("\n\n{}", issue.message));
+    // One bug may fail at many slots, and its remedy is shown once.
+    for issues in view.issues.chunk_by(|one, next| one.remedy == next.remedy) {
+        let mut gap = "\n\n";
+        for issue in issues {
+            // The summary may contain it already.
+            if !view.summary.ends_with(&issue.message) {
+                text.push_str(&format!("{gap}{}", issue.message));
+                gap = "\n";
+            }
         }
-        text.push_str(&format!("\n  to do: {}", issue.remedy));
+        text.push_str(&format!("\n  to do: {}", issues[0].remedy));
     }
     if !view.replicas.is_empty() {
         let head = [
@@ -205,6 +210,16 @@ r3    unreachable  -             -        -    -        -      -       -       -
 GATEWAY    STATE  CONNECTIONS  ADDRESS
 gateway-1  ready            2  127.0.0.1:1050";
         assert_eq!(text(&view), expected);
+    }
+
+    #[test]
+    fn shows_the_remedy_of_many_bugs_once() {
+        let mut view = view([Some(("follower", 1030)), Some(("leader", 1032)), None]);
+        view.issues = ["slot 1", "slot 2"].map(super::super::issues::bug).into();
+        let shown = text(&view);
+        let expected = "\n\nbug: slot 1\nbug: slot 2\n  to do: please report it";
+        assert!(shown.contains(expected), "{shown}");
+        assert_eq!(shown.matches("docs/runbooks/bug.md").count(), 1, "{shown}");
     }
 
     #[test]

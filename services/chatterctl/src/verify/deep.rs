@@ -15,6 +15,8 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(6 * 60 * 60);
 const PING_INTERVAL: Duration = Duration::from_secs(20);
 
 const TOO_OLD: &str = "its version has no deep check; upgrade it";
+const SHARED_FINDING: &str = "Most replicas have the same finding, which points to a bug and not to \
+                              their disks: move no file, and see docs/runbooks/bug.md";
 
 /// The deep check of one replica.
 #[derive(Debug, Clone, PartialEq)]
@@ -98,6 +100,18 @@ pub(super) fn report(all: &[Checked]) -> String {
     format!("{lines}\n\n{}", summary(all))
 }
 
+/// Whether several replicas, and most of them, have the same finding in their state.
+fn is_finding_shared(all: &[Checked]) -> bool {
+    let findings: Vec<&String> = all
+        .iter()
+        .filter_map(|one| one.result.as_ref().ok()?.state_finding.as_ref())
+        .collect();
+    findings.iter().any(|finding| {
+        let equal = findings.iter().filter(|other| *other == finding).count();
+        equal > 1 && equal * 2 > all.len()
+    })
+}
+
 fn summary(all: &[Checked]) -> String {
     let (mut damaged, mut unchecked) = (Vec::new(), Vec::new());
     for one in all {
@@ -113,6 +127,9 @@ fn summary(all: &[Checked]) -> String {
         sentences.push(format!(
             "DAMAGED: {names}; see docs/runbooks/replica-differs.md"
         ));
+    }
+    if is_finding_shared(all) {
+        sentences.push(SHARED_FINDING.to_owned());
     }
     if !unchecked.is_empty() {
         sentences.push(format!("NOT CHECKED: {}", unchecked.join(", ")));
@@ -158,6 +175,33 @@ mod tests {
             "{text}"
         );
         assert!(text.contains("DAMAGED: r2;"), "{text}");
+    }
+
+    #[test]
+    fn calls_a_finding_a_bug_only_if_most_replicas_share_it() {
+        let cases: [(&[Option<&str>], bool); 5] = [
+            (&[Some("row 1"), Some("row 1"), Some("row 1")], true),
+            (&[Some("row 1"), None, Some("row 1")], true),
+            (&[Some("row 1"), Some("row 2"), None], false),
+            (&[Some("row 1"), Some("row 1"), None, None, None], false),
+            (&[Some("row 1")], false),
+        ];
+        for (findings, is_bug) in cases {
+            let checked = |finding: &Option<&str>| Checked {
+                result: Ok(DeepCheckResponse {
+                    state_finding: finding.map(str::to_owned),
+                    ..DeepCheckResponse::default()
+                }),
+                ..whole("r1")
+            };
+            let all: Vec<Checked> = findings.iter().map(checked).collect();
+            assert!(!is_clean(&all));
+            assert_eq!(
+                report(&all).contains(SHARED_FINDING),
+                is_bug,
+                "{findings:?}"
+            );
+        }
     }
 
     #[test]
