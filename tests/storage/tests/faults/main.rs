@@ -15,6 +15,7 @@ mod recording;
 mod verdict;
 mod workload;
 
+mod bugs;
 mod damage;
 mod errors;
 mod group;
