@@ -4,10 +4,10 @@
 
 use std::fs;
 use std::io::BufRead;
-use std::path::PathBuf;
-use std::process::ExitCode;
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitCode};
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use archive::{Report, Survivor};
 use futures_util::future::join_all;
 use ops::clock::now_ms;
@@ -81,6 +81,7 @@ pub(crate) async fn run(
     // Written first, so that the origin of a new cluster can always be traced.
     audit.write(&note)?;
     let scratch = scratch(&new)?;
+    let survivor = rehearse(survivor, &scratch)?;
     let (source, skipped) = survivor.export_state(&scratch)?;
     for failure in skipped {
         output.line(&format!(
@@ -95,6 +96,28 @@ pub(crate) async fn run(
         args.directory.display()
     ))?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Lets child processes find the steps that panic, which the export then leaves out.
+fn rehearse(survivor: Survivor, scratch: &Path) -> anyhow::Result<Survivor> {
+    let accepted = survivor.report().clone();
+    let directory = &accepted.directory;
+    // The children need the lock of the directory.
+    drop(survivor);
+    let mut child = Command::new(std::env::current_exe().context("find this program")?);
+    child
+        .args(["rehearse-rescue", "--"])
+        .arg(directory)
+        .arg(scratch);
+    archive::find_panics(&mut child, directory, scratch)?;
+    let survivor = Survivor::open(directory)?;
+    ensure!(
+        *survivor.report() == accepted,
+        "{} has changed during the rescue: keep its replica stopped, delete {} and try again",
+        directory.display(),
+        scratch.display()
+    );
+    Ok(survivor)
 }
 
 /// A temporary directory beside that of the first voter, whose disk needs the space anyway.

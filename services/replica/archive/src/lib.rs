@@ -23,6 +23,7 @@ mod partial;
 // New clusters.
 mod audit;
 mod create;
+mod rehearsal;
 mod survivor;
 
 // The files of a stopped replica.
@@ -43,4 +44,5 @@ pub use machine::Chunk;
 pub use machine::snapshot::Access;
 pub use manifest::Manifest;
 pub use partial::{PartialBackup, PartialCopy, PartialFiles};
+pub use rehearsal::{find_panics, rehearse};
 pub use survivor::{Report, Survivor, Voter};

@@ -144,8 +144,9 @@ impl Survivor {
         &self.report
     }
 
-    /// Copies the state into a new directory and applies all recovered rows to the copy. The files
-    /// of this replica are only read. Also returns the steps that have failed and are left out.
+    /// Copies the state into a scratch directory and applies all recovered rows to the copy. The files
+    /// of this replica are only read. Also returns the steps that have failed and are left out, among
+    /// them those that [`crate::find_panics`] has recorded in that directory.
     ///
     /// # Errors
     /// When a row cannot be applied, or a disk fails.
@@ -153,6 +154,13 @@ impl Survivor {
         durable::create_directory(scratch)?;
         let copy = snapshot::make(&self.state, scratch)?;
         let advanced = scratch.join("state.db");
+        // SQLite must not open the copy with the WAL of a rehearsal that has panicked.
+        for suffix in ["-wal", "-shm"] {
+            let left = durable::with_suffix(&advanced, suffix);
+            if left.exists() {
+                fs::remove_file(&left).map_err(io("remove", &left))?;
+            }
+        }
         fs::rename(copy.path(), &advanced).map_err(io("rename", copy.path()))?;
         drop(copy);
         let mut machine = Machine::open(&advanced)?;

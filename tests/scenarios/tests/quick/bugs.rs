@@ -6,6 +6,7 @@ use std::time::Duration;
 use anyhow::{Result, bail, ensure};
 use proto::v1::get_status_response::Phase;
 use scenarios::client::{GENERAL, Reply};
+use scenarios::process::binary;
 use scenarios::{Client, Cluster, ports};
 use serde_json::json;
 use tokio::time::{Instant, sleep};
@@ -209,6 +210,52 @@ async fn refuses_a_command_that_panics_everywhere() -> Result<()> {
     );
     is_reported(&cluster, &alice, "a panic: planted", "skipped").await?;
     ensure!(rebuilt(&cluster).is_empty());
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rescues_a_survivor_without_the_command_that_panics() -> Result<()> {
+    let (mut cluster, mut alice, seq) = start().await?;
+    let leader = cluster.leader(TIMEOUT).await?;
+    cluster
+        .failpoint(leader, "before_reaction", "panic(planted)")
+        .await?;
+    let cid = Uuid::now_v7();
+    let frame =
+        json!({"t": "react", "cid": cid, "room": GENERAL, "seq": seq, "emoji": "👍", "on": true});
+    alice.write(&frame).await?;
+    cluster.replicas[leader].process.wait_exit(TIMEOUT)?;
+    for replica in &mut cluster.replicas {
+        replica.process.kill();
+    }
+    let directory = tempfile::tempdir()?;
+    let data = directory.path().join("new");
+    let rescue = tokio::process::Command::new(binary("chatterctl")?)
+        .env("FAILPOINTS", "before_reaction=panic(planted)")
+        .arg("rescue")
+        .arg(&cluster.replicas[leader].data)
+        .args([
+            "--i-accept",
+            "I accept that messages of scenario may be lost",
+        ])
+        .args(["--replicas", "1", "--port", &ports::block(24).to_string()])
+        .arg("--data")
+        .arg(&data)
+        .output()
+        .await?;
+    let said = String::from_utf8([rescue.stdout, rescue.stderr].concat())?;
+    ensure!(rescue.status.success(), "{said}");
+    ensure!(
+        said.matches("LEFT OUT: command ").count() == 1 && said.contains("(a panic: planted)"),
+        "{said}"
+    );
+    let state = rusqlite::Connection::open(data.join("r1/state.db"))?;
+    let count = |rows: &str| -> rusqlite::Result<i64> {
+        state.query_row(&format!("SELECT count(*) FROM {rows}"), [], |row| {
+            row.get(0)
+        })
+    };
+    ensure!(count("events WHERE kind = 1")? == 1 && count("reactions")? == 0);
     Ok(())
 }
 

@@ -1,0 +1,66 @@
+//! Finds the steps of a rescue that panic, in processes that may end.
+//!
+//! A release aborts on a panic, so a rescue cannot catch one. Child processes therefore export the
+//! state first. One that panics records its step in the scratch directory, as a replica would, and
+//! [`Survivor::export_state`] leaves that step out. Tests: quick/bugs.rs in tests/scenarios.
+
+use std::fs;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use machine::limits::PANICS_KEPT_MAX;
+
+use crate::durable::io;
+use crate::{Error, Survivor};
+
+/// Where the state machine records the panics of the state that a rescue advances.
+const PANICS_FILE: &str = "state.db.panics";
+
+/// Runs `child`, which must call [`rehearse`] with the same directories, until it meets no new
+/// panic. The survivor must not be open meanwhile.
+///
+/// # Errors
+/// When the child cannot be started, or fails for another reason than a step that panics.
+pub fn find_panics(child: &mut Command, directory: &Path, scratch: &Path) -> Result<(), Error> {
+    let refuse = |why: String| Error::NotRescuable {
+        directory: directory.to_path_buf(),
+        why: format!("{why}; take another survivor, or restore a backup"),
+    };
+    let recorded = || fs::read(scratch.join(PANICS_FILE)).ok();
+    for _ in 0..=PANICS_KEPT_MAX {
+        let before = recorded();
+        let ended = child.stdin(Stdio::null()).output();
+        let ended = ended.map_err(io("start", Path::new(child.get_program())))?;
+        if ended.status.success() {
+            return Ok(());
+        }
+        if recorded() == before {
+            let (status, text) = (ended.status, String::from_utf8_lossy(&ended.stderr));
+            let text = text.trim();
+            return Err(refuse(format!(
+                "applying its log failed ({status}): {text}"
+            )));
+        }
+    }
+    Err(refuse(format!(
+        "more than {PANICS_KEPT_MAX} steps of its log panic"
+    )))
+}
+
+/// The work of a child process. A panic ends that process.
+///
+/// # Errors
+/// As [`Survivor::open`] and [`Survivor::export_state`].
+pub fn rehearse(directory: &Path, scratch: &Path) -> Result<(), Error> {
+    // A test plants a panic through the environment.
+    let _failpoints = fail::has_failpoints().then(fail::FailScenario::setup);
+    let print = std::panic::take_hook();
+    std::panic::set_hook(Box::new(move |panic| {
+        print(panic);
+        // Without the record, the parent reports the panic that was just printed.
+        let _ = machine::note_panic(panic.payload_as_str().unwrap_or_default());
+        // An abort could leave a core dump with the team's messages.
+        std::process::exit(1);
+    }));
+    Survivor::open(directory)?.export_state(scratch).map(drop)
+}
