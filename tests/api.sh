@@ -93,4 +93,5 @@ step "API: cluster" start
 sign_up
 settings
 step "API: answers" check "$@"
+step "API: deep check" "$program" verify --deep --data "$work/data"
 report_steps

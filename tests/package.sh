@@ -105,6 +105,7 @@ test_archive() {
     start_s3
     copy_to_bucket "$new" "$data"
     move_files_to_bucket "$new" "$data"
+    "$new" verify --deep --data "$data"
     "$new" down --data "$data"
 }
 

@@ -51,7 +51,10 @@ needs_browser() {
     from_debian prometheus-alertmanager prometheus-alertmanager
 }
 
-needs_cluster() { python_with_venv; }
+needs_cluster() {
+    python_with_venv
+    from_debian prometheus prometheus
+}
 
 needs_install() {
     python_with_venv

@@ -97,6 +97,12 @@ pub(crate) enum Command {
     /// The supervisor of the local cluster, started by `up`.
     #[command(hide = true)]
     Supervise(DataArgs),
+    /// Applies the log of a survivor in a process that may panic, started by `rescue`.
+    #[command(hide = true)]
+    RehearseRescue {
+        directory: PathBuf,
+        scratch: PathBuf,
+    },
 }
 
 #[derive(Debug, Clone, Args)]

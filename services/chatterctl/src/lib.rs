@@ -118,6 +118,10 @@ async fn run(
         Command::Health(args) => health::run(&args, output).await,
         Command::Ca(command) => ca::run(command, output).await,
         Command::Purge(args) => local::purge::run(&args, &mut std::io::stdin().lock(), output),
+        Command::RehearseRescue { directory, scratch } => {
+            archive::rehearse(&directory, &scratch)?;
+            Ok(ExitCode::SUCCESS)
+        }
         Command::Supervise(args) => local::supervisor::run_detached(&args, services).await,
     }
 }

@@ -18,6 +18,7 @@ use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 
 pub use channel::{channel_to, status_at};
+pub use deep_check::end_local;
 
 use crate::log::{self, LogEntry};
 use crate::ports;

@@ -6,6 +6,7 @@
 
 use std::fs::File;
 use std::io::Write as _;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -29,23 +30,7 @@ impl Cluster {
     pub fn end_with_deep_check(&mut self) -> Result<String> {
         self.needs_deep_check = false;
         self.end_processes();
-        let mut command = Command::new(binary("chatterctl")?);
-        command.args(["verify", "--deep"]).stdin(Stdio::null());
-        let mut has_disks = false;
-        for replica in &self.replicas {
-            // A replica that was wiped or removed from the cluster has no log.
-            if replica.data.join("log.db").exists() {
-                command.arg("--stopped").arg(&replica.data);
-                has_disks = true;
-            }
-        }
-        if !has_disks {
-            return Ok(String::new());
-        }
-        let output = command.output()?;
-        let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-        ensure!(output.status.success(), "{text}");
-        Ok(text)
+        check(self.replicas.iter().map(|replica| replica.data.clone()))
     }
 
     fn end_processes(&mut self) {
@@ -85,6 +70,48 @@ impl Drop for Cluster {
             ));
         }
     }
+}
+
+/// Stops a cluster that `chatterbox up` has started in this directory, and runs the deep check on
+/// it. To be called when a test drops that cluster.
+pub fn end_local(data: &Path) {
+    let end = || -> Result<()> {
+        let mut down = Command::new(binary("chatterctl")?);
+        down.arg("down").arg("--data").arg(data).output()?;
+        // A second panic would abort all tests of this program, and a failed start leaves no data.
+        if std::thread::panicking() || !data.exists() {
+            return Ok(());
+        }
+        check(std::fs::read_dir(data)?.flatten().map(|entry| entry.path())).map(drop)
+    };
+    if let Err(error) = end()
+        && !std::thread::panicking()
+    {
+        let thread = std::thread::current();
+        report(&format!(
+            "{}: the deep check at the end of the local cluster failed:\n{error:#}\n",
+            thread.name().unwrap_or_default()
+        ));
+    }
+}
+
+/// Checks those of these directories that belong to a replica. Returns the output, or fails with it.
+fn check(directories: impl Iterator<Item = PathBuf>) -> Result<String> {
+    let mut command = Command::new(binary("chatterctl")?);
+    command.args(["verify", "--deep"]).stdin(Stdio::null());
+    let mut has_disks = false;
+    // A replica that was wiped or removed from the cluster has no log.
+    for directory in directories.filter(|directory| directory.join("log.db").exists()) {
+        command.arg("--stopped").arg(directory);
+        has_disks = true;
+    }
+    if !has_disks {
+        return Ok(String::new());
+    }
+    let output = command.output()?;
+    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    ensure!(output.status.success(), "{text}");
+    Ok(text)
 }
 
 /// A cluster is also dropped while its test returns an error. `drop` cannot see that, and a panic

@@ -35,6 +35,7 @@ mod public_port {
 }
 
 mod operation {
+    mod alerts;
     mod authority;
     mod idle;
     mod local;

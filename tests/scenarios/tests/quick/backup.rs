@@ -52,12 +52,7 @@ impl Local {
 
 impl Drop for Local {
     fn drop(&mut self) {
-        let data = self.data.display().to_string();
-        if let Ok(program) = scenarios::process::binary("chatterctl") {
-            let _ = std::process::Command::new(program)
-                .args(["down", "--data", &data])
-                .output();
-        }
+        scenarios::cluster::end_local(&self.data);
     }
 }
 

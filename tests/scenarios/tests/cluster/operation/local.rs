@@ -1,7 +1,7 @@
 //! A local cluster, as `chatterbox up` starts it.
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
@@ -15,7 +15,7 @@ use tokio::time::Instant;
 /// Ports of one cluster, of which the first is that of the gateway.
 const PORTS: u16 = 40;
 
-/// Dropping it stops the processes.
+/// Dropping it stops the processes, and runs the deep check.
 pub(super) struct Local {
     _permit: OwnedSemaphorePermit,
     pub(super) directory: tempfile::TempDir,
@@ -135,11 +135,7 @@ impl Local {
 
 impl Drop for Local {
     fn drop(&mut self) {
-        if let Ok(program) = binary("chatterctl") {
-            let _ = Command::new(program)
-                .args(["down", "--data", &self.data()])
-                .output();
-        }
+        scenarios::cluster::end_local(Path::new(&self.data()));
     }
 }
 
