@@ -64,6 +64,14 @@ pub(crate) async fn run(
     if view.leader.is_none() {
         output.line("No leader responds: the backup may lack the latest messages.")?;
     }
+    for issue in &view.issues {
+        if issue.message.starts_with("bug: a check fails") {
+            output.line(&format!(
+                "The backup will contain what the replicas report: {}",
+                issue.message
+            ))?;
+        }
+    }
     let (header, pieces) = request_copy(&candidates, at_least, output).await?;
     let manifest = Manifest::from_wire(&header, now_ms())?;
     let mut draft = PartialBackup::begin(&target, manifest)?;

@@ -76,6 +76,6 @@ pub use queries::threads::{Thread, Threads};
 pub use queries::user_state::UserState;
 pub use refusal::{ReadRefusal, RegistrationRefusal};
 pub use roles::Role;
-pub use storage::damage::CheckCursor;
+pub use storage::damage::{CheckCursor, FailingEvents};
 pub use storage::flusher::Flusher;
 pub use suspect::Suspect;

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use futures_util::future::join_all;
-use machine::Reader;
+use machine::{FailingEvents, Reader};
 use paxos::ids::{NodeId, Slot};
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::peer_client::PeerClient;
@@ -34,9 +34,10 @@ pub(crate) async fn wait_for_own(member: &Member) -> Arc<str> {
     let mut pause = SHARED_FINDING_PAUSE_MIN;
     loop {
         let found = member.signals.state_damaged().await;
-        if find_verdict(member).await == Verdict::Own {
+        let Some(shared) = find_shared(member).await else {
             return found;
-        }
+        };
+        member.snapshots.allow(shared).await;
         member.findings.note_bug(format!(
             "a check fails ({found}), but a majority of the replicas has the same state, and keeps it"
         ));
@@ -49,20 +50,26 @@ pub(crate) async fn wait_for_own(member: &Member) -> Arc<str> {
     }
 }
 
-async fn find_verdict(member: &Member) -> Verdict {
-    let mut is_sound = false;
+/// `None` if the damage is this replica's own. Otherwise the events that fail their checksums. They are
+/// read before the comparison, so damage that comes after it cannot be among them.
+async fn find_shared(member: &Member) -> Option<FailingEvents> {
+    let mut failing = None;
     let mut delay = COMPARE_RETRY_DELAY_MIN;
     for round in 0_u32.. {
         let compared = async {
-            if !is_sound {
-                let check = Reader::check_structure;
-                member.reads.read_without_deadline(0, check).await?;
-                is_sound = true;
+            if failing.is_none() {
+                let check = |reader: &mut Reader| {
+                    reader.check_structure()?;
+                    reader.failing_events()
+                };
+                failing = Some(member.reads.read_without_deadline(0, check).await?);
             }
             compare(member, round).await
         };
-        match compared.await {
-            Ok(Some(verdict)) => return verdict,
+        let compared = compared.await;
+        match compared {
+            Ok(Some(Verdict::Shared)) => return failing,
+            Ok(Some(Verdict::Own)) => break,
             // SQLite cannot read the file.
             Err(RpcError::State(_)) => break,
             // A replica computes one hash at a time, and all may be asking now.
@@ -70,7 +77,7 @@ async fn find_verdict(member: &Member) -> Verdict {
         }
         delay = (delay * 2).min(COMPARE_RETRY_DELAY_MAX);
     }
-    Verdict::Own
+    None
 }
 
 async fn compare(member: &Member, round: u32) -> Result<Option<Verdict>, RpcError> {

@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use machine::FailingEvents;
 use machine::snapshot::{self, Snapshot};
 use paxos::ids::Slot;
 use proto::v1::snapshot_piece::Kind;
@@ -52,6 +53,8 @@ struct Latest {
     snapshot: Option<Arc<Snapshot>>,
     /// Whether the directory has been searched for a snapshot from before a restart.
     searched: bool,
+    /// Events that fail their checksums on a majority, and so do not prevent a snapshot.
+    shared: Option<FailingEvents>,
 }
 
 type Pieces = mpsc::Sender<Result<SnapshotPiece, Status>>;
@@ -115,7 +118,7 @@ impl Snapshots {
             return Ok(Arc::clone(snapshot));
         }
         let inner = Arc::clone(&self.0);
-        let search = !latest.searched;
+        let (search, shared) = (!latest.searched, latest.shared);
         let task = tokio::task::spawn_blocking(move || {
             let found = match search {
                 true => Snapshot::open(&inner.directory)?,
@@ -123,7 +126,7 @@ impl Snapshots {
             };
             match found.filter(|found| found.manifest().applied.slot >= needed) {
                 Some(found) => Ok(found),
-                None => snapshot::make(&inner.state, &inner.directory),
+                None => snapshot::make_despite(&inner.state, &inner.directory, shared),
             }
         });
         let made: Result<Snapshot, machine::Error> = task.await.map_err(|_| RpcError::Stopping)?;
@@ -132,6 +135,11 @@ impl Snapshots {
         latest.searched = true;
         latest.snapshot = Some(Arc::clone(&made));
         Ok(made)
+    }
+
+    /// Allows snapshots with exactly these failing events, which a majority has too.
+    pub(crate) async fn allow(&self, shared: FailingEvents) {
+        self.0.latest.lock().await.shared = Some(shared);
     }
 
     /// Deletes a snapshot that may be older than this slot. A running transfer still ends.

@@ -308,3 +308,35 @@ async fn keeps_a_state_in_which_a_check_fails_everywhere_but_not_one_alone() -> 
     ensure!(served.contains("\nchatterbox_replica_bugs 1\n"), "{served}");
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn backs_up_and_restores_a_state_whose_checksum_fails_everywhere() -> Result<()> {
+    let (mut cluster, _, _) = start().await?;
+    // All replicas keep the planted fault to the end.
+    cluster.skip_deep_check();
+    for index in cluster.all() {
+        cluster.replicas[index].process.stop(TIMEOUT)?;
+        change_state(
+            &cluster,
+            index,
+            "UPDATE events SET crc = crc + 1 WHERE kind = 1",
+        )?;
+    }
+    for replica in &mut cluster.replicas {
+        replica.process.restart()?;
+    }
+    for index in cluster.all() {
+        let has_judged = cluster.until(index, TIMEOUT, |status| !status.bugs.is_empty());
+        has_judged.await?;
+    }
+    let directory = tempfile::tempdir()?;
+    let path = |name: &str| directory.path().join(name).display().to_string();
+    let (backup, data, port) = (path("backup"), path("new"), ports::block(24).to_string());
+    let (said, is_made) = cluster.ctl(&["backup", &backup]).await?;
+    ensure!(is_made && said.contains("bug: a check fails"), "{said}");
+    let restore = ["restore", &backup, "--data", &data, "--port", &port];
+    let (said, is_made) = scenarios::process::chatterctl(&restore).await?;
+    ensure!(is_made, "{said}");
+    ensure!(rebuilt(&cluster).is_empty());
+    Ok(())
+}

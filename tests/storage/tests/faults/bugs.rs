@@ -239,3 +239,24 @@ fn replaces_the_state_in_which_a_check_fails_alone_and_never_spreads_it() {
     assert!(matches!(made, Err(Error::Damaged { .. })), "{made:?}");
     heals(&damaged, &witness);
 }
+
+#[test]
+fn makes_a_snapshot_despite_shared_events_but_not_despite_another_one() {
+    let shared = Disk::with_files(&with_flipped_bit()).unwrap();
+    let failing = Some(reader(&shared).failing_events().unwrap());
+    let (state, elsewhere) = (
+        shared.path().join(STATE),
+        storage::temp_directory().unwrap(),
+    );
+    let (expected, _) = finish(shared.path());
+    let made = snapshot::make_despite(&state, elsewhere.path(), failing).unwrap();
+    let receiver = Disk::with_files(&sound()).unwrap();
+    install(&made, receiver.path());
+    assert_eq!(hash(&receiver), expected);
+
+    let connection = rusqlite::Connection::open(&state).unwrap();
+    let damage = "UPDATE events SET ts = ts + 1 WHERE eid = (SELECT max(eid) FROM events)";
+    connection.execute_batch(damage).unwrap();
+    let made = snapshot::make_despite(&state, elsewhere.path(), failing);
+    assert!(matches!(made, Err(Error::Damaged { .. })), "{made:?}");
+}

@@ -8,7 +8,7 @@ use rusqlite::Connection;
 
 use crate::queries::reader::Reader;
 use crate::storage::{damage, schema};
-use crate::{Error, limits};
+use crate::{Error, FailingEvents, limits};
 
 impl Reader {
     /// Runs the checks of [`crate::Machine::open`] and of [`Reader::check`] on one version of the
@@ -21,6 +21,11 @@ impl Reader {
     /// to stop in between calls those two itself.
     pub fn check_deeply(&mut self) -> Result<(), Error> {
         self.check_one_version(damage::check_deeply)
+    }
+
+    /// Reads all events, and identifies those that do not match their checksums.
+    pub fn failing_events(&mut self) -> Result<FailingEvents, Error> {
+        Ok(self.read(damage::failing_events)?.value)
     }
 
     fn check_one_version(

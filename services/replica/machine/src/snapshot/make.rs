@@ -20,7 +20,7 @@ use crate::snapshot::manifest::Manifest;
 use crate::snapshot::verify::verify;
 use crate::storage::durable::with_suffix;
 use crate::storage::{damage, durable, open, schema};
-use crate::{Error, limits};
+use crate::{Error, FailingEvents, limits};
 
 const NAME: &str = "snapshot.db";
 
@@ -52,11 +52,21 @@ pub struct Chunk {
 /// [`Error::Damaged`] if the state is damaged; [`Error::NoSpace`] if the disk is full, after the
 /// incomplete copy was removed.
 pub fn make(state: &Path, directory: &Path) -> Result<Snapshot, Error> {
+    make_despite(state, directory, None)
+}
+
+/// As [`make`], but accepts a state in which exactly these events do not match their checksums. The
+/// caller must know that a majority has the same rows, or the snapshot would spread damage.
+pub fn make_despite(
+    state: &Path,
+    directory: &Path,
+    shared: Option<FailingEvents>,
+) -> Result<Snapshot, Error> {
     durable::make_directory(directory)?;
     let path = directory.join(NAME);
     let new = with_suffix(&path, ".new");
     durable::remove(&new)?;
-    let result = copy(state, &new).and_then(|()| describe(&new));
+    let result = copy(state, &new).and_then(|()| describe(&new, shared));
     let manifest = match result {
         Ok(manifest) => manifest,
         Err(error) => {
@@ -171,9 +181,13 @@ fn copy(state: &Path, to: &Path) -> Result<(), Error> {
 }
 
 /// Checks the whole copy and builds its manifest.
-pub(super) fn describe(path: &Path) -> Result<Manifest, Error> {
+pub(super) fn describe(path: &Path, shared: Option<FailingEvents>) -> Result<Manifest, Error> {
     let copy = open::open_reader(path)?;
-    damage::check_all(&copy, path)?;
+    if shared.is_some() && damage::failing_events(&copy).ok() == shared {
+        damage::check_structure(&copy, path)?;
+    } else {
+        damage::check_all(&copy, path)?;
+    }
     let applied = schema::read_applied(&copy).map_err(|error| error.at("read", path))?;
     drop(copy);
     let (length, sha256) = durable::digest(path)?;

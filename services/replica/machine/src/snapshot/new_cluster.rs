@@ -20,7 +20,7 @@ use crate::ids::from_sql;
 use crate::snapshot::make::describe;
 use crate::snapshot::manifest::Manifest;
 use crate::snapshot::verify::{Verified, verify};
-use crate::storage::{durable, migrate, open, schema};
+use crate::storage::{damage, durable, migrate, open, schema};
 
 /// The sessions that are tokens of bots (role 6).
 const BOT_TOKENS: &str = "SELECT s.token_hash FROM sessions s
@@ -116,13 +116,16 @@ pub fn prepare_for_new_cluster(
         .pragma_update(None, "secure_delete", true)
         .and_then(|()| connection.pragma_update(None, "synchronous", "OFF"))
         .map_err(|source| Error::sqlite("prepare", copy, source))?;
+    // The copy matches its manifest, so its maker has accepted these events. An earlier format may
+    // have other columns, and then gets the full check.
+    let shared = damage::failing_events(&connection).ok();
     migrate::migrate(&mut connection, copy)?;
     remove_cluster(&mut connection, end_sessions).map_err(|error| error.at("write", copy))?;
     connection
         .close()
         .map_err(|(_, source)| Error::sqlite("close", copy, source))?;
     durable::sync_file(copy)?;
-    verify(copy, &describe(copy)?)
+    verify(copy, &describe(copy, shared)?)
 }
 
 fn remove_cluster(connection: &mut Connection, end_sessions: bool) -> Result<(), StorageError> {

@@ -37,6 +37,7 @@ use std::path::Path;
 use paxos::ids::Slot;
 use proto::v1::room_event;
 use rusqlite::{Connection, OpenFlags, OptionalExtension as _, Row, params};
+use sha2::{Digest as _, Sha256};
 
 use crate::Error;
 use crate::error::StorageError;
@@ -183,6 +184,30 @@ fn require_indexed(
 pub(crate) fn check_all(connection: &Connection, path: &Path) -> Result<(), Error> {
     check_structure(connection, path)?;
     require_events_intact(connection).map_err(|error| error.at("check", path))
+}
+
+/// Identifies all events of a state that do not match their checksums, with their content.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct FailingEvents([u8; 32]);
+
+pub(crate) fn failing_events(connection: &Connection) -> Result<FailingEvents, StorageError> {
+    let mut hash = Sha256::new();
+    for table in TABLES {
+        if !EVENT_TABLES.contains(&table.name) {
+            continue;
+        }
+        let mut statement = connection.prepare(&table.rows())?;
+        let values = statement.column_count() - 1;
+        let mut found = statement.query([])?;
+        while let Some(row) = found.next()? {
+            if checksum::require_intact(row, values).is_err() {
+                for column in 0..=values {
+                    checksum::feed(row.get_ref(column)?, |bytes| hash.update(bytes))?;
+                }
+            }
+        }
+    }
+    Ok(FailingEvents(hash.finalize().into()))
 }
 
 pub(crate) fn check_structure(connection: &Connection, path: &Path) -> Result<(), Error> {
