@@ -3,7 +3,7 @@
 //! Gateways store chunks on a majority of the voters before the log names them ([`arrivals`]), and
 //! read them from any replica (`rpc::files`). The apply thread reports which chunks the log has named,
 //! and which files it has deleted; [`repair`] fetches and deletes accordingly. A standby becomes a
-//! voter only with all chunks ([`readiness`]).
+//! voter only with all chunks, and voters become fewer only if a majority keeps them ([`readiness`]).
 //!
 //! Must hold: a chunk is accepted only once this replica has applied the creation of its file. So a
 //! file that is on the disk but not in the state was deleted, and can be removed at any time.

@@ -1,15 +1,24 @@
-//! The leader's check that a standby has all files before it becomes a voter.
+//! The leader's check that a change of the voters leaves the files as safe as they were.
 //!
-//! Every change of the voters passes it. Without it, replacing the voters one by one would lose
-//! acknowledged files, because the log holds only their hashes. A chunk that is named between the check
-//! and the change is on a majority of the old voters, and the new voter fetches it as any other would.
+//! The log holds only the hashes of files, so the protocol does not protect them. A standby must have
+//! all chunks before it votes, or replacing the voters one by one would lose acknowledged files. Before
+//! the voters become fewer, a majority of the remaining ones must have all chunks: with a chunk on r3,
+//! r4 and r5, the removal of r5 and r4 would leave one copy.
+//!
+//! A chunk that is named between the check and the change is on a majority of the old voters, and the
+//! new ones fetch it as any other would.
 
+use std::collections::BTreeSet;
+
+use futures_util::StreamExt as _;
+use futures_util::stream::FuturesUnordered;
 use paxos::ids::{NodeId, Slot};
 use proto::v1::admin_client::AdminClient;
 use proto::v1::{GetStatusRequest, GetStatusResponse};
 use tokio::time::{sleep, timeout};
 
 use crate::errors::{RpcError, status_text};
+use crate::files::Progress;
 use crate::files::sources::connect;
 use crate::lifecycle::stage::Member;
 use crate::limits::{FILE_STANDBY_INTERVAL, FILES_READY_TIMEOUT};
@@ -22,11 +31,12 @@ enum Readiness {
     Stuck(String),
 }
 
-/// Fails unless the standby has every chunk that the log names up to `slot`, except lost ones.
-/// `force`: also except those that only an unreachable voter may have.
+/// Fails unless enough nodes of `target` have every chunk that the log names up to `slot`, except lost
+/// ones. `force`: also except those that only an unreachable voter may have.
 pub(crate) async fn require_files(
     member: &Member,
-    standby: NodeId,
+    voters: &BTreeSet<NodeId>,
+    target: &BTreeSet<NodeId>,
     slot: Slot,
     force: bool,
 ) -> Result<(), RpcError> {
@@ -35,28 +45,69 @@ pub(crate) async fn require_files(
     if first.value.is_empty() {
         return Ok(());
     }
-    let mut pending = unknown("no response");
-    let polling = poll(member, standby, slot, force, &mut pending);
-    let polled = timeout(FILES_READY_TIMEOUT, Box::pin(polling)).await;
-    let result = polled.unwrap_or(Err(pending));
-    result.map_err(|why| RpcError::PreconditionFailed(format!("{standby} {why}")))
+    let mut standbys = target - voters;
+    // A replacement takes no copy away, so a voter with a full disk must not prevent it.
+    let (nodes, needed) = match target.len() < voters.len() {
+        true => (target.clone(), target.len() / 2 + 1),
+        false => (standbys.clone(), 0),
+    };
+    let mut checks = FuturesUnordered::new();
+    for node in nodes {
+        checks.push(async move { (node, check(member, node, slot, force).await) });
+    }
+    let (mut complete, mut reasons) = (0, Vec::new());
+    while complete < needed || !standbys.is_empty() {
+        match checks.next().await {
+            Some((node, Ok(()))) => {
+                standbys.remove(&node);
+                complete += 1;
+            }
+            Some((node, Err(why))) if standbys.contains(&node) => {
+                return Err(RpcError::PreconditionFailed(format!("{node} {why}")));
+            }
+            Some((node, Err(why))) => reasons.push(format!("{node} {why}")),
+            None => {
+                return Err(RpcError::PreconditionFailed(format!(
+                    "{needed} of the remaining voters must have all files, but {}",
+                    reasons.join(", and ")
+                )));
+            }
+        }
+    }
+    Ok(())
 }
 
-/// Asks the standby until it is ready or stuck. `pending` is set to the reason for each wait.
+/// The error completes a sentence that begins with the node's name.
+async fn check(member: &Member, node: NodeId, slot: Slot, force: bool) -> Result<(), String> {
+    let mut pending = unknown("no response");
+    let polling = poll(member, node, slot, force, &mut pending);
+    let polled = timeout(FILES_READY_TIMEOUT, Box::pin(polling)).await;
+    polled.unwrap_or(Err(pending))
+}
+
+/// Asks the node until it is ready or stuck. `pending` is set to the reason for each wait.
 async fn poll(
     member: &Member,
-    standby: NodeId,
+    node: NodeId,
     slot: Slot,
     force: bool,
     pending: &mut String,
 ) -> Result<(), String> {
-    let channel = connect(member, standby).await;
-    let mut admin = AdminClient::new(channel.map_err(|error| unknown(&error))?);
+    let mut admin = None;
+    if node != member.cluster.node {
+        let channel = connect(member, node).await;
+        admin = Some(AdminClient::new(channel.map_err(|error| unknown(&error))?));
+    }
     loop {
-        let response = admin.get_status(GetStatusRequest {}).await;
-        let response = response.map_err(|status| unknown(&status_text(&status)))?;
-        let status = response.into_inner();
-        if status.node != standby.0 {
+        let status = match &mut admin {
+            Some(admin) => {
+                let response = admin.get_status(GetStatusRequest {}).await;
+                let response = response.map_err(|status| unknown(&status_text(&status)))?;
+                response.into_inner()
+            }
+            None => own_status(node, member.files.progress()),
+        };
+        if status.node != node.0 {
             return Err(unknown("another node is at its address"));
         }
         match readiness(&status, slot, force) {
@@ -65,6 +116,19 @@ async fn poll(
             Readiness::Fetching(why) => *pending = why,
         }
         sleep(FILE_STANDBY_INTERVAL).await;
+    }
+}
+
+/// What the leader would report about its files. It may be unable to connect to its own address.
+fn own_status(node: NodeId, files: Progress) -> GetStatusResponse {
+    GetStatusResponse {
+        node: node.0,
+        missing_chunks: files.reported_missing(),
+        unavailable_chunks: files.chunks.unavailable(),
+        files_checked_to: Some(files.checked_to.map_or(0, |slot| slot.0)),
+        doubtful_chunks: files.chunks.doubtful,
+        lost_chunks: files.chunks.lost,
+        ..GetStatusResponse::default()
     }
 }
 

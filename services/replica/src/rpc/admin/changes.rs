@@ -78,10 +78,9 @@ pub(super) async fn reconfigure(
     if !force {
         require_caught_up(&status, &target)?;
     }
-    let standbys = &target - &status.configuration.voters;
-    for standby in standbys {
-        require_files(member, standby, status.decided, force).await?;
-    }
+    let present = &status.configuration.voters;
+    let files = require_files(member, present, &target, status.decided, force);
+    Box::pin(files).await?;
     let expected = Epoch(expected_epoch);
     let voters = target.clone();
     let slot = request_core(member, CoreRequest::Reconfigure { expected, voters }).await?;

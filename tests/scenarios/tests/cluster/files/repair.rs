@@ -77,6 +77,41 @@ async fn replaces_a_frozen_voter_without_waiting_for_it_per_chunk() -> Result<()
     Ok(())
 }
 
+/// The file is on three of five voters. Without two of them it would be on one disk.
+#[tokio::test(flavor = "multi_thread")]
+async fn removes_voters_only_when_a_majority_of_the_rest_has_all_files() -> Result<()> {
+    let mut cluster = Box::pin(Cluster::start(5)).await?;
+    let mut alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
+    alice.connect().await?;
+    // Membership removes the newest followers, so these two remain.
+    let followers = cluster.others(cluster.leader(TIMEOUT).await?);
+    let lacking = &followers[..2];
+    for &index in lacking {
+        // A plain file in the place of the directory makes every write fail.
+        fs::write(cluster.replicas[index].data.join("files"), "")?;
+    }
+    let file = alice.send_file(GENERAL, "dot.gif", GIF).await?;
+    for &index in lacking {
+        cluster
+            .until(index, TIMEOUT, |status| status.unavailable_chunks == 1)
+            .await?;
+    }
+    cluster.set_membership(&[("CHANGE_PAUSE_MS", "1000"), ("VOTERS", "3")])?;
+    let refusal = "3 of the remaining voters must have all files";
+    cluster.until_planned(TIMEOUT, refusal).await?;
+    let status = cluster.until_voters(TIMEOUT, |_, _| true).await?;
+    ensure!(status.voters.len() == 5, "{status:?}");
+
+    for &index in lacking {
+        fs::remove_file(cluster.replicas[index].data.join("files"))?;
+    }
+    cluster
+        .until_voters(TIMEOUT, |_, voters| voters.len() == 3)
+        .await?;
+    ensure!(alice.file(&file).await? == Ok(GIF.to_vec()));
+    Ok(())
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn keeps_the_reserve_of_a_smaller_disk() -> Result<()> {
     let test = concat!(module_path!(), "::keeps_the_reserve_of_a_smaller_disk");
