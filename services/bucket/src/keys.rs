@@ -1,5 +1,6 @@
 //! The key that signs requests, and its renewal.
 
+mod process;
 mod source;
 
 use std::fmt;

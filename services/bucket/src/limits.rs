@@ -20,6 +20,8 @@ pub(crate) const PARTS_MAX: u64 = 10_000;
 
 /// For a request for a key. All requests to the storage wait for it.
 pub(crate) const KEY_TIMEOUT: Duration = Duration::from_secs(10);
+/// How much of the error output of a `credential_process` is reported: enough for its reason.
+pub(crate) const KEY_PROCESS_ERROR_CHARS_MAX: usize = 500;
 /// How long before its end a key is renewed. Amazon's machines have the next one by then.
 pub(crate) const KEY_RENEWAL_SECONDS: i64 = 300;
 /// How long a key without a known end is used before its file is read again.

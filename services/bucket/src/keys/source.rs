@@ -10,6 +10,7 @@ use reqwest::{Client, RequestBuilder, Url};
 use rusty_s3::Credentials;
 use rusty_s3::credentials::Ec2SecurityCredentialsMetadataResponse as RoleKey;
 
+use super::process;
 use crate::Error;
 use crate::error::element;
 use crate::limits::KEY_TIMEOUT;
@@ -46,6 +47,15 @@ pub(super) enum Source {
     },
 }
 
+/// Settings with which a profile asks for a key that only the AWS tools can get.
+const UNSUPPORTED: [&str; 3] = ["role_arn", "sso_session", "sso_start_url"];
+
+enum ProfileKey<'a> {
+    Stored(Credentials),
+    /// The command line of a program that prints it.
+    Process(&'a str),
+}
+
 impl Source {
     pub(super) fn choose(settings: &Settings) -> Result<Self, Error> {
         let variables = &settings.variables;
@@ -71,9 +81,12 @@ impl Source {
                 token_file,
             });
         }
+        // A later source would sign as another identity than the profile asks for.
+        let is_wanted =
+            variables.get("AWS_PROFILE").is_some() || unsupported(&settings.of_profile).is_some();
         match key_of_profile(&settings.profile, &settings.of_profile) {
             Ok(_) => return Ok(Self::Profile(settings.profile.clone())),
-            Err(error) if variables.get("AWS_PROFILE").is_some() => return Err(error),
+            Err(error) if is_wanted => return Err(error),
             Err(_) => {}
         }
         if let Some(url) = container_url(variables)? {
@@ -113,10 +126,16 @@ impl Source {
                 credentials: credentials.clone(),
                 ends: None,
             }),
-            Self::Profile(profile) => Ok(Key {
-                credentials: key_of_profile(profile, &profile.read()?)?,
-                ends: None,
-            }),
+            Self::Profile(profile) => {
+                let values = profile.read()?;
+                match key_of_profile(profile, &values)? {
+                    ProfileKey::Stored(credentials) => Ok(Key {
+                        credentials,
+                        ends: None,
+                    }),
+                    ProfileKey::Process(line) => Box::pin(process::run(line)).await,
+                }
+            }
             Self::WebIdentity {
                 http,
                 url,
@@ -214,20 +233,35 @@ fn key_in(values: &Values, [id, secret, token]: [&str; 3]) -> Option<Credentials
     })
 }
 
-fn key_of_profile(profile: &Profile, values: &Values) -> Result<Credentials, Error> {
+fn unsupported(values: &Values) -> Option<&'static str> {
+    UNSUPPORTED
+        .into_iter()
+        .find(|name| values.get(name).is_some())
+}
+
+fn key_of_profile<'a>(profile: &Profile, values: &'a Values) -> Result<ProfileKey<'a>, Error> {
     let names = [
         "aws_access_key_id",
         "aws_secret_access_key",
         "aws_session_token",
     ];
+    let stored = key_in(values, names).map(ProfileKey::Stored);
+    let key = stored.or_else(|| values.get("credential_process").map(ProfileKey::Process));
     // The key of a profile with a role is not the one that its author wants to be used.
-    let key = key_in(values, names).filter(|_| values.get("role_arn").is_none());
+    let key = key.filter(|_| values.get("role_arn").is_none());
+    let name = &profile.name;
     key.ok_or_else(|| {
-        Error::Setting(format!(
-            "the profile `{}` needs aws_access_key_id and aws_secret_access_key in a file that this \
-             user can read; role_arn, single sign-on and credential_process are not supported",
-            profile.name
-        ))
+        Error::Setting(match unsupported(values) {
+            Some(setting) => format!(
+                "the profile `{name}` has {setting}, which is not supported: set AWS_PROFILE to \
+                 another profile with the line `credential_process = aws configure \
+                 export-credentials --profile {name} --format process`"
+            ),
+            None => format!(
+                "the profile `{name}` needs aws_access_key_id and aws_secret_access_key, or \
+                 credential_process, in a file that this user can read"
+            ),
+        })
     })
 }
 

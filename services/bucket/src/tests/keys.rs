@@ -1,5 +1,6 @@
 //! The sources of keys, and their renewal. Each source is a server that the test has started.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
@@ -85,6 +86,81 @@ async fn reads_the_key_of_a_profile_again() {
     assert_eq!(id_at(&keys, KEY_REREAD_SECONDS).await, "third");
     let error = Keys::new(&settings(&[path, ("AWS_PROFILE", "typo")])).unwrap_err();
     assert!(error.to_string().contains("`typo`"), "{error}");
+}
+
+/// The keys of a default profile with these lines, beside these variables.
+fn keys_of_profile(directory: &Path, lines: &str, others: &[(&str, &str)]) -> Result<Keys, Error> {
+    let config = directory.join("config");
+    std::fs::write(&config, format!("[default]\n{lines}\n")).unwrap();
+    let mut pairs = vec![("AWS_CONFIG_FILE", config.to_str().unwrap())];
+    pairs.extend_from_slice(others);
+    Keys::new(&settings(&pairs))
+}
+
+#[tokio::test]
+async fn takes_and_renews_the_key_that_a_process_prints() {
+    let directory = tempfile::tempdir().unwrap();
+    let printed = directory.path().join("a key");
+    let print = |id: &str, rest: &str| {
+        let json = format!(r#"{{"Version":1,"AccessKeyId":"{id}","SecretAccessKey":"s"{rest}}}"#);
+        std::fs::write(&printed, json).unwrap();
+    };
+    let line = format!("credential_process = cat  \"{}\"", printed.display());
+    let keys = keys_of_profile(directory.path(), &line, &[]).unwrap();
+    print(
+        "one",
+        &format!(r#","SessionToken":"t","Expiration":"{END}""#),
+    );
+    let key = keys.current(EARLY).await.unwrap();
+    assert_eq!(
+        (key.key(), key.secret(), key.token()),
+        ("one", "s", Some("t"))
+    );
+    print("two", r#","SessionToken":null"#);
+    assert_eq!(id_at(&keys, LATE - 1).await, "one");
+    let key = keys.current(LATE).await.unwrap();
+    assert_eq!((key.key(), key.token()), ("two", None));
+}
+
+#[tokio::test]
+async fn reports_why_a_process_gave_no_key_without_its_secrets() {
+    let directory = tempfile::tempdir().unwrap();
+    for (line, reason) in [
+        ("sh -c 'echo hunter2; echo log in >&2; exit 3'", "log in"),
+        ("/no/such/program hunter2", "cannot be started"),
+        ("echo 'hunter2", "quotes"),
+        ("echo hunter2", "must print JSON"),
+        (
+            r#"echo '{"Version":2,"AccessKeyId":"a","SecretAccessKey":"hunter2"}'"#,
+            "Version 1",
+        ),
+        (
+            r#"echo '{"Version":1,"AccessKeyId":"a","SecretAccessKey":"hunter2","Expiration":"soon"}'"#,
+            "Expiration",
+        ),
+    ] {
+        let line = format!("credential_process = {line}");
+        let keys = keys_of_profile(directory.path(), &line, &[]).unwrap();
+        let error = keys.current(0).await.unwrap_err().to_string();
+        assert!(error.contains(reason), "{line}: {error}");
+        assert!(!error.contains("hunter2"), "{line}: {error}");
+    }
+}
+
+#[test]
+fn names_the_remedy_for_a_role_or_single_sign_on() {
+    let directory = tempfile::tempdir().unwrap();
+    let server = container(Arc::default());
+    let later_source = [("AWS_CONTAINER_CREDENTIALS_FULL_URI", server.url())];
+    for lines in [
+        "role_arn = arn:role\naws_access_key_id = a\naws_secret_access_key = s",
+        "sso_session = work",
+        "sso_start_url = start",
+    ] {
+        let chosen = keys_of_profile(directory.path(), lines, &later_source);
+        let error = chosen.unwrap_err().to_string();
+        assert!(error.contains("credential_process = aws"), "{error}");
+    }
 }
 
 #[tokio::test]
