@@ -81,7 +81,7 @@ pub(super) async fn fetch(
         let reason = match allow_missing {
             true => "no replica that responds has their content",
             false => {
-                "they were deleted while the backup ran, or `chatterbox verify` reports their loss"
+                "they were deleted while the backup ran, or `chatterbox verify --deep` reports their loss"
             }
         };
         output.line(&format!(

@@ -134,6 +134,19 @@ async fn prune(
     Ok(())
 }
 
+/// The name of the newest complete copy, of any cluster.
+pub(super) async fn newest_complete(bucket: &Bucket) -> Result<Option<String>, bucket::Error> {
+    let mut names = bucket.folders().await?;
+    names.retain(|name| series::is_ours(name));
+    names.sort_unstable();
+    while let Some(name) = names.pop() {
+        if matches!(inspect(bucket, &name).await?, Folder::Complete(_)) {
+            return Ok(Some(name));
+        }
+    }
+    Ok(None)
+}
+
 async fn inspect(bucket: &Bucket, name: &str) -> Result<Folder, bucket::Error> {
     if let Some(json) = bucket.find(&format!("{name}/{}", Backup::MANIFEST)).await? {
         let cluster = Manifest::from_json(&json).map(|manifest| manifest.cluster_id);

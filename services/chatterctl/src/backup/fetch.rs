@@ -10,14 +10,23 @@ use archive::{
 use bucket::Bucket;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 
-use super::copies::PARALLEL;
+use super::copies::{PARALLEL, newest_complete};
 use crate::output::{Output, bytes};
 
 /// Downloads of a chunk, after which its damage is taken to be in the bucket and not on the way.
 const DOWNLOADS_MAX: usize = 3;
 
 pub(super) async fn run(url: &str, target: &Path, output: &mut Output) -> anyhow::Result<()> {
-    let fetched = fetch_all(&Bucket::open(url)?, target).await;
+    let bucket = Bucket::open(url)?;
+    let fetched = fetch_all(&bucket, target).await;
+    if fetched.is_err() && matches!(bucket.find(Backup::MANIFEST).await, Ok(None)) {
+        let (url, manifest) = (bucket.url(), Backup::MANIFEST);
+        let remedy = match Box::pin(newest_complete(&bucket)).await {
+            Ok(Some(name)) => format!("the newest one in it is {url}/{name}"),
+            Ok(None) | Err(_) => "name the folder of --copy-to to see its newest one".to_owned(),
+        };
+        bail!("{url} is no complete copy of a backup, because it has no {manifest}: {remedy}");
+    }
     let (backup, lost) = fetched.with_context(|| format!("fetch {url}"))?;
     let (target, length) = (target.display(), backup.manifest().snapshot.length);
     // The backup is kept, because it may be all that is left of the chat.

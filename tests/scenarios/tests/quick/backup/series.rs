@@ -144,6 +144,10 @@ async fn keeps_good_copies_beside_failed_and_foreign_ones() -> Result<()> {
     let (output, made) = series.back_up(&keep, url).await?;
     ensure!(!made && series.has_copy(&first), "{output}");
     ensure!(series.names()?.len() == 2, "the disk fills up: {output}");
+    // After the loss of its machines, an operator knows the folder but no name in it.
+    let (output, fetched) = series.run(&["backup", "fetch", url, "none"], "").await?;
+    let advice = format!("the newest one in it is {url}/{third}");
+    ensure!(!fetched && output.contains(&advice), "{output}");
 
     let (output, made) = series.back_up(&keep, url).await?;
     ensure!(made && !series.has_objects(&first), "{output}");
