@@ -3,6 +3,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use proto::v1::File;
 
 /// What a client says of a new file. A value that is missing or malformed is empty, or 0.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -33,6 +34,21 @@ pub(crate) fn parse_metadata(header: &[u8]) -> Metadata {
         height: pixels("height"),
         blurhash: value("blurhash").unwrap_or_default(),
     }
+}
+
+/// The header for what has been kept of a file's metadata.
+pub(crate) fn format_metadata(file: &File) -> String {
+    let pair = |name: &str, value: &str| format!("{name} {}", STANDARD.encode(value));
+    let mut pairs = vec![pair("filename", &file.name)];
+    for (name, pixels) in [("width", file.width), ("height", file.height)] {
+        if pixels > 0 {
+            pairs.push(pair(name, &pixels.to_string()));
+        }
+    }
+    if !file.blurhash.is_empty() {
+        pairs.push(pair("blurhash", &file.blurhash));
+    }
+    pairs.join(",")
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use proto::v1::GetFileResponse;
 use super::files::{create, delete, file_id, find, received};
 use crate::app::{App, Identity};
 use crate::errors::Error;
-use crate::files::metadata::parse_metadata;
+use crate::files::metadata::{format_metadata, parse_metadata};
 use crate::files::no_such_file;
 use crate::files::upload::{Position, receive};
 use crate::http::{Caller, TrustedOrigin};
@@ -25,6 +25,7 @@ const VERSION: &str = "1.0.0";
 const RESUMABLE: HeaderName = HeaderName::from_static("tus-resumable");
 const OFFSET: HeaderName = HeaderName::from_static("upload-offset");
 const LENGTH: HeaderName = HeaderName::from_static("upload-length");
+const METADATA: HeaderName = HeaderName::from_static("upload-metadata");
 const EXPIRES: HeaderName = HeaderName::from_static("upload-expires");
 const CONTENT: &str = "application/offset+octet-stream";
 /// The end of the year 9999, since 1970. `httpdate` panics for a later time.
@@ -53,6 +54,10 @@ impl From<Error> for Invalid {
 fn invalid(status: StatusCode, message: &'static str) -> Invalid {
     Invalid(status, Error::bad_request(message))
 }
+
+/// The caller. A handler returns the refusal as [`Invalid`], because every response must name the
+/// version of the protocol.
+pub(crate) type Authenticated = Result<Caller, Error>;
 
 /// Proves that the client speaks this version.
 pub(crate) struct Resumable;
@@ -93,9 +98,10 @@ pub(crate) async fn begin(
     State(app): State<Arc<App>>,
     _: Resumable,
     _: TrustedOrigin,
-    Caller(caller): Caller,
+    caller: Authenticated,
     headers: HeaderMap,
 ) -> Result<Response, Invalid> {
+    let Caller(caller) = caller?;
     let size = number(&headers, LENGTH);
     let size = size.ok_or_else(|| {
         invalid(
@@ -103,7 +109,7 @@ pub(crate) async fn begin(
             "the header Upload-Length is missing",
         )
     })?;
-    let metadata = headers.get("upload-metadata").map(HeaderValue::as_bytes);
+    let metadata = headers.get(METADATA).map(HeaderValue::as_bytes);
     let metadata = parse_metadata(metadata.unwrap_or_default());
     let file = create(&app, &caller, size, metadata).await?;
     let answer = [
@@ -119,15 +125,17 @@ pub(crate) async fn begin(
 pub(crate) async fn progress(
     State(app): State<Arc<App>>,
     _: Resumable,
-    Caller(caller): Caller,
+    caller: Authenticated,
     Path(id): Path<String>,
 ) -> Result<Response, Invalid> {
+    let Caller(caller) = caller?;
     let (found, position) = upload(&app, &caller, &id).await?;
     let answer = [
         (RESUMABLE, VERSION.to_owned()),
         (OFFSET, position.offset.to_string()),
         (LENGTH, position.size.to_string()),
         (EXPIRES, expiry(found.created_ms)),
+        (METADATA, format_metadata(&found.file.unwrap_or_default())),
         (header::CACHE_CONTROL, "no-store".to_owned()),
     ];
     Ok((StatusCode::OK, answer).into_response())
@@ -138,10 +146,11 @@ pub(crate) async fn resume(
     State(app): State<Arc<App>>,
     _: Resumable,
     _: TrustedOrigin,
-    Caller(caller): Caller,
+    caller: Authenticated,
     Path(id): Path<String>,
     request: Request<Body>,
 ) -> Result<Response, Invalid> {
+    let Caller(caller) = caller?;
     let headers = request.headers();
     let is_patch = request.method() == Method::PATCH
         || headers
@@ -160,7 +169,7 @@ pub(crate) async fn resume(
         let message = "the content type must be application/offset+octet-stream";
         return Err(invalid(StatusCode::UNSUPPORTED_MEDIA_TYPE, message));
     }
-    let (_, position) = upload(&app, &caller, &id).await?;
+    let (found, position) = upload(&app, &caller, &id).await?;
     if number(headers, OFFSET) != Some(position.offset) {
         let message = "the header Upload-Offset is not what the file has so far";
         return Err(invalid(StatusCode::CONFLICT, message));
@@ -169,6 +178,7 @@ pub(crate) async fn resume(
     let answer = [
         (RESUMABLE, VERSION.to_owned()),
         (OFFSET, offset.to_string()),
+        (EXPIRES, expiry(found.created_ms)),
     ];
     Ok((StatusCode::NO_CONTENT, answer).into_response())
 }
@@ -178,9 +188,10 @@ pub(crate) async fn end(
     State(app): State<Arc<App>>,
     _: Resumable,
     _: TrustedOrigin,
-    Caller(caller): Caller,
+    caller: Authenticated,
     Path(id): Path<String>,
 ) -> Result<Response, Invalid> {
+    let Caller(caller) = caller?;
     let (_, position) = upload(&app, &caller, &id).await?;
     delete(&app, position).await?;
     Ok((StatusCode::NO_CONTENT, [(RESUMABLE, VERSION)]).into_response())

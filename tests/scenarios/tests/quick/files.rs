@@ -120,6 +120,27 @@ fn chunks(data: &Path, file: &str) -> usize {
     std::fs::read_dir(data.join("files").join(file)).map_or(0, Iterator::count)
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn sends_the_headers_that_tus_requires() -> Result<()> {
+    let cluster = Cluster::start(1).await?;
+    let gateway = &cluster.gateway_urls[0];
+    let mut alice = Client::sign_up(gateway, "alice").await?;
+    let upload = Uploader::begin(gateway, &mut alice, 10).await?;
+    let patched = upload.append(0, b"part").await?;
+    let head = tus(&upload.http, upload.client, Method::HEAD, &upload.url);
+    let head = head.send().await?;
+    let expires = header(patched.headers(), "upload-expires")?;
+    ensure!(expires == header(head.headers(), "upload-expires")?);
+    ensure!(header(head.headers(), "upload-metadata")? == "filename cGxhbi5wZGY=");
+    for method in [Method::HEAD, Method::PATCH, Method::DELETE] {
+        let anonymous = upload.http.request(method, &upload.url);
+        let refused = anonymous.header("Tus-Resumable", "1.0.0").send().await?;
+        ensure!(refused.status() == StatusCode::UNAUTHORIZED, "{refused:?}");
+        ensure!(header(refused.headers(), "tus-resumable")? == "1.0.0");
+    }
+    Ok(())
+}
+
 /// An upload is interrupted, a follower dies, then the leader. The file arrives whole, the replicas
 /// that missed a part fetch it, and a deleted message takes its file from all disks.
 #[tokio::test(flavor = "multi_thread")]
