@@ -7,6 +7,7 @@ use std::fs;
 use std::io;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
+use std::thread;
 
 use machine::{ChunkHash, FileId};
 
@@ -14,6 +15,8 @@ use crate::{ChunkStore, Content, SYNC_BYTES, create_private, partial_name, write
 
 /// Below [`crate::DIRECTORY`]. It is no number, so it is never taken for a file.
 const STAGING: &str = ".staging";
+/// Syncs of staged chunks at the same time, which can share a flush of the disk's cache.
+const SYNC_THREADS_MAX: usize = 16;
 
 /// A chunk that is written, but has no name before [`ChunkStore::commit`].
 #[derive(Debug)]
@@ -52,15 +55,16 @@ impl ChunkStore {
     /// When a sync fails. Then none of the chunks can be counted on.
     pub fn commit(&self, staged: &[Staged]) -> io::Result<Vec<io::Result<()>>> {
         self.sync()?;
+        // The chunks are written by now. But before Linux 5.8 only a sync of the file itself reports
+        // that this failed, and the simulated power loss of the tests sees no other sync.
+        let synced = sync_each(staged)?;
         self.unsynced_commits.fetch_add(1, Ordering::SeqCst);
-        let name = |chunk: &Staged| {
-            // The chunk is written by now. But before Linux 5.8 only a sync of the file itself reports
-            // that this failed, and the simulated power loss of the tests sees no other sync.
-            fs::File::open(&chunk.partial)?.sync_data()?;
+        let name = |(chunk, synced): (&Staged, io::Result<()>)| {
+            synced?;
             create_private(&self.directory_of(chunk.file))?;
             fs::rename(&chunk.partial, self.path(chunk.file, &chunk.hash))
         };
-        let results = staged.iter().map(name).collect();
+        let results = staged.iter().zip(synced).map(name).collect();
         // After a failure the count stays raised, because the names are still not durable.
         self.sync()?;
         self.unsynced_commits.fetch_sub(1, Ordering::SeqCst);
@@ -79,11 +83,55 @@ impl ChunkStore {
     }
 }
 
+/// Returns the result for each chunk, in their order. All syncs precede the first rename: one between
+/// two renames takes milliseconds, which is longer than to fetch the chunk.
+fn sync_each(staged: &[Staged]) -> io::Result<Vec<io::Result<()>>> {
+    let per_thread = staged.len().div_ceil(SYNC_THREADS_MAX).max(1);
+    thread::scope(|scope| {
+        let mut threads = Vec::new();
+        for part in staged.chunks(per_thread) {
+            let sync = move || part.iter().map(sync_one).collect::<Vec<_>>();
+            threads.push(thread::Builder::new().spawn_scoped(scope, sync)?);
+        }
+        let mut results = Vec::new();
+        for running in threads {
+            let ended = running.join();
+            results.extend(ended.map_err(|_| io::Error::other("a sync has panicked"))?);
+        }
+        Ok(results)
+    })
+}
+
+fn sync_one(chunk: &Staged) -> io::Result<()> {
+    fs::File::open(&chunk.partial)?.sync_data()
+}
+
 #[cfg(all(test, target_os = "linux"))]
 mod tests {
     #![allow(clippy::unwrap_used, reason = "tests: a panic is the report")]
 
     use super::*;
+
+    #[test]
+    fn names_every_chunk_but_the_one_whose_sync_failed() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = ChunkStore::new(directory.path());
+        let content = Content::new("content".into());
+        let stage = |file| store.stage(FileId(file), &content).unwrap().unwrap();
+        let staged: Vec<Staged> = (1..=50).map(stage).collect();
+        // A link to nothing can be renamed, but not synced.
+        let broken = &staged[37];
+        fs::remove_file(&broken.partial).unwrap();
+        std::os::unix::fs::symlink("nothing", &broken.partial).unwrap();
+        let results = store.commit(&staged).unwrap();
+        assert_eq!(results.len(), staged.len());
+        for (chunk, result) in staged.iter().zip(results) {
+            let is_whole = chunk.file != broken.file;
+            assert_eq!(result.is_ok(), is_whole, "{chunk:?}");
+            assert_eq!(store.has(chunk.file, &chunk.hash), is_whole, "{chunk:?}");
+        }
+        assert!(store.commit(&[]).unwrap().is_empty());
+    }
 
     #[test]
     fn names_a_staged_chunk_only_with_its_commit() {
