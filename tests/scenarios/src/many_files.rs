@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use futures_util::future::try_join_all;
+use reqwest::StatusCode;
 use serde_json::{Value, json};
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
 use crate::client::GENERAL;
@@ -16,6 +17,7 @@ const FILES_PER_MESSAGE: usize = 10;
 /// Uploads at the same time: the share of an account at a gateway. More would wait, and may be refused.
 const ROUND: usize = 16;
 const TIMEOUT: Duration = Duration::from_secs(60);
+const RETRY_PAUSE: Duration = Duration::from_millis(100);
 
 /// Starts three voters, and sends this many files of `bytes` each through the gateway.
 pub async fn cluster_with_files(count: usize, bytes: usize) -> Result<Cluster> {
@@ -43,16 +45,34 @@ pub async fn cluster_with_files(count: usize, bytes: usize) -> Result<Cluster> {
             let cid = Uuid::now_v7();
             let frame =
                 json!({"t": "send", "cid": cid, "room": GENERAL, "body": "", "files": files});
-            let reply = alice.request(frame, cid, TIMEOUT).await?;
-            ensure!(matches!(reply, Reply::Ack { .. }), "{reply:?}");
+            let deadline = Instant::now() + TIMEOUT;
+            loop {
+                match alice.request(frame.clone(), cid, TIMEOUT).await? {
+                    Reply::Ack { .. } => break,
+                    Reply::Err { code, temporary } => {
+                        ensure!(temporary && Instant::now() < deadline, "send: {code}");
+                    }
+                }
+                sleep(RETRY_PAUSE).await;
+            }
         }
     }
     Ok(cluster)
 }
 
-/// Returns the id of the file.
+/// Returns the id of the file. An election on a busy machine must not end a long run, so a temporary
+/// refusal is repeated; the gateway deletes what it had stored.
 async fn upload(request: reqwest::RequestBuilder) -> Result<String> {
-    let created: Value = request.send().await?.error_for_status()?.json().await?;
+    let deadline = Instant::now() + TIMEOUT;
+    let response = loop {
+        let attempt = request.try_clone().context("the body is a stream")?;
+        let response = attempt.send().await?;
+        if response.status() != StatusCode::SERVICE_UNAVAILABLE || Instant::now() >= deadline {
+            break response;
+        }
+        sleep(RETRY_PAUSE).await;
+    };
+    let created: Value = response.error_for_status()?.json().await?;
     Ok(created["file"]["id"].as_str().context("no id")?.to_owned())
 }
 

@@ -24,6 +24,7 @@ async fn main() -> Result<()> {
     let files: usize = args.next().map_or(Ok(100_000), |arg| arg.parse())?;
     let bytes: usize = args.next().map_or(Ok(4096), |arg| arg.parse())?;
     ensure!(files > 0 && bytes > 0, "FILES and BYTES must be at least 1");
+    println!("sending {files} files …");
     let mut cluster = Box::pin(cluster_with_files(files, bytes)).await?;
     println!("sent {files} files of {bytes} bytes");
 
