@@ -7,6 +7,7 @@ use anyhow::{Context, Result, ensure};
 use scenarios::client::GENERAL;
 use scenarios::{Client, Cluster};
 use testkit::SmallDisk;
+use tokio::time::{Instant, sleep};
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 const MIB: usize = 1024 * 1024;
@@ -114,5 +115,37 @@ async fn a_full_disk_refuses_commands_but_serves_reads() -> Result<()> {
     cluster.until(0, TIMEOUT, |status| !status.no_space).await?;
     alice.send_until_acked(GENERAL, "after", TIMEOUT).await?;
     ensure!(cluster.replicas[0].process.is_running());
+    Ok(())
+}
+
+/// The client learns no id of a refused upload, so only the gateway can give its space back.
+#[tokio::test(flavor = "multi_thread")]
+async fn frees_the_disk_that_a_refused_upload_has_filled() -> Result<()> {
+    let test = concat!(
+        module_path!(),
+        "::frees_the_disk_that_a_refused_upload_has_filled"
+    );
+    let Some(small) = SmallDisk::mount(160, test) else {
+        return Ok(());
+    };
+    let mut cluster = Cluster::start(1).await?;
+    let mut alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
+    move_data_to(&mut cluster, 0, &small)?;
+    cluster.ready(TIMEOUT).await?;
+    alice.send_until_acked(GENERAL, "before", TIMEOUT).await?;
+    fill(&small, 64 * MIB)?;
+
+    // Equal chunks of a file would be stored once.
+    let film: Vec<u8> = (0..30_u8).flat_map(|byte| vec![byte; MIB]).collect();
+    let refused = alice.send_file(GENERAL, "film", &film).await;
+    ensure!(refused.is_err(), "the file has used the reserve");
+    let files = small.path().join("files");
+    ensure!(files.exists(), "no chunk was stored: {refused:?}");
+
+    let deadline = Instant::now() + TIMEOUT;
+    while let Err(error) = alice.send_file(GENERAL, "clip", &film[..4 * MIB]).await {
+        ensure!(Instant::now() < deadline, "the disk stays full: {error}");
+        sleep(Duration::from_millis(200)).await;
+    }
     Ok(())
 }

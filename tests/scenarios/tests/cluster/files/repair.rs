@@ -71,7 +71,24 @@ impl Picture {
 
 /// The deadline is a third of what a timeout of the frozen voter for each chunk would add up to.
 #[tokio::test(flavor = "multi_thread")]
-async fn replaces_a_frozen_voter_without_waiting_for_it_per_chunk() -> Result<()> {
+async fn fetches_files_without_waiting_for_a_frozen_voter_per_chunk() -> Result<()> {
+    let mut cluster = Box::pin(cluster_with_files(400, 100)).await?;
+    cluster.replicas[0].process.pause()?;
+    let standby = cluster.add_standby()?;
+    let files = cluster.replicas[standby].data.join("files");
+    let deadline = Instant::now() + TIMEOUT;
+    loop {
+        let count = fs::read_dir(&files).map_or(0, Iterator::count);
+        if count == 400 {
+            return Ok(());
+        }
+        ensure!(Instant::now() < deadline, "it has {count} of 400 files");
+        sleep(Duration::from_millis(200)).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn replaces_a_frozen_voter_by_one_that_has_all_files() -> Result<()> {
     let mut cluster = Box::pin(cluster_with_files(400, 100)).await?;
     Box::pin(replace_frozen_voter(&mut cluster, 400, TIMEOUT)).await?;
     Ok(())
