@@ -171,7 +171,8 @@ async fn ends_well(cluster: &mut Cluster, condemned: &[usize]) -> Result<()> {
         let output = replica.process.output();
         let reports: Vec<_> = output
             .lines()
-            .filter(|line| line.contains("damaged"))
+            // The migration of a state that is taken back names its file.
+            .filter(|line| line.replace("state.db.damaged", "").contains("damaged"))
             .collect();
         ensure!(
             reports.len() <= usize::from(condemned.contains(&index)),

@@ -9,13 +9,14 @@ use paxos::ids::{Ballot, Slot, Timestamp};
 use proto::v1::{AddReminder, SendReminder, command::Body};
 use tempfile::TempDir;
 
+use super::migrate::downgrade;
 use crate::support::{Log, command, sign_up};
 
 const ANN: u64 = 1;
 const BOT: u64 = 2;
 
-/// A state with a sent reminder and a waiting one of `user`, which is moved aside and replaced by an
-/// empty one. Returns its slot, too.
+/// A state with a sent reminder and a waiting one of `user`, in the format of the release, which is
+/// moved aside and replaced by an empty one. Returns its slot, too.
 fn moved_aside(user: u64) -> (TempDir, PathBuf, Slot) {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("state.db");
@@ -32,6 +33,7 @@ fn moved_aside(user: u64) -> (TempDir, PathBuf, Slot) {
     let slot = last.slot;
     machine.apply(&[last]).unwrap();
     drop(machine);
+    downgrade(&path, 14);
     set_aside(&path).unwrap();
     drop(Machine::open(&path).unwrap());
     (directory, path, slot)
