@@ -1,7 +1,8 @@
 //! Adds the content of files to a backup: from the backup before it, or from the replicas.
 //!
 //! Must hold: a file is left out only if every voter has answered that it lacks the content, or if the
-//! operator allows it. Otherwise a backup without it could displace the last one that has it.
+//! operator allows it. Unless a replica reports its deletion, it is recorded as lost, so that this backup
+//! does not displace the last one that has it ([`super::retention`]).
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -51,7 +52,7 @@ pub(super) async fn fetch(
         voters: &view.voter_names,
         allow_missing,
     };
-    let (mut after, mut damaged) = (None, BTreeSet::new());
+    let (mut after, mut damaged, mut lost) = (None, BTreeSet::new(), BTreeSet::new());
     loop {
         let chunks = partial.chunks(after)?;
         let Some(last) = chunks.last().copied() else {
@@ -61,8 +62,13 @@ pub(super) async fn fetch(
         let added = stream::iter(chunks).map(|chunk| transfer.add(chunk));
         let added: Vec<Added> = added.buffer_unordered(PARALLEL).try_collect().await?;
         for one in added {
-            if one.is_missing {
-                partial.note_missing([one.chunk.file]);
+            match one.gap {
+                Some(Gap::Deleted) => partial.note_missing([one.chunk.file]),
+                Some(Gap::Lost) => {
+                    partial.note_lost(one.chunk.file);
+                    lost.insert(one.chunk.file.0);
+                }
+                None => {}
             }
             if one.was_damaged {
                 damaged.insert(one.chunk.file.0);
@@ -77,16 +83,17 @@ pub(super) async fn fetch(
             previous.display()
         ))?;
     }
-    if partial.missing() > 0 {
-        let reason = match allow_missing {
-            true => "no replica that responds has their content",
-            false => {
-                "they were deleted while the backup ran, or `chatterbox verify --deep` reports their loss"
-            }
-        };
+    let deleted = partial.missing() - lost.len();
+    if deleted > 0 {
         output.line(&format!(
-            "{} files are left out: {reason}",
-            partial.missing()
+            "{deleted} files are left out: they were deleted while the backup ran"
+        ))?;
+    }
+    if let Some(first) = lost.first() {
+        output.line(&format!(
+            "The backup is incomplete. {} files are left out, the first of them files/{first}: no \
+             replica that responds has their content. Run `chatterbox verify --deep`",
+            lost.len()
         ))?;
     }
     Ok(())
@@ -106,10 +113,19 @@ async fn connect(view: &View) -> Vec<(&str, FilesClient<Channel>)> {
     clients
 }
 
+/// Why a backup goes without a chunk.
+#[derive(Clone, Copy)]
+enum Gap {
+    /// Its file was deleted after the state was copied.
+    Deleted,
+    /// No replica delivers it, and none reports a deletion.
+    Lost,
+}
+
 /// What became of a chunk.
 struct Added {
     chunk: Chunk,
-    is_missing: bool,
+    gap: Option<Gap>,
     /// The previous backup has a chunk of this name, but not whole.
     was_damaged: bool,
 }
@@ -118,7 +134,7 @@ impl Transfer<'_> {
     async fn add(&self, chunk: Chunk) -> anyhow::Result<Added> {
         let mut added = Added {
             chunk,
-            is_missing: false,
+            gap: None,
             was_damaged: false,
         };
         if let Some(previous) = &self.previous
@@ -137,29 +153,28 @@ impl Transfer<'_> {
             added.was_damaged = true;
         }
         match self.download(chunk).await? {
-            Some(content) => {
+            Ok(content) => {
                 let store = Arc::clone(&self.store);
                 let stored = spawn_blocking(move || store.put(chunk.file, &content)).await?;
                 stored.context("store a file")?;
             }
-            None => added.is_missing = true,
+            Err(gap) => added.gap = Some(gap),
         }
         Ok(added)
     }
 
-    /// `None`: the backup goes without it.
-    async fn download(&self, chunk: Chunk) -> anyhow::Result<Option<Content>> {
+    async fn download(&self, chunk: Chunk) -> anyhow::Result<Result<Content, Gap>> {
         let mut undecided: Vec<&str> = self.voters.iter().map(String::as_str).collect();
         let mut failures = Vec::new();
         for (name, client) in &self.replicas {
             match download_from(client.clone(), chunk).await {
-                Ok(Some(content)) => return Ok(Some(content)),
-                Ok(None) => undecided.retain(|voter| voter != name),
+                Ok(Err(Gap::Lost)) => undecided.retain(|voter| voter != name),
+                Ok(answer) => return Ok(answer),
                 Err(error) => failures.push(format!(" ({name}: {error:#})")),
             }
         }
         if undecided.is_empty() || self.allow_missing {
-            return Ok(None);
+            return Ok(Err(Gap::Lost));
         }
         bail!(
             "no replica delivers the content of files/{}, and {} may have it{}: try again when all \
@@ -171,21 +186,23 @@ impl Transfer<'_> {
     }
 }
 
-/// `None`: the replica lacks it.
+/// [`Gap::Lost`] means here that this one replica lacks the chunk.
 async fn download_from(
     mut client: FilesClient<Channel>,
     chunk: Chunk,
-) -> anyhow::Result<Option<Content>> {
+) -> anyhow::Result<Result<Content, Gap>> {
     let request = GetChunkRequest {
         file: chunk.file.0,
         sha256: chunk.hash.to_vec(),
+        report_deleted: true,
     };
     let answer = tokio::time::timeout(TIMEOUT, client.get_chunk(request)).await;
     let data = match answer.context("no answer in time")? {
+        Ok(answer) if answer.get_ref().deleted => return Ok(Err(Gap::Deleted)),
         Ok(answer) => answer.into_inner().data,
-        Err(status) if status.code() == Code::NotFound => return Ok(None),
+        Err(status) if status.code() == Code::NotFound => return Ok(Err(Gap::Lost)),
         Err(status) => return Err(remote::describe(status)),
     };
     let content = spawn_blocking(move || Content::verify(chunk.hash, data)).await??;
-    Ok(Some(content))
+    Ok(Ok(content))
 }

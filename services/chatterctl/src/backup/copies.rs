@@ -7,12 +7,13 @@ use std::io::ErrorKind;
 use std::path::PathBuf;
 
 use anyhow::{Context, bail};
-use archive::{Backup, CONTENT_DIRECTORY, Manifest};
+use archive::{Backup, CONTENT_DIRECTORY, LOST_LIST, Manifest};
 use bucket::Bucket;
 use bytes::Bytes;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use uuid::Uuid;
 
+use super::retention::{self, Fate};
 use super::series;
 use crate::output::Output;
 
@@ -79,7 +80,7 @@ async fn send(bucket: &Bucket, backup: &Backup, name: &str) -> anyhow::Result<()
     Ok(())
 }
 
-/// The chunks of files, each of which becomes an object, and the list of files without content.
+/// The chunks of files, each of which becomes an object, and the lists of files without content.
 fn content_paths(backup: &Backup) -> anyhow::Result<Vec<PathBuf>> {
     let root = backup.directory().join(CONTENT_DIRECTORY);
     let directories = match std::fs::read_dir(&root) {
@@ -101,7 +102,8 @@ fn content_paths(backup: &Backup) -> anyhow::Result<Vec<PathBuf>> {
 }
 
 /// Deletes the oldest complete copies of the cluster until `keep` are left, and its abandoned ones.
-/// The copy `new` is always kept, and so is everything of another cluster.
+/// The copy `new` is always kept, and so are those of other clusters and the ones that [`retention`]
+/// spares.
 async fn prune(
     bucket: &Bucket,
     cluster: Uuid,
@@ -116,16 +118,27 @@ async fn prune(
     let (mut complete, mut abandoned) = (Vec::new(), Vec::new());
     for name in names {
         match inspect(bucket, &name).await? {
-            Folder::Complete(owner) if owner == cluster => complete.push(name),
+            Folder::Complete(owner) if owner == cluster => {
+                let list = format!("{name}/{CONTENT_DIRECTORY}/{LOST_LIST}");
+                let list = bucket.find(&list).await?.unwrap_or_default();
+                complete.push((name, retention::parse_ids(&list)));
+            }
             Folder::Incomplete(owner) if owner == cluster && series::is_long_before(&name, new) => {
                 abandoned.push(name);
             }
             _ => {}
         }
     }
-    complete.truncate(complete.len().saturating_sub(keep));
-    complete.retain(|name| name != new);
-    for (names, what) in [(complete, "an old backup"), (abandoned, "a failed copy")] {
+    let mut old = Vec::new();
+    for (name, fate) in retention::surplus(&complete, &new.to_owned(), keep) {
+        match fate {
+            Fate::Deleted => old.push(name.clone()),
+            Fate::Spared => {
+                output.line(&retention::spared_line(&format!("{}/{name}", bucket.url())))?;
+            }
+        }
+    }
+    for (names, what) in [(old, "an old backup"), (abandoned, "a failed copy")] {
         for name in names {
             delete(bucket, &name).await?;
             output.line(&format!("deleted {what}: {}/{name}", bucket.url()))?;

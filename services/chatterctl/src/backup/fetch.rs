@@ -11,6 +11,7 @@ use bucket::Bucket;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 
 use super::copies::{PARALLEL, newest_complete};
+use super::retention::parse_ids;
 use crate::output::{Output, bytes};
 
 /// Downloads of a chunk, after which its damage is taken to be in the bucket and not on the way.
@@ -52,14 +53,10 @@ async fn fetch_all(bucket: &Bucket, target: &Path) -> anyhow::Result<(Backup, BT
         file.sync_all()?;
     }
     let mut partial = copy.finish_state()?;
-    let mut lost = fetch_content(bucket, &mut partial).await?;
+    let lacking = fetch_content(bucket, &mut partial).await?;
     let list = format!("{CONTENT_DIRECTORY}/{MISSING_LIST}");
     let list = bucket.find(&list).await?.unwrap_or_default();
-    for line in String::from_utf8_lossy(&list).lines() {
-        if let Ok(file) = line.parse::<u64>() {
-            lost.remove(&file);
-        }
-    }
+    let lost = &lacking - &parse_ids(&list);
     let backup = tokio::task::spawn_blocking(move || partial.publish()).await??;
     Ok((backup, lost))
 }
@@ -88,7 +85,7 @@ async fn fetch_content(
         let missing: Vec<_> = fetched.buffer_unordered(PARALLEL).try_collect().await?;
         for file in missing.into_iter().flatten() {
             lacking.insert(file.0);
-            partial.note_missing([file]);
+            partial.note_lost(file);
         }
     }
 }

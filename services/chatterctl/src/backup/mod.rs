@@ -5,6 +5,7 @@ mod check;
 mod content;
 mod copies;
 mod fetch;
+mod retention;
 mod series;
 
 use std::cmp::Reverse;

@@ -1,12 +1,14 @@
 //! Regular backups in one directory: each is named after its time, and the newest are kept.
 
 use std::fs;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use anyhow::{Context, ensure};
-use archive::Backup;
+use archive::{Backup, CONTENT_DIRECTORY, LOST_LIST};
 
+use super::retention::{self, Fate, Lost};
 use crate::output::Output;
 
 /// An interrupted backup that has not grown for this long is deleted. A running one grows all the
@@ -66,7 +68,7 @@ fn time_of(name: &str) -> Option<SystemTime> {
 }
 
 /// Deletes the oldest backups of the same cluster until `keep` are left, and abandoned partial ones.
-/// The new backup is always kept.
+/// The new backup is always kept, and so are the ones that [`retention`] spares.
 pub(crate) fn prune(new: &Backup, keep: usize, output: &mut Output) -> anyhow::Result<()> {
     ensure!(keep > 0, "at least the new backup is kept");
     let directory = new
@@ -88,18 +90,28 @@ pub(crate) fn prune(new: &Backup, keep: usize, output: &mut Output) -> anyhow::R
             && Backup::open(&path)
                 .is_ok_and(|backup| backup.manifest().cluster_id == new.manifest().cluster_id)
         {
-            backups.push(path);
+            let lost = lost_files(&path)?;
+            backups.push((path, lost));
         }
     }
     // Their names sort by time.
     backups.sort_unstable();
-    let surplus = backups.len().saturating_sub(keep);
-    for path in backups.iter().take(surplus) {
-        if path != new.directory() {
-            remove(path, "an old backup", output)?;
+    for (path, fate) in retention::surplus(&backups, &new.directory().to_path_buf(), keep) {
+        match fate {
+            Fate::Deleted => remove(path, "an old backup", output)?,
+            Fate::Spared => output.line(&retention::spared_line(&path.to_string_lossy()))?,
         }
     }
     Ok(())
+}
+
+fn lost_files(backup: &Path) -> anyhow::Result<Lost> {
+    let path = backup.join(CONTENT_DIRECTORY).join(LOST_LIST);
+    let list = match fs::read(&path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
+        read => read.with_context(|| format!("read {}", path.display()))?,
+    };
+    Ok(retention::parse_ids(&list))
 }
 
 fn is_abandoned(directory: &Path) -> bool {

@@ -8,6 +8,7 @@ use scenarios::client::GENERAL;
 use scenarios::process::binary;
 use scenarios::{Client, Cluster};
 use testkit::s3::{FakeS3, Fault};
+use tokio::net::unix::pipe;
 use uuid::Uuid;
 
 const TIMEOUT: Duration = Duration::from_secs(40);
@@ -19,6 +20,8 @@ struct Series {
     s3: FakeS3,
     directory: tempfile::TempDir,
     file: String,
+    /// The session of the file's owner.
+    token: String,
 }
 
 impl Series {
@@ -32,6 +35,7 @@ impl Series {
             s3: FakeS3::start()?,
             directory: tempfile::tempdir()?,
             file,
+            token: alice.token().to_owned(),
         })
     }
 
@@ -85,6 +89,24 @@ impl Series {
     fn newest_chunk(&self) -> Result<PathBuf> {
         let backup = self.directory.path().join("series").join(self.newest()?);
         self.chunk_in(&backup).context("the backup lacks the file")
+    }
+
+    /// Waits until every replica has the chunk of the file.
+    async fn chunks_of_replicas(&self) -> Result<Vec<PathBuf>> {
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
+        loop {
+            let replicas = self.cluster.replicas.iter();
+            let chunks: Option<Vec<PathBuf>> =
+                replicas.map(|one| self.chunk_in(&one.data)).collect();
+            if let Some(chunks) = chunks {
+                return Ok(chunks);
+            }
+            ensure!(
+                tokio::time::Instant::now() < deadline,
+                "a replica lacks the file"
+            );
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
     }
 
     fn has_copy(&self, name: &str) -> bool {
@@ -214,19 +236,7 @@ async fn fetches_damaged_chunks_again_and_waits_for_silent_voters() -> Result<()
 
     finishes_without_a_reader(&series).await?;
 
-    let deadline = tokio::time::Instant::now() + TIMEOUT;
-    let chunks: Vec<PathBuf> = loop {
-        let replicas = series.cluster.replicas.iter();
-        let chunks: Option<Vec<PathBuf>> = replicas.map(|one| series.chunk_in(&one.data)).collect();
-        if let Some(chunks) = chunks {
-            break chunks;
-        }
-        ensure!(
-            tokio::time::Instant::now() < deadline,
-            "a replica lacks the file"
-        );
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    };
+    let chunks = series.chunks_of_replicas().await?;
     let leader = series.cluster.leader(TIMEOUT).await?;
     let silent = (leader + 1) % 3;
     series.cluster.replicas[silent].process.kill();
@@ -241,5 +251,83 @@ async fn fetches_damaged_chunks_again_and_waits_for_silent_voters() -> Result<()
     let (output, made) = series.back_up(&["--allow-missing-files"], "").await?;
     ensure!(made && output.contains("1 files are left out"), "{output}");
     ensure!(!output.contains("deleted"), "{output}");
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keeps_the_last_backup_with_a_file_that_all_voters_have_lost() -> Result<()> {
+    let series = Series::start().await?;
+    let (url, keep) = ("s3://bucket/chat", ["--keep", "1"]);
+    let (output, made) = series.back_up(&keep, url).await?;
+    ensure!(made, "{output}");
+    let complete = series.newest()?;
+    let chunks = series.chunks_of_replicas().await?;
+    for chunk in &chunks {
+        std::fs::remove_file(chunk)?;
+    }
+    // Otherwise the next backup would link the chunk, and be complete.
+    std::fs::remove_file(series.newest_chunk()?)?;
+    for _ in 0..2 {
+        let (output, made) = series.back_up(&keep, url).await?;
+        ensure!(made && output.contains("backup is incomplete"), "{output}");
+        ensure!(
+            output.matches("kept beyond --keep").count() == 2,
+            "{output}"
+        );
+        ensure!(series.names()? == [complete.clone(), series.newest()?]);
+        ensure!(series.has_copy(&complete), "{output}");
+    }
+
+    std::fs::write(&chunks[0], CONTENT)?;
+    let (output, made) = series.back_up(&keep, url).await?;
+    ensure!(made && series.names()?.len() == 1, "{output}");
+    ensure!(!series.has_objects(&complete), "{output}");
+    Ok(())
+}
+
+/// The previous backup has a named pipe in place of the chunk, which stops the next one between its state
+/// and its files.
+#[tokio::test(flavor = "multi_thread")]
+async fn counts_a_backup_as_complete_if_a_file_is_deleted_while_it_runs() -> Result<()> {
+    let mut series = Series::start().await?;
+    let api = format!("{}/api/v1", series.cluster.gateway_urls[0]);
+    let http = reqwest::Client::new();
+    let put = http.put(format!("{api}/files/draft")).body("a draft");
+    let created = put.bearer_auth(&series.token).send().await?;
+    let created: serde_json::Value = created.error_for_status()?.json().await?;
+    series.file = String::from(created["file"]["id"].as_str().context("an id")?);
+    let chunks = series.chunks_of_replicas().await?;
+    let (output, made) = series.back_up(&[], "").await?;
+    ensure!(made, "{output}");
+    let stop = series.newest_chunk()?;
+    std::fs::remove_file(&stop)?;
+    let mkfifo = std::process::Command::new("mkfifo").arg(&stop).status()?;
+    ensure!(mkfifo.success());
+
+    let deleting = async {
+        let pause = || tokio::time::sleep(Duration::from_millis(50));
+        let _open_until_deleted = loop {
+            match pipe::OpenOptions::new().open_sender(&stop) {
+                Ok(sender) => break sender,
+                Err(_) => pause().await,
+            }
+        };
+        let delete = http.delete(format!("{api}/uploads/{}", series.file));
+        let delete = delete.header("Tus-Resumable", "1.0.0");
+        let deleted = delete.bearer_auth(&series.token).send().await?;
+        deleted.error_for_status()?;
+        while chunks.iter().any(|chunk| chunk.exists()) {
+            pause().await;
+        }
+        anyhow::Ok(())
+    };
+    let (backup, deleted) = tokio::join!(
+        series.back_up(&["--keep", "1"], ""),
+        tokio::time::timeout(TIMEOUT, deleting),
+    );
+    let (output, made) = backup?;
+    deleted.context("the file was not deleted during the backup")??;
+    ensure!(made && output.contains("deleted while"), "{output}");
+    ensure!(series.names()?.len() == 1, "{output}");
     Ok(())
 }
