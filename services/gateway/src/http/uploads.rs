@@ -6,8 +6,9 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use axum::body::Body;
 use axum::extract::{FromRequestParts, Path, State};
+use axum::handler::Handler;
 use axum::http::request::Parts;
-use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode, header};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use ops::clock::now_ms;
 use proto::v1::GetFileResponse;
@@ -93,12 +94,52 @@ pub(crate) async fn options(State(app): State<Arc<App>>) -> Response {
     (StatusCode::NO_CONTENT, headers).into_response()
 }
 
-/// `POST /api/v1/uploads`: begins an upload.
-pub(crate) async fn begin(
+/// `POST /api/v1/uploads`, as the method that `X-HTTP-Method-Override` names.
+pub(crate) async fn post_to_all(
+    State(app): State<Arc<App>>,
+    mut request: Request<Body>,
+) -> Response {
+    match override_method(&mut request) {
+        Method::POST => Handler::call(begin, request, app).await,
+        Method::OPTIONS => options(State(app)).await,
+        _ => invalid(
+            StatusCode::METHOD_NOT_ALLOWED,
+            "use POST to begin an upload",
+        )
+        .into_response(),
+    }
+}
+
+/// `POST /api/v1/uploads/{id}`, as the method that `X-HTTP-Method-Override` names. Some clients and
+/// proxies know only GET and POST.
+pub(crate) async fn post_to_one(
+    State(app): State<Arc<App>>,
+    mut request: Request<Body>,
+) -> Response {
+    match override_method(&mut request) {
+        Method::HEAD => Handler::call(progress, request, app).await,
+        Method::DELETE => Handler::call(end, request, app).await,
+        Method::OPTIONS => options(State(app)).await,
+        _ => Handler::call(resume, request, app).await,
+    }
+}
+
+/// Returns the method that counts. It is set in the request, because the scope of a token depends on it.
+fn override_method(request: &mut Request<Body>) -> Method {
+    let named = request.headers().get("x-http-method-override");
+    if let Some(method) = named.and_then(|name| Method::from_bytes(name.as_bytes()).ok()) {
+        *request.method_mut() = method;
+    }
+    request.method().clone()
+}
+
+/// Begins an upload.
+async fn begin(
     State(app): State<Arc<App>>,
     _: Resumable,
     _: TrustedOrigin,
     caller: Authenticated,
+    uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Invalid> {
     let Caller(caller) = caller?;
@@ -112,10 +153,14 @@ pub(crate) async fn begin(
     let metadata = headers.get(METADATA).map(HeaderValue::as_bytes);
     let metadata = parse_metadata(metadata.unwrap_or_default());
     let file = create(&app, &caller, size, metadata).await?;
+    // The location is relative, because a proxy may serve the API below a path.
+    let location = match uri.path().ends_with('/') {
+        true => format!("./{file}"),
+        false => format!("uploads/{file}"),
+    };
     let answer = [
         (RESUMABLE, VERSION.to_owned()),
-        // Relative, because a proxy may serve the API below a path.
-        (header::LOCATION, format!("uploads/{file}")),
+        (header::LOCATION, location),
         (EXPIRES, expiry(now_ms())),
     ];
     Ok((StatusCode::CREATED, answer).into_response())
@@ -141,7 +186,7 @@ pub(crate) async fn progress(
     Ok((StatusCode::OK, answer).into_response())
 }
 
-/// `PATCH /api/v1/uploads/{id}`: continues an upload. Some proxies know only POST.
+/// `PATCH /api/v1/uploads/{id}`: continues an upload.
 pub(crate) async fn resume(
     State(app): State<Arc<App>>,
     _: Resumable,
@@ -152,11 +197,7 @@ pub(crate) async fn resume(
 ) -> Result<Response, Invalid> {
     let Caller(caller) = caller?;
     let headers = request.headers();
-    let is_patch = request.method() == Method::PATCH
-        || headers
-            .get("x-http-method-override")
-            .is_some_and(|method| method == "PATCH");
-    if !is_patch {
+    if request.method() != Method::PATCH {
         return Err(invalid(
             StatusCode::METHOD_NOT_ALLOWED,
             "use PATCH to continue an upload",

@@ -182,12 +182,16 @@ fn files() -> Router<Arc<App>> {
     Router::new()
         .route(
             "/api/v1/uploads",
-            post(uploads::begin).options(uploads::options),
+            post(uploads::post_to_all).options(uploads::options),
+        )
+        .route(
+            "/api/v1/uploads/",
+            post(uploads::post_to_all).options(uploads::options),
         )
         .route(
             "/api/v1/uploads/{id}",
             patch(uploads::resume)
-                .post(uploads::resume)
+                .post(uploads::post_to_one)
                 .head(uploads::progress)
                 .delete(uploads::end)
                 .options(uploads::options),

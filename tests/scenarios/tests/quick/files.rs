@@ -141,6 +141,42 @@ async fn sends_the_headers_that_tus_requires() -> Result<()> {
     Ok(())
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn serves_a_client_that_only_posts_and_ends_the_endpoint_with_a_slash() -> Result<()> {
+    let cluster = Cluster::start(1).await?;
+    let gateway = &cluster.gateway_urls[0];
+    let alice = Client::sign_up(gateway, "alice").await?;
+    let (http, uploads) = (Http::new(), format!("{gateway}/api/v1/uploads/"));
+    let post = |method: &str, url: &str| {
+        tus(&http, &alice, Method::POST, url).header("X-HTTP-Method-Override", method)
+    };
+    let begun = post("POST", &uploads).header("Upload-Length", "10");
+    let begun = begun.send().await?.error_for_status()?;
+    let url = begun.url().join(header(begun.headers(), "location")?)?;
+    let url = url.as_str();
+    let patch = post("PATCH", url)
+        .header("Upload-Offset", "0")
+        .header("Content-Type", "application/offset+octet-stream");
+    patch.body("part").send().await?.error_for_status()?;
+    let head = post("HEAD", url).send().await?;
+    ensure!(header(head.headers(), "upload-offset")? == "4");
+    for (method, url, status) in [
+        ("OPTIONS", uploads.as_str(), 204),
+        ("DELETE", uploads.as_str(), 405),
+        ("OPTIONS", url, 204),
+        ("PUT", url, 405),
+        ("DELETE", url, 204),
+        ("HEAD", url, 404),
+    ] {
+        let response = post(method, url).send().await?;
+        ensure!(
+            response.status().as_u16() == status,
+            "{method}: {response:?}"
+        );
+    }
+    Ok(())
+}
+
 /// An upload is interrupted, a follower dies, then the leader. The file arrives whole, the replicas
 /// that missed a part fetch it, and a deleted message takes its file from all disks.
 #[tokio::test(flavor = "multi_thread")]

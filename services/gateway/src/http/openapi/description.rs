@@ -314,6 +314,8 @@ fn served() -> BTreeSet<String> {
             continue;
         };
         let (path, rest) = rest.split_once('"').unwrap();
+        // A path with a final slash is another spelling of the one without.
+        let path = path.trim_end_matches('/');
         // The arguments end with the call.
         let mut open = 1;
         let end = rest.find(|letter| {
