@@ -382,7 +382,11 @@ fn workspace() -> Vec<Route> {
         .fails(&[NameTaken, NotFound, NotMember, RoomArchived]),
         get("/commands", "The slash commands of other programs").returns::<CommandsAnswer>(),
         mail(get("/mail/{link}", "Shows what a link in a mail does")),
-        mail(post("/mail/{link}", "Does what a link in a mail is for")),
+        mail(post("/mail/{link}", "Does what a link in a mail is for")).answer(
+            409,
+            "The account is deactivated",
+            Content::Other("text/html"),
+        ),
         get("/people", "The people whom the caller can see").returns::<PeopleAnswer>(),
         patch(
             "/people/{id}",
@@ -549,7 +553,7 @@ fn files() -> Vec<Route> {
         .header(
             "X-HTTP-Method-Override",
             json!({ "type": "string", "enum": ["PATCH"] }),
-            "",
+            "With `HEAD`, `DELETE` or `OPTIONS`, the request is that operation instead.",
         )
         .refuses(&[405]),
         route("head", "/uploads/{id}", "How much of an upload has arrived")

@@ -22,11 +22,17 @@ use uuid::Uuid;
 
 use crate::app::{App, Identity};
 use crate::errors::Error;
+use crate::frames::ErrorCode;
 use crate::ids::{Cid, Slot, UserId};
 use crate::limits::MAIL_LINK_VALIDITY;
 use crate::notifications::preferences::{private_key, read_with_key};
 use crate::notifications::push;
 use crate::replicas::router::accepted;
+
+const DEACTIVATED: &str = "<p>Nothing was changed, because this account is deactivated. It gets no mails. \
+    If it is reactivated, they can resume: then use the link in the next mail.</p>\
+    <p>Es wurde nichts geändert, weil dieses Konto deaktiviert ist. Es bekommt keine Mails. \
+    Wird es wieder aktiviert, können wieder Mails kommen: Dann hilft der Link in der nächsten Mail.</p>";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum Action {
@@ -189,6 +195,10 @@ pub(crate) async fn follow(
         return Ok(invalid());
     };
     let user = UserId(content.user);
+    // The replicas hide the address of a deactivated account, and refuse to remove it.
+    if !changes && is_deactivated(&app, user).await? {
+        return Ok(page(StatusCode::CONFLICT, DEACTIVATED));
+    }
     let address = match content.action {
         Action::Confirm => content.address,
         Action::Stop => String::new(),
@@ -201,6 +211,14 @@ pub(crate) async fn follow(
         accepted(app.router.execute(user, Cid(Uuid::now_v7()), body).await?)?;
     }
     Ok(page(StatusCode::OK, "<p>Done. / Erledigt.</p>"))
+}
+
+async fn is_deactivated(app: &App, user: UserId) -> Result<bool, Error> {
+    match app.reads.user_state(user, Slot(0)).await {
+        Ok(_) => Ok(false),
+        Err(error) if error.code == ErrorCode::NotFound => Ok(true),
+        Err(error) => Err(error),
+    }
 }
 
 fn invalid() -> Response {

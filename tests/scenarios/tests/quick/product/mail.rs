@@ -239,7 +239,18 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     let quoted = "Direct messages (2)\n  Olga: one\n  Olga: two\n";
     assert!(mail.body.starts_with(quoted), "{mail:?}");
 
-    assert_eq!(follow(&chat, &chat.local_url(stop)).await?, 200);
+    let stop = chat.local_url(stop);
+    chat.change(ann.id, json!({"active": false})).await?;
+    let refused = status_and_body(chat.gateway.http.post(&stop)).await?;
+    assert!(
+        refused.starts_with("409 ") && refused.contains("deactivated"),
+        "{refused}"
+    );
+    chat.change(ann.id, json!({"active": true})).await?;
+    let ann = chat.gateway.sign_in("ann").await?;
+    assert_eq!(address(&ann).await?, "ann@example.org");
+    assert_eq!(follow(&chat, &stop).await?, 200);
+    assert_eq!(follow(&chat, &stop).await?, 200, "a second click");
     assert_eq!(address(&ann).await?, Value::Null);
     assert_eq!(address(&last).await?, "last@example.org");
     Ok(())
