@@ -104,6 +104,9 @@ pub(crate) async fn answer(
         Ok(false) => expired.into_response(),
         // The user who ran the command is deactivated.
         Err(error) if error.code == ErrorCode::Unauthenticated => expired.into_response(),
+        Err(error) if error.code == ErrorCode::Forbidden => {
+            Refused(StatusCode::FORBIDDEN, "action_prohibited").into_response()
+        }
         Err(error) => Refused::from_error(&error).into_response(),
     }
 }

@@ -14,7 +14,7 @@ use tokio::time::Instant;
 
 use crate::app::App;
 use crate::errors::Error;
-use crate::frames::EventKind;
+use crate::frames::{ErrorCode, EventKind};
 use crate::ids::{Cid, RoomId, Seq, Slot, UserId};
 use crate::limits::{HOOK_WAIT_MAX, LATE_ANSWER_VALIDITY, LATE_ANSWERS_MAX};
 use crate::notifications::preferences::private_key;
@@ -162,9 +162,14 @@ async fn place(
         .execute_until(user, new_cid(), body, until)
         .await?;
     let slot = Slot(outcome.slot);
-    match accepted(outcome)? {
-        CommandResult::RoomChanged(changed) => Ok((RoomId(changed.room), slot)),
-        _ => Err(Error::internal("a replica answered another command")),
+    match accepted(outcome) {
+        Ok(CommandResult::RoomChanged(changed)) => Ok((RoomId(changed.room), slot)),
+        Ok(_) => Err(Error::internal("a replica answered another command")),
+        Err(refusal) if refusal.code == ErrorCode::NotFound => Err(Error::new(
+            ErrorCode::Forbidden,
+            "a guest has direct rooms only with accounts that share a room with it",
+        )),
+        Err(refusal) => Err(refusal),
     }
 }
 

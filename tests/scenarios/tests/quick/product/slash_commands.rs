@@ -156,6 +156,28 @@ async fn posts_later_answers_only_while_the_caller_is_in_the_room() -> Result<()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn answers_a_guest_later_once_the_bot_shares_a_room() -> Result<()> {
+    let chat = Chat::start().await?;
+    let mut program = register(&chat).await?;
+    let guest = chat.user_with_role("Gus", "guest").await?;
+    let running = run(&guest, "/deploy");
+    let fields = program.next(&chat).await?.fields;
+    running.await??;
+    let url = chat.local_url(fields["response_url"].as_str().context("an address")?);
+    let answer = || chat.gateway.post(&url, json!({"text": "for Gus"}));
+    assert_eq!(answer().await?, "403 action_prohibited");
+
+    let url_of_member = response_url(&chat, &mut program).await?;
+    let for_room = json!({"response_type": "in_channel", "text": "for all"});
+    assert_eq!(chat.gateway.post(&url_of_member, for_room).await?, "200 ok");
+    assert_eq!(answer().await?, "200 ok");
+    let direct = guest.direct_room("Deploy bot").await?;
+    let texts = guest.texts(direct.context("a direct room")?).await?;
+    assert_eq!(texts, json!(["for Gus"]));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn reports_how_a_program_failed_and_does_not_call_it_again() -> Result<()> {
     let chat = Chat::start().await?;
     let mut program = register(&chat).await?;
