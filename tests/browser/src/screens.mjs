@@ -42,6 +42,16 @@ export async function checkScreen(page, name, sizes = SIZES, { dark = true } = {
         .map((element) => element.className || element.tagName),
     );
     if (cut_off.length > 0) problems.push(`${size}: cut off: ${cut_off}`);
+    // A fixed box that leaves the window does not make the document wider.
+    const outside = await page.evaluate(() =>
+      [...document.querySelectorAll("dialog[open], :popover-open, .side-panel")]
+        .filter((element) => {
+          const { left, right } = element.getBoundingClientRect();
+          return left < -1 || right > innerWidth + 1;
+        })
+        .map((element) => element.className || element.tagName),
+    );
+    if (outside.length > 0) problems.push(`${size}: outside the window: ${outside}`);
     // A width in between shows no element that the narrowest and the widest both lack.
     if (index === 0 || index === entries.length - 1) {
       for (const finding of await findings(page)) problems.push(`${size} light: ${finding}`);
