@@ -175,6 +175,7 @@ impl Files {
         let request = GetChunkRequest {
             file: file.0,
             sha256: sha256.to_vec(),
+            report_deleted: false,
         };
         let until = Instant::now() + FILE_READ_TIMEOUT;
         loop {

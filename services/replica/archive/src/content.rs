@@ -4,7 +4,8 @@
 //! so backups on one disk share them.
 //!
 //! A file can be deleted while a backup runs: then the state has it, but no replica its content. The
-//! backup lists such files, so that it does not count as damaged.
+//! backup lists such files, so that it does not count as damaged. It lists files separately that lack
+//! content although they still exist, because an older backup may be their last copy.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -18,6 +19,8 @@ use crate::durable::io;
 
 /// In the directory of the files: the ids of those without content, one per line.
 pub const MISSING: &str = "missing.txt";
+/// Beside [`MISSING`], in the same form: the files of that list that are not known to be deleted.
+pub const LOST: &str = "lost.txt";
 /// Chunks that are listed at once.
 pub(crate) const PAGE: u32 = 1000;
 

@@ -33,7 +33,7 @@ mod durable;
 
 pub use audit::Audit;
 pub use backup::Backup;
-pub use content::MISSING as MISSING_LIST;
+pub use content::{LOST as LOST_LIST, MISSING as MISSING_LIST};
 pub use create::{
     CreatedCluster, Plan, PlannedVoter, Source, create_cluster, next_restore_generation,
 };

@@ -144,6 +144,7 @@ impl<'a> Sources<'a> {
         let request = GetChunkRequest {
             file: file.0,
             sha256: hash.to_vec(),
+            report_deleted: false,
         };
         let error = match timeout(FILE_CHUNK_TIMEOUT, client.get_chunk(request)).await {
             Ok(Ok(response)) => return Ok(Some(response.into_inner().data)),

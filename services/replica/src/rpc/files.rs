@@ -67,9 +67,21 @@ impl files_server::Files for Files {
             let changes = vec![FileChange::Added(file, hash)];
             member.files.note_changes(changes);
         }
-        let data = found.ok_or(RpcError::NotFound("chunk"))?;
-        Ok(Response::new(pb::GetChunkResponse { data }))
+        let deleted = found.is_none() && request.report_deleted && is_deleted(&member, file).await;
+        let data = match deleted {
+            true => Default::default(),
+            false => found.ok_or(RpcError::NotFound("chunk"))?,
+        };
+        Ok(Response::new(pb::GetChunkResponse { data, deleted }))
     }
+}
+
+/// `false` also if this replica cannot tell, for example because its state is older than the file.
+async fn is_deleted(member: &Member, file: FileId) -> bool {
+    let size = member
+        .reads
+        .read(file.created_at().0, move |reader| reader.file_size(file));
+    size.await.is_ok_and(|size| size.value.is_none())
 }
 
 fn chunk_hash(bytes: &[u8]) -> Result<ChunkHash, RpcError> {

@@ -9,7 +9,7 @@ use files::ChunkStore;
 use machine::{Chunk, FileId, snapshot};
 
 use crate::backup::STATE;
-use crate::content::{MISSING, PAGE};
+use crate::content::{LOST, MISSING, PAGE};
 use crate::durable::{self, io};
 use crate::{Backup, Error};
 
@@ -20,6 +20,7 @@ pub struct PartialFiles {
     directory: PathBuf,
     store: Arc<ChunkStore>,
     missing: BTreeSet<FileId>,
+    lost: BTreeSet<FileId>,
 }
 
 impl PartialFiles {
@@ -29,6 +30,7 @@ impl PartialFiles {
             target,
             directory,
             missing: BTreeSet::new(),
+            lost: BTreeSet::new(),
         }
     }
 
@@ -59,6 +61,12 @@ impl PartialFiles {
         self.missing.extend(files);
     }
 
+    /// Records a file that lacks content, and is not known to be deleted.
+    pub fn note_lost(&mut self, file: FileId) {
+        self.missing.insert(file);
+        self.lost.insert(file);
+    }
+
     /// The number of files without content.
     #[must_use]
     pub fn missing(&self) -> usize {
@@ -74,12 +82,12 @@ impl PartialFiles {
         if !self.missing.is_empty() {
             let files = self.directory.join(files::DIRECTORY);
             durable::create_directory(&files)?;
-            let list: String = self
-                .missing
-                .iter()
-                .map(|file| format!("{}\n", file.0))
-                .collect();
-            durable::write_new(&files.join(MISSING), list.as_bytes())?;
+            for (name, ids) in [(MISSING, &self.missing), (LOST, &self.lost)] {
+                let list: String = ids.iter().map(|file| format!("{}\n", file.0)).collect();
+                if !list.is_empty() {
+                    durable::write_new(&files.join(name), list.as_bytes())?;
+                }
+            }
             durable::sync_directory(&files)?;
         }
         self.store.sync().map_err(io("sync", &self.directory))?;
