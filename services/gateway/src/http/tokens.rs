@@ -6,6 +6,7 @@ use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use ops::clock::now_ms;
 use proto::v1::{self, command};
 
 use crate::app::App;
@@ -58,10 +59,12 @@ pub(crate) async fn bots(
     Ok(Json(BotsAnswer { bots }))
 }
 
-/// `None` for a webhook, which has an account, but no token.
+/// `None` for a webhook, which has an account, but no token, and for a bot whose token has ended.
 async fn with_token(app: &App, bot: PersonEntry) -> Result<Option<BotEntry>, Error> {
     let sessions = app.reads.sessions(bot.id).await?;
-    Ok(sessions.first().map(|token| BotEntry {
+    // A revoked token is deleted, but an expired one stays in the state.
+    let is_valid = |token: &&v1::SessionInfo| token.until_ms == 0 || token.until_ms > now_ms();
+    Ok(sessions.iter().find(is_valid).map(|token| BotEntry {
         id: bot.id,
         name: bot.name,
         created_ms: token.created_ms,

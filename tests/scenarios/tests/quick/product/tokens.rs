@@ -8,7 +8,7 @@ use wire::Socket;
 
 use super::support::chat::Chat;
 use super::support::clock::{DAY_MS, HOUR_MS, SECOND_MS};
-use super::support::user::{NO_BODY, PASSWORD, User, assert_fields, secret};
+use super::support::user::{NO_BODY, PASSWORD, User, assert_fields, column, secret};
 use super::support::wait::{Deadline, TIMEOUT};
 
 /// The entry of a token in the list of the user's sessions.
@@ -140,6 +140,24 @@ async fn lets_a_token_create_none_that_outlives_it() -> Result<()> {
         &bot.get("me").await?["user"],
         &json!({"role": "bot", "until_ms": end_ms}),
     );
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn lists_a_bot_only_until_its_token_expires() -> Result<()> {
+    let mut chat = Chat::start().await?;
+    let owner = chat.owner.clone();
+    let end_ms = chat.clock.now_ms() + HOUR_MS;
+    let parent = json!({"name": "parent", "scope": "all", "until_ms": end_ms});
+    let parent = owner.token("POST me/tokens", parent).await?;
+    parent.token("POST bots", json!({"name": "Brief"})).await?;
+    owner.token("POST bots", json!({"name": "Lasting"})).await?;
+    let list = owner.get("bots").await?;
+    assert_eq!(column(&list["bots"], "name"), json!(["Brief", "Lasting"]));
+
+    chat.clock.advance(HOUR_MS)?;
+    let list = owner.get("bots").await?;
+    assert_eq!(column(&list["bots"], "name"), json!(["Lasting"]));
     Ok(())
 }
 
