@@ -297,6 +297,9 @@ pub const HEARTBEAT_INTERVAL_MAX: Duration = Duration::from_secs(10);
 
 /// A failure that ends within this time is not logged, where short failures are normal.
 pub const LASTING_FAILURE_THRESHOLD: Duration = Duration::from_secs(1);
+/// The same for membership's refusal of a disk that another process uses. After a restart, membership
+/// counts the old process as alive for its `suspect_after_ms`, which is 1.5 s by default.
+pub const DISK_IN_USE_THRESHOLD: Duration = Duration::from_secs(5);
 /// How often a lasting failure is logged.
 pub const LOG_REPEAT_INTERVAL: Duration = Duration::from_secs(5);
 /// How often the free disk space is checked. The space below the lower threshold must last for this

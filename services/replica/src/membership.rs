@@ -20,7 +20,8 @@ use tonic::{Code, Status};
 use crate::errors::status_text;
 use crate::lifecycle::stage::{Member, Shared};
 use crate::limits::{
-    HEARTBEAT_INTERVAL_MAX, HEARTBEAT_INTERVAL_MIN, MEMBERSHIP_TIMEOUT, REGISTER_INTERVAL,
+    DISK_IN_USE_THRESHOLD, HEARTBEAT_INTERVAL_MAX, HEARTBEAT_INTERVAL_MIN, MEMBERSHIP_TIMEOUT,
+    REGISTER_INTERVAL,
 };
 use crate::log_throttle::LogThrottle;
 use crate::peers::directory::Directory;
@@ -153,7 +154,7 @@ impl Membership {
         if status.code() == Code::AlreadyExists {
             // Usually because this process has just replaced an older one, which counts as alive
             // for a moment.
-            if self.unreachable.should_log_if_lasting() {
+            if self.unreachable.should_log_after(DISK_IN_USE_THRESHOLD) {
                 tracing::error!(
                     membership = self.url,
                     why = status_text(status),
