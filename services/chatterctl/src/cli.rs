@@ -396,7 +396,8 @@ pub(crate) struct RestoreArgs {
     #[arg(value_name = "BACKUP")]
     pub(crate) backup: PathBuf,
     /// End all sessions, personal access tokens and invitations of the backup, so that everyone must
-    /// sign in again. Webhooks, slash commands and bots keep working.
+    /// sign in again. Webhooks, slash commands and bots keep working, except bots that an access token
+    /// has created.
     #[arg(long)]
     pub(crate) end_sessions: bool,
     #[command(flatten)]
