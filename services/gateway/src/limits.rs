@@ -358,6 +358,8 @@ pub(crate) const MAIL_MESSAGES_EXAMINED: u32 = 100;
 pub(crate) const MAIL_MESSAGES_MAX: usize = 5;
 /// For handing one mail to the mail server. All other mails of the gateway wait meanwhile.
 pub(crate) const MAIL_SEND_TIMEOUT: Duration = Duration::from_secs(60);
+/// For the mail that confirms an address. It must fail, and be logged, before the user's request does.
+pub(crate) const MAIL_QUESTION_TIMEOUT: Duration = Duration::from_secs(8);
 /// Before a gateway tries again to send a mail that the server could not take. Servers that greylist
 /// accept a second attempt after some minutes.
 pub(crate) const MAIL_RETRY_PAUSE_MS: u64 = 5 * 60 * 1000;

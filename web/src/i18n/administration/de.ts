@@ -128,7 +128,7 @@ export const de: AdministrationWords = {
       hook_deleted: "Gelöschte Webhooks",
       bot_created: "Neue Bots",
       token_created: "Neue Zugriffstokens",
-      token_revoked: "Widerrufene Zugriffstokens",
+      token_revoked: "Widerrufene Tokens",
       settings_changed: "Team-Einstellungen",
       other: "Andere Änderungen",
     },

@@ -11,7 +11,7 @@ use tokio::time::{Instant, timeout};
 use uuid::Uuid;
 
 use crate::ids::UserId;
-use crate::limits::{MAIL_QUESTION_PAUSE, MAIL_SEND_TIMEOUT};
+use crate::limits::{MAIL_QUESTION_PAUSE, MAIL_QUESTION_TIMEOUT, MAIL_SEND_TIMEOUT};
 use crate::notifications::mail::text;
 
 /// Sends mails of this installation.
@@ -102,6 +102,18 @@ impl Mailer {
         body: String,
         stop: Option<String>,
     ) -> Result<(), Failure> {
+        self.send_within(self.send_timeout, to, subject, body, stop)
+            .await
+    }
+
+    async fn send_within(
+        &self,
+        limit: Duration,
+        to: &str,
+        subject: &str,
+        body: String,
+        stop: Option<String>,
+    ) -> Result<(), Failure> {
         let Ok(to) = to.parse::<lettre::Address>() else {
             return Err(Failure::Permanent);
         };
@@ -121,7 +133,7 @@ impl Mailer {
         let Ok(message) = message.singlepart(SinglePart::plain(body)) else {
             return Err(Failure::Permanent);
         };
-        let Ok(sent) = timeout(self.send_timeout, self.transport.send(message)).await else {
+        let Ok(sent) = timeout(limit, self.transport.send(message)).await else {
             tracing::warn!("cannot send a mail: the mail server did not answer in time");
             return Err(Failure::Temporary);
         };
@@ -155,7 +167,8 @@ impl Mailer {
     ) -> Result<(), Failure> {
         let words = text::of(language);
         let body = (words.confirm)(&format!("{}{link}", self.page));
-        self.send(to, words.confirm_subject, body, None).await
+        self.send_within(MAIL_QUESTION_TIMEOUT, to, words.confirm_subject, body, None)
+            .await
     }
 }
 
@@ -172,8 +185,14 @@ mod tests {
         let url = format!("smtp://{}", silent.local_addr().unwrap());
         let mut mailer = Mailer::new(&url, "chat@example.org", "http://chat.example.org").unwrap();
         mailer.send_timeout = Duration::from_millis(100);
-        let sending = mailer.confirm("ann@example.org", "en", "link");
+        let sending = mailer.send("ann@example.org", "Unread", String::new(), None);
         let sent = timeout(Duration::from_secs(25), sending).await;
         assert_eq!(sent.ok(), Some(Err(Failure::Temporary)));
+
+        // A user waits for the question, so it must not wait as long as other mails may.
+        mailer.send_timeout = MAIL_SEND_TIMEOUT;
+        let asking = mailer.confirm("ann@example.org", "en", "link");
+        let asked = timeout(MAIL_SEND_TIMEOUT / 2, asking).await;
+        assert_eq!(asked.ok(), Some(Err(Failure::Temporary)));
     }
 }

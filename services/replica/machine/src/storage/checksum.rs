@@ -54,9 +54,12 @@ pub(crate) fn require_intact(row: &Row<'_>, columns: usize) -> Result<(), Storag
     if stored == as_column(hasher) {
         return Ok(());
     }
-    let key = row.get_ref(0)?;
+    let key = match row.get_ref(0)? {
+        ValueRef::Integer(key) => key.to_string(),
+        other => format!("{other:?}"),
+    };
     Err(StorageError::Damaged(format!(
-        "the row {key:?} is not as it was written"
+        "the row {key} is not as it was written"
     )))
 }
 

@@ -78,7 +78,10 @@ async fn fetches_files_without_waiting_for_a_frozen_voter_per_chunk() -> Result<
     let files = cluster.replicas[standby].data.join("files");
     let deadline = Instant::now() + TIMEOUT;
     loop {
-        let count = fs::read_dir(&files).map_or(0, Iterator::count);
+        let entries = fs::read_dir(&files).into_iter().flatten().flatten();
+        let count = entries
+            .filter(|entry| entry.file_name() != ".staging")
+            .count();
         if count == 400 {
             return Ok(());
         }
