@@ -91,22 +91,21 @@ impl Series {
         self.chunk_in(&backup).context("the backup lacks the file")
     }
 
-    /// Waits until every replica has the chunk of the file.
+    /// Waits until every replica has the chunk of the file, and has stopped looking for it. A fetch that
+    /// is still in progress would bring back a chunk that the test deletes.
     async fn chunks_of_replicas(&self) -> Result<Vec<PathBuf>> {
-        let deadline = tokio::time::Instant::now() + TIMEOUT;
-        loop {
-            let replicas = self.cluster.replicas.iter();
-            let chunks: Option<Vec<PathBuf>> =
-                replicas.map(|one| self.chunk_in(&one.data)).collect();
-            if let Some(chunks) = chunks {
-                return Ok(chunks);
-            }
-            ensure!(
-                tokio::time::Instant::now() < deadline,
-                "a replica lacks the file"
-            );
-            tokio::time::sleep(Duration::from_millis(50)).await;
+        let leader = self.cluster.leader(TIMEOUT).await?;
+        let sent = Some(self.cluster.status(leader).await?.decided);
+        let mut chunks = Vec::new();
+        for index in self.cluster.all() {
+            let has_checked = self.cluster.until(index, TIMEOUT, |status| {
+                status.files_checked_to >= sent && status.missing_chunks == 0
+            });
+            has_checked.await?;
+            let chunk = self.chunk_in(&self.cluster.replicas[index].data);
+            chunks.push(chunk.context("a replica lacks the file")?);
         }
+        Ok(chunks)
     }
 
     fn has_copy(&self, name: &str) -> bool {
