@@ -309,6 +309,9 @@ pub const DISK_SPACE_INTERVAL: Duration = Duration::from_millis(200);
 pub const SCRUB_SLOTS: u64 = 256;
 /// … and the pause between two checks. A full log of 65,536 slots takes about four hours.
 pub const SCRUB_PAUSE: Duration = Duration::from_mins(1);
+/// The pause during the first pass after a start, which then takes half a minute. A restart is how an
+/// operator makes a replica act on a finding, and a crash is when disks lose most.
+pub const SCRUB_FIRST_PAUSE: Duration = Duration::from_millis(100);
 /// Events of the state that are checked for damage at once, in about 10 ms, …
 pub const SCRUB_EVENTS: u32 = 2048;
 /// … and the pause between two checks. A million messages take about 80 minutes.

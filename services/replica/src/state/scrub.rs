@@ -13,14 +13,15 @@ use tokio::time::Instant;
 use crate::errors::RpcError;
 use crate::lifecycle::stage::Member;
 use crate::limits::{
-    SCRUB_EVENTS, SCRUB_EVENTS_INTERVAL, SCRUB_EVENTS_PAUSE, SCRUB_PAUSE, SCRUB_SLOTS,
+    SCRUB_EVENTS, SCRUB_EVENTS_INTERVAL, SCRUB_EVENTS_PAUSE, SCRUB_FIRST_PAUSE, SCRUB_PAUSE,
+    SCRUB_SLOTS,
 };
 
-/// Reads the whole log over and over.
+/// Reads the whole log over and over: quickly after the start, and then slowly.
 pub(crate) async fn log(member: &Member) {
-    let mut from = Slot::FIRST;
+    let (mut from, mut pause) = (Slot::FIRST, SCRUB_FIRST_PAUSE);
     loop {
-        tokio::time::sleep(SCRUB_PAUSE).await;
+        tokio::time::sleep(pause).await;
         let (reply, answer) = oneshot::channel();
         let report = Box::new(move |found| {
             // An error means that the process ends.
@@ -37,7 +38,10 @@ pub(crate) async fn log(member: &Member) {
             );
             member.signals.note_damaged_row(*last);
         }
-        from = found.next.unwrap_or(Slot::FIRST);
+        (from, pause) = match found.next {
+            Some(next) => (next, pause),
+            None => (Slot::FIRST, SCRUB_PAUSE),
+        };
     }
 }
 

@@ -222,6 +222,34 @@ async fn finds_a_damaged_chunk_and_leaves_it() -> Result<()> {
     Ok(())
 }
 
+/// A start reads only the rows that the state lacks, so the remedy of the runbook needs the scrub.
+#[tokio::test(flavor = "multi_thread")]
+async fn drops_a_damaged_row_of_the_log_soon_after_a_restart() -> Result<()> {
+    let mut cluster = Cluster::start(3).await?;
+    let mut alice = Client::sign_up(&cluster.gateway_urls[0], "alice").await?;
+    for text in ["first", "second", "third"] {
+        alice.send_until_acked(GENERAL, text, TIMEOUT).await?;
+    }
+    cluster.equal_chains(&cluster.all(), TIMEOUT).await?;
+    let victim = cluster.others(cluster.leader(TIMEOUT).await?)[0];
+    cluster.replicas[victim].process.stop(TIMEOUT)?;
+    let flip = "UPDATE log SET crc = crc + 1 WHERE slot = (SELECT max(slot) - 2 FROM log)";
+    damage(&cluster, victim, "log.db", flip).await?;
+    cluster.replicas[victim].process.restart()?;
+
+    let deadline = Instant::now() + TIMEOUT;
+    loop {
+        // The log drops a row only when the state is known to be durable, which takes an entry.
+        alice.send_until_acked(GENERAL, "more", TIMEOUT).await?;
+        let (output, is_whole) = cluster.ctl(&["verify", "--deep"]).await?;
+        if is_whole && output.contains("3 replicas") {
+            return Ok(());
+        }
+        ensure!(Instant::now() < deadline, "{output}");
+        sleep(Duration::from_millis(500)).await;
+    }
+}
+
 /// The check at the end of every cluster must find a lost row of a log, and a state that differs.
 #[tokio::test(flavor = "multi_thread")]
 async fn finds_a_lost_row_and_a_changed_value_in_stopped_replicas() -> Result<()> {
