@@ -258,8 +258,10 @@ pub(crate) const SEARCH_RETRY_DELAY: Duration = Duration::from_secs(5);
 pub const STATUS_INTERVAL: Duration = Duration::from_millis(20);
 /// How often the health service is updated while no driver reports its status.
 pub const HEALTH_INTERVAL: Duration = Duration::from_millis(100);
-/// A replica that is more slots behind does not serve clients.
+/// A replica that is more slots behind is not ready.
 pub const HEALTH_LAG_SLOTS_MAX: u64 = 4096;
+/// Fewer voters cannot lose one, as after a restore to one disk, so a standby is not ready beside them.
+pub const HEALTH_VOTERS_MIN: usize = 3;
 /// Traced slots that are not applied. Beyond, traces are dropped, and no slot waits.
 pub const TRACED_SLOTS_MAX: usize = 256;
 /// Traced commands per slot. Under load a batch has thousands of commands.

@@ -72,6 +72,8 @@ pub(crate) fn finish_interrupted(data: &Path) -> Result<(), Error> {
                 BALLAST,
                 DirectoryLock::FILE,
                 files::DIRECTORY,
+                // At the root of a volume. It belongs to root, so moving it would fail.
+                "lost+found",
             ];
             if !stays.iter().any(|name| file == **name) {
                 fs::rename(entry.path(), target.join(&file))?;

@@ -1,8 +1,11 @@
 //! The standard gRPC health service.
+//!
+//! Whoever restarts replicas one by one waits for it. So a replica is healthy only once the quorum can
+//! count on it: data on its disk say nothing about that. Tests: tests/suite/health.rs.
 
 use std::sync::Arc;
 
-use paxos::ids::Slot;
+use paxos::status::Status;
 use proto::v1::admin_server::AdminServer;
 use proto::v1::chat_server::ChatServer;
 use proto::v1::peer_server::PeerServer;
@@ -12,7 +15,7 @@ use tonic_health::pb::health_server::HealthServer;
 use tonic_health::server::HealthReporter;
 
 use crate::lifecycle::stage::{Member, Shared};
-use crate::limits::{HEALTH_INTERVAL, HEALTH_LAG_SLOTS_MAX};
+use crate::limits::{HEALTH_INTERVAL, HEALTH_LAG_SLOTS_MAX, HEALTH_VOTERS_MIN};
 use crate::log_throttle::LogThrottle;
 use crate::rpc::{Admin, Chat, Peer};
 
@@ -25,9 +28,9 @@ const NOT_SERVING: Health = Health {
 /// Which services work at the moment.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Health {
-    /// The replica as a whole. Its service name is empty.
+    /// The replica hears a leader, and may vote if it is a voter. Its service name is empty.
     replica: bool,
-    /// Chat, for gateways.
+    /// As far as this replica is concerned, another one may stop. Kubernetes calls that ready.
     chat: bool,
     peer: bool,
 }
@@ -106,17 +109,28 @@ fn present_health(shared: &Shared, log_throttle: &mut LogThrottle) -> Health {
         return NOT_SERVING;
     };
     let status = member.driver.status();
-    let informed = status.leader.is_some() || status.decided > Slot::GENESIS;
-    let replica = informed && shared.wrong_cluster().is_none();
+    let may_vote = status.active && status.admitted;
+    let replica =
+        status.happy && (may_vote || !status.is_voter) && shared.wrong_cluster().is_none();
     let is_behind = is_behind(&member, log_throttle);
     Health {
         replica,
-        chat: replica && !is_behind,
+        chat: replica && !is_behind && leaves_no_gap(&status),
         peer: true,
     }
 }
 
-/// Whether gateways should use other replicas until this one has caught up.
+/// Whether a voter can vote on everything, or a standby is not needed as a voter. A replica on a new
+/// disk is a standby until it has taken the place of the voter whose disk was lost, and if it counted
+/// as ready, the next one to stop would take the quorum.
+fn leaves_no_gap(status: &Status) -> bool {
+    if status.is_voter {
+        return !status.no_space && status.damaged_slots == 0;
+    }
+    status.peers.len() >= HEALTH_VOTERS_MIN && status.peers.values().all(|voter| voter.reachable)
+}
+
+/// Whether this replica has much to catch up on before it can help with new entries.
 fn is_behind(member: &Member, log_throttle: &mut LogThrottle) -> bool {
     let status = member.driver.status();
     let applied = member.signals.applied();

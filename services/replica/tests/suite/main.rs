@@ -8,5 +8,6 @@
 mod changes;
 mod cluster;
 mod cluster_events;
+mod health;
 mod start;
 mod support;

@@ -9,23 +9,10 @@ use proto::v1::get_status_response::Phase;
 use tempfile::TempDir;
 use tokio::net::TcpListener;
 use tonic::Code;
-use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
-use tonic_health::pb::health_client::HealthClient;
 
+use crate::health::health;
 use crate::support::{Cluster, DEADLINE, eventually, options, sign_up};
-
-async fn health(cluster: &Cluster, index: usize, service: &str) -> ServingStatus {
-    let mut client = HealthClient::new(cluster.channel(index).await);
-    let request = HealthCheckRequest {
-        service: service.to_owned(),
-    };
-    eventually("the health service knows the name", async || {
-        let answer = client.check(request.clone()).await.ok()?;
-        Some(answer.into_inner().status())
-    })
-    .await
-}
 
 fn install(genesis: &pb::Genesis) -> pb::InstallGenesisRequest {
     pb::InstallGenesisRequest {

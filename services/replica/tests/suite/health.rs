@@ -1,0 +1,72 @@
+//! What the health service tells those who restart replicas one by one.
+
+use proto::v1::get_status_response::Phase;
+use tonic_health::pb::HealthCheckRequest;
+use tonic_health::pb::health_check_response::ServingStatus;
+use tonic_health::pb::health_client::HealthClient;
+
+use crate::support::{Cluster, eventually, sign_up};
+
+/// The names that the probes of containers and of Kubernetes ask for.
+const PROBED: [&str; 2] = ["", "chatterbox.v1.Chat"];
+
+pub(crate) async fn health(cluster: &Cluster, index: usize, service: &str) -> ServingStatus {
+    let mut client = HealthClient::new(cluster.channel(index).await);
+    let request = HealthCheckRequest {
+        service: service.to_owned(),
+    };
+    eventually("the health service knows the name", async || {
+        let answer = client.check(request.clone()).await.ok()?;
+        Some(answer.into_inner().status())
+    })
+    .await
+}
+
+async fn wait_for(cluster: &Cluster, index: usize, service: &str, wanted: ServingStatus) {
+    eventually(&format!("`{service}` is {wanted:?}"), async || {
+        (health(cluster, index, service).await == wanted).then_some(())
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn is_ready_after_a_restart_only_when_it_hears_a_leader() {
+    let mut cluster = Cluster::running(3).await;
+    cluster.commit(sign_up("alice")).await;
+    cluster.equal_logs().await;
+    for index in 0..3 {
+        cluster.kill(index);
+    }
+
+    cluster.restart(0).await;
+    eventually("it has read its disk", async || {
+        (cluster.status(0).await.phase() == Phase::Member).then_some(())
+    })
+    .await;
+    // This name is published after the others, so they are up to date.
+    wait_for(&cluster, 0, "chatterbox.v1.Peer", ServingStatus::Serving).await;
+    for service in PROBED {
+        let found = health(&cluster, 0, service).await;
+        assert_eq!(found, ServingStatus::NotServing, "`{service}`");
+    }
+
+    cluster.restart(1).await;
+    for service in PROBED {
+        wait_for(&cluster, 0, service, ServingStatus::Serving).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn stops_being_ready_when_it_leads_without_a_majority() {
+    let mut cluster = Cluster::running(3).await;
+    cluster.commit(sign_up("alice")).await;
+    let leader = cluster.leader().await;
+    for service in PROBED {
+        wait_for(&cluster, leader, service, ServingStatus::Serving).await;
+    }
+    cluster.kill((leader + 1) % 3);
+    cluster.kill((leader + 2) % 3);
+    for service in PROBED {
+        wait_for(&cluster, leader, service, ServingStatus::NotServing).await;
+    }
+}
