@@ -111,8 +111,12 @@ test-cluster: ## Test clusters under faults, the model and the HTTP API
 	@tests/run.sh cluster
 
 .PHONY: test-install
-test-install: ## Test packages, image, proxies and Kubernetes
+test-install: ## Test packages, image, proxies, chart and manifests
 	@tests/run.sh install
+
+.PHONY: test-kubernetes
+test-kubernetes: ## Test upgrades, drains, restores and chaos on three real nodes; needs root: ONLY=upgrade
+	@ONLY='$(ONLY)' tests/run.sh kubernetes
 
 .PHONY: test-all
 test-all: ## Run all tiers of tests and `verify`, as before a release

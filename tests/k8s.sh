@@ -1,41 +1,31 @@
 #!/bin/sh
-# Tests the manifests of k8s/ without a cluster. It checks them against the schemas of three
-# versions of Kubernetes and against the settings of the programs. Then it runs the pods of the
-# overlays with their users, mounts, environments and probes in network namespaces, and chats in
-# them. Last it runs the commands of k8s/cluster.sh with the real kubectl, against a small model of
-# the API server. `tests/k8s.sh check` only reads.
+# Tests k8s/ without a cluster: the overlays against the schemas of three versions of Kubernetes and
+# against the settings of the programs, the chart against the overlays and against wrong values, and its
+# alerts. tests/kubernetes.sh runs all this on real nodes.
 set -eu
 
 cd "$(dirname "$0")/.."
 . tests/tools.sh
 
-need kubectl
+need kubectl helm promtool
 
 [ -x target/debug/chatterbox ] || fail "target/debug/chatterbox is missing: cargo test --no-run"
-# As in the image. The sandbox of a pod can read this directory and nothing else of target/.
-bin=target/k8s-bin
-rm -rf "$bin"
-mkdir -p "$bin"
-cp target/debug/chatterbox "$bin/"
-for part in replica gateway membership chatterctl; do
-    ln -s chatterbox "$bin/$part"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+for part in replica gateway membership; do
+    ln -s "$PWD/target/debug/chatterbox" "$work/$part"
 done
 venv=target/k8s-venv
 # shellcheck disable=SC2046
 python_venv "$venv" $(grep -v '^#' tests/k8s/requirements.txt)
 python() { PYTHONDONTWRITEBYTECODE=1 "$venv/bin/python" "$@"; }
 
-python tests/k8s/check.py "$bin"
-[ "${1:-}" != check ] || exit 0
+k8s/render.sh --check
+helm lint --strict --quiet k8s/chart
+python tests/k8s/check.py "$work"
+python tests/k8s/chart.py "$work"
 
-[ "$(id -u)" = 0 ] || impossible "only root can create the network namespaces of the pods"
-need ip bwrap setpriv unshare
-# In the temporary directory, because the user of a pod needs access.
-data=$(mktemp -d)
-chmod 755 "$data"
-trap 'rm -rf "$data"' EXIT
-# In a separate network, so that no firewall of this machine, such as Docker's, interferes.
-for part in pods commands; do
-    unshare --net sh -c 'ip link set lo up && exec "$@"' pods \
-        env PYTHONDONTWRITEBYTECODE=1 "$venv/bin/python" "tests/k8s/$part.py" "$bin" "$data/$part"
-done
+# The groups of a PrometheusRule are a file of rules.
+sed -n '/^spec:/,$s/^  //p' k8s/components/monitoring/alerts.yaml >"$work/alerts.yml"
+cp tests/k8s/alerts.test.yml "$work/"
+promtool test rules "$work/alerts.test.yml"

@@ -2,7 +2,7 @@
 # `make setup`: installs what the tiers of tests need beyond Rust, Node.js and a C compiler. No tier changes
 # the machine itself; only `make bench` calls this script.
 #
-#   setup.sh [TIER…]     test, lint, browser, cluster, install, verify, bench or all (the default)
+#   setup.sh [TIER…]     test, lint, browser, cluster, install, kubernetes, verify, bench or all (the default)
 #
 # Packages come from Debian, by sudo unless this user is root. Programs that Debian lacks come from
 # conda-forge into target/tools, if micromamba is installed.
@@ -58,18 +58,30 @@ needs_cluster() {
 
 needs_install() {
     python_with_venv
-    for package in nginx haproxy caddy apache2 debootstrap conntrack iptables containerd; do
+    for package in nginx haproxy caddy apache2 debootstrap iptables; do
         from_debian "$package" "$package"
     done
     from_debian promtool prometheus
-    from_debian ip iproute2
-    from_debian bwrap bubblewrap
-    from_debian busybox busybox-static
-    from_debian /usr/lib/cni/bridge containernetworking-plugins
     from_debian dockerd docker.io
     docker compose version >/dev/null 2>&1 || from_debian docker-compose docker-compose
     from_conda traefik traefik
-    from_conda kubelet kubernetes-server kubernetes-client etcd coredns
+    kubernetes_clients
+}
+
+kubernetes_clients() {
+    from_conda kubectl kubernetes-client
+    from_conda helm kubernetes-helm
+}
+
+needs_kubernetes() {
+    python_with_venv
+    for package in curl conntrack iptables containerd; do from_debian "$package" "$package"; done
+    from_debian ip iproute2
+    from_debian busybox busybox-static
+    from_debian /usr/lib/cni/bridge containernetworking-plugins
+    from_conda traefik traefik
+    from_conda kubelet kubernetes-server etcd coredns
+    kubernetes_clients
 }
 
 protoc_with_imports() { has_protoc || debian="$debian protobuf-compiler libprotobuf-dev"; }
@@ -88,10 +100,10 @@ needs_verify() {
     from_debian valgrind valgrind
     from_debian promtool prometheus
     from_conda cargo-deny cargo-deny
-    from_conda kubectl kubernetes-client
+    kubernetes_clients
 }
 
-needs_all() { for each in test lint browser cluster install verify; do "needs_$each"; done; }
+needs_all() { for each in test lint browser cluster install kubernetes verify; do "needs_$each"; done; }
 
 as_root() {
     if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
@@ -125,7 +137,7 @@ install_from_conda() {
 
 [ $# -gt 0 ] || set -- all
 for tier in "$@"; do
-    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, browser, cluster, install, verify, bench or all"
+    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, browser, cluster, install, kubernetes, verify, bench or all"
     "needs_$tier"
 done
 # The lists are several words.

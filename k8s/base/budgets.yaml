@@ -1,9 +1,12 @@
+# Made from k8s/chart/templates/budgets.yaml by k8s/render.sh.
 # How many pods a drained machine may evict at once. With one replica at a time, three voters keep a
 # quorum of two, and five keep four. A replica that is not ready already counts as evicted.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: replica
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
   maxUnavailable: 1
   selector:
@@ -13,6 +16,8 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: gateway
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
   maxUnavailable: 1
   selector:

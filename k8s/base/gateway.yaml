@@ -1,10 +1,14 @@
+# Made from k8s/chart/templates/gateway.yaml by k8s/render.sh.
 # The gateways are stateless and scale with the number of users.
 apiVersion: v1
 kind: Service
 metadata:
   name: gateway
-  labels: {app.kubernetes.io/component: gateway}
+  labels:
+    app.kubernetes.io/name: chatterbox
+    app.kubernetes.io/component: gateway
 spec:
+  type: ClusterIP
   selector: {app.kubernetes.io/component: gateway}
   ports:
     - {name: http, port: 80, targetPort: http}
@@ -13,39 +17,59 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: gateway
-  labels: {app.kubernetes.io/component: gateway}
+  labels:
+    app.kubernetes.io/name: chatterbox
+    app.kubernetes.io/component: gateway
 spec:
-  # The number of replicas is set by the overlay or an autoscaler.
+  # The number of pods is set by the overlay or an autoscaler.
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   selector:
     matchLabels: {app.kubernetes.io/component: gateway}
   template:
     metadata:
-      labels: {app.kubernetes.io/component: gateway}
+      labels:
+        app.kubernetes.io/name: chatterbox
+        app.kubernetes.io/component: gateway
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "1090"
+        prometheus.io/scrape: "true"
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # 5 s until no new connections arrive, then `bye` to all browsers, spread over 3 s.
-      terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
+        # Makes disks writable and the files of Secrets readable.
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      # 5 s until no new connections arrive, then `bye` to all browsers, spread over 3 s.
+      terminationGracePeriodSeconds: 30
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {app.kubernetes.io/component: gateway}
+          # Pods that an update is about to remove do not count.
+          matchLabelKeys: [pod-template-hash]
       containers:
         - name: gateway
-          image: chatterbox
           command: [/usr/local/bin/gateway]
+          image: chatterbox
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 100m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
           envFrom:
             - configMapRef: {name: gateway}
           env:
@@ -55,30 +79,23 @@ spec:
             - {name: http, containerPort: 1050}
             - {name: metrics, containerPort: 1090}
           startupProbe:
-            httpGet: {path: /health/live, port: http}
+            httpGet: {path: /health/live, port: http, scheme: HTTP}
             periodSeconds: 1
             failureThreshold: 60
           livenessProbe:
-            httpGet: {path: /health/live, port: http}
+            httpGet: {path: /health/live, port: http, scheme: HTTP}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           # Ready while it reaches a replica that serves reads.
           readinessProbe:
-            httpGet: {path: /health/ready, port: http}
+            httpGet: {path: /health/ready, port: http, scheme: HTTP}
             periodSeconds: 3
             timeoutSeconds: 3
             failureThreshold: 2
           lifecycle:
             preStop:
               sleep: {seconds: 5}
-          resources:
-            requests: {cpu: 100m, memory: 128Mi}
-            limits: {memory: 1Gi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
       volumes:

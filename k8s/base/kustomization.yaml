@@ -12,6 +12,7 @@ resources:
   - namespace.yaml
   - membership.yaml
   - replica.yaml
+  - replica-services.yaml
   - gateway.yaml
   - budgets.yaml
   - network.yaml

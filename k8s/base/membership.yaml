@@ -1,3 +1,4 @@
+# Made from k8s/chart/templates/membership.yaml by k8s/render.sh.
 # Registers replicas, forms the first configuration and has dead voters replaced. It never votes:
 # while it is down the chat goes on, but no voter is replaced. One pod is enough. Its disk stores
 # which addresses are drained; it learns the rest from the replicas.
@@ -5,7 +6,9 @@ apiVersion: v1
 kind: Service
 metadata:
   name: membership
-  labels: {app.kubernetes.io/component: membership}
+  labels:
+    app.kubernetes.io/name: chatterbox
+    app.kubernetes.io/component: membership
 spec:
   selector: {app.kubernetes.io/component: membership}
   ports:
@@ -15,37 +18,54 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: membership
-  labels: {app.kubernetes.io/component: membership}
+  labels:
+    app.kubernetes.io/name: chatterbox
+    app.kubernetes.io/component: membership
 spec:
   serviceName: membership
   replicas: 1
-  # Replaced by `make k8s-up` and `make k8s-roll`, before the replicas. A rolling update would wait for
-  # ever for a pod whose image does not start, also after that image was taken back.
-  updateStrategy: {type: OnDelete}
+  podManagementPolicy: OrderedReady
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate: {partition: 0}
   selector:
     matchLabels: {app.kubernetes.io/component: membership}
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   template:
     metadata:
-      labels: {app.kubernetes.io/component: membership}
+      labels:
+        app.kubernetes.io/name: chatterbox
+        app.kubernetes.io/component: membership
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "1090"
+        prometheus.io/scrape: "true"
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 30
-      securityContext: &pod-security
+      securityContext:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
+        # Makes disks writable and the files of Secrets readable.
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      terminationGracePeriodSeconds: 30
       containers:
         - name: membership
-          image: chatterbox
           command: [/usr/local/bin/membership]
+          image: chatterbox
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 128Mi
+            requests:
+              cpu: 20m
+              memory: 32Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
           envFrom:
             - configMapRef: {name: membership}
           ports:
@@ -68,13 +88,6 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
-          resources:
-            requests: {cpu: 20m, memory: 32Mi}
-            limits: {memory: 128Mi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}

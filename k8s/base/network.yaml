@@ -1,19 +1,26 @@
+# Made from k8s/chart/templates/network.yaml by k8s/render.sh.
 # Allows the connections shown in ARCHITECTURE.md and refuses all others, in both directions. This
 # needs a network plugin that enforces policies. Kubelets always reach the probes.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: nothing
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
-  podSelector: {}
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: chatterbox}
   policyTypes: [Ingress, Egress]
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: names
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
-  podSelector: {}
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: chatterbox}
   policyTypes: [Egress]
   egress:
     - to:
@@ -24,24 +31,28 @@ spec:
         - {protocol: UDP, port: 53}
         - {protocol: TCP, port: 53}
 ---
-# Metrics are scraped from the namespace `monitoring`.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: metrics
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
-  podSelector: {}
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: chatterbox}
   policyTypes: [Ingress]
   ingress:
     - from:
         - namespaceSelector:
-            matchLabels: {kubernetes.io/metadata.name: monitoring}
+            matchLabels: {kubernetes.io/metadata.name: "monitoring"}
       ports: [{protocol: TCP, port: metrics}]
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: gateway
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
   podSelector:
     matchLabels: {app.kubernetes.io/component: gateway}
@@ -51,12 +62,10 @@ spec:
     - ports: [{protocol: TCP, port: http}]
   egress:
     - to:
-        - podSelector:
-            matchLabels: {app.kubernetes.io/component: replica}
+        - podSelector: {matchLabels: {app.kubernetes.io/component: replica}}
       ports: [{protocol: TCP, port: 1061}]
     - to:
-        - podSelector:
-            matchLabels: {app.kubernetes.io/component: membership}
+        - podSelector: {matchLabels: {app.kubernetes.io/component: membership}}
       ports: [{protocol: TCP, port: 1051}]
     # Push services and mail servers, in the public internet only.
     - to:
@@ -74,46 +83,42 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: replica
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
   podSelector:
     matchLabels: {app.kubernetes.io/component: replica}
   policyTypes: [Ingress, Egress]
   ingress:
     - from:
-        - podSelector:
-            matchLabels: {app.kubernetes.io/component: replica}
-        - podSelector:
-            matchLabels: {app.kubernetes.io/component: gateway}
-        - podSelector:
-            matchLabels: {app.kubernetes.io/component: membership}
+        - podSelector: {matchLabels: {app.kubernetes.io/component: replica}}
+        - podSelector: {matchLabels: {app.kubernetes.io/component: gateway}}
+        - podSelector: {matchLabels: {app.kubernetes.io/component: membership}}
       ports: [{protocol: TCP, port: 1061}]
   egress:
     - to:
-        - podSelector:
-            matchLabels: {app.kubernetes.io/component: replica}
+        - podSelector: {matchLabels: {app.kubernetes.io/component: replica}}
       ports: [{protocol: TCP, port: 1061}]
     - to:
-        - podSelector:
-            matchLabels: {app.kubernetes.io/component: membership}
+        - podSelector: {matchLabels: {app.kubernetes.io/component: membership}}
       ports: [{protocol: TCP, port: 1051}]
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: membership
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
   podSelector:
     matchLabels: {app.kubernetes.io/component: membership}
   policyTypes: [Ingress, Egress]
   ingress:
     - from:
-        - podSelector:
-            matchLabels: {app.kubernetes.io/component: replica}
-        - podSelector:
-            matchLabels: {app.kubernetes.io/component: gateway}
+        - podSelector: {matchLabels: {app.kubernetes.io/component: replica}}
+        - podSelector: {matchLabels: {app.kubernetes.io/component: gateway}}
       ports: [{protocol: TCP, port: 1051}]
   egress:
     - to:
-        - podSelector:
-            matchLabels: {app.kubernetes.io/component: replica}
+        - podSelector: {matchLabels: {app.kubernetes.io/component: replica}}
       ports: [{protocol: TCP, port: 1061}]

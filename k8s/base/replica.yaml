@@ -1,58 +1,51 @@
+# Made from k8s/chart/templates/replica.yaml by k8s/render.sh.
 # The replicas of the log. The first three form the cluster. Further ones are standbys, which begin
 # to vote once there are enough for two more voters (docs/operate/run.md).
-#
-# The Service is headless and publishes pods that are not ready, because replicas connect to each
-# other while they still form the cluster or catch up.
-apiVersion: v1
-kind: Service
-metadata:
-  name: replica
-  labels: {app.kubernetes.io/component: replica}
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/component: replica}
-  ports:
-    - {name: grpc, port: 1061, targetPort: grpc, appProtocol: kubernetes.io/h2c}
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: replica
-  labels: {app.kubernetes.io/component: replica}
+  labels:
+    app.kubernetes.io/name: chatterbox
+    app.kubernetes.io/component: replica
 spec:
   serviceName: replica
   replicas: 3
   # Starts all pods at once: no replica is ready before a majority runs, so an ordered start would
   # never finish, neither the first time nor after a power failure.
   podManagementPolicy: Parallel
-  # `make k8s-up` and `make k8s-roll` replace the pods one by one, each when all others are ready.
-  # Kubernetes itself would also stop a voter while another one is down: with this policy a rolling
-  # update looks only at the pods above the next one, and from 1.37 on it replaces all pods at once
-  # that are not ready, although replicas that lag still vote.
-  updateStrategy: {type: OnDelete}
+  # Kubernetes replaces one pod after the other, each when the one before is ready. Without
+  # `partition`, a pod that is deleted meanwhile could come back with the old template.
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate: {partition: 0}
+  # Gives the gateways time to connect to a new pod before the next one stops.
+  minReadySeconds: 5
   # Commands that delete or scale pods never delete a disk.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
     matchLabels: {app.kubernetes.io/component: replica}
   template:
     metadata:
-      labels: {app.kubernetes.io/component: replica}
+      labels:
+        app.kubernetes.io/name: chatterbox
+        app.kubernetes.io/component: replica
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "1090"
+        prometheus.io/scrape: "true"
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # Gives a leader time to transfer leadership, and every replica time to close its files.
-      terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
+        # Makes disks writable and the files of Secrets readable.
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      # Gives a leader time to transfer leadership, and every replica time to close its files.
+      terminationGracePeriodSeconds: 30
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -69,16 +62,27 @@ spec:
             matchLabels: {app.kubernetes.io/component: replica}
       containers:
         - name: replica
-          image: chatterbox
           command: [/usr/local/bin/replica]
+          image: chatterbox
+          imagePullPolicy: IfNotPresent
+          resources:
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 200m
+              memory: 256Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
           envFrom:
             - configMapRef: {name: replica}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            # The name stays the same when the pod gets another IP address.
+            # The Service of this pod, whose address stays when the pod gets another one.
             - name: CHATTERBOX_REPLICA_ADVERTISE
-              value: $(POD_NAME).replica:1061
+              value: $(POD_NAME):1061
           ports:
             - {name: grpc, containerPort: 1061}
             - {name: metrics, containerPort: 1090}
@@ -99,20 +103,14 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Ready while it takes part and is not far behind. An update waits for this before it
-          # continues.
+          # Ready while it votes, hears a leader and is not far behind; a standby while no voter is
+          # missing. Updates and drains wait for this. One failure may be just an election.
           readinessProbe:
             exec:
               command: [/usr/local/bin/chatterbox, health, "grpc://127.0.0.1:1061/chatterbox.v1.Chat"]
-            periodSeconds: 5
+            periodSeconds: 3
             timeoutSeconds: 3
-          resources:
-            requests: {cpu: 200m, memory: 256Mi}
-            limits: {memory: 1Gi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+            failureThreshold: 2
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}

@@ -22,13 +22,13 @@ TRACES = {"OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_TRACES_SAMPLER", "OTEL_TRACES_SAM
 OPEN_TO_ALL = {"names": {("UDP", 53), ("TCP", 53)}, "traces": {("TCP", 4317)}}
 # Push services of browsers, and mail servers.
 OPEN_TO_INTERNET = {"gateway": {443, 465, 587}}
-# Objects of cert-manager and the Gateway API, which have schemas of their own.
-FOREIGN_KINDS = ("Certificate", "Issuer", "HTTPRoute")
+# Objects of cert-manager, the Gateway API and the Prometheus Operator, which have schemas of their own.
+FOREIGN_KINDS = ("Certificate", "Issuer", "HTTPRoute", "PodMonitor", "PrometheusRule")
 # What Kubernetes never changes in a StatefulSet, as existing installations have it: another value
 # here would make `kubectl apply` refuse every update of them.
 FIXED = {
     "replica": {"podManagementPolicy": "Parallel", "serviceName": "replica"},
-    "membership": {"podManagementPolicy": None, "serviceName": "membership"},
+    "membership": {"podManagementPolicy": "OrderedReady", "serviceName": "membership"},
 }
 DISKS = {"replica": {"dev": "1Gi", "prod": "50Gi"}, "membership": {"dev": "1Gi", "prod": "1Gi"}}
 # Private networks that may contain users as well as pods: offices, VPNs, carriers.
@@ -70,8 +70,8 @@ def stateful_sets(overlay, objects):
         spec = objects["StatefulSet", name]["spec"]
         assert {key: spec.get(key) for key in fixed} == fixed, f"{overlay}: {name}"
         assert spec["selector"] == {"matchLabels": {"app.kubernetes.io/component": name}}, name
-        # Kubernetes would also stop a voter while another one is down.
-        assert spec["updateStrategy"] == {"type": "OnDelete"}, name
+        # A plain `kubectl apply` must upgrade every service.
+        assert spec["updateStrategy"]["type"] == "RollingUpdate", name
         (disk,) = spec["volumeClaimTemplates"]
         size = DISKS[name][overlay.partition("-")[0]]
         wanted = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": size}}}
@@ -101,14 +101,16 @@ def encryption(overlay, objects):
     for name in FIXED:
         container = workloads(objects)[name]["spec"]["template"]["spec"]["containers"][0]
         is_encrypted = f"CHATTERBOX_{name.upper()}_TLS" in environment(objects, container, f"{name}-0")
-        (port,) = objects["Service", name]["spec"]["ports"]
-        assert ("appProtocol" in port) != is_encrypted, f"{overlay}: Service {name}: {port}"
+        for (kind, service), found in objects.items():
+            if kind == "Service" and service.startswith(name):
+                (port,) = found["spec"]["ports"]
+                assert ("appProtocol" in port) != is_encrypted, f"{overlay}: Service {service}: {port}"
 
 
 def settings(program, programs):
     """The environment variables of a program, from its --help."""
     text = subprocess.run([f"{programs}/{program}", "--help"], check=True, capture_output=True, text=True)
-    return set(re.findall(r"CHATTERBOX_[A-Z_]+", text.stdout)) | COMMON | TRACES
+    return set(re.findall(r"CHATTERBOX_[A-Z0-9_]+", text.stdout)) | COMMON | TRACES
 
 
 def secure(name, spec):
@@ -197,13 +199,12 @@ def certificates(overlay, objects):
 
 
 def backups(overlay, objects):
-    """Checks that `prod` makes backups, in the right order and with the certificate of an operator."""
+    """Checks that `prod` makes backups, with the certificate of an operator."""
     if overlay == "dev":
         return
     pod = objects["CronJob", "backup"]["spec"]["jobTemplate"]["spec"]["template"]["spec"]
     secure("backup", pod)
-    assert [one["name"] for one in pod["initContainers"]] == ["clean", "backup"], pod["initContainers"]
-    maker = pod["initContainers"][1]
+    (maker,) = pod["containers"]
     volumes = {volume["name"]: volume for volume in pod["volumes"]}
     (path,) = [one["value"] for one in maker["env"] if one["name"] == "CHATTERBOX_TLS"]
     (tls,) = [mount["name"] for mount in maker["volumeMounts"] if mount["mountPath"] == path]
@@ -217,6 +218,9 @@ def services(objects):
         if kind != "Service":
             continue
         selector = service["spec"]["selector"]
+        # Kubernetes labels each pod of a StatefulSet with its name.
+        if selector == {"statefulset.kubernetes.io/pod-name": name}:
+            selector = {"app.kubernetes.io/component": name.rpartition("-")[0]}
         found = [
             one["spec"]["template"]["spec"]["containers"][0]
             for one in workloads(objects).values()
@@ -228,6 +232,12 @@ def services(objects):
     for name, found in workloads(objects).items():
         if found["kind"] == "StatefulSet":
             assert ("Service", found["spec"]["serviceName"]) in objects, name
+    # The name of a replica must keep its address, whatever a name server has cached.
+    container = workloads(objects)["replica"]["spec"]["template"]["spec"]["containers"][0]
+    for ordinal in range(8):
+        host = environment(objects, container, f"replica-{ordinal}")["CHATTERBOX_REPLICA_ADVERTISE"].split(":")[0]
+        spec = objects["Service", host]["spec"]
+        assert "clusterIP" not in spec and spec["publishNotReadyAddresses"], host
 
 
 def components(peers):
@@ -259,6 +269,9 @@ def policies(objects):
         if of is None:
             continue
         for rule in spec.get("egress", []):
+            if name == "backup-bucket":
+                assert rule == {"ports": [{"protocol": "TCP", "port": 443}]}, rule
+                continue
             if any("ipBlock" in peer for peer in rule["to"]):
                 ports = {port["port"] for port in rule["ports"]}
                 assert ports == OPEN_TO_INTERNET[of], f"{name}: {ports}"

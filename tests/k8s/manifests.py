@@ -7,7 +7,7 @@ import subprocess
 
 import yaml
 
-OVERLAYS = ("dev", "prod", "prod-cert-manager", "prod-gateway-api", "prod-traces")
+OVERLAYS = ("dev", "prod", "prod-cert-manager", "prod-gateway-api", "prod-monitoring", "prod-s3", "prod-traces")
 POD_KINDS = ("StatefulSet", "Deployment")
 
 

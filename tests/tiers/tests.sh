@@ -60,22 +60,20 @@ tier_cluster() {
     suite "HTTP API: answers as described" tests/api.sh
 }
 
-# Removes the image of an earlier run first, or Kubernetes would be tested with it if this suite fails.
-containers() {
-    docker rmi chatterbox:test >/dev/null 2>&1 || true
-    OPT_LEVEL=0 tests/containers.sh target/installed/bin/chatterbox
-}
-
 # `make test-install`: after a change of packages, image, manifests or Cargo.lock.
 tier_install() {
     build
     suite "proxies: the manual's configurations" cargo test --locked -p scenarios --test cluster public_port::proxies
     suite "alerts" tests/observe.sh
-    suite "kubernetes: manifests" tests/k8s.sh check
-    suite "kubernetes: pods, without a cluster" tests/k8s.sh
+    suite "kubernetes: chart and manifests" tests/k8s.sh
     suite "packages: cargo install, archive and .deb" tests/package.sh
-    suite "containers: image and cluster" containers
-    suite "kubernetes: a real node" env CHATTERBOX_IMAGE=chatterbox:test tests/kubernetes.sh
+    suite "containers: image and cluster" env OPT_LEVEL=0 tests/containers.sh target/installed/bin/chatterbox
+}
+
+# `make test-kubernetes`: after a change of k8s/, of readiness or of how a service stops.
+tier_kubernetes() {
+    suite "page: build" "${MAKE:-make}" --no-print-directory page
+    suite "kubernetes: three real nodes" tests/kubernetes.sh
 }
 
 # `make test-all`: before a release.
@@ -84,6 +82,7 @@ tier_all() {
     tier_browser
     tier_cluster
     tier_install
+    tier_kubernetes
     tier_verify
     printf '\nThese have commands of their own: make zoo, make test-versions FROM=TAG, make bench.\n'
 }

@@ -71,6 +71,6 @@ tier_verify() {
     suite "hot paths: instructions" instructions
     build
     suite "repository conventions" cargo test --locked -p tidy
-    suite "kubernetes: manifests" tests/k8s.sh check
+    suite "kubernetes: chart and manifests" tests/k8s.sh
     suite "alerts" tests/observe.sh
 }

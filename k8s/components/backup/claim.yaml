@@ -1,9 +1,15 @@
+# Made from k8s/chart/templates/backup-claim.yaml by k8s/render.sh.
+# The disk of the nightly backups.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: backups
+  labels:
+    app.kubernetes.io/name: chatterbox
+  annotations:
+    # `helm uninstall` leaves it, like the disks of the replicas.
+    helm.sh/resource-policy: keep
 spec:
   accessModes: [ReadWriteOnce]
-  # storageClassName: cheap
   resources:
     requests: {storage: 50Gi}

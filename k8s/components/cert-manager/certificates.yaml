@@ -1,8 +1,11 @@
+# Made from k8s/chart/templates/cert-manager-certificates.yaml by k8s/render.sh.
 # One certificate per role. Services are servers and clients of each other, operators only clients.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: replica
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
   secretName: replica-tls
   uris: ["spiffe://chatterbox/chatterbox/replica"]
@@ -16,6 +19,8 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: membership
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
   secretName: membership-tls
   uris: ["spiffe://chatterbox/chatterbox/membership"]
@@ -29,6 +34,8 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: gateway
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
   secretName: gateway-tls
   uris: ["spiffe://chatterbox/chatterbox/gateway"]
@@ -42,6 +49,8 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: operator
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
   secretName: operator-tls
   uris: ["spiffe://chatterbox/chatterbox/operator"]

@@ -1,3 +1,5 @@
+# Made from k8s/chart/templates/keep-voters.yaml by k8s/render.sh.
+# Refuses a manifest with fewer replicas than run: their pods would stop at once and undrained.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -20,7 +22,41 @@ spec:
     - expression: object.spec.replicas >= oldObject.spec.replicas
       messageExpression: >-
         'this would stop voters: ' + string(oldObject.spec.replicas) + ' replicas run, and the manifest has ' +
-        string(object.spec.replicas) + '. Write the number into your overlay, or use make k8s-up or make k8s-scale'
+        string(object.spec.replicas) + '. Write the number into your overlay or values, or use k8s/cluster.sh scale'
+---
+# Holds an update while a replica is not ready. Disruption budgets bind only drains, and the rolling
+# update of parallel pods looks only at those above the next one: it would stop replica-2 while
+# replica-0 is down. Kubernetes tries again when that pod is ready.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: chatterbox-keep-quorum
+spec:
+  failurePolicy: Ignore
+  paramKind: {apiVersion: apps/v1, kind: StatefulSet}
+  matchConstraints:
+    objectSelector:
+      matchLabels:
+        app.kubernetes.io/name: chatterbox
+        app.kubernetes.io/component: replica
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [DELETE]
+        resources: [pods]
+  matchConditions:
+    - name: by-the-controller
+      expression: >-
+        request.userInfo.username in
+        ['system:serviceaccount:kube-system:statefulset-controller', 'system:kube-controller-manager']
+    - name: a-ready-pod
+      expression: >-
+        has(oldObject.status.conditions) &&
+        oldObject.status.conditions.exists(one, one.type == 'Ready' && one.status == 'True')
+  validations:
+    - expression: >-
+        (has(params.status.readyReplicas) ? params.status.readyReplicas : 0) >= params.spec.replicas
+      message: the update waits, because another replica is not ready; see k8s/cluster.sh status
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -28,4 +64,14 @@ metadata:
   name: chatterbox-keep-voters
 spec:
   policyName: chatterbox-keep-voters
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: chatterbox-keep-quorum
+spec:
+  policyName: chatterbox-keep-quorum
+  # The StatefulSet in the namespace of the pod.
+  paramRef: {name: replica, parameterNotFoundAction: Allow}
   validationActions: [Deny]

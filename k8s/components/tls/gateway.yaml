@@ -5,9 +5,6 @@ metadata:
 spec:
   template:
     spec:
-      securityContext:
-        # Makes the files of the Secret readable.
-        fsGroup: 65532
       containers:
         - name: gateway
           env:

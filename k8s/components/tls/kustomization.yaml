@@ -10,20 +10,19 @@ patches:
   - path: replica.yaml
   - path: membership.yaml
   - path: gateway.yaml
-  # For components/backup, which must stand above this component. Its second container is the one that
-  # makes the backup.
+  # For components/backup, which must stand above this component.
   - target: {kind: CronJob, name: backup}
     patch: |-
       - op: add
-        path: /spec/jobTemplate/spec/template/spec/initContainers/1/env
-        value: [{name: CHATTERBOX_TLS, value: /tls/operator}]
+        path: /spec/jobTemplate/spec/template/spec/containers/0/env/-
+        value: {name: CHATTERBOX_TLS, value: /tls/operator}
       - op: add
-        path: /spec/jobTemplate/spec/template/spec/initContainers/1/volumeMounts/-
+        path: /spec/jobTemplate/spec/template/spec/containers/0/volumeMounts/-
         value: {name: tls-operator, mountPath: /tls/operator, readOnly: true}
       - op: add
         path: /spec/jobTemplate/spec/template/spec/volumes/-
         value: {name: tls-operator, secret: {secretName: operator-tls, defaultMode: 0440}}
   # `kubernetes.io/h2c` means HTTP/2 in plain text, which a service mesh would believe.
-  - target: {kind: Service, name: replica|membership}
+  - target: {kind: Service, name: replica|replica-.|membership}
     patch: |-
       - {op: remove, path: /spec/ports/0/appProtocol}

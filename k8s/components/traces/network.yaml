@@ -1,12 +1,17 @@
+# Made from k8s/chart/templates/traces.yaml by k8s/render.sh.
+# Lets all services reach the collector of traces.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: traces
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
-  podSelector: {}
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: chatterbox}
   policyTypes: [Egress]
   egress:
     - to:
         - namespaceSelector:
-            matchLabels: {kubernetes.io/metadata.name: monitoring}
+            matchLabels: {kubernetes.io/metadata.name: "monitoring"}
       ports: [{protocol: TCP, port: 4317}]

@@ -1,8 +1,11 @@
+# Made from k8s/chart/templates/autoscaler.yaml by k8s/render.sh.
 # Scales gateways by their load, and down slowly: each removed one makes its clients reconnect.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:
   name: gateway
+  labels:
+    app.kubernetes.io/name: chatterbox
 spec:
   scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: gateway}
   minReplicas: 2

@@ -1,22 +1,25 @@
-# WebSockets stay open for hours, but an ingress controller closes idle connections after a minute
-# by default. The annotations are those of ingress-nginx, which gets no security fixes since March
-# 2026: for a new cluster choose another controller, with its own settings for these limits, or the
-# Gateway API (overlay `prod-gateway-api`).
+# Made from k8s/chart/templates/ingress.yaml by k8s/render.sh.
+# WebSockets stay open for hours, but ingress-nginx closes idle connections after a minute by default.
+# Traefik would also serve the page in plain HTTP, where people type their passwords. Another controller
+# needs annotations of its own for both.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
   name: gateway
+  labels:
+    app.kubernetes.io/name: chatterbox
   annotations:
+    nginx.ingress.kubernetes.io/proxy-body-size: 1m
     nginx.ingress.kubernetes.io/proxy-read-timeout: "3600"
     nginx.ingress.kubernetes.io/proxy-send-timeout: "3600"
-    nginx.ingress.kubernetes.io/proxy-body-size: 1m
+    traefik.ingress.kubernetes.io/router.tls: "true"
 spec:
-  ingressClassName: nginx
+  ingressClassName: "nginx"
   tls:
-    - hosts: [chat.example.org]
-      secretName: chat-certificate
+    - hosts: ["chat.example.org"]
+      secretName: "chat-certificate"
   rules:
-    - host: chat.example.org
+    - host: "chat.example.org"
       http:
         paths:
           - path: /

@@ -22,8 +22,6 @@ components:
   - ../../components/tls
 images:
   - {name: chatterbox, newName: registry.example.org/chatterbox, newTag: 0.1.0}
-  # Cleans up after backups.
-  - {name: busybox, newName: busybox, newTag: "1.37"}
 patches:
   - path: spread.yaml
   - path: storage.yaml

@@ -273,6 +273,36 @@ fn settings(program: &str, text: &str) -> Vec<String> {
         .collect()
 }
 
+/// The schema lists the names, so that Helm refuses a misspelt one. The chart sets the others itself.
+#[test]
+fn chart_accepts_every_setting() -> Result<()> {
+    let set_by_the_chart = "listen metrics tls data cluster advertise membership name replicas";
+    let all = files()?;
+    let text_of = |path: &str| {
+        let found = all.iter().find(|file| file.path == path);
+        found.map_or("", |file| file.text.as_str())
+    };
+    let schema = text_of("k8s/chart/values.schema.json");
+    let mut violations = Vec::new();
+    for program in ["replica", "gateway", "membership"] {
+        let declared = text_of(&format!("services/{program}/src/config.rs"));
+        let names = settings("", declared);
+        ensure!(!names.is_empty(), "{program} declares no settings");
+        for name in names {
+            let name = name.trim_start_matches("CHATTERBOX__").to_lowercase();
+            let is_set = set_by_the_chart.split(' ').any(|one| one == name);
+            if !is_set && !schema.contains(&format!("\"{name}\"")) {
+                violations.push(format!("{program}: {name}"));
+            }
+        }
+    }
+    report(
+        "the chart accepts every setting",
+        "add its name to k8s/chart/values.schema.json",
+        &violations,
+    )
+}
+
 /// Every setting that a deployment file, a script or a document names must exist.
 #[test]
 fn named_settings_exist() -> Result<()> {

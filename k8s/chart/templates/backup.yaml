@@ -1,0 +1,76 @@
+{{- if .Values.backups.enabled }}
+{{- $own := .Values.backups }}
+{{- $hasTls := include "chatterbox.hasTls" . -}}
+# The nightly backup.
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  {{- include "chatterbox.metadata" (list . "backup" "backup") | nindent 2 }}
+  annotations:
+    # Our image has no shell, so k8s/cluster.sh lists, copies and moves backups with this one.
+    chatterbox/shell-image: {{ quote $own.shellImage }}
+spec:
+  schedule: {{ quote $own.schedule }}
+  timeZone: {{ quote $own.timeZone }}
+  concurrencyPolicy: Forbid
+  # A backup that was missed, for example because the cluster was off, is made within six hours.
+  startingDeadlineSeconds: 21600
+  successfulJobsHistoryLimit: 1
+  failedJobsHistoryLimit: 3
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      activeDeadlineSeconds: 21600
+      template:
+        metadata:
+          labels:
+            {{- include "chatterbox.labels" "backup" | nindent 12 }}
+            {{- with $own.podLabels }}{{ toYaml . | nindent 12 }}{{ end }}
+          {{- with $own.podAnnotations }}
+          annotations:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+        spec:
+          restartPolicy: Never
+          {{- include "chatterbox.pod" (list . $own) | nindent 10 }}
+          containers:
+            - name: backup
+              command:
+                - /usr/local/bin/chatterbox
+                - backup
+                - --membership=http://membership:1051
+                - --into=/backups
+                - --keep=$(KEEP)
+              {{- include "chatterbox.container" (list . $own) | nindent 14 }}
+              {{- with and $own.s3.url $own.s3.existingSecret }}
+              envFrom:
+                - secretRef: {name: {{ quote . }}}
+              {{- end }}
+              env:
+                - {name: KEEP, value: {{ toJson $own.keep | quote }}}
+                {{- if $hasTls }}
+                - {name: CHATTERBOX_TLS, value: /tls/operator}
+                {{- end }}
+                {{- if $own.s3.url }}
+                {{- range $name, $value := dict "CHATTERBOX_COPY_TO" $own.s3.url "AWS_ENDPOINT_URL" $own.s3.endpoint "AWS_REGION" $own.s3.region }}
+                {{- with $value }}
+                - {name: {{ $name }}, value: {{ quote . }}}
+                {{- end }}
+                {{- end }}
+                {{- end }}
+                {{- with $own.env }}{{ toYaml . | nindent 16 }}{{ end }}
+              volumeMounts:
+                - {name: backups, mountPath: /backups}
+                {{- if $hasTls }}
+                - {name: tls-operator, mountPath: /tls/operator, readOnly: true}
+                {{- end }}
+                {{- with $own.volumeMounts }}{{ toYaml . | nindent 16 }}{{ end }}
+          volumes:
+            - name: backups
+              persistentVolumeClaim: {claimName: backups}
+            {{- if $hasTls }}
+            - name: tls-operator
+              {{ include "chatterbox.certificate" (list . "operator") }}
+            {{- end }}
+            {{- with $own.volumes }}{{ toYaml . | nindent 12 }}{{ end }}
+{{- end }}

@@ -1,0 +1,19 @@
+{{- /* Refuses values that are valid one by one, but would not work together or with the running cluster. */ -}}
+{{- if and .Values.ingress.enabled .Values.httpRoute.enabled }}
+  {{- fail "ingress.enabled and httpRoute.enabled are both set; choose one of them" }}
+{{- end }}
+{{- if and .Values.backups.s3.url (not .Values.backups.enabled) }}
+  {{- fail "backups.s3.url is set, but backups.enabled is false, so nothing would be copied; change one of them" }}
+{{- end }}
+{{- with .Values.gateway.autoscaler }}
+  {{- if and .enabled (gt (int .min) (int .max)) }}
+    {{- fail "gateway.autoscaler.min is larger than gateway.autoscaler.max; change one of them" }}
+  {{- end }}
+{{- end }}
+{{- /* A replica with TLS cannot talk to one without, so the first replaced pod would never be ready. */ -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace "replica" }}
+  {{- $hasTls := toJson .spec.template.spec.containers | contains "\"CHATTERBOX_REPLICA_TLS\"" }}
+  {{- if and .spec.replicas (ne $hasTls (include "chatterbox.hasTls" $ | empty | not)) }}
+    {{- fail (printf "tls.source=%s turns TLS on or off in a running cluster, so all services have to stop first: helm uninstall %s --namespace %s --wait, then install again. The messages stay." $.Values.tls.source $.Release.Name $.Release.Namespace) }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,118 @@
+{{- $own := .Values.replica }}
+{{- $hasTls := include "chatterbox.hasTls" . -}}
+# The replicas of the log. The first three form the cluster. Further ones are standbys, which begin
+# to vote once there are enough for two more voters (docs/operate/run.md).
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "chatterbox.metadata" (list . "replica" "replica") | nindent 2 }}
+spec:
+  serviceName: replica
+  replicas: {{ add .Values.voters .Values.standbys }}
+  # Starts all pods at once: no replica is ready before a majority runs, so an ordered start would
+  # never finish, neither the first time nor after a power failure.
+  podManagementPolicy: Parallel
+  # Kubernetes replaces one pod after the other, each when the one before is ready. Without
+  # `partition`, a pod that is deleted meanwhile could come back with the old template.
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate: {partition: 0}
+  # Gives the gateways time to connect to a new pod before the next one stops.
+  minReadySeconds: 5
+  # Commands that delete or scale pods never delete a disk.
+  persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
+  selector:
+    matchLabels: {app.kubernetes.io/component: replica}
+  template:
+    metadata:
+      {{- include "chatterbox.podMetadata" (list . "replica") | nindent 6 }}
+    spec:
+      {{- include "chatterbox.pod" (list . $own) | nindent 6 }}
+      # Gives a leader time to transfer leadership, and every replica time to close its files.
+      terminationGracePeriodSeconds: 30
+      affinity:
+        podAntiAffinity:
+          {{- if eq $own.spread "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app.kubernetes.io/component: replica}
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {app.kubernetes.io/component: replica}
+          {{- end }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app.kubernetes.io/component: replica}
+      containers:
+        - name: replica
+          command: [/usr/local/bin/replica]
+          {{- include "chatterbox.container" (list . $own) | nindent 10 }}
+          {{- include "chatterbox.envFrom" (list . "replica") | nindent 10 }}
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            # The Service of this pod, whose address stays when the pod gets another one.
+            - name: CHATTERBOX_REPLICA_ADVERTISE
+              value: $(POD_NAME):1061
+            {{- if $hasTls }}
+            - {name: CHATTERBOX_REPLICA_TLS, value: /tls/own}
+            # For the readiness probe.
+            - {name: CHATTERBOX_TLS, value: /tls/own}
+            {{- end }}
+            {{- with $own.env }}{{ toYaml . | nindent 12 }}{{ end }}
+          ports:
+            - {name: grpc, containerPort: 1061}
+            - {name: metrics, containerPort: 1090}
+          # Checks only that the process answers, which it also does while it recovers a large
+          # state. This needs no certificate: an expired one must not restart the pod. A tcpSocket
+          # probe would not work, because the kernel accepts connections for a process that hangs.
+          startupProbe:
+            exec: &alive
+              command: [/usr/local/bin/chatterbox, health, --alive, "grpc://127.0.0.1:1061"]
+            periodSeconds: 2
+            timeoutSeconds: 3
+            failureThreshold: 150
+          # Restarts only a process that does not answer. A replica that lags, waits for its disk or
+          # is in quarantine reports the reason in `chatterbox status`, and a restart would not help
+          # it.
+          livenessProbe:
+            exec: *alive
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # Ready while it votes, hears a leader and is not far behind; a standby while no voter is
+          # missing. Updates and drains wait for this. One failure may be just an election.
+          readinessProbe:
+            exec:
+              command: [/usr/local/bin/chatterbox, health, "grpc://127.0.0.1:1061/chatterbox.v1.Chat"]
+            periodSeconds: 3
+            timeoutSeconds: 3
+            failureThreshold: 2
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
+            {{- if $hasTls }}
+            - {name: tls, mountPath: /tls/own, readOnly: true}
+            {{- end }}
+            {{- with $own.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
+      volumes:
+        - name: tmp
+          emptyDir: {medium: Memory, sizeLimit: 16Mi}
+        {{- if $hasTls }}
+        - name: tls
+          {{ include "chatterbox.certificate" (list . "replica") }}
+        {{- end }}
+        {{- with $own.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        {{- include "chatterbox.claim" $own.storage | nindent 8 }}

@@ -1,0 +1,192 @@
+# Made from k8s/chart/templates/alerts.yaml by k8s/render.sh.
+# The alerts of docker/observe and those about pods, for the metrics of this namespace.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: chatterbox
+  labels:
+    app.kubernetes.io/name: chatterbox
+spec:
+  groups:
+    - name: chatterbox
+      rules:
+      - alert: ChatterboxNoLeader
+        annotations:
+          runbook: docs/runbooks/quorum-lost.md
+          summary: No leader, so nothing can be sent
+        expr: sum(chatterbox_replica_leader{namespace="chatterbox"}) == 0 or absent(chatterbox_replica_leader{namespace="chatterbox"})
+        for: 15s
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxReplicaDown
+        annotations:
+          runbook: docs/runbooks/node-dead.md
+          summary: '{{ $labels.instance }} does not answer: the cluster tolerates one
+            failure less'
+        expr: up{namespace="chatterbox",job="replica"} == 0
+        for: 1m
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxReplicaQuarantined
+        annotations:
+          runbook: docs/runbooks/replica-quarantined.md
+          summary: '{{ $labels.instance }} is in quarantine because its files must not
+            be used'
+        expr: chatterbox_replica_quarantined{namespace="chatterbox"} == 1
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxReplicaInTrouble
+        annotations:
+          runbook: docs/runbooks/bug.md
+          summary: '{{ $labels.instance }} cannot apply an entry or has a damaged state,
+            and has not resolved that'
+        expr: chatterbox_replica_in_trouble{namespace="chatterbox"} == 1
+        for: 5m
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxBug
+        annotations:
+          runbook: docs/runbooks/bug.md
+          summary: Something fails alike on a majority of the replicas, which is a bug;
+            the chat goes on
+        expr: max(chatterbox_replica_bugs{namespace="chatterbox"}) > 0
+        labels:
+          namespace: chatterbox
+          severity: ticket
+      - alert: ChatterboxDiskFull
+        annotations:
+          runbook: docs/runbooks/disk-full.md
+          summary: 'The disk of {{ $labels.instance }} is nearly full: it accepts no new
+            messages'
+        expr: chatterbox_replica_no_space{namespace="chatterbox"} == 1
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxGatewayDown
+        annotations:
+          runbook: docs/runbooks/cannot-connect.md
+          summary: '{{ $labels.instance }} serves no users'
+        expr: up{namespace="chatterbox",job="gateway"} == 0 or chatterbox_gateway_ready{namespace="chatterbox"}
+          == 0
+        for: 1m
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxRefused
+        annotations:
+          runbook: docs/runbooks/cannot-connect.md
+          summary: '{{ $labels.instance }} refuses users because of a limit: {{ $labels.why
+            }}'
+        expr: sum by (instance, why) (increase(chatterbox_gateway_refused_total{namespace="chatterbox",why=~"full|address|requests"}[10m]))
+          > 100
+        labels:
+          namespace: chatterbox
+          severity: ticket
+      - alert: ChatterboxMembershipDown
+        annotations:
+          runbook: docs/runbooks/node-dead.md
+          summary: The membership service does not answer, so a dead voter would not be
+            replaced
+        expr: up{namespace="chatterbox",job="membership"} == 0
+        for: 5m
+        labels:
+          namespace: chatterbox
+          severity: ticket
+      - alert: ChatterboxCertificateEnds
+        annotations:
+          runbook: docs/runbooks/certificate-ends.md
+          summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }}
+            expires in {{ $value }} days: it was not renewed'
+        expr: (chatterbox_replica_certificate_days_left{namespace="chatterbox"} or chatterbox_gateway_certificate_days_left{namespace="chatterbox"}
+          or chatterbox_membership_certificate_days_left{namespace="chatterbox"}) < 7
+          >= 1
+        for: 1h
+        labels:
+          namespace: chatterbox
+          severity: ticket
+      - alert: ChatterboxCertificateEndsToday
+        annotations:
+          runbook: docs/runbooks/certificate-ends.md
+          summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }}
+            has expired or expires today: new connections fail'
+        expr: (chatterbox_replica_certificate_days_left{namespace="chatterbox"} or chatterbox_gateway_certificate_days_left{namespace="chatterbox"}
+          or chatterbox_membership_certificate_days_left{namespace="chatterbox"}) < 1
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxReplicaBehind
+        annotations:
+          runbook: docs/runbooks/slow.md
+          summary: '{{ $labels.instance }} is more than 4096 slots behind'
+        expr: scalar(max(chatterbox_replica_decided_slot{namespace="chatterbox"})) - chatterbox_replica_applied_slot{namespace="chatterbox"}
+          > 4096
+        for: 1m
+        labels:
+          namespace: chatterbox
+          severity: ticket
+      - alert: ChatterboxSlow
+        annotations:
+          runbook: docs/runbooks/slow.md
+          summary: One message in a hundred takes more than a second
+        expr: histogram_quantile(0.99, sum by (le) (rate(chatterbox_gateway_request_seconds_bucket{namespace="chatterbox",outcome="committed"}[5m])))
+          > 1
+        for: 5m
+        labels:
+          namespace: chatterbox
+          severity: ticket
+      - alert: ChatterboxLeadChangesHands
+        annotations:
+          runbook: docs/runbooks/slow.md
+          summary: The leader has changed more than five times in ten minutes
+        expr: sum(increase(chatterbox_replica_elections_total{namespace="chatterbox"}[10m]))
+          > 5
+        labels:
+          namespace: chatterbox
+          severity: ticket
+    - name: chatterbox-pods
+      rules:
+      - alert: ChatterboxReplicaNotReady
+        annotations:
+          runbook: docs/runbooks/node-dead.md
+          summary: A replica has no machine or does not vote, so the cluster tolerates
+            one failure less
+        expr: kube_statefulset_status_replicas_ready{namespace="chatterbox",statefulset="replica"}
+          < kube_statefulset_replicas{namespace="chatterbox",statefulset="replica"}
+        for: 10m
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxNoGateway
+        annotations:
+          runbook: docs/runbooks/cannot-connect.md
+          summary: No gateway runs, so nobody can open the chat
+        expr: absent(up{namespace="chatterbox",job="gateway"})
+        for: 1m
+        labels:
+          namespace: chatterbox
+          severity: page
+      - alert: ChatterboxNoMembership
+        annotations:
+          runbook: docs/runbooks/node-dead.md
+          summary: The membership service has no machine, so a dead voter would not be
+            replaced
+        expr: absent(up{namespace="chatterbox",job="membership"})
+        for: 5m
+        labels:
+          namespace: chatterbox
+          severity: ticket
+      - alert: ChatterboxBackupFailed
+        annotations:
+          runbook: docs/operate/kubernetes.md
+          summary: The last nightly backup has not succeeded
+        expr: kube_cronjob_status_last_schedule_time{namespace="chatterbox",cronjob="backup"}
+          unless kube_cronjob_status_last_successful_time{namespace="chatterbox",cronjob="backup"}
+          >= kube_cronjob_status_last_schedule_time{namespace="chatterbox",cronjob="backup"}
+        for: 6h
+        labels:
+          namespace: chatterbox
+          severity: ticket

@@ -1,0 +1,3 @@
+# What this overlay adds to ../prod/values.yaml, as values of the chart.
+backups:
+  s3: {url: "s3://chat-backups/chatterbox", region: us-east-1, existingSecret: backup-s3}

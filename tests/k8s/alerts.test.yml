@@ -1,0 +1,64 @@
+# The alerts of the chart's PrometheusRule: those about pods, and that all keep to their namespace.
+# tests/k8s.sh renders alerts.yml.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: a leader in another namespace hides no outage, and its dead gateway is not ours
+    interval: 1m
+    input_series:
+      - {series: 'chatterbox_replica_leader{namespace="other"}', values: 1x10}
+      - {series: 'chatterbox_replica_leader{namespace="chatterbox"}', values: 0x10}
+      - {series: 'up{namespace="other",job="gateway"}', values: 0x10}
+      - {series: 'up{namespace="chatterbox",job="membership"}', values: 1x10}
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: ChatterboxNoLeader
+        exp_alerts:
+          - exp_labels: {namespace: chatterbox, severity: page}
+            exp_annotations:
+              summary: No leader, so nothing can be sent
+              runbook: docs/runbooks/quorum-lost.md
+      - {eval_time: 8m, alertname: ChatterboxGatewayDown, exp_alerts: []}
+      - {eval_time: 8m, alertname: ChatterboxNoMembership, exp_alerts: []}
+      - eval_time: 8m
+        alertname: ChatterboxNoGateway
+        exp_alerts:
+          - exp_labels: {namespace: chatterbox, job: gateway, severity: page}
+            exp_annotations:
+              summary: No gateway runs, so nobody can open the chat
+              runbook: docs/runbooks/cannot-connect.md
+  - name: a lost machine takes a replica and membership
+    interval: 1m
+    input_series:
+      - {series: 'kube_statefulset_replicas{namespace="chatterbox",statefulset="replica"}', values: 3x20}
+      - {series: 'kube_statefulset_status_replicas_ready{namespace="chatterbox",statefulset="replica"}', values: 3 3 2x18}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: ChatterboxReplicaNotReady, exp_alerts: []}
+      - eval_time: 15m
+        alertname: ChatterboxReplicaNotReady
+        exp_alerts:
+          - exp_labels: {namespace: chatterbox, statefulset: replica, severity: page}
+            exp_annotations:
+              summary: A replica has no machine or does not vote, so the cluster tolerates one failure less
+              runbook: docs/runbooks/node-dead.md
+      - eval_time: 15m
+        alertname: ChatterboxNoMembership
+        exp_alerts:
+          - exp_labels: {namespace: chatterbox, job: membership, severity: ticket}
+            exp_annotations:
+              summary: The membership service has no machine, so a dead voter would not be replaced
+              runbook: docs/runbooks/node-dead.md
+  - name: the first night succeeds and the second fails
+    interval: 1m
+    input_series:
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="chatterbox",cronjob="backup"}', values: 100x420 900x420}
+      - {series: 'kube_cronjob_status_last_successful_time{namespace="chatterbox",cronjob="backup"}', values: 160x841}
+    alert_rule_test:
+      - {eval_time: 410m, alertname: ChatterboxBackupFailed, exp_alerts: []}
+      - eval_time: 830m
+        alertname: ChatterboxBackupFailed
+        exp_alerts:
+          - exp_labels: {namespace: chatterbox, cronjob: backup, severity: ticket}
+            exp_annotations:
+              summary: The last nightly backup has not succeeded
+              runbook: docs/operate/kubernetes.md

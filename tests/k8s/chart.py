@@ -1,0 +1,210 @@
+"""Checks that the chart equals the overlays, does what its values say, and refuses wrong ones.
+
+Usage: chart.py DIRECTORY-OF-PROGRAMS
+"""
+
+import difflib
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+import check
+import yaml
+from manifests import OVERLAYS, environment, render, workloads
+
+HELM = ["helm", "template", "chat", "k8s/chart", "--kube-version=1.30.0"]
+
+
+def helm(*options, values=None, namespace="chatterbox"):
+    command = [*HELM, f"--namespace={namespace}", *options, "--values=-"]
+    return subprocess.run(
+        command, input=json.dumps(values or {}), capture_output=True, text=True, check=False
+    )
+
+
+def chart(*options, **arguments):
+    """All objects of the chart, by (kind, name)."""
+    result = helm(*options, **arguments)
+    assert result.returncode == 0, result.stderr
+    objects = filter(None, yaml.safe_load_all(result.stdout))
+    return {(found["kind"], found["metadata"]["name"]): found for found in objects}
+
+
+def pod_of(found):
+    spec = found["spec"]
+    return spec.get("jobTemplate", {"spec": spec})["spec"]["template"]["spec"]
+
+
+def comparable(objects):
+    """The objects as text, without what kustomize and Helm must do differently.
+
+    Kustomize appends a hash to the name of a ConfigMap where the chart has an annotation, creates the
+    namespace, labels more, and sorts what its patches add first.
+    """
+    renamed = {name: name.rpartition("-")[0] for kind, name in objects if kind == "ConfigMap" and "-" in name}
+    objects.pop(("Namespace", "chatterbox"), None)
+    for (kind, _), found in objects.items():
+        if kind.startswith("ValidatingAdmission"):
+            found["metadata"].pop("namespace", None)
+        if kind in ("StatefulSet", "Deployment"):
+            found["spec"]["template"]["metadata"]["annotations"].pop("checksum/settings", None)
+            for claim in found["spec"].get("volumeClaimTemplates", []):
+                claim["metadata"].pop("labels", None)
+        if kind in ("StatefulSet", "Deployment", "CronJob"):
+            pod = pod_of(found)
+            (container,) = pod["containers"]
+            for entries in (pod["volumes"], container["volumeMounts"], container.get("env", [])):
+                entries.sort(key=lambda entry: entry["name"])
+    text = json.dumps(list(objects.values()))
+    for hashed, name in renamed.items():
+        text = text.replace(hashed, name)
+    ordered = sorted(json.loads(text), key=lambda found: (found["kind"], found["metadata"]["name"]))
+    return yaml.safe_dump_all(ordered).splitlines()
+
+
+def equals_the_overlays():
+    folders = {folder.name for folder in Path("k8s/overlays").iterdir()}
+    assert folders == set(OVERLAYS), f"manifests.py does not know {folders ^ set(OVERLAYS)}"
+    for overlay in OVERLAYS:
+        files = dict.fromkeys([overlay.partition("-")[0], overlay])
+        ours = comparable(chart(*(f"--values=k8s/overlays/{name}/values.yaml" for name in files)))
+        theirs = comparable(render(overlay))
+        difference = "\n".join(difflib.unified_diff(ours, theirs, "chart", overlay, lineterm=""))
+        assert not difference, difference
+
+
+def has_safe_defaults(programs):
+    objects = chart()
+    check.schemas("chart", objects)
+    check.templates(objects, programs)
+    check.certificates("chart", objects)
+    check.backups("chart", objects)
+    check.services(objects)
+    check.budgets(objects)
+    assert "CHATTERBOX_REPLICA_TLS" in variables(objects, "replica")
+
+
+def variables(objects, service):
+    return environment(objects, pod_of(workloads(objects)[service])["containers"][0], f"{service}-0")
+
+
+def knows_only_real_settings(programs):
+    schema = json.loads(Path("k8s/chart/values.schema.json").read_text())
+    for service in ("gateway", "replica", "membership"):
+        names = schema["properties"][service]["properties"]["settings"]["propertyNames"]["enum"]
+        named = {f"CHATTERBOX_{service}_{name}".upper() for name in names}
+        unknown = named - check.settings(service, programs)
+        assert not unknown, f"the schema has settings that do not exist: {unknown}"
+
+
+def passes_settings_as_they_were_written():
+    sender = 'Chät "{{ .Release.Name }}" <chat@example.org>: #1\nkind: Pod'
+    settings = {
+        "files_mib": 20_000_000,
+        "hsts_seconds": 0,
+        "demo": False,
+        "trusted_proxies": ["10.1.0.0/16", "fd00:1::/64"],
+        "mail_from": sender,
+    }
+    objects = chart(values={"gateway": {"settings": settings}})
+    found = variables(objects, "gateway")
+    texts = [found[f"CHATTERBOX_GATEWAY_{name.upper()}"] for name in settings]
+    assert texts == ["20000000", "0", "false", "10.1.0.0/16,fd00:1::/64", sender], texts
+    # Only the pods of this service are replaced.
+    before = workloads(chart())
+    changed = {name for name, one in workloads(objects).items() if one != before[name]}
+    assert changed == {"gateway"}, changed
+
+
+def uses_every_value():
+    own = {
+        "env": [{"name": "RUST_LOG", "valueFrom": {"secretKeyRef": {"name": "mine", "key": "log"}}}],
+        "volumes": [{"name": "mine", "secret": {"secretName": "mine"}}],
+        "volumeMounts": [{"name": "mine", "mountPath": "/mine"}],
+        "egress": [{"ports": [{"protocol": "TCP", "port": 2525}]}],
+        "nodeSelector": {"disk": "ssd"},
+        "tolerations": [{"key": "chat", "operator": "Exists"}],
+        "podAnnotations": {"note": "true"},
+        "podLabels": {"team": "chat"},
+        "serviceAccountName": "mine",
+        "priorityClassName": "high",
+    }
+    service = {**own, "existingSecrets": ["keys"]}
+    storage = {"size": "2Ti", "className": "fast", "accessMode": "ReadWriteOncePod"}
+    values = {
+        "image": {"repository": "localhost:5000/chat", "tag": "1.2", "pullSecrets": ["registry"]},
+        "voters": 5,
+        "standbys": 1,
+        "tls": {"source": "existing", "existingSecrets": {"gateway": "theirs"}},
+        "ingress": {"enabled": True, "host": "chat.example.org"},
+        "gateway": {**service, "service": {"type": "LoadBalancer"}, "settings": {"public_tls": "/mine"}},
+        "replica": {**service, "storage": storage},
+        "membership": service,
+        "backups": {**own, "s3": {"url": "s3://a/b", "endpoint": "http://minio.storage:9000"}},
+    }
+    objects = chart(values=values, namespace="1234")
+    check.schemas("all values", objects)
+    for name, found in [*workloads(objects).items(), ("backup", objects["CronJob", "backup"])]:
+        pod = pod_of(found)
+        (container,) = pod["containers"]
+        assert found["metadata"]["namespace"] == "1234", name
+        assert container["image"] == "localhost:5000/chat:1.2", name
+        assert pod["imagePullSecrets"] == [{"name": "registry"}], name
+        for key in ("nodeSelector", "tolerations", "serviceAccountName", "priorityClassName"):
+            assert pod[key] == own[key], f"{name}: {key}"
+        for key, holder in (("env", container), ("volumeMounts", container), ("volumes", pod)):
+            assert own[key][0] in holder[key], f"{name}: {key}"
+        policy = objects["NetworkPolicy", "backup-bucket" if name == "backup" else name]
+        assert own["egress"][0] in policy["spec"]["egress"], name
+        assert name == "backup" or {"secretRef": {"name": "keys"}} in container["envFrom"], name
+    replica = objects["StatefulSet", "replica"]["spec"]
+    assert replica["replicas"] == 6
+    assert replica["volumeClaimTemplates"][0]["spec"]["storageClassName"] == "fast"
+    gateway = pod_of(objects["Deployment", "gateway"])
+    assert gateway["containers"][0]["readinessProbe"]["httpGet"]["scheme"] == "HTTPS"
+    assert "theirs" in [volume.get("secret", {}).get("secretName") for volume in gateway["volumes"]]
+    address = objects["ConfigMap", "gateway"]["data"]["CHATTERBOX_GATEWAY_PUBLIC_URL"]
+    assert address == "https://chat.example.org/", address
+
+
+def opens_the_port_of_the_bucket():
+    for endpoint, port in (("", 443), ("http://minio", 80), ("https://[fd00::1]:9000/", 9000)):
+        objects = chart(values={"backups": {"s3": {"url": "s3://a/b", "endpoint": endpoint}}})
+        (rule,) = objects["NetworkPolicy", "backup-bucket"]["spec"]["egress"]
+        assert rule["ports"] == [{"protocol": "TCP", "port": port}], endpoint
+
+
+def refuses_wrong_values_by_name():
+    both = "ingress.enabled=true,ingress.host=a,httpRoute.enabled=true,httpRoute.host=a"
+    for wrong, named in (
+        ("voters=4", "voters"),
+        ("votres=3", "votres"),
+        ("gateway.settings.send_burst=1", "send_burst"),
+        ("replica.settings.data=/tmp", "data"),
+        ("replica.storage.size=10", "size"),
+        ("tls.source=off", "source"),
+        ("ingress.enabled=true", "host"),
+        ("backups.s3.url=bucket", "url"),
+        ("backups.enabled=false,backups.s3.url=s3://a", "backups.enabled"),
+        ("gateway.autoscaler.enabled=true,gateway.autoscaler.min=20", "autoscaler.min"),
+        (f"{both},httpRoute.parentRefs[0].name=a", "choose one"),
+    ):
+        result = helm(f"--set={wrong}")
+        assert result.returncode != 0 and named in result.stderr, f"{wrong}: {result.stderr}"
+
+
+def main():
+    (programs,) = sys.argv[1:]
+    equals_the_overlays()
+    has_safe_defaults(programs)
+    knows_only_real_settings(programs)
+    passes_settings_as_they_were_written()
+    uses_every_value()
+    opens_the_port_of_the_bucket()
+    refuses_wrong_values_by_name()
+    print(f"the chart equals {len(OVERLAYS)} overlays, and takes and refuses values as it should")
+
+
+if __name__ == "__main__":
+    main()
