@@ -1,5 +1,8 @@
 //! `chatterbox ca`: an authority for clusters that have no other one.
 
+mod kubernetes;
+mod secrets;
+
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
@@ -8,7 +11,7 @@ use anyhow::Context;
 use tls::authority::Authority;
 use tls::{Identity, Role};
 
-use crate::cli::{CaArgs, CaCommand};
+use crate::cli::CaCommand;
 use crate::output::Output;
 
 /// Interval of renewal checks. When a clock is corrected, or a machine wakes up after months,
@@ -21,7 +24,7 @@ const DAY: Duration = Duration::from_secs(24 * 3600);
 pub(crate) async fn run(command: CaCommand, output: &mut Output) -> anyhow::Result<ExitCode> {
     match command {
         CaCommand::Ensure(args) => {
-            let ensure_all = || ensure(&args.ca.dir, &args.ca.cluster, validity(&args.ca));
+            let ensure_all = || ensure(&args.ca.dir, &args.ca.cluster, validity(args.ca.days));
             print_new(&ensure_all()?, output)?;
             if args.follow {
                 follow(&ensure_all, output).await?;
@@ -35,8 +38,11 @@ pub(crate) async fn run(command: CaCommand, output: &mut Output) -> anyhow::Resu
             let into = args
                 .into
                 .unwrap_or_else(|| role_directory(&args.ca.dir, role));
-            authority.issue(&identity, validity(&args.ca), &into)?;
+            authority.issue(&identity, validity(args.ca.days), &into)?;
             print_new(&[(identity, into)], output)?;
+        }
+        CaCommand::Secrets(args) => {
+            Box::pin(secrets::run(&args.cluster, validity(args.days), output)).await?;
         }
         CaCommand::Show { directory } => {
             let found = tls::inspect(&directory)?;
@@ -63,8 +69,8 @@ async fn follow(
     }
 }
 
-fn validity(args: &CaArgs) -> Duration {
-    DAY * u32::try_from(args.days).unwrap_or(u32::MAX)
+fn validity(days: u64) -> Duration {
+    DAY * u32::try_from(days).unwrap_or(u32::MAX)
 }
 
 fn print_new(issued: &[(Identity, PathBuf)], output: &mut Output) -> anyhow::Result<()> {

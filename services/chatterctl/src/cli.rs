@@ -158,6 +158,10 @@ pub(crate) enum CaCommand {
     /// DIR/replica, DIR/gateway, DIR/membership and DIR/operator. Renews those with less than a
     /// third of their validity left.
     Ensure(CaEnsureArgs),
+    /// Like `ensure`, in a Kubernetes pod: keep the authority in the Secret authority-tls, and the
+    /// certificates in replica-tls, gateway-tls, membership-tls and operator-tls. Refuses to replace
+    /// certificates of another authority.
+    Secrets(CaSecretsArgs),
     /// Issue one certificate now.
     Issue(CaIssueArgs),
     /// Show the owner and validity of a certificate. Exits with 1 if it is invalid.
@@ -188,6 +192,16 @@ pub(crate) struct CaEnsureArgs {
     /// Keep running, and renew certificates when necessary.
     #[arg(long)]
     pub(crate) follow: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct CaSecretsArgs {
+    /// Name of the cluster, as in CHATTERBOX_MEMBERSHIP_CLUSTER.
+    #[arg(long, default_value = "chatterbox", value_name = "NAME")]
+    pub(crate) cluster: String,
+    /// Validity of certificates in days.
+    #[arg(long, default_value_t = 90, value_parser = clap::value_parser!(u64).range(1..=3650))]
+    pub(crate) days: u64,
 }
 
 #[derive(Debug, Args)]

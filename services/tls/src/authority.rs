@@ -277,6 +277,28 @@ impl Authority {
     }
 }
 
+/// Whether one of `authorities` signed the first certificate in `certificate`, even if that has
+/// expired. Both are PEM.
+#[must_use]
+pub fn is_signed_by(certificate: &[u8], authorities: &[u8]) -> bool {
+    let Ok(certificate) = CertificateDer::from_pem_slice(certificate) else {
+        return false;
+    };
+    let Ok((_, certificate)) = X509Certificate::from_der(&certificate) else {
+        return false;
+    };
+    for authority in CertificateDer::pem_slice_iter(authorities).map_while(Result::ok) {
+        if let Ok((_, parsed)) = X509Certificate::from_der(&authority)
+            && certificate
+                .verify_signature(Some(parsed.public_key()))
+                .is_ok()
+        {
+            return true;
+        }
+    }
+    false
+}
+
 /// Common name of authorities created here.
 fn common_name(cluster: &str) -> String {
     format!("Chatterbox authority of {cluster}")
