@@ -29,7 +29,8 @@ pub(super) async fn run(url: &str, target: &Path, output: &mut Output) -> anyhow
         bail!("{url} is no complete copy of a backup, because it has no {manifest}: {remedy}");
     }
     let (backup, lost) = fetched.with_context(|| format!("fetch {url}"))?;
-    let (target, length) = (target.display(), backup.manifest().snapshot.length);
+    let length = super::size::bytes_below(backup.directory()).context("measure the backup")?;
+    let target = target.display();
     // The backup is kept, because it may be all that is left of the chat.
     if let Some(first) = lost.first() {
         bail!(

@@ -7,6 +7,7 @@ mod copies;
 mod fetch;
 mod retention;
 mod series;
+mod size;
 
 use std::cmp::Reverse;
 use std::process::ExitCode;
@@ -92,7 +93,8 @@ pub(crate) async fn run(
     )
     .await?;
     let backup = tokio::task::spawn_blocking(move || partial.publish()).await??;
-    output.line(&summary(&backup))?;
+    let length = size::bytes_below(backup.directory()).context("measure the backup")?;
+    output.line(&summary(&backup, length))?;
     // Each step runs whatever became of the other: a bucket that refuses must not fill the disk, and a
     // directory that cannot be deleted must not prevent the copy.
     let pruned = match args.keep {
@@ -200,7 +202,7 @@ async fn receive(
     Ok(())
 }
 
-fn summary(backup: &Backup) -> String {
+fn summary(backup: &Backup, length: u64) -> String {
     let manifest = backup.manifest();
     let snapshot = &manifest.snapshot;
     format!(
@@ -209,6 +211,6 @@ fn summary(backup: &Backup) -> String {
         manifest.cluster_name,
         manifest.cluster_id,
         snapshot.applied.slot.0,
-        bytes(snapshot.length)
+        bytes(length)
     )
 }

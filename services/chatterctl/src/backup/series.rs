@@ -17,6 +17,9 @@ const ABANDONED_AFTER: Duration = Duration::from_secs(24 * 3600);
 /// How far names get ahead of the clock when backups follow each other within a second. A name further
 /// ahead comes from a wrong clock, and is not followed.
 const AHEAD_MAX: Duration = Duration::from_secs(60);
+/// The Kubernetes job of release 2925fb2b writes a backup under this name, and then renames it after
+/// its time, without the `Z`. An interrupted job leaves it behind.
+const UNNAMED: &str = "new";
 
 /// The name of a backup that is made at this time, such as `2026-12-20T03-00-00Z`. Colons would need
 /// quotes in a shell and are invalid on other file systems.
@@ -50,7 +53,7 @@ pub(crate) fn newest(parent: &Path) -> Option<PathBuf> {
     Some(parent.join(newest))
 }
 
-/// Whether [`name`] made this name. Other files in the directory are never touched.
+/// Whether [`name`] made this name.
 pub(crate) fn is_ours(name: &str) -> bool {
     time_of(name).is_some()
 }
@@ -60,6 +63,20 @@ pub(crate) fn is_long_before(name: &str, new: &str) -> bool {
     let times = time_of(name).zip(time_of(new));
     let age = times.and_then(|(old, new)| new.duration_since(old).ok());
     age.is_some_and(|age| age > ABANDONED_AFTER)
+}
+
+/// Whether `--keep` counts a backup of this name on the disk. Other files are never touched.
+fn is_counted(name: &str) -> bool {
+    is_ours(name) || is_ours(&format!("{name}Z")) || name == UNNAMED
+}
+
+/// The name by which a backup is ordered. [`UNNAMED`] gets the one of the time when it was written.
+fn sort_name(path: &Path) -> PathBuf {
+    let written = path.join(Backup::MANIFEST).metadata();
+    match written.and_then(|manifest| manifest.modified()) {
+        Ok(time) if path.ends_with(UNNAMED) => path.with_file_name(name(time)),
+        _ => path.to_owned(),
+    }
 }
 
 fn time_of(name: &str) -> Option<SystemTime> {
@@ -83,10 +100,10 @@ pub(crate) fn prune(new: &Backup, keep: usize, output: &mut Output) -> anyhow::R
         let name = path.file_name().and_then(|name| name.to_str());
         let Some(name) = name else { continue };
         if let Some(partial) = name.strip_suffix(".partial") {
-            if is_ours(partial) && is_abandoned(&path) {
+            if is_counted(partial) && is_abandoned(&path) {
                 remove(&path, "an interrupted backup", output)?;
             }
-        } else if is_ours(name)
+        } else if is_counted(name)
             && Backup::open(&path)
                 .is_ok_and(|backup| backup.manifest().cluster_id == new.manifest().cluster_id)
         {
@@ -94,8 +111,7 @@ pub(crate) fn prune(new: &Backup, keep: usize, output: &mut Output) -> anyhow::R
             backups.push((path, lost));
         }
     }
-    // Their names sort by time.
-    backups.sort_unstable();
+    backups.sort_by_cached_key(|(path, _)| sort_name(path));
     for (path, fate) in retention::surplus(&backups, &new.directory().to_path_buf(), keep) {
         match fate {
             Fate::Deleted => remove(path, "an old backup", output)?,
@@ -135,7 +151,7 @@ fn remove(path: &PathBuf, what: &str, output: &mut Output) -> anyhow::Result<()>
 mod tests {
     use std::time::{Duration, SystemTime};
 
-    use super::{is_ours, name, next};
+    use super::{Backup, is_counted, is_ours, name, next, sort_name};
 
     #[test]
     fn recognises_its_own_names() {
@@ -159,5 +175,22 @@ mod tests {
         ] {
             assert!(!is_ours(other), "{other}");
         }
+    }
+
+    #[test]
+    fn counts_what_the_released_kubernetes_job_left() {
+        for counted in ["2026-12-20T03-00-00Z", "2026-12-20T03-00-00", "new"] {
+            assert!(is_counted(counted), "{counted}");
+        }
+        for other in ["lost+found", "before-restore-2026-12-20T03-00-00", "newest"] {
+            assert!(!is_counted(other), "{other}");
+        }
+        let directory = tempfile::tempdir().expect("directory");
+        let unnamed = directory.path().join("new");
+        std::fs::create_dir(&unnamed).expect("create");
+        let manifest = std::fs::File::create(unnamed.join(Backup::MANIFEST)).expect("create");
+        let time = SystemTime::UNIX_EPOCH + Duration::from_secs(1_797_735_600);
+        manifest.set_modified(time).expect("dated");
+        assert_eq!(sort_name(&unnamed), directory.path().join(name(time)));
     }
 }
