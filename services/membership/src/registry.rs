@@ -8,7 +8,8 @@ use proto::v1;
 use crate::detector::{Detector, Uptime};
 use crate::genesis::{DiskId, Genesis};
 use crate::limits::{
-    CAUGHT_UP_CHUNKS, CAUGHT_UP_HEARTBEATS, CAUGHT_UP_SLOTS, GATEWAYS_MAX, SERVERS_MAX,
+    ABSENT_AFTER, CAUGHT_UP_CHUNKS, CAUGHT_UP_HEARTBEATS, CAUGHT_UP_SLOTS, GATEWAYS_MAX,
+    SERVERS_MAX,
 };
 
 /// The epoch of the genesis.
@@ -173,6 +174,38 @@ impl Registry {
                 || server.address != address
                 || voters.contains(node, genesis_voter.is_some())
         });
+    }
+
+    /// Removes the non-voters that have left, and returns their ids and addresses. A removed voter
+    /// joins again as a standby if its process still runs, so every scale-down leaves such entries.
+    /// One that returns is added again by its next heartbeat.
+    pub fn remove_departed(
+        &mut self,
+        genesis: Option<&Genesis>,
+        voters: &Voters,
+        is_drained: impl Fn(&str) -> bool,
+        now: Uptime,
+    ) -> Vec<(u64, String)> {
+        let mut departed = Vec::new();
+        // Until an epoch is reported, any node may be a voter.
+        if voters.epoch == 0 {
+            return departed;
+        }
+        self.servers.retain(|disk, server| {
+            let genesis_voter = genesis.and_then(|genesis| genesis.voter(disk));
+            let node = genesis_voter.map_or(server.node, |genesis_voter| genesis_voter.node);
+            // An entry without any heartbeat comes from the genesis.
+            let is_absent = server
+                .last_heartbeat
+                .is_none_or(|heartbeat| now.saturating_sub(heartbeat) >= ABSENT_AFTER);
+            let has_left = is_absent || (server.suspected && is_drained(&server.address));
+            let stays = voters.nodes.contains(&node) || !has_left;
+            if !stays {
+                departed.push((node, server.address.clone()));
+            }
+            stays
+        });
+        departed
     }
 
     /// Finds the disk of a node.
@@ -518,5 +551,30 @@ mod tests {
             registry.gateway(format!("g{number}"), String::new(), 0, at(number));
         }
         assert_eq!(registry.gateways(at(1000)).len(), super::GATEWAYS_MAX);
+    }
+
+    #[test]
+    fn forgets_departed_non_voters_but_no_voter() {
+        let mut registry = Registry::default();
+        let disks = ["a", "b"].map(|disk| (disk.to_owned(), format!("{disk}:1")));
+        let genesis = Genesis::new("id".to_owned(), "name".to_owned(), disks.to_vec());
+        let mut voters = Voters::default();
+        registry.add_voters(&genesis, &voters);
+        for (disk, node) in [("drained", 1030), ("standby", 1031)] {
+            heartbeat(&mut registry, disk, 0);
+            registry.server(disk, None).expect("space").node = node;
+        }
+        let mut departed = |voters: &Voters, now: Duration| -> Vec<u64> {
+            registry.sweep(Detector::new(AFTER), AFTER * 10, now);
+            let is_drained = |address: &str| address != "standby:1";
+            let found = registry.remove_departed(Some(&genesis), voters, is_drained, now);
+            found.into_iter().map(|(node, _)| node).collect()
+        };
+        assert!(departed(&voters, at(10)).is_empty());
+        voters.update(2, &[1], true, at(10));
+        assert_eq!(departed(&voters, at(20)), [2]);
+        assert_eq!(departed(&voters, at(2000)), [1030]);
+        assert_eq!(departed(&voters, super::ABSENT_AFTER), [1031]);
+        assert!(registry.node(1, Some(&genesis)).is_some());
     }
 }

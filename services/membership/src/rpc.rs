@@ -1,6 +1,7 @@
 //! The gRPC server: validates requests and passes them to [`Service`].
 
 use std::io;
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use ops::shutdown::Token;
@@ -115,6 +116,8 @@ impl Membership for Rpc {
         request: Request<v1::HeartbeatRequest>,
     ) -> Result<Response<v1::HeartbeatResponse>, Status> {
         let role = tls::Peer::role(&request);
+        let peer = request.extensions().get::<tls::Peer>();
+        let source = peer.and_then(|peer| peer.address);
         let v1::HeartbeatRequest { cluster_id, kind } = request.into_inner();
         check_role(role, kind.as_ref())?;
         let cluster_id = limited_text("cluster_id", cluster_id)?;
@@ -127,6 +130,7 @@ impl Membership for Rpc {
             Some(Kind::Gateway(mut beat)) => {
                 beat.name = required_text("gateway.name", beat.name)?;
                 beat.address = limited_text("gateway.address", beat.address)?;
+                beat.address = gateway_address(beat.address, source);
                 self.service.gateway_heartbeat(&cluster_id, beat)?
             }
             None => return Err(invalid("kind", "must be replica or gateway").into()),
@@ -154,6 +158,17 @@ impl Membership for Rpc {
             .set_draining(&self.store, node, draining)
             .await?;
         Ok(Response::new(v1::SetDrainingResponse { address }))
+    }
+}
+
+/// A gateway reports where it listens. If that is every interface, the source of its heartbeat names
+/// the host.
+fn gateway_address(listens: String, source: Option<SocketAddr>) -> String {
+    match (listens.parse::<SocketAddr>(), source) {
+        (Ok(own), Some(source)) if own.ip().is_unspecified() => {
+            SocketAddr::new(source.ip().to_canonical(), own.port()).to_string()
+        }
+        _ => listens,
     }
 }
 
@@ -200,5 +215,23 @@ fn address(text: String) -> Result<String, Error> {
     match ops::net::host_and_port(&text) {
         Some((_, port)) if port > 0 => limited_text("address", text),
         _ => Err(invalid("address", format!("`{text}` must be host:port"))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::gateway_address;
+
+    #[test]
+    fn names_the_host_of_a_gateway_that_listens_on_every_interface() {
+        for (listens, source, expected) in [
+            ("0.0.0.0:1050", "10.1.2.3:40000", "10.1.2.3:1050"),
+            ("[::]:1050", "[::ffff:10.1.2.3]:40000", "10.1.2.3:1050"),
+            ("[::]:1050", "[fd00::7]:40000", "[fd00::7]:1050"),
+            ("127.0.0.1:1050", "10.1.2.3:40000", "127.0.0.1:1050"),
+        ] {
+            let shown = gateway_address(listens.to_owned(), source.parse().ok());
+            assert_eq!(shown, expected);
+        }
     }
 }

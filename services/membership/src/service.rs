@@ -431,6 +431,7 @@ impl Service {
                     tracing::info!(node, address = change.address, "heartbeats received again");
                 }
             }
+            state.forget_departed(now);
         }
     }
 

@@ -92,6 +92,22 @@ impl Planning {
 }
 
 impl State {
+    /// Forgets the non-voters that have left. A drain can still be ended by the name of such a node.
+    pub(super) fn forget_departed(&mut self, now: Uptime) {
+        let departed = self.registry.remove_departed(
+            self.bootstrap.genesis(),
+            &self.voters,
+            |address| self.planning.is_draining(address),
+            now,
+        );
+        for (node, address) in departed {
+            tracing::info!(node, address, "forgot a silent node that does not vote");
+            if self.planning.is_draining(&address) {
+                self.planning.drained_nodes.insert(node, address);
+            }
+        }
+    }
+
     /// The target number of voters; 0: keep the current number.
     pub(super) fn target_size(&self, detector: Detector, now: Uptime) -> usize {
         plan::target_size(&self.view(detector, now), &self.planning.policy)
