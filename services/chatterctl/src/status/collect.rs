@@ -1,6 +1,6 @@
 //! Requests the status of membership, replicas and gateways concurrently.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -70,13 +70,19 @@ impl Services {
         self.searched.is_some()
     }
 
-    /// For `status`, which reports as much as possible without a valid certificate.
+    /// For `status`, which reports as much as possible without a valid certificate. In a container it
+    /// reports on membership even if the flags name only replicas.
     pub(super) fn for_status(cluster: &ClusterArgs) -> anyhow::Result<Self> {
-        locate(
+        let mut services = locate(
             &cluster.data.data,
             cluster.membership.as_deref(),
             &cluster.replica,
-        )
+        )?;
+        if services.membership.is_none() {
+            services.membership =
+                membership_of_container().map(|url| host_and_port(&url).to_owned());
+        }
+        Ok(services)
     }
 
     /// Uses the operator's certificate of the local cluster in `data`.
@@ -164,13 +170,17 @@ fn locate(data: &Path, membership: Option<&str>, replicas: &[String]) -> anyhow:
         }
         return Ok(services);
     }
-    let named = VARIABLES.iter().find_map(|name| std::env::var(name).ok());
+    let named = membership_of_container();
     let membership = named.as_deref().map_or(DEFAULT_MEMBERSHIP, host_and_port);
     Ok(Services {
         membership: Some(membership.to_owned()),
         searched: named.is_none().then(|| data.to_owned()),
         ..Services::default()
     })
+}
+
+fn membership_of_container() -> Option<String> {
+    VARIABLES.iter().find_map(|name| std::env::var(name).ok())
 }
 
 pub(crate) async fn collect(services: &Services) -> View {
@@ -212,13 +222,17 @@ async fn collect_once(services: &Services) -> View {
         .iter()
         .map(|replica| replica.address.as_str())
         .collect();
-    let peers = replicas.iter().flat_map(Replica::peers);
-    let others = peers.filter(|peer| !requested.contains(&peer.as_str()));
-    let others = others.map(|peer| (peer.clone(), Vec::new())).collect();
+    let peers: Vec<(u64, String)> = replicas.iter().flat_map(Replica::peers).cloned().collect();
+    let others = peers
+        .iter()
+        .filter(|(_, peer)| !requested.contains(&peer.as_str()));
+    let others = others.map(|(_, peer)| (peer.clone(), Vec::new())).collect();
     replicas.extend(request_all(others).await);
     for replica in &mut replicas {
         replica.name_if_unknown(services.names.get(&replica.address));
+        replica.identify(&peers);
     }
+    remove_aliases(&mut replicas);
     let (gateways, public) = gateways(services, known.as_ref()).await;
     let membership = Membership {
         address: services.membership.clone().unwrap_or_default(),
@@ -242,6 +256,13 @@ async fn collect_once(services: &Services) -> View {
         .stopped(services.stopped)
         .with_issues(issues, unknown)
         .with_metrics(services.metrics.clone())
+}
+
+/// Keeps one entry of a node that is known under several addresses, if possible one that responds.
+fn remove_aliases(replicas: &mut Vec<Replica>) {
+    replicas.sort_by_key(|replica| !replica.is_reachable());
+    let mut seen = BTreeSet::new();
+    replicas.retain(|replica| replica.node == 0 || seen.insert(replica.node));
 }
 
 /// Why the state of the cluster is unknown, if nothing responded because this command asked at the
@@ -343,7 +364,7 @@ async fn gateways(
 #[cfg(test)]
 mod tests {
     use super::super::view::tests::status;
-    use super::{find_services, replicas_at, v1};
+    use super::{Replica, find_services, remove_aliases, replicas_at, v1};
 
     #[test]
     fn lists_a_lost_replica_beside_its_replacement() {
@@ -390,5 +411,23 @@ mod tests {
             (found.membership, found.replicas),
             (None, vec!["h:1".to_owned()])
         );
+    }
+
+    #[test]
+    fn lists_each_node_once_under_its_id_without_membership() {
+        let peers = [(1, "old:1".to_owned()), (2, "down:1".to_owned())];
+        let down =
+            |address: &str| Replica::new(address.to_owned(), None, Err(anyhow::anyhow!("down")));
+        let up = |address: &str| Replica::new(address.to_owned(), None, Ok(status(1, "leader", 5)));
+        let mut replicas = vec![down("old:1"), down("down:1"), up("new:1"), up("alias:1")];
+        for replica in &mut replicas {
+            replica.identify(&peers);
+        }
+        remove_aliases(&mut replicas);
+        let shown: Vec<_> = replicas
+            .iter()
+            .map(|one| (one.name.as_str(), one.address.as_str()))
+            .collect();
+        assert_eq!(shown, [("r1", "new:1"), ("r2", "down:1")]);
     }
 }

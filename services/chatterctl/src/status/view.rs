@@ -7,6 +7,10 @@ use serde::Serialize;
 
 use super::issues::{self, Issue};
 
+/// A replica remembers a standby that has left. One that it has not heard for this long is not listed
+/// on its word.
+const STANDBY_SILENCE_MS_MAX: u64 = 5000;
+
 /// The field names are those of the JSON output, unless renamed.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub(crate) struct View {
@@ -115,8 +119,8 @@ struct Detail {
     could_vote: bool,
     /// What it has lately found to fail alike on a majority.
     bugs: Vec<String>,
-    /// Addresses of other replicas.
-    peers: Vec<String>,
+    /// Ids and addresses of other replicas.
+    peers: Vec<(u64, String)>,
     /// (epoch, round, node), for ordering.
     ballot: (u64, u64, u64),
 }
@@ -195,11 +199,18 @@ impl Replica {
                 could_vote,
                 bugs: status.bugs,
                 peers: {
-                    let peers = status.peers.into_iter().map(|peer| peer.address);
-                    let learners = status.learners.into_iter().map(|learner| learner.address);
+                    let peers = status
+                        .peers
+                        .into_iter()
+                        .map(|peer| (peer.node, peer.address));
+                    let learners = status
+                        .learners
+                        .into_iter()
+                        .filter(|learner| learner.last_heard_ms <= STANDBY_SILENCE_MS_MAX)
+                        .map(|learner| (learner.node, learner.address));
                     peers
                         .chain(learners)
-                        .filter(|address| !address.is_empty())
+                        .filter(|(_, address)| !address.is_empty())
                         .collect()
                 },
                 ballot: status
@@ -210,8 +221,8 @@ impl Replica {
         }
     }
 
-    /// Addresses of the other replicas, as far as it knows them.
-    pub(crate) fn peers(&self) -> &[String] {
+    /// Ids and addresses of the other replicas, as far as it knows them.
+    pub(crate) fn peers(&self) -> &[(u64, String)] {
         &self.detail.peers
     }
 
@@ -219,6 +230,18 @@ impl Replica {
     pub(crate) fn name_if_unknown(&mut self, name: Option<&String>) {
         if let Some(name) = name.filter(|_| self.node == 0 && !self.is_reachable()) {
             self.name.clone_from(name);
+        }
+    }
+
+    /// Gives a nameless replica that does not respond the id that its peers know at its address.
+    pub(crate) fn identify(&mut self, peers: &[(u64, String)]) {
+        let known = peers.iter().find(|(_, address)| *address == self.address);
+        if let Some((node, _)) = known
+            && !self.is_reachable()
+            && self.name == name(0)
+        {
+            self.node = *node;
+            self.name = name(*node);
         }
     }
 
