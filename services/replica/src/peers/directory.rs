@@ -146,6 +146,9 @@ impl Directory {
             match nodes.get_mut(&node) {
                 // A node id belongs to one disk. The address of another disk is not the node's.
                 Some(known) if known.disk_id != disk_id && known.from_log => {}
+                // Until a node has reported, a restarted membership service lists its address from
+                // the genesis, which the node may have left long ago.
+                Some(known) if known.from_log && server.last_heard_ms.is_none() => {}
                 Some(known) => {
                     has_changed |= known.from_log && known.address != server.address;
                     known.disk_id = disk_id;
@@ -226,6 +229,7 @@ mod tests {
             node,
             disk_id: disk.to_string(),
             address: address.to_owned(),
+            last_heard_ms: Some(0),
             ..pb::Server::default()
         }
     }
@@ -244,6 +248,20 @@ mod tests {
         // The genesis does not name this node, so it cannot be an initial voter.
         directory.note_hints(&[server(3, Uuid::from_u128(3), "h:3")]);
         assert_eq!(directory.disk_of(NodeId(3)), None);
+    }
+
+    #[test]
+    fn keeps_a_new_address_when_membership_only_repeats_the_genesis() {
+        let disks = [Uuid::from_u128(1), Uuid::from_u128(2)];
+        let cluster = Cluster::of(genesis(&disks), disks[0]).expect("valid");
+        let directory = Directory::new(&cluster, &[], &wal::Peers::new());
+        assert!(directory.note_address(NodeId(2), "moved:1"));
+        let unheard = pb::Server {
+            last_heard_ms: None,
+            ..server(2, disks[1], "first:1")
+        };
+        assert!(!directory.note_hints(&[unheard]));
+        assert_eq!(directory.address_of(NodeId(2)).as_deref(), Some("moved:1"));
     }
 
     /// A program that has not reported what it understands, or that was downgraded, must receive no

@@ -113,7 +113,7 @@ impl Monitor {
     /// list them.
     fn update_servers(&mut self, answer: Option<Box<GetServersResponse>>) {
         self.membership = answer.is_some();
-        let Some(answer) = answer else { return };
+        let Some(mut answer) = answer else { return };
         self.waiting_for = answer.waiting_for;
         if answer.cluster_id.is_empty() || !answer.formed {
             return;
@@ -135,6 +135,15 @@ impl Monitor {
             return;
         }
         self.name = answer.cluster_name;
+        // Until a node has reported, a restarted service lists its address from the genesis, which
+        // the node may have left long ago.
+        for server in &mut answer.servers {
+            if server.last_heard_ms.is_none()
+                && let Some(address) = self.responding_address(server.node)
+            {
+                server.address = address;
+            }
+        }
         let listed = |address: &str| {
             answer
                 .servers
@@ -152,6 +161,12 @@ impl Monitor {
         for server in answer.servers {
             self.update_server(&server);
         }
+    }
+
+    fn responding_address(&self, node: u64) -> Option<String> {
+        self.replicas.iter().find_map(|(address, replica)| {
+            (replica.status.as_ref()?.node == node).then(|| address.clone())
+        })
     }
 
     fn update_server(&mut self, server: &Server) {
@@ -249,7 +264,9 @@ impl Monitor {
                 status: replica.status.clone(),
             })
             .collect();
-        nodes.sort_by_key(|node| node.id);
+        // A replica can be known under two names, such as a seed and the one that it advertises.
+        nodes.sort_by_key(|node| (node.id, node.status.is_none()));
+        nodes.dedup_by(|later, first| later.id == first.id && first.id != NodeId(0));
         View {
             cluster_id: self.cluster_id.clone(),
             restore_generation: self.restore_generation.max(1),
