@@ -185,16 +185,25 @@ impl Membership {
     fn report(&mut self, status: &Status, consequence: &str) {
         self.client = connect(&self.endpoint, &self.tls);
         if self.unreachable.should_log() {
-            let what = match status.code() {
-                Code::Unavailable | Code::DeadlineExceeded => "does not answer",
-                _ => "refuses this replica",
-            };
+            let what = describe_failure(status);
             tracing::warn!(
                 membership = self.url,
                 error = status_text(status),
                 "the membership service {what}; {consequence}; trying again"
             );
         }
+    }
+}
+
+/// Tonic reports its own timeout as `Cancelled`, and a broken connection as `Unknown` or `Internal`.
+fn describe_failure(status: &Status) -> &'static str {
+    match status.code() {
+        Code::Unavailable
+        | Code::DeadlineExceeded
+        | Code::Cancelled
+        | Code::Unknown
+        | Code::Internal => "does not answer",
+        _ => "refuses this replica",
     }
 }
 
@@ -234,4 +243,17 @@ fn process_response(member: &Member, response: &HeartbeatResponse) -> Duration {
     }
     Duration::from_millis(u64::from(response.heartbeat_ms))
         .clamp(HEARTBEAT_INTERVAL_MIN, HEARTBEAT_INTERVAL_MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Status, describe_failure};
+
+    #[test]
+    fn tells_a_timeout_from_a_refusal() {
+        let timeout = Status::from_error(Box::new(tonic::TimeoutExpired(())));
+        assert_eq!(describe_failure(&timeout), "does not answer");
+        let refusal = Status::permission_denied("another role");
+        assert_eq!(describe_failure(&refusal), "refuses this replica");
+    }
 }
