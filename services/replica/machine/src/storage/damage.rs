@@ -192,21 +192,14 @@ pub struct FailingEvents([u8; 32]);
 
 pub(crate) fn failing_events(connection: &Connection) -> Result<FailingEvents, StorageError> {
     let mut hash = Sha256::new();
-    for table in TABLES {
-        if !EVENT_TABLES.contains(&table.name) {
-            continue;
-        }
-        let mut statement = connection.prepare(&table.rows())?;
-        let values = statement.column_count() - 1;
-        let mut found = statement.query([])?;
-        while let Some(row) = found.next()? {
-            if checksum::require_intact(row, values).is_err() {
-                for column in 0..=values {
-                    checksum::feed(row.get_ref(column)?, |bytes| hash.update(bytes))?;
-                }
+    for_each_event(connection, |row, values| {
+        if checksum::require_intact(row, values).is_err() {
+            for column in 0..=values {
+                checksum::feed(row.get_ref(column)?, |bytes| hash.update(bytes))?;
             }
         }
-    }
+        Ok(())
+    })?;
     Ok(FailingEvents(hash.finalize().into()))
 }
 
@@ -234,6 +227,17 @@ pub(crate) fn check_deeply(connection: &Connection, path: &Path) -> Result<(), E
 }
 
 fn require_events_intact(connection: &Connection) -> Result<(), StorageError> {
+    for_each_event(connection, |row, values| {
+        checksum::require_intact(row, values)?;
+        Ok(())
+    })
+}
+
+/// Visits the row of every event, with the number of its columns before the checksum.
+fn for_each_event(
+    connection: &Connection,
+    mut visit: impl FnMut(&rusqlite::Row<'_>, usize) -> Result<(), StorageError>,
+) -> Result<(), StorageError> {
     for table in TABLES {
         if !EVENT_TABLES.contains(&table.name) {
             continue;
@@ -243,7 +247,7 @@ fn require_events_intact(connection: &Connection) -> Result<(), StorageError> {
         let values = statement.column_count() - 1;
         let mut found = statement.query([])?;
         while let Some(row) = found.next()? {
-            checksum::require_intact(row, values)?;
+            visit(row, values)?;
         }
     }
     Ok(())
