@@ -349,3 +349,47 @@ impl PollPace {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use ops::background::Background;
+
+    use super::*;
+
+    /// The test never yields, so no poller runs and no connection is opened.
+    #[tokio::test]
+    async fn lists_a_renamed_replica_once_at_an_address_that_responds() {
+        let background = Background::start().expect("threads");
+        let channels = Arc::new(Channels::new(tls::Mutual::plain(), background));
+        let (updates, _inbox) = mpsc::channel(1);
+        let (view, _reader) = watch::channel(Arc::new(View::empty()));
+        let seeds = ["alias.invalid:1".to_owned(), "new.invalid:1".to_owned()];
+        let mut monitor = Monitor::new(channels, Arc::default(), updates, view, &seeds);
+        let addresses = |monitor: &Monitor| -> Vec<String> {
+            let nodes = monitor.current_view().nodes;
+            nodes.into_iter().map(|node| node.address).collect()
+        };
+        for seed in &seeds {
+            let status = GetStatusResponse {
+                cluster_id: "id".to_owned(),
+                node: 1,
+                ..GetStatusResponse::default()
+            };
+            monitor.record(seed, PollResult::Status(Box::new(status)));
+        }
+        monitor.record("alias.invalid:1", PollResult::Refused);
+        assert_eq!(addresses(&monitor), ["new.invalid:1"]);
+        let from_genesis = Server {
+            node: 1,
+            address: "old.invalid:1".to_owned(),
+            ..Server::default()
+        };
+        monitor.update_servers(Some(Box::new(GetServersResponse {
+            cluster_id: "id".to_owned(),
+            formed: true,
+            servers: vec![from_genesis],
+            ..GetServersResponse::default()
+        })));
+        assert_eq!(addresses(&monitor), ["new.invalid:1"]);
+    }
+}
