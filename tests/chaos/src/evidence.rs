@@ -65,21 +65,33 @@ pub fn traffic(folder: &Path) -> Result<Traffic> {
     for entry in std::fs::read_dir(folder.join(CLIENTS))? {
         let path = entry?.path();
         let file = File::open(&path).with_context(|| format!("read {}", path.display()))?;
-        let mut waiting: HashMap<Uuid, u64> = HashMap::new();
+        let mut waiting: HashMap<Uuid, (u64, u64)> = HashMap::new();
+        // A client records a message when it first sends it, which it cannot do without a
+        // connection. So the time without one is added to the wait of its next message.
+        let mut disconnected_at = None;
+        let mut offline_us = 0;
         for line in BufReader::new(file).lines() {
             let line = line?;
             // Most lines are events shown to a client, which need no parsing here.
-            if !line.contains("\"sent\"") && !line.contains("\"acked\"") {
+            let kinds = ["\"sent\"", "\"acked\"", "connected\""];
+            if !kinds.iter().any(|kind| line.contains(kind)) {
                 continue;
             }
             match Line::parse(&line).with_context(|| path.display().to_string())? {
                 Line(at, Event::Sent { cid, .. }) => {
                     traffic.sent.push(at);
-                    waiting.insert(cid, at);
+                    let since = at.saturating_sub(std::mem::take(&mut offline_us));
+                    waiting.insert(cid, (at, since));
+                }
+                Line(at, Event::Disconnected { .. }) => disconnected_at = Some(at),
+                Line(at, Event::Connected { .. }) => {
+                    let since = disconnected_at.take().unwrap_or(at);
+                    offline_us += at.saturating_sub(since);
                 }
                 Line(at, Event::Acked { cid, .. }) => {
-                    if let Some(sent) = waiting.remove(&cid) {
+                    if let Some((sent, since)) = waiting.remove(&cid) {
                         traffic.acked.push((sent, at));
+                        traffic.waits.push((since, at));
                     }
                 }
                 Line(..) => {}

@@ -15,6 +15,34 @@ pub struct Traffic {
     pub sent: Vec<u64>,
     /// The first attempt of each acknowledged message, and its first acknowledgement.
     pub acked: Vec<(u64, u64)>,
+    /// As `acked`, but a message also waits while its client has no connection to send it on.
+    pub waits: Vec<(u64, u64)>,
+}
+
+/// A time in which no client received an acknowledgement although one waited for it.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+pub struct Pause {
+    pub from_us: u64,
+    pub length_us: u64,
+}
+
+#[must_use]
+pub fn longest_pause(traffic: &Traffic) -> Pause {
+    let mut waits = traffic.waits.clone();
+    waits.sort_unstable_by_key(|(_, acked)| *acked);
+    let mut longest = Pause::default();
+    // The earliest start of all waits that end with this acknowledgement or a later one.
+    let mut earliest = u64::MAX;
+    while let Some((since, acked)) = waits.pop() {
+        earliest = earliest.min(since);
+        let previous = waits.last().map_or(0, |(_, previous)| *previous);
+        let from_us = earliest.max(previous);
+        let length_us = acked.saturating_sub(from_us);
+        if length_us > longest.length_us {
+            longest = Pause { from_us, length_us };
+        }
+    }
+    longest
 }
 
 /// Throughput and latency for each second of `length_ms`.
@@ -90,7 +118,25 @@ mod tests {
                 .iter()
                 .map(|ms| ((ms - 10) * 1000, ms * 1000))
                 .collect(),
+            waits: Vec::new(),
         }
+    }
+
+    #[test]
+    fn counts_a_pause_only_while_a_client_waits_and_none_is_served() {
+        let pause = |waits: &[(u64, u64)]| {
+            let traffic = Traffic {
+                waits: waits.to_vec(),
+                ..Traffic::default()
+            };
+            let pause = longest_pause(&traffic);
+            (pause.from_us, pause.length_us)
+        };
+        assert_eq!(pause(&[]), (0, 0));
+        // No client waits between 10 and 900.
+        assert_eq!(pause(&[(0, 10), (900, 920)]), (900, 20));
+        // One client waits long while another is served.
+        assert_eq!(pause(&[(0, 100), (20, 30), (75, 80)]), (30, 50));
     }
 
     /// Acknowledgements in flight must not hide the gap that follows.

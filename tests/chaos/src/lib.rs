@@ -22,5 +22,6 @@ pub mod record;
 pub mod report;
 pub mod run;
 pub mod schedule;
+pub mod signals;
 pub mod table;
 pub mod watch;

@@ -189,6 +189,12 @@ impl Checker {
         self.facts.outages.push(outage);
     }
 
+    /// Checks the claims that need no log and no state.
+    pub(crate) fn finish_histories(mut self) -> Report {
+        crate::judges::judge_histories(&mut self.facts);
+        Report::new(self.facts)
+    }
+
     /// Checks all claims.
     #[must_use]
     pub fn finish(mut self) -> Report {

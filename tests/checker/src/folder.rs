@@ -63,17 +63,7 @@ impl Outage {
 ///
 /// If a file cannot be read or parsed. The error names the file and the line.
 pub fn check(folder: &Path) -> Result<Report> {
-    let mut checker = Checker::new();
-    let clients = files(&folder.join(CLIENTS))?;
-    if clients.is_empty() {
-        bail!(
-            "{} contains no history; a run writes one file per client there",
-            folder.join(CLIENTS).display()
-        );
-    }
-    for path in clients {
-        read_client(&mut checker, &path)?;
-    }
+    let mut checker = read_clients(folder)?;
     for path in files(&folder.join(LOGS))? {
         checker.log(NodeLog::read(&path)?);
     }
@@ -92,6 +82,30 @@ pub fn check(folder: &Path) -> Result<Report> {
         }
     }
     Ok(checker.finish())
+}
+
+/// Judges only the histories of the clients, for a cluster whose replicas are out of reach.
+///
+/// # Errors
+///
+/// As [`check`].
+pub fn check_histories(folder: &Path) -> Result<Report> {
+    Ok(read_clients(folder)?.finish_histories())
+}
+
+fn read_clients(folder: &Path) -> Result<Checker> {
+    let mut checker = Checker::new();
+    let clients = files(&folder.join(CLIENTS))?;
+    if clients.is_empty() {
+        bail!(
+            "{} contains no history; a run writes one file per client there",
+            folder.join(CLIENTS).display()
+        );
+    }
+    for path in clients {
+        read_client(&mut checker, &path)?;
+    }
+    Ok(checker)
 }
 
 fn read_client(checker: &mut Checker, path: &Path) -> Result<()> {

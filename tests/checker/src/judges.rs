@@ -11,13 +11,18 @@ mod states;
 
 use crate::facts::Facts;
 
-pub(crate) fn judge(facts: &mut Facts) {
+/// What the clients alone can show.
+pub(crate) fn judge_histories(facts: &mut Facts) {
     messages::judge(facts);
     changes::judge(facts);
     markers::judge(facts);
     rooms::judge(facts);
     order::judge(facts);
     quorum::judge(facts);
+}
+
+pub(crate) fn judge(facts: &mut Facts) {
+    judge_histories(facts);
     logs::judge(facts);
     states::judge(facts);
 }

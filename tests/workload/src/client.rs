@@ -78,6 +78,8 @@ pub(crate) struct Client {
     page_task: Option<PageTask>,
     page_requests: u64,
     written: u64,
+    /// Whether one of its messages was acknowledged.
+    is_served: bool,
     next_write: Instant,
     next_read: Instant,
     next_visit: Instant,
@@ -131,6 +133,7 @@ impl Client {
             page_task: None,
             page_requests: 0,
             written: 0,
+            is_served: false,
             next_write: now,
             next_read: now,
             next_visit: now,

@@ -8,6 +8,8 @@ pub struct Live {
     /// Messages, without retransmissions.
     pub sent: u64,
     pub acked: u64,
+    /// Clients that have had a message acknowledged.
+    pub served_clients: usize,
     /// Messages that were refused for good.
     pub refused: u64,
     /// Connections that reached `ready`.
@@ -48,6 +50,10 @@ impl Counter {
             inner.live.longest_gap_us = inner.live.longest_gap_us.max(gap);
         }
         inner.last_ack_us = Some(at_us.max(inner.last_ack_us.unwrap_or(0)));
+    }
+
+    pub(crate) fn served(&self) {
+        self.lock().live.served_clients += 1;
     }
 
     pub(crate) fn refused(&self) {

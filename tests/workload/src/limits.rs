@@ -44,7 +44,7 @@ pub(crate) const PAGE: u64 = 200;
 pub(crate) const SETUP_TIMEOUT: Duration = Duration::from_secs(60);
 /// Accounts that are created at the same time. Each needs a commit.
 pub(crate) const SETUP_CONCURRENCY: usize = 8;
-/// The pause between two files of one account.
+/// The default pause between two files of one account.
 pub(crate) const FILE_INTERVAL: Duration = Duration::from_millis(400);
 /// The sizes of most files: within one chunk.
 pub(crate) const FILE_BYTES: std::ops::Range<usize> = 0..64 << 10;

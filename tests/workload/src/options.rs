@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 
-use crate::limits::{CLIENTS_MAX, RATE_PER_CLIENT_MAX, ROOMS_MAX, ROOMS_PER_CLIENT_MAX};
+use crate::limits::{
+    CLIENTS_MAX, FILE_INTERVAL, RATE_PER_CLIENT_MAX, ROOMS_MAX, ROOMS_PER_CLIENT_MAX,
+};
 
 #[derive(Clone, Debug)]
 pub struct Options {
@@ -38,8 +40,10 @@ pub struct Options {
     pub change_one_in: u32,
     /// In place of one in this many messages, the client moves a read marker. 0: none.
     pub mark_one_in: u32,
-    /// Accounts that send a file about twice a second, in rooms of their own.
+    /// Accounts that send files, in rooms of their own.
     pub uploaders: usize,
+    /// The pause between two files of one account.
+    pub upload_every: Duration,
 }
 
 impl Options {
@@ -62,6 +66,7 @@ impl Options {
             change_one_in: 12,
             mark_one_in: 12,
             uploaders: 0,
+            upload_every: FILE_INTERVAL,
         }
     }
 

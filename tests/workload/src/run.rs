@@ -93,7 +93,7 @@ impl Workload {
             let room = setup::create_room(&gateways, &account, &format!("files-{name}")).await?;
             let seed = shared.options.seed + number as u64;
             let uploader = Uploader::new(account, gateways, room, seed, shared.stop.clone());
-            uploaders.spawn(uploader.run());
+            uploaders.spawn(uploader.run(shared.options.upload_every));
         }
         Ok(Self {
             shared,

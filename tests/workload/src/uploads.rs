@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 use wire::{Account, READ_TIMEOUT};
 
-use crate::limits::{FILE_BYTES, FILE_INTERVAL, LARGE_FILE_BYTES};
+use crate::limits::{FILE_BYTES, LARGE_FILE_BYTES};
 
 /// One in this many files is large.
 const LARGE_ONE_IN: u32 = 10;
@@ -63,13 +63,13 @@ impl Uploader {
     /// # Errors
     ///
     /// If a valid request is refused for good.
-    pub(crate) async fn run(mut self) -> Result<(Self, Vec<SentFile>)> {
+    pub(crate) async fn run(mut self, pause: Duration) -> Result<(Self, Vec<SentFile>)> {
         let mut sent = Vec::new();
         while self.stop.borrow().is_none() {
             if let Some(file) = self.send().await? {
                 sent.push(file);
             }
-            sleep(FILE_INTERVAL).await;
+            sleep(pause).await;
         }
         Ok((self, sent))
     }

@@ -122,6 +122,9 @@ impl Client {
                 self.min_slot = self.min_slot.max(slot.0);
                 if self.outbox.take(cid.0).is_some() {
                     self.shared.counter.acked(at);
+                    if !std::mem::replace(&mut self.is_served, true) {
+                        self.shared.counter.served();
+                    }
                     self.requests.remember_own(room.0, seq.0);
                 }
                 Ok(())
