@@ -17,6 +17,8 @@ use std::path::PathBuf;
 use anyhow::{Result, bail};
 
 use crate::kind::Kind;
+use crate::limits::{STATUS_INTERVAL, STATUS_TIMEOUT};
+use crate::watch::Pace;
 
 /// Gateway settings for containers, because test clients write faster than users.
 const FAST_CLIENTS: [(&str, &str); 6] = [
@@ -85,6 +87,14 @@ pub trait Environment: Send {
         false
     }
 
+    /// How the replicas are polled.
+    fn pace(&self) -> Pace {
+        Pace {
+            interval: STATUS_INTERVAL,
+            timeout: STATUS_TIMEOUT,
+        }
+    }
+
     /// All replicas that were not retired, in the order of their creation.
     fn replicas(&self) -> Vec<Endpoint>;
 
@@ -134,6 +144,15 @@ pub trait Environment: Send {
         impairment: Impairment,
     ) -> impl Future<Output = Result<()>> + Send;
 
+    /// Ends the connections that a new cut around `targets` has left open, where it does that.
+    fn enforce_cut(
+        &mut self,
+        _targets: &[Name],
+        _cut: &BTreeSet<Link>,
+    ) -> impl Future<Output = Result<()>> + Send {
+        async { Ok(()) }
+    }
+
     /// Empties the disk of a stopped replica.
     fn erase(&mut self, name: &str) -> impl Future<Output = Result<()>> + Send;
 
@@ -160,14 +179,14 @@ pub trait Environment: Send {
     /// Sets the offset of a replica's wall clock.
     fn shift_clock(&mut self, name: &str, ms: i64) -> impl Future<Output = Result<()>> + Send;
 
-    /// Cordons and drains the machine of a replica, as for maintenance. Returns a description.
+    /// Evicts this cluster's pods from the machine of a replica. Returns a description.
     fn drain(&mut self, name: &str) -> impl Future<Output = Result<String>> + Send {
         let error = format!("{name} cannot leave this machine");
         async move { bail!(error) }
     }
 
-    /// Lets drained machines run pods again.
-    fn undrain(&mut self) -> impl Future<Output = Result<()>> + Send {
+    /// Waits until the evicted pods run again.
+    fn end_drain(&mut self) -> impl Future<Output = Result<()>> + Send {
         async { Ok(()) }
     }
 

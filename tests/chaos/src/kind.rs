@@ -59,7 +59,7 @@ kinds! {
     PowerOne = "power-one" weighs 1: "Cuts the power of a replica: it is killed and loses all unsynced writes.",
     PowerAll = "power-all" weighs 1: "Cuts the power of all replicas at once.",
     Replace = "replace" weighs 3: "Destroys a replica with its disk and starts a new one.",
-    Drain = "drain" weighs 1: "Drains a Kubernetes machine as far as the disruption budgets allow, and uncordons it.",
+    Drain = "drain" weighs 1: "Evicts the run's pods from a Kubernetes machine, as far as the disruption budgets allow.",
     Scale = "scale" weighs 1: "Adds two voters on Kubernetes and removes them again.",
 }
 

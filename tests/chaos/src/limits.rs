@@ -68,6 +68,10 @@ pub const MINUTES_MAX: f64 = 10_080.0;
 /// How long a voter may be silent before membership replaces it. Most faults are shorter, so that
 /// not each of them ends in a replacement.
 pub const REPLACE_AFTER_MS: u64 = 4_000;
+/// As [`REPLACE_AFTER_MS`] on Kubernetes, where the restart of a pod alone takes seconds.
+pub const POD_REPLACE_AFTER_MS: u64 = 12_000;
+/// The pause between two files of an account on Kubernetes, which pass through the API server.
+pub const POD_UPLOAD_INTERVAL: Duration = Duration::from_secs(3);
 /// The pause between two changes of the voters.
 pub const REPLACE_PAUSE_MS: u64 = 3_000;
 /// For messages without an answer at the end of the load.

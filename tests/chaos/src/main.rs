@@ -2,16 +2,19 @@
 
 #![allow(clippy::print_stdout, reason = "the output of a command")]
 
+use std::path::Path;
 use std::process::ExitCode;
 
-use anyhow::Result;
+use anyhow::{Result, bail};
 use chaos::environment::compose::Compose;
 use chaos::environment::kubernetes::Kubernetes;
 use chaos::environment::local::{Local, Size};
-use chaos::limits::{REPLACE_AFTER_MS, REPLACE_PAUSE_MS};
+use chaos::limits::{POD_REPLACE_AFTER_MS, REPLACE_AFTER_MS, REPLACE_PAUSE_MS};
 use chaos::options::Options;
 use chaos::progress::RunLog;
-use chaos::{report, run, schedule, table};
+use chaos::record::Record;
+use chaos::signals::Signals;
+use chaos::{report, run, table};
 use clap::Parser as _;
 
 #[tokio::main]
@@ -19,7 +22,7 @@ async fn main() -> Result<ExitCode> {
     let options = Options::parse();
     options.validate()?;
     if options.plan {
-        for step in schedule::draw(options.seed, options.length_ms(), &options.kinds()) {
+        for step in options.steps(&options.kinds()) {
             let (kind, hold) = (step.kind.name(), step.hold_ms);
             println!("{:>8} ms  {kind:<18} for {hold} ms", step.at_ms);
         }
@@ -29,35 +32,11 @@ async fn main() -> Result<ExitCode> {
     std::fs::create_dir_all(&folder)?;
     let folder = folder.canonicalize()?;
     let log = RunLog::new(&folder.join("run.log"))?;
-    // A run takes minutes, so membership has to react faster than in production.
-    let membership = [
-        (
-            "CHATTERBOX_MEMBERSHIP_REPLACE_AFTER_MS",
-            REPLACE_AFTER_MS.to_string(),
-        ),
-        (
-            "CHATTERBOX_MEMBERSHIP_CHANGE_PAUSE_MS",
-            REPLACE_PAUSE_MS.to_string(),
-        ),
-    ];
-    let record = match options.mode.as_str() {
-        "compose" => {
-            let environment = Compose::start(&folder, options.replicas, &membership).await?;
-            run::run(&options, environment, &folder, &log).await?
-        }
-        "k8s" => {
-            let (replicas, gateways) = (options.replicas, options.gateways);
-            let environment = Kubernetes::start(&folder, replicas, gateways, &membership).await?;
-            run::run(&options, environment, &folder, &log).await?
-        }
-        _ => {
-            let size = Size {
-                replicas: options.replicas,
-                gateways: options.gateways,
-            };
-            let environment = Local::start(&folder, size, &membership).await?;
-            run::run(&options, environment, &folder, &log).await?
-        }
+    let mut signals = Signals::catch()?;
+    // Dropping the run drops its environment, which removes the cluster.
+    let record = tokio::select! {
+        record = Box::pin(start_and_run(&options, &folder, &log)) => record?,
+        () = signals.received() => bail!("the run was interrupted and has no verdict"),
     };
     std::fs::write(folder.join("run.json"), serde_json::to_vec(&record)?)?;
     std::fs::write(folder.join("report.html"), report::html(&record))?;
@@ -73,4 +52,43 @@ async fn main() -> Result<ExitCode> {
     } else {
         ExitCode::FAILURE
     })
+}
+
+async fn start_and_run(options: &Options, folder: &Path, log: &RunLog) -> Result<Record> {
+    // A run takes minutes, so membership has to react faster than in production.
+    let replace_after_ms = if options.mode == "k8s" {
+        POD_REPLACE_AFTER_MS
+    } else {
+        REPLACE_AFTER_MS
+    };
+    let membership = [
+        (
+            "CHATTERBOX_MEMBERSHIP_REPLACE_AFTER_MS",
+            replace_after_ms.to_string(),
+        ),
+        (
+            "CHATTERBOX_MEMBERSHIP_CHANGE_PAUSE_MS",
+            REPLACE_PAUSE_MS.to_string(),
+        ),
+    ];
+    match options.mode.as_str() {
+        "compose" => {
+            let environment =
+                Compose::start(folder, options.replicas, &options.image, &membership).await?;
+            Box::pin(run::run(options, environment, folder, log)).await
+        }
+        "k8s" => {
+            log.line(&format!("starting  pods with the image {}", options.image));
+            let environment = Kubernetes::start(folder, options, &membership).await?;
+            Box::pin(run::run(options, environment, folder, log)).await
+        }
+        _ => {
+            let size = Size {
+                replicas: options.replicas,
+                gateways: options.gateways,
+            };
+            let environment = Local::start(folder, size, &membership).await?;
+            Box::pin(run::run(options, environment, folder, log)).await
+        }
+    }
 }

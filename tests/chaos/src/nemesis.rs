@@ -44,10 +44,10 @@ enum End {
     FreeDisk,
     /// The clocks of its targets are set right.
     Clock,
-    /// Drained machines are uncordoned.
-    Undrain,
+    /// The evicted pods run again.
+    Drain,
     /// This node was removed from the voters, or the time limit has passed.
-    Replaced(u64),
+    Replaced { node: u64, was_voter: bool },
     /// It had already ended when the step returned.
     Nothing,
 }
@@ -84,6 +84,10 @@ pub struct Done {
     pub leader_kills: Vec<LeaderKill>,
     /// Nodes that lost their disk for good and were replaced.
     pub replaced: u32,
+    /// The voters among them.
+    pub voters_replaced: u32,
+    /// Processes that a fault has killed.
+    pub killed: usize,
 }
 
 #[derive(Debug)]

@@ -8,6 +8,7 @@ use clap::Parser;
 use crate::clock::now_rfc3339;
 use crate::kind::Kind;
 use crate::limits::{MINUTES_MAX, PROCESSES_MAX};
+use crate::schedule::{self, Step};
 
 /// Injects faults into a real cluster under load, then checks the histories of all clients and all
 /// logs. Exits with status 1 if a message was lost or another claim was violated.
@@ -26,8 +27,8 @@ pub struct Options {
     /// Kinds of faults, separated by commas; all by default.
     #[arg(long, value_delimiter = ',')]
     pub faults: Vec<Kind>,
-    /// First voters, 1 to 7.
-    #[arg(long, default_value_t = 5)]
+    /// First voters, 1 to 7; 3 by default on Kubernetes.
+    #[arg(long, default_value_t = 5, default_value_if("mode", "k8s", "3"))]
     pub replicas: usize,
     /// Number of gateways.
     #[arg(long, default_value_t = 2)]
@@ -35,18 +36,25 @@ pub struct Options {
     /// Replicas that are ready to replace a voter.
     #[arg(long, default_value_t = 1)]
     pub standbys: usize,
-    /// Number of clients.
-    #[arg(long, default_value_t = 40)]
+    /// Number of clients; 8 by default on Kubernetes.
+    #[arg(long, default_value_t = 40, default_value_if("mode", "k8s", "8"))]
     pub clients: usize,
-    /// Messages per second of each client.
-    #[arg(long, default_value_t = 9.0)]
+    /// Messages per second of each client; 3 by default on Kubernetes.
+    #[arg(long, default_value_t = 9.0, default_value_if("mode", "k8s", "3"))]
     pub rate: f64,
     /// Number of rooms.
     #[arg(long, default_value_t = 6)]
     pub rooms: usize,
-    /// Number of accounts that send files, about two per second each.
+    /// Number of accounts that send files, about two per second each, and fewer on Kubernetes.
     #[arg(long, default_value_t = 2)]
     pub uploaders: usize,
+    /// The image of the containers or pods.
+    #[arg(long, default_value = "chatterbox:local")]
+    pub image: String,
+    /// Secrets that Kubernetes needs to pull the image, as NAMESPACE/NAME separated by commas. They
+    /// are copied into the namespace of the run.
+    #[arg(long, value_delimiter = ',')]
+    pub pull_secrets: Vec<String>,
     /// Folder for histories, logs and the report; `target/chaos/SEED-TIME` by default.
     #[arg(long)]
     pub out: Option<PathBuf>,
@@ -77,6 +85,20 @@ impl Options {
         }
         let here = |kind: &Kind| self.mode == "k8s" || !kind.needs_kubernetes();
         Kind::ALL.iter().copied().filter(here).collect()
+    }
+
+    /// The plan of faults. On Kubernetes a step can take a minute, so that many are never reached.
+    /// There the plan begins with the replacement of a voter, unless the kinds were chosen.
+    #[must_use]
+    pub fn steps(&self, kinds: &[Kind]) -> Vec<Step> {
+        let mut steps = schedule::draw(self.seed, self.length_ms(), kinds);
+        if self.mode == "k8s"
+            && self.faults.is_empty()
+            && let Some(first) = steps.first_mut()
+        {
+            first.kind = Kind::Replace;
+        }
+        steps
     }
 
     #[must_use]
@@ -168,6 +190,19 @@ impl Options {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn begins_with_a_replacement_under_a_modest_load_on_kubernetes() -> Result<()> {
+        let mut options = Options::try_parse_from(["chaos", "--mode", "k8s"])?;
+        assert_eq!((options.replicas, options.clients), (3, 8));
+        for seed in 0..20 {
+            options.seed = seed;
+            assert_eq!(options.steps(&options.kinds())[0].kind, Kind::Replace);
+        }
+        let local = Options::try_parse_from(["chaos"])?;
+        assert_eq!((local.replicas, local.clients), (5, 40));
+        Ok(())
+    }
 
     #[test]
     fn rejects_invalid_options() -> Result<()> {

@@ -34,6 +34,23 @@ pub struct Record {
     pub verdict: Verdict,
 }
 
+impl Record {
+    /// How many processes, containers or pods were killed and replaced.
+    #[must_use]
+    pub fn casualties(&self) -> String {
+        let units = match self.mode.as_str() {
+            "k8s" => "pods",
+            "compose" => "containers",
+            _ => "processes",
+        };
+        let verdict = &self.verdict;
+        format!(
+            "{units}: {} killed, {} replaced with a new disk; voters replaced: {}",
+            verdict.killed, verdict.replaced, verdict.voters_replaced
+        )
+    }
+}
+
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct Sample {
     pub at_ms: u64,
@@ -111,6 +128,21 @@ pub struct Verdict {
     pub longest_gap_ms: u64,
     /// When this wait began.
     pub longest_gap_at_ms: u64,
+    /// The longest time in which no client was acknowledged although one waited.
+    #[serde(default)]
+    pub longest_pause_ms: u64,
+    /// When this pause began.
+    #[serde(default)]
+    pub longest_pause_at_ms: u64,
+    /// Processes, containers or pods that a fault has killed.
+    #[serde(default)]
+    pub killed: u64,
+    /// Replicas that lost their disk and were replaced by a new node.
+    #[serde(default)]
+    pub replaced: u64,
+    /// The voters among them.
+    #[serde(default)]
+    pub voters_replaced: u64,
     /// Empty if all claims hold.
     pub violations: Vec<Violation>,
     /// What was judged besides messages.

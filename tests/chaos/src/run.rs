@@ -15,16 +15,16 @@ use crate::ending;
 use crate::environment::Environment;
 use crate::evidence;
 use crate::features;
-use crate::figures::{failovers, samples};
+use crate::figures::{failovers, longest_pause, samples};
 use crate::kind::Kind;
 use crate::limits::{
-    CONVERGE_TIMEOUT, DRAIN_TIMEOUT, READ_TIMEOUT, START_TIMEOUT, UNHEALED_TIMEOUT,
+    CONVERGE_TIMEOUT, DRAIN_TIMEOUT, POD_UPLOAD_INTERVAL, READ_TIMEOUT, START_TIMEOUT,
+    UNHEALED_TIMEOUT,
 };
 use crate::nemesis::{Done, Nemesis};
 use crate::options::Options;
 use crate::progress::{self, Counts, RunLog};
 use crate::record::{Features, Mark, Outcome, Record, Verdict, Violation};
-use crate::schedule;
 use crate::watch::{Watched, watch_cluster};
 
 /// Runs in the given environment and leaves all results in `folder`. Violated claims are part of
@@ -38,8 +38,12 @@ pub async fn run<G: Environment>(
     // Faults and histories need a common origin of time.
     let (start, clock) = (RunStart(Instant::now()), Clock::start());
     let at = now_rfc3339();
-    let (watched, watcher) =
-        watch_cluster(environment.replicas(), environment.membership_url(), start);
+    let (watched, watcher) = watch_cluster(
+        environment.replicas(),
+        environment.membership_url(),
+        environment.pace(),
+        start,
+    );
     ready(&watched, options.replicas).await?;
     for _ in 0..options.standbys {
         environment.add_replica().await?;
@@ -49,7 +53,7 @@ pub async fn run<G: Environment>(
     // It comes before the clients, because it needs the first account, which is the owner.
     let product = Product::start(gateways.clone(), environment.reaches_loopback());
     let product = Box::pin(product).await?;
-    let workload = workload::Options {
+    let mut workload = workload::Options {
         clients: options.clients,
         rooms: options.rooms,
         rooms_per_client: options.rooms.min(2),
@@ -58,11 +62,14 @@ pub async fn run<G: Environment>(
         uploaders: options.uploaders,
         ..workload::Options::new(folder.to_owned(), gateways)
     };
+    if options.mode == "k8s" {
+        workload.upload_every = POD_UPLOAD_INTERVAL;
+    }
     let mut load = Workload::start(workload, clock).await?;
     log.begin(start);
     let from = start.ms();
     let kinds = supported_kinds(options, &environment, log);
-    let mut steps = schedule::draw(options.seed, options.length_ms(), &kinds);
+    let mut steps = options.steps(&kinds);
     for step in &mut steps {
         step.at_ms += from;
     }
@@ -210,6 +217,7 @@ fn judge(
         kind: violation.kind.to_string(),
         words: violation.description.clone(),
     });
+    let pause = longest_pause(&traffic);
     let verdict = Verdict {
         sent: figures.sent,
         acknowledged: figures.acknowledged,
@@ -219,6 +227,11 @@ fn judge(
         rows: figures.rows,
         longest_gap_ms: figures.longest_wait_us / 1_000,
         longest_gap_at_ms: figures.longest_wait_from_us / 1_000,
+        longest_pause_ms: pause.length_us / 1_000,
+        longest_pause_at_ms: pause.from_us / 1_000,
+        killed: done.killed as u64,
+        replaced: u64::from(done.replaced),
+        voters_replaced: u64::from(done.voters_replaced),
         violations: found
             .chain(done.violations.iter().cloned())
             .chain(missing_coverage(options, done))

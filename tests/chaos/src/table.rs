@@ -76,7 +76,15 @@ fn figures(text: &mut String, record: &Record) {
         ("checked", checked),
         ("latency", latency(record)),
         ("cluster", cluster),
+        ("destroyed", record.casualties()),
         ("failover", failover(record)),
+        (
+            "longest pause",
+            format!(
+                "{} ms in which no client was acknowledged",
+                verdict.longest_pause_ms
+            ),
+        ),
         (
             "longest wait",
             format!("{} ms for one message", verdict.longest_gap_ms),
@@ -151,6 +159,22 @@ mod tests {
             failovers: Vec::new(),
             verdict: Verdict::default(),
         }
+    }
+
+    #[test]
+    fn reports_killed_and_replaced_pods_and_the_longest_pause() {
+        let mut record = record();
+        "k8s".clone_into(&mut record.mode);
+        record.verdict = Verdict {
+            killed: 9,
+            replaced: 3,
+            voters_replaced: 2,
+            longest_pause_ms: 740,
+            ..Verdict::default()
+        };
+        let text = table(&record);
+        assert!(text.contains("pods: 9 killed, 3 replaced with a new disk; voters replaced: 2"));
+        assert!(text.contains("longest pause  740 ms"), "{text}");
     }
 
     #[test]

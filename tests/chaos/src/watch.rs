@@ -6,20 +6,31 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use anyhow::Result;
+use proto::v1::admin_client::AdminClient;
 use proto::v1::get_status_response::Phase;
 use proto::v1::membership_client::MembershipClient;
-use proto::v1::{GetServersRequest, GetStatusResponse};
-use scenarios::cluster::status_at;
+use proto::v1::{GetServersRequest, GetStatusRequest, GetStatusResponse};
+use scenarios::cluster::channel_to;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{interval, timeout};
+use tonic::transport::Channel;
 
 use crate::clock::RunStart;
 use crate::environment::{Endpoint, Name};
-use crate::limits::{CAUGHT_UP_SLOTS, STATUS_INTERVAL, STATUS_TIMEOUT};
+use crate::limits::CAUGHT_UP_SLOTS;
 use crate::record::Mark;
+
+/// How the replicas are polled.
+#[derive(Clone, Copy, Debug)]
+pub struct Pace {
+    pub interval: Duration,
+    /// A replica that does not answer within this time counts as down.
+    pub timeout: Duration,
+}
 
 /// The state of the cluster at one moment.
 #[derive(Clone, Default, Debug)]
@@ -143,6 +154,7 @@ impl Watched {
 pub fn watch_cluster(
     endpoints: Vec<Endpoint>,
     membership_url: String,
+    pace: Pace,
     start: RunStart,
 ) -> (Watched, tokio::task::JoinHandle<()>) {
     let (show, view) = watch::channel(View::default());
@@ -158,36 +170,64 @@ pub fn watch_cluster(
         leader: String::new(),
         voters: Vec::new(),
         suspected: BTreeSet::new(),
+        membership: None,
     };
     let task = tokio::spawn(async move {
-        let mut turn = interval(STATUS_INTERVAL);
+        let mut turn = interval(pace.interval);
         turn.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut ids = BTreeMap::new();
+        let mut channels = BTreeMap::new();
         loop {
             turn.tick().await;
             let endpoints = places_seen.borrow().clone();
-            let statuses = poll_statuses(endpoints).await;
+            let statuses = poll_statuses(endpoints, &mut channels, pace.timeout).await;
             let view = View::of(statuses, std::mem::take(&mut ids));
             ids.clone_from(&view.ids);
             marker.compare(&view);
-            marker.check_suspicions(&membership_url).await;
+            marker.check_suspicions(&membership_url, pace.timeout).await;
             show.send_replace(view);
         }
     });
     (watched, task)
 }
 
-async fn poll_statuses(endpoints: Vec<Endpoint>) -> BTreeMap<Name, GetStatusResponse> {
+/// Keeps the connections that have answered in `channels`, because a new one through
+/// `kubectl port-forward` is costly.
+async fn poll_statuses(
+    endpoints: Vec<Endpoint>,
+    channels: &mut BTreeMap<Name, Channel>,
+    within: Duration,
+) -> BTreeMap<Name, GetStatusResponse> {
+    let mut kept = std::mem::take(channels);
     let mut asked = JoinSet::new();
     for endpoint in endpoints {
+        let channel = kept.remove(&endpoint.name);
         asked.spawn(async move {
-            let status = timeout(STATUS_TIMEOUT, status_at(&endpoint.address)).await;
-            (endpoint.name, status.ok().and_then(Result::ok))
+            let answer = timeout(within, poll_status(&endpoint.address, channel)).await;
+            (endpoint.name, answer.ok().and_then(Result::ok))
         });
     }
-    let answers = asked.join_all().await;
-    let answered = |(name, status): (Name, Option<_>)| status.map(|status| (name, status));
-    answers.into_iter().filter_map(answered).collect()
+    let mut statuses = BTreeMap::new();
+    for (name, answer) in asked.join_all().await {
+        if let Some((status, channel)) = answer {
+            channels.insert(name.clone(), channel);
+            statuses.insert(name, status);
+        }
+    }
+    statuses
+}
+
+async fn poll_status(
+    address: &str,
+    channel: Option<Channel>,
+) -> Result<(GetStatusResponse, Channel)> {
+    let channel = match channel {
+        Some(channel) => channel,
+        None => channel_to(address).await?,
+    };
+    let mut admin = AdminClient::new(channel.clone());
+    let status = admin.get_status(GetStatusRequest {}).await?.into_inner();
+    Ok((status, channel))
 }
 
 /// Derives the events of the report from the differences between views.
@@ -198,6 +238,8 @@ struct Marker {
     leader: String,
     voters: Vec<u64>,
     suspected: BTreeSet<u64>,
+    /// The connection that has answered last time.
+    membership: Option<MembershipClient<Channel>>,
 }
 
 impl Marker {
@@ -234,8 +276,8 @@ impl Marker {
         }
     }
 
-    async fn check_suspicions(&mut self, url: &str) {
-        let answer = timeout(STATUS_TIMEOUT, suspected_nodes(url)).await;
+    async fn check_suspicions(&mut self, url: &str, within: Duration) {
+        let answer = timeout(within, suspected_nodes(url, &mut self.membership)).await;
         let Ok(Ok(suspected)) = answer else {
             return;
         };
@@ -246,9 +288,16 @@ impl Marker {
     }
 }
 
-async fn suspected_nodes(url: &str) -> Result<BTreeSet<u64>> {
-    let mut client = MembershipClient::connect(url.to_owned()).await?;
+async fn suspected_nodes(
+    url: &str,
+    kept: &mut Option<MembershipClient<Channel>>,
+) -> Result<BTreeSet<u64>> {
+    let mut client = match kept.take() {
+        Some(client) => client,
+        None => MembershipClient::connect(url.to_owned()).await?,
+    };
     let answer = client.get_servers(GetServersRequest {}).await?.into_inner();
+    *kept = Some(client);
     let suspected = answer.servers.iter().filter(|server| server.suspected);
     Ok(suspected
         .map(|server| server.node)

@@ -54,6 +54,7 @@ impl Compose {
     pub async fn start(
         root: &Path,
         replicas: usize,
+        image: &str,
         membership_env: &[(&str, String)],
     ) -> Result<Self> {
         ensure!(
@@ -68,7 +69,7 @@ impl Compose {
             "CHATTERBOX_MEMBERSHIP_REPLICAS".to_owned(),
             replicas.to_string(),
         ));
-        let engine = Engine::find(root, &membership, &FAST_CLIENTS).await?;
+        let engine = Engine::find(root, image, &membership, &FAST_CLIENTS).await?;
         let logs = root.join("output");
         std::fs::create_dir_all(&logs)?;
         let mut compose = Self {

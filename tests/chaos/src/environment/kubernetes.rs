@@ -1,38 +1,52 @@
 //! The Kubernetes mode: the overlay `dev` in a namespace of its own.
 //!
 //! It injects what happens to a cluster on Kubernetes: it deletes pods with or without their
-//! claims, drains machines, scales and restarts workloads, and cuts links with network policies.
+//! claims, evicts them, scales and restarts workloads, and cuts links with network policies.
 //! Kubernetes replaces deleted pods at once, and nothing here prevents that. A deleted pod has one
 //! second to stop, in which a leader may transfer leadership. With no grace period the API would
 //! report a pod as deleted while it may still run; the other modes have `kill -9`.
 
 mod backup;
 mod cluster;
+mod drain;
 mod forward;
 mod links;
+mod manifests;
 mod pods;
 mod policies;
+mod scale;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, bail, ensure};
+use anyhow::{Result, bail, ensure};
+use proto::v1::GetStatusResponse;
+use scenarios::cluster::status_at;
 use serde_json::Value;
 use tokio::task::block_in_place;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
-use self::cluster::{Cluster, Size};
+use self::cluster::Cluster;
 use self::forward::{Assignments, Forward, Target};
+use self::manifests::Manifests;
 use self::pods::{Pod, Watch};
 use crate::environment::{Damage, Endpoint, Environment, FAST_CLIENTS, Impairment, Link, Name};
 use crate::kind::Kind;
+use crate::limits::POLL_INTERVAL;
+use crate::options::Options;
+use crate::watch::Pace;
 
 /// The volume of a pod has to be attached first, possibly to another machine.
 const START_TIMEOUT: Duration = Duration::from_secs(120);
 const DELETE_TIMEOUT: Duration = Duration::from_secs(60);
-/// A drain evicts as many pods as the disruption budgets allow within this time.
-const DRAIN_TIMEOUT: &str = "--timeout=20s";
+/// Every request passes through kubectl, the API server and a kubelet.
+const PACE: Pace = Pace {
+    interval: Duration::from_millis(300),
+    timeout: Duration::from_secs(2),
+};
+/// The most voters that membership makes.
+const VOTERS_MAX: usize = 7;
 
 const REPLICA_PORT: u16 = 1061;
 const MEMBERSHIP_PORT: u16 = 1051;
@@ -52,12 +66,14 @@ pub struct Kubernetes {
     standbys: usize,
     /// Retired replicas, whose names the next new ones take.
     retired: Vec<Name>,
-    /// The uid of the pod that was last deleted under each name, to recognise its successor.
+    /// The uid of the pod that was last deleted under each pod name, to recognise its successor.
     deleted: BTreeMap<Name, String>,
     restarts: BTreeMap<String, u32>,
     base_policies: Vec<Value>,
-    cut: BTreeSet<Link>,
-    drained: BTreeSet<String>,
+    /// `None` after a change of the policies has failed, so that the next one is not skipped.
+    cut: Option<BTreeSet<Link>>,
+    /// The node that was drained at each replica's address, which stays drained for its successors.
+    drained_nodes: BTreeMap<Name, u64>,
     folder: PathBuf,
     keep: bool,
 }
@@ -66,19 +82,25 @@ impl Kubernetes {
     /// Applies the manifests and waits until all pods run. Does not wait for a leader.
     pub async fn start(
         folder: &Path,
-        voters: usize,
-        gateways: usize,
+        options: &Options,
         membership_env: &[(&str, String)],
     ) -> Result<Self> {
+        let (voters, gateways) = (options.replicas, options.gateways);
         ensure!(
             matches!(voters, 3 | 5 | 7),
             "REPLICAS={voters}: must be 3, 5 or 7 on Kubernetes"
         );
-        let size = Size {
+        let cluster = Cluster::find().await?;
+        let manifests = Manifests {
+            namespace: &cluster.namespace,
+            image: &options.image,
+            pull_secrets: &options.pull_secrets,
             replicas: voters,
             gateways,
+            membership_env,
+            gateway_env: &FAST_CLIENTS,
         };
-        let cluster = Cluster::find(folder, size, membership_env, &FAST_CLIENTS).await?;
+        let objects = manifests.render(&folder.join("manifests")).await?;
         let watch = Watch::start(&cluster.namespace);
         let mut kubernetes = Self {
             cluster,
@@ -92,12 +114,12 @@ impl Kubernetes {
             deleted: BTreeMap::new(),
             restarts: BTreeMap::new(),
             base_policies: Vec::new(),
-            cut: BTreeSet::new(),
-            drained: BTreeSet::new(),
+            cut: Some(BTreeSet::new()),
+            drained_nodes: BTreeMap::new(),
             folder: folder.to_owned(),
             keep: false,
         };
-        kubernetes.cluster.up().await?;
+        kubernetes.cluster.up(&objects).await?;
         kubernetes.base_policies = kubernetes.cluster.policies().await?;
         kubernetes.forward(MEMBERSHIP, MEMBERSHIP_PORT)?;
         for number in 0..voters {
@@ -137,23 +159,35 @@ impl Kubernetes {
 
     /// The current pod of a replica, of membership or of a gateway, whose pods have generated
     /// names.
-    fn pod_name(&self, name: &str) -> Option<String> {
-        if name.starts_with("gateway") {
-            // Every change is complete before the guard is dropped.
-            let assignments = self.assignments.lock();
-            let assignments = assignments.unwrap_or_else(std::sync::PoisonError::into_inner);
-            return assignments.get(name).cloned();
-        }
-        Some(name.to_owned())
+    fn pod_name(&self, name: &str) -> String {
+        // Every change is complete before the guard is dropped.
+        let assignments = self.assignments.lock();
+        let assignments = assignments.unwrap_or_else(std::sync::PoisonError::into_inner);
+        assignments
+            .get(name)
+            .map_or(name, String::as_str)
+            .to_owned()
     }
 
     fn pod(&self, name: &str) -> Option<(String, Pod)> {
-        let name = self.pod_name(name)?;
+        let name = self.pod_name(name);
         let pod = self.watch.pod(&name)?;
         Some((name, pod))
     }
 
+    /// `None` if the replica does not answer.
+    async fn status(&self, name: &str) -> Option<GetStatusResponse> {
+        let address = self.address(name);
+        timeout(PACE.timeout, status_at(&address)).await.ok()?.ok()
+    }
+
     async fn delete(&mut self, names: &[Name], words: &[&str]) -> Result<()> {
+        // A gateway has no pod until the successor of its last one runs.
+        for name in names {
+            if name.starts_with("gateway") {
+                self.wait_running(name).await?;
+            }
+        }
         let found: Vec<(String, Pod)> = names.iter().filter_map(|name| self.pod(name)).collect();
         if found.is_empty() {
             return Ok(());
@@ -162,71 +196,50 @@ impl Kubernetes {
         args.extend(words);
         args.extend(found.iter().map(|(name, _)| name.as_str()));
         self.cluster.kubectl(&args, "").await?;
-        for (name, old) in &found {
+        self.wait_gone(found).await
+    }
+
+    async fn wait_gone(&mut self, pods: Vec<(String, Pod)>) -> Result<()> {
+        for (name, old) in pods {
             let other = |pod: Option<&Pod>| pod.is_none_or(|pod| pod.uid != old.uid);
             self.watch
-                .until(name, DELETE_TIMEOUT, "was gone", other)
+                .until(&name, DELETE_TIMEOUT, "was gone", other)
                 .await?;
+            self.deleted.insert(name, old.uid);
         }
-        let uids = names
-            .iter()
-            .zip(found)
-            .map(|(name, (_, pod))| (name.clone(), pod.uid));
-        self.deleted.extend(uids);
         Ok(())
     }
 
-    /// Waits until a new pod runs under this name and its local port is connected to it.
+    /// Waits until a pod that was not deleted runs under this name. It polls, because a gateway's
+    /// pod is assigned by its forward, some time after the change of the pod.
     async fn wait_running(&self, name: &str) -> Result<()> {
         let deadline = Instant::now() + START_TIMEOUT;
-        let mut pods = self.watch.pods.clone();
-        let old = self.deleted.get(name);
         loop {
-            let pod = self.pod(name).map(|(_, pod)| pod);
-            if pod
-                .as_ref()
-                .is_some_and(|pod| pod.running && Some(&pod.uid) != old)
+            let found = self.pod(name);
+            if let Some((pod_name, pod)) = &found
+                && pod.running
+                && self.deleted.get(pod_name) != Some(&pod.uid)
             {
                 return Ok(());
             }
-            let changed = tokio::time::timeout_at(deadline, pods.changed()).await;
-            changed.with_context(|| {
-                format!("{name} did not start within {START_TIMEOUT:?}: {pod:?}")
-            })??;
-            // A gateway pod is assigned by its forward, which receives the same change.
-            sleep(Duration::from_millis(100)).await;
+            ensure!(
+                Instant::now() < deadline,
+                "{name} did not start within {START_TIMEOUT:?}: {found:?}"
+            );
+            sleep(POLL_INTERVAL).await;
         }
     }
 
-    /// Scales the StatefulSet, waits for its pods and opens their ports. Addresses that were
-    /// drained before are undrained.
-    async fn set_replicas(&mut self, count: usize) -> Result<()> {
-        let wanted = format!("--replicas={count}");
-        let words = ["scale", "statefulset/replica", &wanted];
-        self.cluster.kubectl(&words, "").await?;
-        for number in 0..count {
-            let name = replica_name(number);
-            if !self.forwards.contains_key(&name) {
-                self.forward(&name, REPLICA_PORT)?;
-                self.wait_running(&name).await?;
-                self.cluster.undrain(MEMBERSHIP, &name).await?;
-            }
-            self.wait_running(&name).await?;
+    async fn wait_all_running(&self) -> Result<()> {
+        for name in self.forwards.keys() {
+            self.wait_running(name).await?;
         }
-        self.forwards
-            .retain(|name, _| !name.starts_with("replica") || ordinal(name) < Some(count));
-        self.replicas = count;
         Ok(())
     }
 }
 
 fn replica_name(number: usize) -> Name {
     format!("replica-{number}")
-}
-
-/// The ordinal of a replica's pod.
-fn ordinal(name: &str) -> Option<usize> {
-    name.rsplit('-').next()?.parse().ok()
 }
 
 impl Environment for Kubernetes {
@@ -237,6 +250,11 @@ impl Environment for Kubernetes {
     fn unsupported(&self, kind: Kind) -> Option<String> {
         let why = match kind {
             Kind::Pause | Kind::PauseLeader => "the Kubernetes API cannot pause a pod",
+            Kind::Scale if self.voters >= VOTERS_MAX => {
+                return Some(format!(
+                    "there are at most {VOTERS_MAX} voters; lower REPLICAS"
+                ));
+            }
             Kind::OneWay => "a network policy cuts both directions of a connection",
             Kind::Delay | Kind::Loss => "a network policy cannot delay or drop packets",
             Kind::DiskFull => "a claim cannot be filled from outside",
@@ -250,6 +268,10 @@ impl Environment for Kubernetes {
 
     fn restarts_automatically(&self) -> bool {
         true
+    }
+
+    fn pace(&self) -> Pace {
+        PACE
     }
 
     fn replicas(&self) -> Vec<Endpoint> {
@@ -295,7 +317,7 @@ impl Environment for Kubernetes {
     }
 
     fn tail(&self, name: &str) -> String {
-        let pod = self.pod_name(name).unwrap_or_else(|| name.to_owned());
+        let pod = self.pod_name(name);
         let logs = block_in_place(|| self.cluster.logs(&pod, "5"));
         logs.unwrap_or_else(|error| format!("{error:#}"))
     }
@@ -314,14 +336,7 @@ impl Environment for Kubernetes {
 
     async fn start(&mut self, name: &str) -> Result<()> {
         self.wait_running(name).await?;
-        let is_cut_off = self
-            .cut
-            .iter()
-            .any(|link| link.from == name || link.to == name);
-        if is_cut_off {
-            self.label(&BTreeSet::from([name.to_owned()])).await?;
-        }
-        Ok(())
+        self.label(name).await
     }
 
     async fn pause(&mut self, _name: &str) -> Result<()> {
@@ -333,27 +348,11 @@ impl Environment for Kubernetes {
     }
 
     async fn set_network(&mut self, cut: &BTreeSet<Link>, _weather: Impairment) -> Result<()> {
-        if *cut == self.cut {
-            return Ok(());
-        }
-        let ends: BTreeSet<Name> = cut
-            .iter()
-            .flat_map(|link| [link.from.clone(), link.to.clone()])
-            .collect();
-        self.label(&ends).await?;
-        let component = |name: &Name| {
-            let kind = name.split('-').next().unwrap_or_default();
-            (name.clone(), kind.to_owned())
-        };
-        let components = ends.iter().map(component).collect();
-        let policies = policies::cut(&self.base_policies, &components, cut);
-        self.cluster.set_policies(&policies).await?;
-        let new: BTreeSet<Link> = cut.difference(&self.cut).cloned().collect();
-        self.cut.clone_from(cut);
-        match self.still_connected(&new).await? {
-            None => Ok(()),
-            Some(problem) => bail!("the network policies are applied, but {problem}"),
-        }
+        self.set_cut(cut).await
+    }
+
+    async fn enforce_cut(&mut self, targets: &[Name], cut: &BTreeSet<Link>) -> Result<()> {
+        self.end_connections(targets, cut).await
     }
 
     async fn erase(&mut self, name: &str) -> Result<()> {
@@ -399,60 +398,21 @@ impl Environment for Kubernetes {
     }
 
     async fn drain(&mut self, name: &str) -> Result<String> {
-        let (_, pod) = self
-            .pod(name)
-            .with_context(|| format!("{name} has no pod"))?;
-        ensure!(!pod.machine.is_empty(), "{name} has no machine");
-        self.drained.insert(pod.machine.clone());
-        // Other workloads of the machine stay.
-        let ours = "--pod-selector=app.kubernetes.io/name=chatterbox";
-        let words = [
-            "drain",
-            &pod.machine,
-            ours,
-            "--delete-emptydir-data",
-            DRAIN_TIMEOUT,
-        ];
-        let drained = self.cluster.kubectl(&words, "").await;
-        let left = self
-            .watch
-            .pods
-            .borrow()
-            .values()
-            .filter(|p| p.machine == pod.machine)
-            .count();
-        Ok(match drained {
-            Ok(_) => format!("drained machine {}", pod.machine),
-            // The disruption budgets have stopped the drain, which is their purpose.
-            Err(_) => format!(
-                "drained machine {} except for {left} pods protected by disruption budgets",
-                pod.machine
-            ),
-        })
+        self.evict_machine(name).await
     }
 
-    async fn undrain(&mut self) -> Result<()> {
-        for machine in std::mem::take(&mut self.drained) {
-            self.cluster.kubectl(&["uncordon", &machine], "").await?;
-        }
-        Ok(())
+    async fn end_drain(&mut self) -> Result<()> {
+        self.wait_all_running().await
     }
 
     async fn scale(&mut self, voters: usize) -> Result<()> {
-        self.cluster.run_script("scale", voters).await?;
-        let grows = voters >= self.voters;
-        self.voters = voters;
-        if grows {
-            return self.set_replicas(self.replicas.max(voters)).await;
-        }
-        // Scaling down has also removed the standbys: add them again.
-        self.replicas = voters;
-        self.set_replicas(voters + self.standbys).await
+        self.set_voters(voters).await
     }
 
     async fn roll(&mut self) -> Result<Option<String>> {
-        self.cluster.run_script("roll", self.voters).await?;
-        Ok(Some("restarted by `make k8s-roll`".to_owned()))
+        self.cluster.roll().await?;
+        self.wait_all_running().await?;
+        Ok(Some("restarted by `kubectl rollout restart`".to_owned()))
     }
 
     fn keep_data(&mut self, keep: bool) {
@@ -484,7 +444,10 @@ impl Drop for Kubernetes {
             }
         }
         if self.keep {
-            eprintln!("namespace {} is kept", self.cluster.namespace);
+            eprintln!(
+                "namespace {} is kept for the analysis; remove it with: kubectl delete namespace {0}",
+                self.cluster.namespace
+            );
         } else {
             self.cluster.remove();
         }

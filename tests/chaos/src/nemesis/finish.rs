@@ -20,7 +20,11 @@ impl<G: Environment> Nemesis<G> {
         let mut index = 0;
         while let Some(active) = self.active.get(index) {
             let over = match active.end {
-                End::Replaced(node) => !self.view().voters.contains(&node),
+                End::Replaced { node, .. } => {
+                    // The list is empty while no replica answers.
+                    let voters = self.view().voters;
+                    !voters.is_empty() && !voters.contains(&node)
+                }
                 End::Recovered => active
                     .targets
                     .iter()
@@ -56,7 +60,7 @@ impl<G: Environment> Nemesis<G> {
             return Ok(());
         }
         active.fault.to_ms = self.start.ms();
-        if matches!(active.end, End::Replaced(_) | End::Recovered) {
+        if matches!(active.end, End::Replaced { .. } | End::Recovered) {
             let fault = &active.fault;
             let words = format!("{:<18} {} {}", fault.kind, fault.target, fault.words);
             self.log.line(&format!("over      {words}"));
@@ -75,8 +79,8 @@ impl<G: Environment> Nemesis<G> {
             End::Nothing => {}
             End::Network => self.set_network().await?,
             End::Start | End::Recover => self.start_all(targets).await?,
-            End::Undrain => {
-                self.environment.undrain().await?;
+            End::Drain => {
+                self.environment.end_drain().await?;
                 self.start_all(targets).await?;
             }
             End::Resume => {
@@ -90,7 +94,7 @@ impl<G: Environment> Nemesis<G> {
                 }
             }
             End::FreeDisk => self.free(active, targets).await?,
-            End::Replaced(node) => self.replaced(active, node, over),
+            End::Replaced { node, was_voter } => self.replaced(active, node, was_voter, over),
             End::Recovered => self.recovered(active, targets, over).await?,
         }
         Ok(())
@@ -124,10 +128,11 @@ impl<G: Environment> Nemesis<G> {
         Ok(())
     }
 
-    fn replaced(&mut self, active: &mut Active, node: u64, over: bool) {
+    fn replaced(&mut self, active: &mut Active, node: u64, was_voter: bool, over: bool) {
         let took = self.start.ms().saturating_sub(active.fault.from_ms);
         let words = if over {
             self.done.replaced += 1;
+            self.done.voters_replaced += u32::from(was_voter);
             format!("; r{node} was removed from the voters after {took} ms")
         } else {
             format!("; r{node} still votes after {took} ms")

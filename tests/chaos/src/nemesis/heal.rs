@@ -21,7 +21,7 @@ impl<G: Environment> Nemesis<G> {
         let deadline = Instant::now() + HEAL_TIMEOUT;
         self.log.line("healing   ending all faults");
         for active in std::mem::take(&mut self.active) {
-            if matches!(active.end, End::Replaced(_) | End::Recovered) {
+            if matches!(active.end, End::Replaced { .. } | End::Recovered) {
                 // The cluster has to end these itself.
                 self.active.push(active);
             } else {

@@ -65,6 +65,9 @@ impl<G: Environment> Nemesis<G> {
                 (injection, Outcome::Indeterminate)
             }
         };
+        if kills_targets(step.kind) && outcome == Outcome::Installed {
+            self.done.killed += targets.len();
+        }
         let mut words = injection.words.clone();
         if led.is_some() && kills(step.kind) && outcome == Outcome::Installed {
             let kill = LeaderKill {
@@ -99,9 +102,10 @@ impl<G: Environment> Nemesis<G> {
         ));
         let hold = match injection.end {
             End::Nothing => Duration::ZERO,
-            End::Replaced(_) => REPLACEMENT_TIMEOUT,
+            End::Replaced { .. } => REPLACEMENT_TIMEOUT,
             _ => Duration::from_millis(step.hold_ms),
         };
+        let (targets, cut) = (injection.targets.clone(), injection.cut.clone());
         self.active.push(Active {
             fault,
             targets: injection.targets.into_iter().collect(),
@@ -111,7 +115,15 @@ impl<G: Environment> Nemesis<G> {
             impairment: injection.impairment,
         });
         self.publish_current(None);
-        if let Err(error) = self.set_network().await
+        let mut applied = self.set_network().await;
+        if applied.is_ok() && !cut.is_empty() {
+            applied = self.environment.enforce_cut(&targets, &cut).await;
+            // The duration of a cut counts from when it has taken effect.
+            if let Some(active) = self.active.last_mut() {
+                active.until = Instant::now() + hold;
+            }
+        }
+        if let Err(error) = applied
             && let Some(active) = self.active.last_mut()
         {
             // The network conditions may or may not have been applied.
@@ -166,6 +178,11 @@ impl<G: Environment> Nemesis<G> {
                 ])
             }
             Kind::KillLeader | Kind::PauseLeader => Ok(vec![some_leader()?]),
+            // A run on Kubernetes has time for few replacements, so none is spent on a standby.
+            Kind::Replace if self.environment.restarts_automatically() => {
+                fit.retain(|name| view.votes(name));
+                Ok(vec![random.choice(fit).ok_or("no voter is healthy")?])
+            }
             Kind::PowerAll | Kind::Rolling | Kind::Chain => Ok(fit),
             Kind::Majority => {
                 fit.retain(|name| view.votes(name));
@@ -252,7 +269,7 @@ impl<G: Environment> Nemesis<G> {
             Kind::Rolling => self.roll(targets).await?,
             Kind::Drain => {
                 let words = self.environment.drain(&one).await?;
-                Injection::new(targets, End::Undrain, words)
+                Injection::new(targets, End::Drain, words)
             }
             Kind::Scale => self.scale().await?,
         })
@@ -307,6 +324,7 @@ impl<G: Environment> Nemesis<G> {
     /// Destroys a node with its disk. It is replaced on the same machine or by another replica.
     async fn lose_disk(&mut self, kind: Kind, one: &Name, view: &View) -> Result<Injection> {
         let node = view.ids.get(one).copied().unwrap_or_default();
+        let was_voter = view.votes(one);
         self.environment.kill(std::slice::from_ref(one)).await?;
         let words = if kind == Kind::Wipe {
             self.environment.erase(one).await?;
@@ -319,7 +337,11 @@ impl<G: Environment> Nemesis<G> {
             format!("{one} and its disk are gone, {new} was added")
         };
         // The fault has no target name: the old node counts as broken until it is replaced.
-        Ok(Injection::new(&[], End::Replaced(node), words))
+        Ok(Injection::new(
+            &[],
+            End::Replaced { node, was_voter },
+            words,
+        ))
     }
 
     /// Kills a majority and records the time in which nothing can be acknowledged.
@@ -421,12 +443,26 @@ const fn kills(kind: Kind) -> bool {
     )
 }
 
+/// Whether a kind ends all its targets abruptly.
+const fn kills_targets(kind: Kind) -> bool {
+    kills(kind)
+        || matches!(
+            kind,
+            Kind::Gateway
+                | Kind::Membership
+                | Kind::Majority
+                | Kind::PowerAll
+                | Kind::BitFlip
+                | Kind::Truncate
+        )
+}
+
 /// How to end a fault that may or may not have taken effect.
 const fn repair(kind: Kind) -> End {
     match kind {
         Kind::Pause | Kind::PauseLeader => End::Resume,
         Kind::DiskFull => End::FreeDisk,
-        Kind::Drain => End::Undrain,
+        Kind::Drain => End::Drain,
         _ => End::Start,
     }
 }

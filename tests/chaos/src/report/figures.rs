@@ -159,6 +159,8 @@ pub(super) fn key_figures(record: &Record) -> Vec<(&'static str, String)> {
         ("Log rows compared", number(verdict.rows)),
         ("Faults", faults),
         ("Replacements", replacements(record).to_string()),
+        ("Destroyed", record.casualties()),
+        ("Longest pause", length(verdict.longest_pause_ms)),
         ("Failover gap, median", of_gaps(50)),
         ("Failover gap, p99", of_gaps(99)),
         ("Longest wait of a client", length(verdict.longest_gap_ms)),

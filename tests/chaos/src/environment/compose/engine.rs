@@ -7,9 +7,6 @@ use anyhow::{Context as _, Result, bail, ensure};
 
 use crate::environment::command::run;
 
-/// Built by `make images`.
-const IMAGE: &str = "chatterbox:local";
-
 #[derive(Clone, Debug, serde::Deserialize)]
 pub(super) struct State {
     /// Also true for a paused container.
@@ -24,6 +21,7 @@ pub(super) struct State {
 #[derive(Clone, Debug)]
 pub(super) struct Engine {
     project: String,
+    image: String,
     compose: Vec<String>,
     subnet: u8,
 }
@@ -32,6 +30,7 @@ impl Engine {
     /// Finds the engine and compose, v2 or v1, and writes the settings of this run under `root`.
     pub(super) async fn find(
         root: &Path,
+        image: &str,
         membership: &[(String, String)],
         gateway: &[(&str, &str)],
     ) -> Result<Self> {
@@ -42,13 +41,13 @@ impl Engine {
         )
         .await;
         version.context("no Docker engine answers: MODE=compose needs one")?;
-        let image = run(
+        let found = run(
             "docker",
-            &["image", "inspect", "--format", "{{.Id}}", IMAGE],
+            &["image", "inspect", "--format", "{{.Id}}", image],
             "",
         )
         .await;
-        image.with_context(|| format!("the image {IMAGE} is missing: run `make images`"))?;
+        found.with_context(|| format!("the image {image} is missing: run `make images`"))?;
         let v2 = run("docker", &["compose", "version"], "").await.is_ok();
         let compose: &[&str] = if v2 {
             &["docker", "compose"]
@@ -63,14 +62,16 @@ impl Engine {
         let file = compose_file()?;
         // The engine chooses the ports, because a cluster in use may have the usual ones. The
         // services use plain text, because the checker has no certificate to read the logs with.
-        let ports = [
+        let image_setting = format!("CHATTERBOX_IMAGE={image}");
+        let variables = [
+            image_setting.as_str(),
             "CHATTERBOX_PUBLISH=0",
             "CHATTERBOX_PUBLISH_SECOND=0",
             "CHATTERBOX_CERTIFICATES=",
         ];
         let words = ["env"]
             .into_iter()
-            .chain(ports)
+            .chain(variables)
             .chain(compose.iter().copied());
         let mut words: Vec<String> = words.map(str::to_owned).collect();
         for (flag, value) in [
@@ -83,6 +84,7 @@ impl Engine {
         words.extend(["--profile".to_owned(), "two-gateways".to_owned()]);
         Ok(Self {
             project,
+            image: image.to_owned(),
             compose: words,
             subnet,
         })
@@ -202,7 +204,7 @@ impl Engine {
             "CHATTERBOX_REPLICA_MEMBERSHIP=http://membership:1051",
             "-e",
             &advertise,
-            IMAGE,
+            &self.image,
             "/usr/local/bin/replica",
         ];
         run("docker", &args, "").await.map(drop)

@@ -1,6 +1,6 @@
 //! The `kubectl` commands of the Kubernetes mode, in a namespace of this run.
 
-use std::path::{Component, Path, PathBuf};
+use std::os::unix::process::CommandExt as _;
 use std::process::Stdio;
 use std::time::Duration;
 
@@ -13,48 +13,31 @@ use crate::environment::command::run;
 /// The images of a new cluster may have to be pulled first.
 const ROLLOUT_TIMEOUT: &str = "--timeout=300s";
 
-const REGISTRATION_TIMEOUT: Duration = Duration::from_secs(60);
+/// An API server that does not answer must not keep the program from ending.
+const REQUEST_TIMEOUT: &str = "--request-timeout=20s";
+
+/// In the order of a restart.
+const WORKLOADS: [&str; 3] = [
+    "statefulset/membership",
+    "statefulset/replica",
+    "deployment/gateway",
+];
 
 /// A namespace of the cluster that `kubectl` is configured for.
 #[derive(Clone, Debug)]
 pub(super) struct Cluster {
     pub(super) namespace: String,
-    manifests: PathBuf,
-    size: Size,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Size {
-    /// Voters and standbys.
-    pub(super) replicas: usize,
-    pub(super) gateways: usize,
 }
 
 impl Cluster {
-    /// Writes the manifests of this run under `root`: the overlay `dev` with a namespace and
-    /// settings of its own.
-    pub(super) async fn find(
-        root: &Path,
-        size: Size,
-        membership: &[(&str, String)],
-        gateway: &[(&str, &str)],
-    ) -> Result<Self> {
-        let answer = run("kubectl", &["get", "--raw", "/readyz"], "").await;
+    /// Chooses the name of the namespace, which does not exist yet.
+    pub(super) async fn find() -> Result<Self> {
+        let answer = run("kubectl", &["get", "--raw", "/readyz", REQUEST_TIMEOUT], "").await;
         answer
             .context("no Kubernetes cluster answers: MODE=k8s needs one that kubectl can reach")?;
-        let manifests = root.join("manifests");
-        std::fs::create_dir_all(&manifests)?;
-        let namespace = format!("chatterbox-chaos-{}", std::process::id());
-        let overlay = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../k8s/overlays/dev");
-        let overlay = overlay.canonicalize().context("k8s/overlays/dev")?;
-        let overlay = relative(&manifests.canonicalize()?, &overlay);
-        let text = kustomization(&namespace, &overlay, size, membership, gateway);
-        std::fs::write(manifests.join("kustomization.yaml"), text)?;
-        Ok(Self {
-            namespace,
-            manifests,
-            size,
-        })
+        // Runs from several machines may share a cluster. `tests/chaos.sh` knows the prefix.
+        let namespace = format!("chatterbox-chaos-{:012x}", fastrand::u64(..) >> 16);
+        Ok(Self { namespace })
     }
 
     pub(super) async fn kubectl(&self, args: &[&str], input: &str) -> Result<String> {
@@ -63,20 +46,53 @@ impl Cluster {
         run("kubectl", &words, input).await
     }
 
-    pub(super) async fn up(&self) -> Result<()> {
-        let path = self.manifests.to_string_lossy();
-        self.kubectl(&["apply", "--kustomize", &path], "").await?;
-        // `rollout status` refuses StatefulSets whose pods are replaced by `k8s/cluster.sh`.
-        for (workload, pods) in [
-            ("statefulset/membership", 1),
-            ("statefulset/replica", self.size.replicas),
-        ] {
-            let ready = format!("--for=jsonpath={{.status.readyReplicas}}={pods}");
-            self.kubectl(&["wait", &ready, workload, ROLLOUT_TIMEOUT], "")
-                .await?;
+    /// Creates the objects and waits until all pods are ready.
+    pub(super) async fn up(&self, objects: &str) -> Result<()> {
+        // With --namespace, kubectl refuses an object that names another one.
+        self.kubectl(&["create", "--save-config", "--filename=-"], objects)
+            .await?;
+        for workload in WORKLOADS {
+            self.wait_rolled_out(workload).await?;
         }
-        let gateways = ["rollout", "status", "deployment/gateway", ROLLOUT_TIMEOUT];
-        self.kubectl(&gateways, "").await.map(drop)
+        Ok(())
+    }
+
+    /// Lets Kubernetes replace all pods, as in an upgrade.
+    pub(super) async fn roll(&self) -> Result<()> {
+        for workload in WORKLOADS {
+            self.kubectl(&["rollout", "restart", workload], "").await?;
+            self.wait_rolled_out(workload).await?;
+        }
+        Ok(())
+    }
+
+    async fn wait_rolled_out(&self, workload: &str) -> Result<()> {
+        let words = ["rollout", "status", workload, ROLLOUT_TIMEOUT];
+        if let Err(error) = self.kubectl(&words, "").await {
+            let pods = self.kubectl(&["get", "pods", "--output=wide"], "").await;
+            let pods = pods.unwrap_or_default();
+            return Err(error.context(format!(
+                "{workload} is not ready; if the machines cannot pull the image, name another \
+                 one with CHATTERBOX_IMAGE\n{pods}"
+            )));
+        }
+        Ok(())
+    }
+
+    /// Evicts a pod as a drain would. Returns false if a disruption budget forbids it.
+    pub(super) async fn evict(&self, pod: &str) -> Result<bool> {
+        let path = format!("/api/v1/namespaces/{}/pods/{pod}/eviction", self.namespace);
+        let eviction = serde_json::json!({
+            "apiVersion": "policy/v1",
+            "kind": "Eviction",
+            "metadata": {"name": pod, "namespace": self.namespace},
+        });
+        let words = ["create", "--raw", &path, "--filename=-"];
+        match self.kubectl(&words, &eviction.to_string()).await {
+            Ok(_) => Ok(true),
+            Err(error) if error.to_string().contains("TooManyRequests") => Ok(false),
+            Err(error) => Err(error),
+        }
     }
 
     /// The network policies of the manifests, without the fields that the cluster added.
@@ -89,7 +105,9 @@ impl Cluster {
         for policy in &mut policies {
             let (name, namespace) = (&policy["metadata"]["name"], &self.namespace);
             policy["metadata"] = serde_json::json!({"name": name, "namespace": namespace});
-            policy["status"].take();
+            if let Some(fields) = policy.as_object_mut() {
+                fields.remove("status");
+            }
         }
         Ok(policies)
     }
@@ -117,57 +135,10 @@ impl Cluster {
         self.kubectl(&words, "").await.map(drop)
     }
 
-    /// Runs a command of `k8s/cluster.sh` in this namespace.
-    pub(super) async fn run_script(&self, command: &str, replicas: usize) -> Result<()> {
-        let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../k8s/cluster.sh");
-        let (space, replicas) = (
-            format!("SPACE={}", self.namespace),
-            format!("REPLICAS={replicas}"),
-        );
-        let script = script.to_string_lossy();
-        run("env", &[&space, &replicas, &script, command], "")
-            .await
-            .map(drop)
-    }
-
-    /// Undrains the address of a running replica, if it was drained (see `k8s/cluster.sh`).
-    pub(super) async fn undrain(&self, membership: &str, replica: &str) -> Result<()> {
-        let ctl = [
-            "exec",
-            membership,
-            "--",
-            "/usr/local/bin/chatterctl",
-            "node",
-        ];
-        let list = [&ctl[..], &["list", "--json"]].concat();
-        let address = format!("{replica}.replica:1061");
-        let deadline = tokio::time::Instant::now() + REGISTRATION_TIMEOUT;
-        loop {
-            let listed: Value = serde_json::from_str(&self.kubectl(&list, "").await?)
-                .context("chatterbox node list --json")?;
-            let nodes = listed["nodes"].as_array().into_iter().flatten();
-            let mut here = nodes.filter(|node| node["address"] == address);
-            // Nodes that membership does not know yet have no such field.
-            if let Some(node) = here.find(|node| node["draining"].is_boolean()) {
-                if node["draining"] == true {
-                    let name = format!("r{}", node["node"]);
-                    let undrain = [&ctl[..], &["undrain", &name]].concat();
-                    self.kubectl(&undrain, "").await?;
-                }
-                return Ok(());
-            }
-            ensure!(
-                tokio::time::Instant::now() < deadline,
-                "membership does not know {address} after {REGISTRATION_TIMEOUT:?}"
-            );
-            tokio::time::sleep(Duration::from_millis(500)).await;
-        }
-    }
-
     /// The last log lines of a pod, or all (`-1`). Blocks.
     pub(super) fn logs(&self, pod: &str, lines: &str) -> Result<String> {
         let output = std::process::Command::new("kubectl")
-            .args(["--namespace", &self.namespace, "logs", pod])
+            .args(["--namespace", &self.namespace, "logs", pod, REQUEST_TIMEOUT])
             .arg(format!("--tail={lines}"))
             .stdin(Stdio::null())
             .output()
@@ -185,6 +156,9 @@ impl Cluster {
     pub(super) fn remove(&self) {
         let removed = std::process::Command::new("kubectl")
             .args(["delete", "namespace", &self.namespace, "--wait=false"])
+            .args(["--ignore-not-found", REQUEST_TIMEOUT])
+            // A second Ctrl+C must not end it.
+            .process_group(0)
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .status();
@@ -232,99 +206,5 @@ impl Cluster {
                 "{claim} was not recreated within {within:?}"
             );
         }
-    }
-}
-
-/// The relative path between two directories, which kustomize requires.
-fn relative(from: &Path, to: &Path) -> String {
-    let (from, to): (Vec<Component<'_>>, Vec<Component<'_>>) =
-        (from.components().collect(), to.components().collect());
-    let shared = from.iter().zip(&to).take_while(|(a, b)| a == b).count();
-    let up = std::iter::repeat_n(Component::ParentDir, from.len() - shared);
-    let path: PathBuf = up.chain(to.iter().skip(shared).copied()).collect();
-    path.to_string_lossy().into_owned()
-}
-
-/// The differences to the overlay `dev`.
-fn kustomization(
-    namespace: &str,
-    overlay: &str,
-    size: Size,
-    membership: &[(&str, String)],
-    gateway: &[(&str, &str)],
-) -> String {
-    let mut text = format!(
-        "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n\
-         namespace: {namespace}\nresources: [{overlay}]\nreplicas:\n  \
-         - {{name: replica, count: {}}}\n  - {{name: gateway, count: {}}}\n\
-         configMapGenerator:\n",
-        size.replicas, size.gateways
-    );
-    let mut map = |name: &str, settings: &mut dyn Iterator<Item = String>| {
-        text.push_str(&format!(
-            "  - name: {name}\n    behavior: merge\n    literals:\n"
-        ));
-        for setting in settings {
-            text.push_str(&format!("      - {setting}\n"));
-        }
-    };
-    map(
-        "membership",
-        &mut membership
-            .iter()
-            .map(|(key, value)| format!("{key}={value}")),
-    );
-    map(
-        "gateway",
-        &mut gateway.iter().map(|(key, value)| format!("{key}={value}")),
-    );
-    text
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn computes_relative_paths() {
-        let path = |from: &str, to: &str| relative(Path::new(from), Path::new(to));
-        assert_eq!(path("/a/b/c", "/a/d/e"), "../../d/e");
-        assert_eq!(path("/a", "/a/b"), "b");
-    }
-
-    /// Builds the manifests with kubectl and looks for the namespace, the sizes and the settings.
-    #[test]
-    fn kustomize_accepts_the_manifests() -> Result<()> {
-        let folder = tempfile::tempdir()?;
-        let overlay = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../k8s/overlays/dev");
-        let overlay = relative(&folder.path().canonicalize()?, &overlay.canonicalize()?);
-        let size = Size {
-            replicas: 6,
-            gateways: 3,
-        };
-        let membership = [("CHATTERBOX_MEMBERSHIP_REPLACE_AFTER_MS", "4321".to_owned())];
-        let gateway = [("CHATTERBOX_GATEWAY_SENDS_BURST", "77")];
-        let text = kustomization("chaos-7", &overlay, size, &membership, &gateway);
-        std::fs::write(folder.path().join("kustomization.yaml"), &text)?;
-        let built = std::process::Command::new("kubectl")
-            .arg("kustomize")
-            .arg(folder.path())
-            .output();
-        let Ok(built) = built else {
-            // `tests/k8s.sh` reports the missing kubectl.
-            return Ok(());
-        };
-        ensure!(
-            built.status.success(),
-            "{}",
-            String::from_utf8_lossy(&built.stderr)
-        );
-        let built = String::from_utf8(built.stdout)?;
-        assert!(built.contains("kind: Namespace") && built.contains("\n  name: chaos-7\n"));
-        assert!(!built.contains("namespace: chatterbox\n"));
-        for wanted in ["replicas: 6", "replicas: 3", "\"4321\"", "\"77\""] {
-            assert!(built.contains(wanted), "{wanted}: {built}");
-        }
-        Ok(())
     }
 }

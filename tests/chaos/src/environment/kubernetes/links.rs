@@ -1,60 +1,100 @@
-//! Labels pods for network policies, and checks that the policies take effect.
+//! Cuts links between pods, and checks that the cut takes effect.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use anyhow::Result;
-use scenarios::cluster::status_at;
+use anyhow::{Result, ensure};
 use tokio::time::{Instant, sleep};
 
-use super::{Kubernetes, policies};
+use super::{Kubernetes, PACE, policies};
 use crate::environment::{Link, Name};
 
-/// How long the replicas may take to notice a cut.
-const CUT_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long the network plugin may take to apply policies, and the replicas to notice a cut.
+const POLICY_TIMEOUT: Duration = Duration::from_secs(4);
+/// As [`POLICY_TIMEOUT`], for a replica that has to start first.
+const CUT_TIMEOUT: Duration = Duration::from_secs(15);
 
 impl Kubernetes {
-    /// Labels the pods at the ends of cut links with their names, which the policies select.
-    pub(super) async fn label(&self, names: &BTreeSet<Name>) -> Result<()> {
-        for name in names {
-            if let Some((pod, _)) = self.pod(name) {
-                let label = format!("{}={name}", policies::NAME_LABEL);
-                let words = ["label", "pod", &pod, &label, "--overwrite"];
-                self.cluster.kubectl(&words, "").await?;
-            }
+    /// Replaces the network policies by those that refuse new connections on these links.
+    pub(super) async fn set_cut(&mut self, cut: &BTreeSet<Link>) -> Result<()> {
+        if self.cut.as_ref() == Some(cut) {
+            return Ok(());
+        }
+        self.cut = None;
+        let ends: BTreeSet<&Name> = cut.iter().flat_map(|link| [&link.from, &link.to]).collect();
+        for name in &ends {
+            self.label(name).await?;
+        }
+        let component = |name: &Name| {
+            let kind = name.split('-').next().unwrap_or_default();
+            (name.clone(), kind.to_owned())
+        };
+        let components = ends.into_iter().map(component).collect();
+        let policies = policies::cut(&self.base_policies, &components, cut);
+        self.cluster.set_policies(&policies).await?;
+        self.cut = Some(cut.clone());
+        Ok(())
+    }
+
+    /// Gives a gateway's pod the label with its name, which the pods of a StatefulSet have already.
+    pub(super) async fn label(&self, name: &str) -> Result<()> {
+        if let Some((pod, found)) = self.pod(name)
+            && found.component == "gateway"
+            && found.running
+        {
+            let label = format!("{}={name}", policies::NAME_LABEL);
+            let words = ["label", "pod", &pod, &label, "--overwrite"];
+            self.cluster.kubectl(&words, "").await?;
         }
         Ok(())
     }
 
-    /// Whether a link between two replicas still works although both directions are cut. Some
-    /// network plugins ignore policies, or keep existing connections.
-    pub(super) async fn still_connected(&self, cut: &BTreeSet<Link>) -> Result<Option<String>> {
-        let between = |link: &&Link| {
-            link.from.starts_with("replica")
-                && link.to.starts_with("replica")
-                && self.address(&link.from) != self.address(&link.to)
-        };
-        let Some(link) = cut.iter().find(between) else {
-            return Ok(None);
-        };
-        let other = status_at(&self.address(&link.from)).await?.node;
-        let deadline = Instant::now() + CUT_TIMEOUT;
-        loop {
-            let status = status_at(&self.address(&link.to)).await?;
-            let reachable = status
-                .peers
-                .iter()
-                .any(|peer| peer.node == other && peer.heard);
-            if !reachable {
-                return Ok(None);
-            }
-            if Instant::now() > deadline {
-                let Link { from, to } = link;
-                return Ok(Some(format!(
-                    "{to} still reaches {from} after {CUT_TIMEOUT:?}"
-                )));
-            }
-            sleep(Duration::from_millis(200)).await;
+    /// Most network plugins apply a policy to new connections only. Then the pods of the targets
+    /// are deleted one after the other, and their successors start behind the cut.
+    pub(super) async fn end_connections(
+        &mut self,
+        targets: &[Name],
+        cut: &BTreeSet<Link>,
+    ) -> Result<()> {
+        if self.becomes_cut(cut, POLICY_TIMEOUT).await {
+            return Ok(());
         }
+        for name in targets {
+            self.delete(std::slice::from_ref(name), &["--grace-period=1"])
+                .await?;
+            self.wait_running(name).await?;
+        }
+        ensure!(
+            self.becomes_cut(cut, CUT_TIMEOUT).await,
+            "the replicas do not report the cut; does the network plugin enforce policies?"
+        );
+        Ok(())
+    }
+
+    async fn becomes_cut(&self, cut: &BTreeSet<Link>, within: Duration) -> bool {
+        let is_between_replicas =
+            |link: &&Link| link.from.starts_with("replica") && link.to.starts_with("replica");
+        let links: Vec<&Link> = cut.iter().filter(is_between_replicas).collect();
+        let deadline = Instant::now() + within;
+        for link in links {
+            while !self.is_cut(link).await {
+                if Instant::now() >= deadline {
+                    return false;
+                }
+                sleep(PACE.interval).await;
+            }
+        }
+        true
+    }
+
+    /// Whether both replicas run, and the receiver does not hear the sender.
+    async fn is_cut(&self, link: &Link) -> bool {
+        let (Some(from), Some(to)) = (self.status(&link.from).await, self.status(&link.to).await)
+        else {
+            return false;
+        };
+        !to.peers
+            .iter()
+            .any(|peer| peer.node == from.node && peer.heard)
     }
 }

@@ -11,6 +11,10 @@ use serde::Deserialize;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
+/// The pause before a watch that has ended begins again, so that an API server that is down causes
+/// no busy loop.
+const RESTART_DELAY: Duration = Duration::from_secs(1);
+
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub(super) struct Pod {
     /// Changes when the pod is replaced under the same name.
@@ -110,6 +114,7 @@ impl Watch {
             // The API server ends a watch now and then. A new one begins with the complete list.
             while let Ok(mut stream) = begin(&namespace, &held) {
                 read(&mut stream, &show);
+                std::thread::sleep(RESTART_DELAY);
                 if show.is_closed() {
                     break;
                 }

@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 
 use crate::environment::{Link, Name};
 
-/// Names a pod, because pods of a Deployment have no stable label of their own.
-pub(super) const NAME_LABEL: &str = "chaos.chatterbox/name";
+/// Names a pod. A StatefulSet sets it when it creates the pod, so a cut outlasts a restart.
+pub(super) const NAME_LABEL: &str = "statefulset.kubernetes.io/pod-name";
 /// Marks the policies that this module creates.
 pub(super) const CUT_LABEL: &str = "chaos.chatterbox/cut";
 
@@ -69,10 +69,14 @@ fn own(policy: &Value, name: &Name, cut: &BTreeSet<Link>) -> Value {
         ("ingress", "from", senders.collect::<Vec<_>>()),
         ("egress", "to", receivers.collect::<Vec<_>>()),
     ] {
-        let rules = own["spec"][direction].as_array_mut();
+        let rules = own["spec"].get_mut(direction).and_then(Value::as_array_mut);
         for rule in rules.into_iter().flatten() {
-            for peer in rule[peers].as_array_mut().into_iter().flatten() {
-                except(&mut peer["podSelector"], others.iter().copied());
+            let listed = rule.get_mut(peers).and_then(Value::as_array_mut);
+            for peer in listed.into_iter().flatten() {
+                // The API refuses a selector beside an `ipBlock`.
+                if let Some(selector) = peer.get_mut("podSelector") {
+                    except(selector, others.iter().copied());
+                }
             }
         }
     }
@@ -148,6 +152,24 @@ mod tests {
             })
         };
         lets("egress", "to", from, to) && lets("ingress", "from", to, from)
+    }
+
+    #[test]
+    fn leaves_rules_without_pods_as_they_are() {
+        let spec = json!({
+            "ingress": [{"ports": [{"port": 1050}]}],
+            "egress": [{"to": [{"ipBlock": {"cidr": "2000::/3"}}]}],
+        });
+        let base = policy("gateway", component("gateway"), spec);
+        let name = "gateway-1".to_owned();
+        let link = Link {
+            from: name.clone(),
+            to: "replica-0".to_owned(),
+        };
+        let copy = own(&base, &name, &BTreeSet::from([link]));
+        for direction in ["ingress", "egress"] {
+            assert_eq!(copy["spec"][direction], base["spec"][direction]);
+        }
     }
 
     /// For each pair of pods, a cut must close the links between them and no others.
