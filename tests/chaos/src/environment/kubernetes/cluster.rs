@@ -35,7 +35,7 @@ impl Cluster {
         let answer = run("kubectl", &["get", "--raw", "/readyz", REQUEST_TIMEOUT], "").await;
         answer
             .context("no Kubernetes cluster answers: MODE=k8s needs one that kubectl can reach")?;
-        // Runs from several machines may share a cluster. `tests/chaos.sh` knows the prefix.
+        // Runs from several machines may share a cluster. `mode.sh` knows the prefix.
         let namespace = format!("chatterbox-chaos-{:012x}", fastrand::u64(..) >> 16);
         Ok(Self { namespace })
     }

@@ -57,9 +57,14 @@ impl Kubernetes {
         let deadline = Instant::now() + SCALE_TIMEOUT;
         loop {
             for name in (0..voters).map(replica_name) {
-                let status = self.status(&name).await;
-                if status.is_some_and(|status| status.voters.len() == voters && status.epoch_ready)
-                {
+                let Some(status) = self.status(&name).await else {
+                    continue;
+                };
+                let drained_votes = self
+                    .drained_nodes
+                    .values()
+                    .any(|node| status.voters.contains(node));
+                if status.voters.len() == voters && status.epoch_ready && !drained_votes {
                     return Ok(());
                 }
             }
