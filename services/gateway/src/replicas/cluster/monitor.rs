@@ -113,7 +113,7 @@ impl Monitor {
     /// list them.
     fn update_servers(&mut self, answer: Option<Box<GetServersResponse>>) {
         self.membership = answer.is_some();
-        let Some(answer) = answer else { return };
+        let Some(mut answer) = answer else { return };
         self.waiting_for = answer.waiting_for;
         if answer.cluster_id.is_empty() || !answer.formed {
             return;
@@ -135,6 +135,15 @@ impl Monitor {
             return;
         }
         self.name = answer.cluster_name;
+        // Until a node has reported, a restarted service lists its address from the genesis, which
+        // the node may have left long ago.
+        for server in &mut answer.servers {
+            if server.last_heard_ms.is_none()
+                && let Some(address) = self.responding_address(server.node)
+            {
+                server.address = address;
+            }
+        }
         let listed = |address: &str| {
             answer
                 .servers
@@ -152,6 +161,12 @@ impl Monitor {
         for server in answer.servers {
             self.update_server(&server);
         }
+    }
+
+    fn responding_address(&self, node: u64) -> Option<String> {
+        self.replicas.iter().find_map(|(address, replica)| {
+            (replica.status.as_ref()?.node == node).then(|| address.clone())
+        })
     }
 
     fn update_server(&mut self, server: &Server) {
@@ -249,7 +264,9 @@ impl Monitor {
                 status: replica.status.clone(),
             })
             .collect();
-        nodes.sort_by_key(|node| node.id);
+        // A replica can be known under two names, such as a seed and the one that it advertises.
+        nodes.sort_by_key(|node| (node.id, node.status.is_none()));
+        nodes.dedup_by(|later, first| later.id == first.id && first.id != NodeId(0));
         View {
             cluster_id: self.cluster_id.clone(),
             restore_generation: self.restore_generation.max(1),
@@ -330,5 +347,49 @@ impl PollPace {
         } else {
             POLL_INTERVAL
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ops::background::Background;
+
+    use super::*;
+
+    /// The test never yields, so no poller runs and no connection is opened.
+    #[tokio::test]
+    async fn lists_a_renamed_replica_once_at_an_address_that_responds() {
+        let background = Background::start().expect("threads");
+        let channels = Arc::new(Channels::new(tls::Mutual::plain(), background));
+        let (updates, _inbox) = mpsc::channel(1);
+        let (view, _reader) = watch::channel(Arc::new(View::empty()));
+        let seeds = ["alias.invalid:1".to_owned(), "new.invalid:1".to_owned()];
+        let mut monitor = Monitor::new(channels, Arc::default(), updates, view, &seeds);
+        let addresses = |monitor: &Monitor| -> Vec<String> {
+            let nodes = monitor.current_view().nodes;
+            nodes.into_iter().map(|node| node.address).collect()
+        };
+        for seed in &seeds {
+            let status = GetStatusResponse {
+                cluster_id: "id".to_owned(),
+                node: 1,
+                ..GetStatusResponse::default()
+            };
+            monitor.record(seed, PollResult::Status(Box::new(status)));
+        }
+        monitor.record("alias.invalid:1", PollResult::Refused);
+        assert_eq!(addresses(&monitor), ["new.invalid:1"]);
+        let from_genesis = Server {
+            node: 1,
+            address: "old.invalid:1".to_owned(),
+            ..Server::default()
+        };
+        monitor.update_servers(Some(Box::new(GetServersResponse {
+            cluster_id: "id".to_owned(),
+            formed: true,
+            servers: vec![from_genesis],
+            ..GetServersResponse::default()
+        })));
+        assert_eq!(addresses(&monitor), ["new.invalid:1"]);
     }
 }
