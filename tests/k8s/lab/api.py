@@ -93,7 +93,7 @@ def mirror(*paths: str) -> Iterator[list[list[Object]]]:
                     updates.put((path, objects))
             except (OSError, http.client.HTTPException, json.JSONDecodeError) as error:
                 print(f"cannot watch {path}, will retry: {error!r}", flush=True)
-            except Exception as error:
+            except Exception as error:  # noqa: BLE001
                 # The caller must crash. A thread that ended alone would leave it with old objects.
                 updates.put(error)
                 return

@@ -65,7 +65,7 @@ class Files:
     def program(self, path: str, source: Path) -> None:
         """Adds a program with the libraries that it links to. For a static one, ldd fails and lists none."""
         self.file(path, source.read_bytes(), 0o755)
-        listed = subprocess.run(["ldd", source], capture_output=True, text=True).stdout
+        listed = subprocess.run(["ldd", source], capture_output=True, text=True, check=False).stdout
         for library in re.findall(r"(/\S+) \(0x", listed):
             self.file(library, Path(library).read_bytes(), 0o755)
 

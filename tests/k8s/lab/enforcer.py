@@ -28,7 +28,9 @@ def main(node: str, name_server: str) -> None:
         table = Cluster([coredns, *running_pods(pods)], labels, policies).table(node)
         if table == loaded:
             continue
-        result = subprocess.run(["iptables-restore", "--wait"], input=table, text=True, capture_output=True)
+        result = subprocess.run(
+            ["iptables-restore", "--wait"], input=table, text=True, capture_output=True, check=False
+        )
         if result.returncode:
             sys.exit(f"{table}cannot load the rules above: {result.stderr}")
         loaded = table

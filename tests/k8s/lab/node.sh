@@ -2,6 +2,8 @@
 # shellcheck shell=sh disable=SC2154
 
 socket=$home/containerd.sock
+# The weight of eight processes. By default all pods together would weigh as much as one kubelet.
+CPU_SHARES=8192
 
 # The kubelet and the network plugins use these paths whatever their settings are.
 mount_disks() {
@@ -31,6 +33,7 @@ make_cgroups() {
                 [ ! -e "$group/$file" ] || cat "$hierarchy/$file" >"$group/$file"
             done
         done
+        [ ! -e "$hierarchy/cpu.shares" ] || echo "$CPU_SHARES" >"$hierarchy/$CGROUP/cpu.shares"
     done
 }
 
