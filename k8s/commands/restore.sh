@@ -1,0 +1,193 @@
+# shellcheck shell=sh disable=SC2016 # Scripts in single quotes run in a pod.
+# `restore`: makes a new cluster from a backup.
+#
+# Everything that can fail for a reason of its own happens while the chat still runs: the backup goes
+# to the disk of replica-0 and becomes a replica's data there, and a pod starts on every other disk.
+# After the stop there are only renames. replica-0 is then the only voter, and the others, with empty
+# disks, copy its state and begin to vote.
+
+FIRST=data-replica-0
+# On that disk: STAGING/backup is the copy of the backup, STAGING/replica the data made from it.
+STAGING=restore-staging
+# Space that must stay free beside both, so that the running replica still accepts messages.
+RESERVE_KIB=262144
+
+# Sets `source` to s3, directory or claim, and for the last two `kib` to the size of the backup.
+find_backup() {
+    backup=${BACKUP:-}
+    case $backup in
+        "" | *[[:cntrl:]]*) fail "BACKUP must be the name of a backup, a directory such as ./NAME, or \
+s3://BUCKET/FOLDER/NAME. To list the names: $(call backups)" ;;
+        s3://*) source=s3 ;;
+        */* | . | ..) source=directory ;;
+        *) if [ -d "$backup" ] && ! makes_backups; then source=directory; else source=claim; fi ;;
+    esac
+    case $source in
+        s3) makes_backups || fail "the keys of the bucket come from the CronJob backup, which is missing. Turn on \
+backups to S3, or run chatterbox backup fetch on this machine and restore its directory." ;;
+        directory)
+            backup=$(backup_directory "$backup")
+            kib=$(du -sk "$backup" | awk '{ print $1; exit }')
+            ;;
+        claim)
+            open_backup "$backup"
+            kib=$(on_disk backups 'du -sk "./$1" | cut -f1' "$backup")
+            ;;
+    esac
+}
+
+# Creates the pod on the disk of replica-0, with the arguments of `create_disk_pod`. If the claim admits
+# only one pod, the new one is assigned to the machine first, so the next replica-0 has to wait for it.
+take_first_disk() {
+    if is_taken "$FIRST"; then
+        create_disk_pod "$FIRST" "$@" && kube delete pod replica-0 --ignore-not-found --wait=false
+    else
+        create_disk_pod "$FIRST" "$@"
+    fi
+}
+
+check_first_disk() {
+    [ -n "$(field "persistentvolumeclaim/$FIRST" '{.metadata.name}')" ] ||
+        fail "the claim $FIRST is missing; Kubernetes creates it with the pod replica-0"
+    is_taken "$FIRST" || return 0
+    if has_quorum; then
+        doomed=$FIRST
+        do_others_have_quorum || fail "the disk of replica-0 admits only one pod, and without replica-0 the chat \
+would stop before the backup is checked. Wait until the other replicas are ready: $(call status)"
+    fi
+    print "The disk of replica-0 admits only one pod, so replica-0 is stopped while the backup is prepared."
+}
+
+# Starts the pod whose init containers receive or fetch the backup, and then restore it.
+create_staging_pod() {
+    image=$(field statefulset/replica '{.spec.template.spec.containers[0].image}')
+    cluster=$(setting replica CHATTERBOX_REPLICA_CLUSTER)
+    case $(setting replica CHATTERBOX_REPLICA_ADVERTISE) in
+        *.replica:*) address=replica-0.replica:1061 ;;
+        *) address=replica-0:1061 ;;
+    esac
+    scratch='{name: scratch, mountPath: /tmp},' volumes='{name: scratch, emptyDir: {}},' labels='' account=''
+    steps=$(container receive "$(shell_image)" "[sh, -c, 'until [ -e /tmp/received ]; do sleep 1; done']" "$scratch")
+    if [ "$source" = s3 ]; then
+        of_job="$JOB_POD.spec.containers[0]"
+        # The labels let the pod pass the network policy, and the volumes hold certificates.
+        labels=$(field cronjob/backup "{$JOB_POD.metadata.labels}")
+        account=$(field cronjob/backup "serviceAccountName: {$JOB_POD.spec.serviceAccountName}")
+        volumes="$volumes $(field cronjob/backup "{range $JOB_POD.spec.volumes[?(@.name!=\"backups\")]}{@}, {end}")"
+        mounts=$(field cronjob/backup "{range $of_job.volumeMounts[?(@.name!=\"backups\")]}{@}, {end}")
+        settings=$(field cronjob/backup "env: {$of_job.env} , envFrom: {$of_job.envFrom} ,")
+        steps="$steps, $(container fetch "$image" \
+            "[$PROGRAM, backup, fetch, $(yaml_word "$backup"), /disk/$STAGING/backup]" "$mounts" "$settings")"
+    fi
+    steps="$steps, $(container restore "$image" "[$PROGRAM, restore, /disk/$STAGING/backup, \
+--cluster, $(yaml_word "${cluster:-chatterbox}"), --voter, '/disk/$STAGING/replica=$address'\
+${END_SESSIONS:+, --end-sessions}]" "$scratch")"
+    take_first_disk "$steps" "$volumes" "$labels" "$account"
+}
+
+send_backup() {
+    free=$(in_pod "$FIRST" receive 'df -Pk . | tail -n 1' </dev/null | awk '{ print $(NF - 2) }')
+    needed=$((kib * 2 + RESERVE_KIB))
+    [ "$free" -ge "$needed" ] || fail "the disk of replica-0 has $((free / 1024)) MiB free, and this restore needs \
+$((needed / 1024)) MiB. Enlarge the disk, or replace it if earlier restores fill it."
+    if ! "$1" "$backup" | into_pod "$FIRST" receive 'mkdir "$1"; tar -x -o -f - -C "$1"' "$STAGING/backup" ||
+        ! was_sent; then
+        fail "the backup did not arrive whole on the disk of replica-0"
+    fi
+}
+
+# Makes the data of replica-0, and sets `restored` to the id of the new cluster.
+stage() {
+    print "preparing the backup on the disk of replica-0"
+    create_staging_pod
+    await_disk "$FIRST" receive
+    staged=yes
+    in_pod "$FIRST" receive 'rm -rf "$1"; mkdir "$1"' "$STAGING" </dev/null
+    case $source in
+        directory) send_backup send_directory ;;
+        claim) send_backup send_from_claim ;;
+    esac
+    # The container ends on this signal, perhaps before the call has returned.
+    in_pod "$FIRST" receive ': >/tmp/received' </dev/null 2>/dev/null ||
+        in_pod "$FIRST" receive ': >/tmp/received' </dev/null 2>/dev/null || true
+    await_disk "$FIRST"
+    report=$(kube_briefly logs "disk-$FIRST" --container=restore)
+    restored=$(print "$report" | sed -n 's/^New cluster .* (\([^)]*\)), restore generation.*/\1/p')
+    [ -n "$restored" ] || fail "chatterbox restore names no new cluster: $report"
+    # The rest of the report tells how to start a cluster by hand.
+    print "$report" | sed -e '/^New cluster /,$d' -e 's/with --end-sessions/with END_SESSIONS=1/'
+    on_disk "$FIRST" 'rm -rf "$1/backup"; sync' "$STAGING"
+}
+
+# A pod whose init container has failed runs nothing, so a new one is needed then.
+remove_staging() {
+    for name in shell receive; do
+        ! in_pod "$FIRST" "$name" 'rm -rf "$1"' "$STAGING" </dev/null 2>/dev/null || return 0
+    done
+    take_first_disk >/dev/null && await_disk "$FIRST" && on_disk "$FIRST" 'rm -rf "$1"' "$STAGING"
+}
+
+abandon_restore() {
+    [ -z "$staged" ] || remove_staging ||
+        note "The directory $STAGING stays on the disk of replica-0 until the next restore."
+    note "Nothing was changed."
+    [ -z "$interrupted" ] || note "Before this, $(ways_on restore)"
+}
+
+report_unfinished_restore() { note "error: $(ways_on restore)"; }
+
+swap_in_backup() {
+    later=interrupted-restore-$(timestamp)
+    for claim in $claims; do
+        move_aside "$claim" "$aside"
+        # Data that are still in place come from an interrupted restore, and may have new messages.
+        on_disk "$claim" '[ ! -e "$1" ] || { mkdir -p "$2"; mv "$1" "$2/$1"; sync; }' "$(part_of "$claim")" "$later"
+    done
+    moved=yes
+    mark restore
+    on_disk "$FIRST" 'mv "$1/replica" replica; rm -rf "$1"; sync' "$STAGING"
+    close_pods
+}
+
+is_restored_running() { has_quorum && [ "$(viewed cluster_id)" = "$restored" ] && [ "$(viewed formed)" = true ]; }
+
+require_restored() {
+    retry "$READY_SECONDS" is_restored_running ||
+        fail "the restored cluster $restored does not run; see: kubectl -n $SPACE logs replica-0"
+}
+
+restore() {
+    case ${END_SESSIONS:-} in "" | 1) ;; *) fail "END_SESSIONS=$END_SESSIONS: must be 1 or empty" ;; esac
+    require_installation
+    read_marker
+    [ "$interrupted" != undo-restore ] || fail "$(ways_on undo-restore)"
+    staged=''
+    at_exit=abandon_restore
+    for claim in $(data_claims); do require_machine_of "$claim"; done
+    find_backup
+    check_first_disk
+    stage
+    open_disks
+    print "The backup can be restored. This stops the chat and returns it to $backup: later messages are gone from it."
+    print "The present data stay on the disks, in $aside."
+    confirm restore
+
+    mark restore
+    at_exit=report_unfinished_restore
+    stop_chat
+    swap_in_backup
+    # replica-0 is alone until membership knows its cluster: three empty disks would form a new one.
+    kube scale statefulset/membership statefulset/replica --replicas=1
+    await_rollout membership
+    await_rollout replica
+    require_restored
+    start_chat
+    retry "$READY_SECONDS" has_ready_gateway || fail "$(gateway_remedy)"
+    require_restored
+    expect_running_cluster
+    kube delete "$MARKER" >/dev/null
+    at_exit=true
+    print "The chat is back, as the cluster $restored. It depends on the disk of replica-0 until the other replicas \
+vote, which takes some minutes: $(call status)"
+    print "To return to the data from before this restore: BACKUP=$aside $(call undo-restore)"
+}

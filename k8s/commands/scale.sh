@@ -1,0 +1,76 @@
+# shellcheck shell=sh
+# `scale`: changes the number of voters.
+
+# Sets `nodes` to membership's list. No replica answers during an election, which a change of the
+# voters may cause, so callers retry.
+list_nodes() { nodes=$(ctl node list --json 2>&1); }
+
+# Prints the names, such as r1030, of the nodes that match $3 in the pods from ordinal $1 to below $2.
+# Of the nodes that a pod has had, only the last one counts.
+nodes_between() (
+    ordinal=$1
+    while [ "$ordinal" -lt "$2" ]; do
+        print "$nodes" | tr '{' '\n' | grep -E "\"address\":\"replica-$ordinal(\.replica)?:1061\"" | grep "$3" |
+            sed -n 's/.*"node":\([1-9][0-9]*\).*/r\1/p' | tail -n 1
+        ordinal=$((ordinal + 1))
+    done
+)
+
+have_surplus_left() { list_nodes && [ -z "$(nodes_between "$pods" "$present" '"voter":true')" ]; }
+
+# An address that an earlier `scale` drained can be undrained only once membership knows its node.
+do_wanted_vote() {
+    list_nodes || return 1
+    for node in $(nodes_between "$present" "$pods" '"draining":true'); do ctl node undrain "$node" || return 1; done
+    do_all_vote && [ "$(viewed voters)" = "$target" ] && is_ready statefulset/replica
+}
+
+# Without a right to list the machines nothing is checked.
+check_machines() (
+    needs_own_machines || exit 0
+    machines=$(kubectl get nodes --output=name 2>/dev/null | wc -l)
+    [ "$machines" -eq 0 ] || [ "$machines" -ge "$1" ] ||
+        fail "$1 replicas need $1 machines, and this cluster has $((machines))"
+)
+
+remove_replicas() {
+    retry "$CALL_SECONDS" list_nodes || fail "membership-0 cannot list the nodes: $nodes"
+    for node in $(nodes_between "$pods" "$present" .); do ctl node drain "$node"; done
+    print "waiting until the drained replicas have stopped voting"
+    retry "$READY_SECONDS" have_surplus_left || fail "some drained replicas still vote; see: $(call status)"
+    kube scale statefulset/replica --replicas="$pods"
+    # The policy keep-voters lets Kubernetes delete no ready replica while another one is not ready.
+    ordinal=$pods
+    while [ "$ordinal" -lt "$present" ]; do
+        kube delete pod "replica-$ordinal" --ignore-not-found --wait=false
+        ordinal=$((ordinal + 1))
+    done
+}
+
+scale() {
+    target=${REPLICAS:-}
+    case $target in
+        3 | 5 | 7) ;;
+        *) fail "REPLICAS=$target: must be 3, 5 or 7, as in REPLICAS=5 $(call scale)" ;;
+    esac
+    require_installation
+    refuse_during_restore
+    present=$(size_of statefulset/replica)
+    release=$(helm_release)
+    upgrade="helm -n $SPACE upgrade $release $K8S/chart --reuse-values --set voters=$target"
+    pods=$target
+    if [ -n "$release" ]; then
+        [ "$(setting membership CHATTERBOX_MEMBERSHIP_VOTERS_AUTO)" = true ] ||
+            fail "the values of this release fix the number of voters: $upgrade"
+        # Membership makes the largest odd number of replicas vote, so an even number includes a standby.
+        pods=$((target + 1 - present % 2))
+    fi
+    check_machines "$pods"
+    require_all_ready
+    if [ "$pods" -lt "$present" ]; then remove_replicas; else kube scale statefulset/replica --replicas="$pods"; fi
+    [ -z "$release" ] || print "Set the value voters too, or the next upgrade returns to the earlier number: $upgrade"
+    print "waiting until $target replicas vote; membership pauses between two changes"
+    retry "$READY_SECONDS" do_wanted_vote ||
+        fail "there are not $target voters yet after $READY_SECONDS s; see: $(call status)"
+    print "$target replicas vote."
+}

@@ -1,0 +1,89 @@
+# shellcheck shell=sh disable=SC2016 # Scripts in single quotes run in a pod.
+# `undo-restore`: brings back the data that a restore has moved aside, and moves the present data aside
+# in turn.
+
+# Sets `from` to BACKUP or else to the newest directory, and `replicas` to enough pods for it. Fails
+# unless a majority of its voters has it.
+choose_earlier_data() {
+    : >"$work/earlier"
+    for claim in $claims; do
+        [ "$(part_of "$claim")" = replica ] || continue
+        on_disk "$claim" 'for name in before-restore-*; do
+            [ ! -e "$name/replica/state.db" ] || echo "$name $(cat "$name/replicas" 2>/dev/null)"
+        done' >>"$work/earlier" || return 1
+    done
+    names=$(cut -d' ' -f1 "$work/earlier" | sort -u)
+    wanted=${BACKUP:-$(print "$names" | tail -n 1)}
+    disks=$(awk -v name="$wanted" '$1 == name { count++ } END { print count + 0 }' "$work/earlier")
+    size=$(awk -v name="$wanted" '$1 == name && $2 + 0 > 0 { print $2 + 0; exit }' "$work/earlier")
+    size=${size:-$replicas}
+    # An even number of replicas includes a standby.
+    needed=$(((size + 1) / 2))
+    if [ "$disks" -lt "$needed" ]; then
+        note "error: $disks disks of replicas have ${wanted:-data from before a restore}, and a quorum needs $needed."
+        [ -z "$names" ] || note "The disks have: $(print "$names" | tr '\n' ' ')"
+        return 1
+    fi
+    from=$wanted replicas=$((size > replicas ? size : replicas))
+}
+
+# A disk without the directory, such as a replaced one, starts empty.
+swap_in_earlier_data() {
+    for claim in $claims; do
+        move_aside "$claim" "$aside"
+        on_disk "$claim" '[ -e "$2/$1" ] || exit 0
+            [ ! -e "$1" ] || { echo "$1 is in the way of $2/$1" >&2; exit 1; }
+            mv "$2/$1" "$1"
+            rm -f "$2/replicas"
+            rmdir "$2" || true
+            sync' "$(part_of "$claim")" "$from"
+    done
+}
+
+report_unfinished_undo() { refuse_during_restore; }
+
+undo_restore() {
+    case ${BACKUP:-} in
+        "") ;;
+        *[!a-zA-Z0-9-]*) fail "BACKUP=$BACKUP: must be a name such as before-restore-2026-12-20T03-00-00" ;;
+        before-restore-*) ;;
+        *) fail "BACKUP=$BACKUP: must be a name such as before-restore-2026-12-20T03-00-00, or empty for the newest" ;;
+    esac
+    require_installation
+    read_marker
+    # An interrupted run leaves the disks in different states, which only its own directory reconciles.
+    [ "$interrupted" != restore ] || from=$aside
+    [ -z "$from" ] || [ "${BACKUP:-$from}" = "$from" ] ||
+        fail "an interrupted $interrupted has to be settled first: BACKUP=$from $(call undo-restore)"
+    open_disks
+    [ -n "$from$taken" ] || choose_earlier_data || fail "nothing was changed"
+    print "This stops the chat and returns it to ${from:-${BACKUP:-the data from before the last restore}}."
+    print "The present data stay on the disks."
+    [ -n "$from" ] || print "The disks admit only one pod each, so they can be checked only after the stop."
+    confirm undo-restore
+
+    at_exit=report_unfinished_undo
+    [ -n "$interrupted" ] || mark undo-restore
+    stop_chat
+    if [ "$interrupted" = restore ]; then
+        # Disks that the restore has not reached still have the earlier data in place.
+        [ -n "$moved" ] || for claim in $claims; do move_aside "$claim" "$from"; done
+        aside=interrupted-restore-$(timestamp)
+    fi
+    if [ -n "$from" ] || choose_earlier_data; then
+        mark undo-restore
+        swap_in_earlier_data
+    fi
+    close_pods
+    start_chat
+    # The disks are consistent from here on. Data that had no quorum must not prevent the next restore.
+    kube delete "$MARKER" >/dev/null
+    [ -n "$from" ] || fail "no data were changed, and the chat starts again"
+    print "The data of $from are in place, and those that they replace are in $aside."
+    [ "${aside#before-restore-}" = "$aside" ] || print "To return to these: BACKUP=$aside $(call undo-restore)"
+    retry "$READY_SECONDS" has_quorum ||
+        fail "the earlier data have no quorum; see: $(call status), and docs/runbooks/quorum-lost.md"
+    expect_running_cluster
+    retry "$READY_SECONDS" has_ready_gateway || fail "$(gateway_remedy)"
+    print "The chat is back, as the cluster $(viewed cluster_id)."
+}
