@@ -1,4 +1,5 @@
 # shellcheck shell=sh disable=SC2016 # Scripts in single quotes run in a pod.
+# shellcheck disable=SC2034,SC2154 # The files of this directory share variables.
 # `backup`, `backups`, `download` and `upload`: make, list and copy the backups in the claim `backups`.
 
 makes_backups() { [ -n "$(field cronjob/backup '{.metadata.name}')" ]; }
@@ -88,7 +89,7 @@ download() {
 
 # Prints the absolute path of the backup in the directory $1.
 backup_directory() (
-    [ -n "$1" ] && [ -f "$1/backup.json" ] || fail "BACKUP=$1: must be the directory of a backup, with a backup.json"
+    [ -f "${1:-/dev/null}/backup.json" ] || fail "BACKUP=$1: must be the directory of a backup, with a backup.json"
     CDPATH='' cd -- "$1" && pwd
 )
 

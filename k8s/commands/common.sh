@@ -1,4 +1,5 @@
 # shellcheck shell=sh
+# shellcheck disable=SC2034,SC2154 # The files of this directory share variables.
 # What all commands share: output, questions, time limits, and the cleaning up at the end.
 #
 # POSIX sh has no local variables, so a function that needs some has a subshell as its body: ( … ).

@@ -1,4 +1,5 @@
 # shellcheck shell=sh
+# shellcheck disable=SC2034,SC2154 # The files of this directory share variables.
 # Pods with a shell on one claim each, because the image of Chatterbox has no shell. The pod on the
 # claim NAME is disk-NAME and mounts it at /disk. No pod has two claims, which may be on two machines.
 

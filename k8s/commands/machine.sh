@@ -1,4 +1,5 @@
 # shellcheck shell=sh
+# shellcheck disable=SC2034,SC2154 # The files of this directory share variables.
 # `replace-machine`: gives up a machine that is lost for good, with the disks that only it had.
 
 # Names the machine and keeps the claim `backups` until the work is done, so that it can be repeated.
@@ -15,9 +16,12 @@ metadata:
     {{printf "%q: %q" $key $value}}{{end}}
   annotations:{{range $key, $value := .metadata.annotations}}
     {{printf "%q: %q" $key $value}}{{end}}
+spec:{{if ne (printf "%v" .spec.storageClassName) "<nil>"}}
+  storageClassName: {{printf "%q" .spec.storageClassName}}{{end}}
 ' | grep -Ev '^    "(pv|volume|volume\.beta)\.kubernetes\.io/(bind|bound|selected|storage-(prov|resiz))'
-    field persistentvolumeclaim/backups 'spec:{"\n"}  accessModes: {.spec.accessModes}{"\n"}  resources: {.spec.resources}{"\n"}  storageClassName: {.spec.storageClassName}{"\n"}  selector: {.spec.selector}{"\n"}' |
-        sed 's/storageClassName: \(.*\)/storageClassName: "\1"/'
+    field persistentvolumeclaim/backups \
+        '  accessModes: {.spec.accessModes}{"\n"}  resources: {.spec.resources}{"\n"}  selector: {.spec.selector}{"\n"}' |
+        sed '/: $/d'
 }
 
 # A machine whose kubelet is dead may still vote, so its replicas are not counted.
@@ -56,8 +60,10 @@ delete_disk() (
 create_backups_claim() (
     manifest=$(field "$REPLACING" '{.data.backups}')
     [ -n "$manifest" ] && [ -z "$(field persistentvolumeclaim/backups '{.metadata.uid}')" ] || exit 0
-    if [ -n "$(helm_release)" ]; then set -- apply --server-side --field-manager=helm; else set -- create; fi
-    print "$manifest" | kube "$@" --filename=-
+    if [ -n "$(helm_release)" ]; then manager=helm; else manager=chatterbox; fi
+    # `create` would rewrite the annotation of the last apply, and the next apply would then try to remove
+    # the storage class, which cannot be changed.
+    print "$manifest" | kube apply --server-side --field-manager="$manager" --filename=-
     print "The claim backups is empty. Make a backup when all replicas vote: $(call backup)"
 )
 

@@ -1,4 +1,5 @@
 # shellcheck shell=sh
+# shellcheck disable=SC2034,SC2154 # The files of this directory share variables.
 # Reads the live objects of an installation, whether kustomize or Helm made them.
 
 OURS=app.kubernetes.io/name=chatterbox

@@ -1,4 +1,5 @@
 # shellcheck shell=sh disable=SC2016 # Scripts in single quotes run in a pod.
+# shellcheck disable=SC2034,SC2154 # The files of this directory share variables.
 # `restore`: makes a new cluster from a backup.
 #
 # Everything that can fail for a reason of its own happens while the chat still runs: the backup goes

@@ -10,8 +10,8 @@ rollout_state() (
     esac
     set=$(field "$object" '{.metadata.generation}|{.status.observedGeneration}|{.spec.replicas}|{.status.updateRevision}|{.status.replicas}|{.status.updatedReplicas}|{.status.readyReplicas}') || exit 1
     # Per pod: name, revision, start of its process, reason why it has none, readiness, deletion, phase.
-    pods=$(kube get pods --selector="$OURS,app.kubernetes.io/component=$1" --output=jsonpath='{range .items[*]}{.metadata.name}|{.metadata.labels.controller-revision-hash}|{.status.containerStatuses[0].state.running.startedAt}|{.status.containerStatuses[0].state.waiting.reason}|{.status.conditions[?(@.type=="Ready")].status}|{.metadata.deletionTimestamp}|{.status.phase}{"\n"}{end}') || exit 1
-    print "$pods" | awk -F'|' -v set="$set" -v service="$1" '
+    listed=$(kube get pods --selector="$OURS,app.kubernetes.io/component=$1" --output=jsonpath='{range .items[*]}{.metadata.name}|{.metadata.labels.controller-revision-hash}|{.status.containerStatuses[0].state.running.startedAt}|{.status.containerStatuses[0].state.waiting.reason}|{.status.conditions[?(@.type=="Ready")].status}|{.metadata.deletionTimestamp}|{.status.phase}{"\n"}{end}') || exit 1
+    print "$listed" | awk -F'|' -v set="$set" -v service="$1" '
         BEGIN { split(set, is, "|"); stateless = service == "gateway" }
         $1 == "" || (stateless && ($6 != "" || $7 == "Failed" || $7 == "Succeeded")) { next }
         $6 != "" { ends = $1; next }

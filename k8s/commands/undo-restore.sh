@@ -1,4 +1,5 @@
 # shellcheck shell=sh disable=SC2016 # Scripts in single quotes run in a pod.
+# shellcheck disable=SC2034,SC2154 # The files of this directory share variables.
 # `undo-restore`: brings back the data that a restore has moved aside, and moves the present data aside
 # in turn.
 
