@@ -6,7 +6,7 @@
 # The port of the web page.
 PORT ?= 1050
 # compose: containers. local: processes on this machine. auto: containers if a Docker engine
-# answers.
+# answers. `make chaos` also has k8s, and its auto follows the cluster that is up.
 MODE ?= auto
 # The build that `make up` starts as processes: quick or release. Not from the environment, in which
 # cross compilers use this name.
@@ -44,7 +44,7 @@ help: ## Show this list
 	@awk 'BEGIN { FS = ":.*## " } \
 		/^##@ / { printf "\n%s\n", substr($$0, 5) } \
 		/^[a-z0-9-]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
-	@printf '\nSettings: MODE=auto|compose|local  BUILD=quick|release  PORT=%s  DATA=%s\n' '$(PORT)' $(call quoted,$(DATA))
+	@printf '\nSettings: MODE=auto|compose|local (chaos: also k8s)  BUILD=quick|release  PORT=%s  DATA=%s\n' '$(PORT)' $(call quoted,$(DATA))
 
 .PHONY: up
 up: ## Build, start the cluster and wait until it is ready
@@ -153,7 +153,7 @@ fuzz: ## Fuzz each parser of foreign input: MINUTES=5 for each, ONLY=retry_after
 	@MINUTES='$(MINUTES)' ONLY='$(ONLY)' tests/fuzz.sh
 
 .PHONY: chaos
-chaos: ## Inject faults under load and check the result: MINUTES=10 SEED=7 FAULTS=kill,replace
+chaos: ## Break a cluster of its own under load and check it: MODE=local|compose|k8s MINUTES=10 SEED=7 FAULTS=kill,replace
 	@MODE='$(MODE)' MINUTES='$(MINUTES)' SEED='$(SEED)' FAULTS='$(FAULTS)' \
 		REPLICAS='$(REPLICAS)' GATEWAYS='$(GATEWAYS)' STANDBYS='$(STANDBYS)' \
 		CLIENTS='$(CLIENTS)' RATE='$(RATE)' ROOMS='$(ROOMS)' UPLOADERS='$(UPLOADERS)' OUT='$(OUT)' \

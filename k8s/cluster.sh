@@ -21,8 +21,8 @@ SPACE=${SPACE:-chatterbox}
 # How long a pod may take to become ready.
 READY_SECONDS=${READY_SECONDS:-600}
 
-# shellcheck source=k8s/commands/common.sh
-. "$K8S/commands/common.sh"
+# shellcheck source=k8s/commands/frame.sh
+. "$K8S/commands/frame.sh"
 # shellcheck source=k8s/commands/objects.sh
 . "$K8S/commands/objects.sh"
 # shellcheck source=k8s/commands/status.sh

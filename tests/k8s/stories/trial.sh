@@ -1,0 +1,56 @@
+# The overlays: a trial, more and fewer voters, and the way to production.
+# shellcheck shell=sh disable=SC2154,SC2034 # tests/kubernetes.sh shares the variables.
+
+# use_tag TAG: as an operator who edits the overlay `prod`.
+use_tag() { sed -i "s/newTag: [^}]*}/newTag: $1}/" "$work/k8s/overlays/prod/kustomization.yaml"; }
+production() { OVERLAY=prod "$work/k8s/cluster.sh" "$@"; }
+
+start_trial() {
+    # Each change of the voters would wait for a minute.
+    sed -i 's/REPLACE_AFTER_MS=15000/&, CHATTERBOX_MEMBERSHIP_CHANGE_PAUSE_MS=3000/' \
+        "$work/k8s/overlays/dev/kustomization.yaml"
+    cluster up
+    holds "$(chat Ana 'hello')" 'Ana: hello'
+}
+
+scale_up_and_down() {
+    REPLICAS=5 "$work/k8s/cluster.sh" scale
+    voters_are 5
+    # The overlay still says three.
+    cluster up
+    voters_are 5
+    REPLICAS=3 "$work/k8s/cluster.sh" scale
+    within 60 no_pod_ends
+    within 60 lists_only_three_replicas
+}
+
+lists_only_three_replicas() { cluster status >"$work/status" && ! grep -E 'replica-[34]|0\.0\.0\.0' "$work/status"; }
+
+go_to_production() {
+    use_tag 0.1.1
+    AUTHORITY=$work/authority CHATTERCTL=$program "$work/k8s/cluster.sh" certificates
+    refuses 'make k8s-down' production up
+    cluster down
+    production up 2>"$work/warnings" || fail "$(cat "$work/warnings")"
+    holds "$(cat "$work/warnings")" 'cannot resize the disks'
+    holds "$(chat Ben 'with TLS')" 'Ana: hello' 'Ben: with TLS'
+    refuses 'this would stop voters' kube patch statefulset replica --patch '{"spec": {"replicas": 2}}'
+}
+
+report_no_false_success() {
+    kube scale deployment/gateway --replicas=0
+    within 60 no_pod_ends
+    refuses 'no gateway runs' cluster status
+    production down
+    kube delete persistentvolumeclaims --selector='app.kubernetes.io/component in (membership, replica)'
+    refuses 'another one runs in its place' production up
+}
+
+story_trial() {
+    SPACE=chatterbox
+    step "trial: make k8s-up" start_trial
+    step "trial: five voters, then three" under_load "trial: five voters, then three" 10000 scale_up_and_down
+    step "trial: to production" go_to_production
+    step "trial: no success without a gateway or the data" report_no_false_success
+    remove_installation
+}
