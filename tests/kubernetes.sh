@@ -2,7 +2,7 @@
 # `make test-kubernetes`: follows docs/operate/kubernetes.md on three real nodes (tests/k8s/lab), with
 # network policies, names that are cached for 30 s, and people who chat meanwhile.
 #
-#   ONLY=trial,upgrade,chart,disasters,chaos   the stories to run; tests/k8s/stories has a file for each
+#   ONLY=trial,upgrade,chart,chaos,disasters   the stories to run; tests/k8s/stories has a file for each
 #   KEEP=1                                     uses a lab that runs, and leaves it as it is at the end
 #   CHATTERBOX_PROGRAM, CHATTERBOX_OLD_PROGRAM built programs of the work tree and of the release
 set -eu
@@ -13,21 +13,17 @@ cd "$(dirname "$0")/.."
 . tests/k8s/stories/trial.sh
 . tests/k8s/stories/upgrade.sh
 . tests/k8s/stories/chart.sh
+. tests/k8s/stories/chaos.sh
 . tests/k8s/stories/disasters.sh
 
 RELEASE=2925fb2b
 IMAGE=registry.example.org/chatterbox
-STORIES=$(print "${ONLY:-trial,upgrade,chart,disasters,chaos}" | tr , ' ')
+STORIES=$(print "${ONLY:-trial,upgrade,chart,chaos,disasters}" | tr , ' ')
 # The default of ten minutes for a pod would only hide a failure.
 export READY_SECONDS=240
 export SPACE=chatterbox
 
 lab() { tests/k8s/lab/lab.sh "$@"; }
-
-story_chaos() {
-    lab up
-    step "chaos: five minutes on pods" env MODE=k8s MINUTES=5 AT_LEAST_REPLACED=1 tests/chaos.sh
-}
 
 build_programs() {
     [ -n "${CHATTERBOX_PROGRAM:-}" ] || cargo build --locked --profile quick -p chatterbox
@@ -55,7 +51,7 @@ cleanup() {
 }
 
 for story in $STORIES; do
-    have "story_$story" || fail "there is no story '$story'; choose trial, upgrade, chart, disasters or chaos"
+    have "story_$story" || fail "there is no story '$story'; choose trial, upgrade, chart, chaos or disasters"
 done
 [ "$(id -u)" = 0 ] || impossible "only root can start containers"
 need helm kubelet curl

@@ -13,8 +13,8 @@ image:
 voters: 3
 # 1 adds a replica that keeps up without voting, and takes the place of a voter that dies.
 standbys: 0
-# Admission policies that refuse to stop voters by a smaller number, or by an upgrade while another
-# replica is not ready. They belong to the whole Kubernetes cluster: turn them off if you may only
+# An admission policy that refuses to stop voters by a smaller number, or by an upgrade while another
+# replica is not ready. It belongs to the whole Kubernetes cluster: turn it off if you may only
 # change your own namespace.
 keepVoters: true
 

@@ -39,12 +39,6 @@ remove_replicas() {
     print "waiting until the drained replicas have stopped voting"
     retry "$READY_SECONDS" have_surplus_left || fail "some drained replicas still vote; see: $(call status)"
     kube scale statefulset/replica --replicas="$pods"
-    # The policy keep-voters lets Kubernetes delete no ready replica while another one is not ready.
-    ordinal=$pods
-    while [ "$ordinal" -lt "$present" ]; do
-        kube delete pod "replica-$ordinal" --ignore-not-found --wait=false
-        ordinal=$((ordinal + 1))
-    done
 }
 
 scale() {

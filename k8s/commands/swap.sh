@@ -73,14 +73,7 @@ open_disks() {
     for claim in $opened; do await_disk "$claim"; done
 }
 
-# Deletes the pods itself, because the policy keep-voters lets Kubernetes delete no ready replica while
-# another one is not ready.
-have_services_ended() {
-    left=$(kube get pods --selector="$SERVICES" --output=name) || return 1
-    [ -n "$left" ] || return 0
-    kube delete pods --selector="$SERVICES" --wait=false >/dev/null
-    return 1
-}
+have_services_ended() { left=$(kube get pods --selector="$SERVICES" --output=name) && [ -z "$left" ]; }
 
 # Afterwards no service runs, and every disk has a pod.
 stop_chat() {

@@ -48,6 +48,8 @@ spec:
               {{- end }}
               env:
                 - {name: KEEP, value: {{ toJson $own.keep | quote }}}
+                # The network policies of other machines learn of a new pod only after some seconds.
+                - {name: CHATTERBOX_BACKUP_WAIT, value: "120"}
                 {{- if $hasTls }}
                 - {name: CHATTERBOX_TLS, value: /tls/operator}
                 {{- end }}

@@ -61,6 +61,8 @@ spec:
                 capabilities: {drop: [ALL]}
               env:
                 - {name: KEEP, value: "7"}
+                # The network policies of other machines learn of a new pod only after some seconds.
+                - {name: CHATTERBOX_BACKUP_WAIT, value: "120"}
               volumeMounts:
                 - {name: backups, mountPath: /backups}
           volumes:

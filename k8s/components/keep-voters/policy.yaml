@@ -1,5 +1,5 @@
 # Made from k8s/chart/templates/keep-voters.yaml by k8s/render.sh.
-# Refuses a manifest with fewer replicas than run: their pods would stop at once and undrained.
+# Refuses two changes of the replicas that Kubernetes would carry out at the cost of the quorum.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -19,44 +19,26 @@ spec:
         operations: [UPDATE]
         resources: [statefulsets]
   validations:
+    # With fewer replicas than run, their pods would stop at once and undrained.
     - expression: object.spec.replicas >= oldObject.spec.replicas
       messageExpression: >-
         'this would stop voters: ' + string(oldObject.spec.replicas) + ' replicas run, and the manifest has ' +
         string(object.spec.replicas) + '. Write the number into your overlay or values, or use k8s/cluster.sh scale'
----
-# Holds an update while a replica is not ready. Disruption budgets bind only drains, and the rolling
-# update of parallel pods looks only at those above the next one: it would stop replica-2 while
-# replica-0 is down. Kubernetes tries again when that pod is ready.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: chatterbox-keep-quorum
-spec:
-  failurePolicy: Ignore
-  paramKind: {apiVersion: apps/v1, kind: StatefulSet}
-  matchConstraints:
-    objectSelector:
-      matchLabels:
-        app.kubernetes.io/name: chatterbox
-        app.kubernetes.io/component: replica
-    resourceRules:
-      - apiGroups: [""]
-        apiVersions: [v1]
-        operations: [DELETE]
-        resources: [pods]
-  matchConditions:
-    - name: by-the-controller
-      expression: >-
-        request.userInfo.username in
-        ['system:serviceaccount:kube-system:statefulset-controller', 'system:kube-controller-manager']
-    - name: a-ready-pod
-      expression: >-
-        has(oldObject.status.conditions) &&
-        oldObject.status.conditions.exists(one, one.type == 'Ready' && one.status == 'True')
-  validations:
+    # Disruption budgets bind only drains, and the rolling update of parallel pods looks only at those
+    # above the next one: it would stop replica-2 while replica-0 is down. An update that has begun may
+    # be taken back, and without a ready replica there is no quorum to keep.
+    #
+    # A policy on the deletion of pods could hold the update instead, but needs the StatefulSet as its
+    # parameter. After a reinstallation the API server then reads a stale copy (kubernetes/kubernetes#130887).
     - expression: >-
-        (has(params.status.readyReplicas) ? params.status.readyReplicas : 0) >= params.spec.replicas
-      message: the update waits, because another replica is not ready; see k8s/cluster.sh status
+        object.spec.template == oldObject.spec.template ||
+        oldObject.status.?readyReplicas.orValue(0) == 0 ||
+        oldObject.status.readyReplicas >= oldObject.spec.replicas ||
+        oldObject.status.?currentRevision != oldObject.status.?updateRevision ||
+        object.metadata.?annotations[?'chatterbox/update-anyway'].hasValue()
+      message: >-
+        a replica is not ready, so this update would take the quorum. Try again when k8s/cluster.sh status
+        shows all voters, or annotate the StatefulSet with chatterbox/update-anyway=yes
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -64,14 +46,4 @@ metadata:
   name: chatterbox-keep-voters
 spec:
   policyName: chatterbox-keep-voters
-  validationActions: [Deny]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: chatterbox-keep-quorum
-spec:
-  policyName: chatterbox-keep-quorum
-  # The StatefulSet in the namespace of the pod.
-  paramRef: {name: replica, parameterNotFoundAction: Allow}
   validationActions: [Deny]

@@ -337,6 +337,15 @@ pub(crate) struct BackupArgs {
     /// The replica to copy, such as r2 [default: one that does not lead].
     #[arg(long, value_name = "NODE")]
     pub(crate) from: Option<String>,
+    /// Wait up to this long for a leader to respond, as a job should that starts with its machine or
+    /// before its network is ready.
+    #[arg(
+        long,
+        env = "CHATTERBOX_BACKUP_WAIT",
+        value_name = "SECONDS",
+        default_value_t = 0
+    )]
+    pub(crate) wait: u16,
     #[command(flatten)]
     pub(crate) cluster: ClusterArgs,
 }

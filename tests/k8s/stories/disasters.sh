@@ -28,8 +28,6 @@ back_up() {
     holds "$(chat Hal 'after the backup')" 'Hal: after the backup'
 }
 
-pod_ids() { kube get pods --selector=app.kubernetes.io/component=replica --output=jsonpath='{.items[*].metadata.uid}'; }
-
 refuse_restores_that_cannot_run() {
     before=$(pod_ids)
     (cd "$work" && BACKUP=$backup k8s/cluster.sh download)

@@ -8,6 +8,7 @@ kube() { kubectl --namespace "$SPACE" "$@"; }
 cluster() { "$work/k8s/cluster.sh" "$@"; }
 value() { kube get "$1" --output=jsonpath="$2"; }
 node_of() { value "pod/$1" '{.spec.nodeName}'; }
+pod_ids() { kube get pods --selector=app.kubernetes.io/component=replica --output=jsonpath='{.items[*].metadata.uid}'; }
 gateway_url() { print "http://$(value service/gateway '{.spec.clusterIP}')"; }
 chat_status() { kube exec replica-1 -- /usr/local/bin/chatterbox status --replica http://replica-1:1061 "$@"; }
 

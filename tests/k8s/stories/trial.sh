@@ -24,7 +24,10 @@ scale_up_and_down() {
     within 60 lists_only_three_replicas
 }
 
-lists_only_three_replicas() { cluster status >"$work/status" && ! grep -E 'replica-[34]|0\.0\.0\.0' "$work/status"; }
+lists_only_three_replicas() {
+    kube exec membership-0 -- /usr/local/bin/chatterbox status >"$work/status" &&
+        ! grep -E 'replica-[34]|0\.0\.0\.0' "$work/status"
+}
 
 go_to_production() {
     use_tag 0.1.1

@@ -32,18 +32,18 @@ survive_a_missing_image() {
     runs_only "$IMAGE:0.1.2"
 }
 
-has_event() { kube get events --field-selector="involvedObject.name=replica" | grep -F "$1"; }
-
 # Kubernetes alone would stop replica-2 here, and with it the chat.
-hold_an_update_while_a_voter_is_down() {
+refuse_an_update_while_a_voter_is_down() {
     machine=$(node_of replica-0)
     kubectl cordon "$machine"
     kube delete pod replica-0
     kube wait --for=jsonpath='{.status.readyReplicas}'=2 statefulset/replica --timeout=60s
-    before=$(value pod/replica-2 '{.metadata.uid}')
-    kube rollout restart statefulset/replica
-    within 60 has_event 'the update waits'
-    [ "$(value pod/replica-2 '{.metadata.uid}')" = "$before" ] || fail "replica-2 was replaced"
+    refuses 'a replica is not ready' kube rollout restart statefulset/replica
+    # An apply that changes nothing passes.
+    apply_tag 0.1.2
+    kube annotate statefulset replica chatterbox/update-anyway=yes
+    kube set image statefulset/replica "replica=$IMAGE:0.1.1" --dry-run=server
+    kube annotate statefulset replica chatterbox/update-anyway-
     kubectl uncordon "$machine"
     rolled_out
 }
@@ -64,7 +64,7 @@ story_upgrade() {
     measured "upgrade: from $RELEASE" upgrade_to 0.1.1
     measured "upgrade: kubectl apply of a new tag" upgrade_to 0.1.2
     measured "upgrade: an image that does not start" survive_a_missing_image
-    measured "upgrade: while a voter is down" hold_an_update_while_a_voter_is_down
+    measured "upgrade: while a voter is down" refuse_an_update_while_a_voter_is_down
     measured "upgrade: make k8s-roll" cluster roll
     step "upgrade: a backup of $RELEASE" restore_a_backup_of_the_release
     remove_installation

@@ -11,7 +11,7 @@ mod size;
 
 use std::cmp::Reverse;
 use std::process::ExitCode;
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context, bail, ensure};
 use archive::{Backup, Manifest, PartialBackup};
@@ -32,6 +32,8 @@ use crate::{Services as Programs, remote};
 const FIRST_PIECE: Duration = Duration::from_secs(300);
 /// Timeout between later pieces.
 const NEXT_PIECE: Duration = Duration::from_secs(20);
+/// Between two attempts to find the leader.
+const LEADER_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A piece has at most 1 MiB.
 const MESSAGE_BYTES_MAX: usize = 2 * 1024 * 1024;
 
@@ -58,7 +60,7 @@ pub(crate) async fn run(
     };
     PartialBackup::require_free(&target)?;
     let services = Services::of(&args.cluster)?;
-    let view = collect(&services).await;
+    let view = await_leader(&services, Duration::from_secs(args.wait.into())).await;
     // Everything acknowledged so far was decided on a leader, and one of these replicas leads.
     let at_least = view.replicas.iter().filter_map(|replica| replica.decided);
     let at_least = at_least.max().unwrap_or(0);
@@ -110,6 +112,18 @@ pub(crate) async fn run(
     }
     copied.and(pruned)?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// The first view with a leader, or the last one within `patience`.
+async fn await_leader(services: &Services, patience: Duration) -> View {
+    let began = Instant::now();
+    loop {
+        let view = collect(services).await;
+        if view.leader.is_some() || began.elapsed() >= patience {
+            return view;
+        }
+        tokio::time::sleep(LEADER_POLL_INTERVAL).await;
+    }
 }
 
 /// The requested replica, or all active ones: followers first, to keep the load off the leader, and

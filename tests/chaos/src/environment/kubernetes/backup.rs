@@ -15,7 +15,7 @@ use super::Kubernetes;
 const MESSAGE_BYTES_MAX: usize = 2 * 1024 * 1024;
 
 impl Kubernetes {
-    /// Writes a backup of a replica into `target`, which must not exist.
+    /// Writes the `state.db` of a replica into `target`, which must not exist.
     pub(super) async fn back_up(&self, name: &str, target: &Path) -> Result<()> {
         let address = self.address(name);
         let at_least = status_at(&address).await?.applied;
@@ -32,7 +32,13 @@ impl Kubernetes {
                 draft.append(chunk)?;
             }
         }
-        block_in_place(|| draft.finish_state()?.publish())?;
+        // Without the content of files this is no whole backup, so the rest is deleted.
+        let partial = block_in_place(|| draft.finish_state())?;
+        std::fs::create_dir(target)?;
+        std::fs::rename(
+            partial.directory().join("state.db"),
+            target.join("state.db"),
+        )?;
         Ok(())
     }
 }

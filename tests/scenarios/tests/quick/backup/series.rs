@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use scenarios::client::GENERAL;
-use scenarios::process::binary;
+use scenarios::process::{binary, chatterctl};
 use scenarios::{Client, Cluster};
 use testkit::s3::{FakeS3, Fault};
 use tokio::net::unix::pipe;
@@ -328,5 +328,27 @@ async fn counts_a_backup_as_complete_if_a_file_is_deleted_while_it_runs() -> Res
     deleted.context("the file was not deleted during the backup")??;
     ensure!(made && output.contains("deleted while"), "{output}");
     ensure!(series.names()?.len() == 1, "{output}");
+    Ok(())
+}
+
+/// A nightly job may start before the cluster, or before the network lets it through.
+#[tokio::test(flavor = "multi_thread")]
+async fn waits_for_a_cluster_that_does_not_answer_yet() -> Result<()> {
+    let mut series = Series::start().await?;
+    series.cluster.membership.kill();
+    let (output, made) = series.back_up(&[], "").await?;
+    ensure!(!made && output.contains("no replica responds"), "{output}");
+
+    let target = series.directory.path().join("late");
+    let (target, url) = (target.to_string_lossy(), &series.cluster.membership_url);
+    let command = ["backup", &target, "--wait", "40", "--membership", url];
+    let (backup, restarted) = tokio::join!(chatterctl(&command), async {
+        // Only so that the first attempt fails; the result does not depend on it.
+        tokio::time::sleep(Duration::from_millis(300)).await;
+        series.cluster.membership.restart()
+    });
+    restarted?;
+    let (output, made) = backup?;
+    ensure!(made && output.contains("verified"), "{output}");
     Ok(())
 }
