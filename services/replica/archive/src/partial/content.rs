@@ -34,7 +34,9 @@ impl PartialFiles {
         }
     }
 
-    pub(super) fn directory(&self) -> &Path {
+    /// Where the backup is until it is published.
+    #[must_use]
+    pub fn directory(&self) -> &Path {
         &self.directory
     }
 
