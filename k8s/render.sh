@@ -72,6 +72,6 @@ object components/gateway-api/route.yaml route.yaml --values overlays/prod-gatew
 for name in pod-monitor alerts; do
     object "components/monitoring/$name.yaml" "$name.yaml" --values overlays/prod-monitoring/values.yaml
 done
-object components/traces/network.yaml traces.yaml --values overlays/prod-traces/values.yaml
+object components/traces/network.yaml traces.yaml --values base/values.yaml --values overlays/prod-traces/values.yaml
 
 [ -z "$stale" ] || { echo "error: these differ from the chart; change the chart and run k8s/render.sh:$stale" >&2; exit 1; }

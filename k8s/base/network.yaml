@@ -8,8 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: chatterbox
 spec:
-  podSelector:
-    matchLabels: {app.kubernetes.io/name: chatterbox}
+  podSelector: {}
   policyTypes: [Ingress, Egress]
 ---
 apiVersion: networking.k8s.io/v1
@@ -19,8 +18,7 @@ metadata:
   labels:
     app.kubernetes.io/name: chatterbox
 spec:
-  podSelector:
-    matchLabels: {app.kubernetes.io/name: chatterbox}
+  podSelector: {}
   policyTypes: [Egress]
   egress:
     - to:
@@ -38,8 +36,7 @@ metadata:
   labels:
     app.kubernetes.io/name: chatterbox
 spec:
-  podSelector:
-    matchLabels: {app.kubernetes.io/name: chatterbox}
+  podSelector: {}
   policyTypes: [Ingress]
   ingress:
     - from:

@@ -179,6 +179,8 @@ backups:
 
 networkPolicy:
   enabled: true
+  # true, as in the overlays, also cuts off the other pods of the namespace, except from the name server.
+  wholeNamespace: false
   # Further name servers, such as [{ipBlock: {cidr: 169.254.20.10/32}}] for NodeLocal DNSCache.
   nameServers: []
 

@@ -338,6 +338,24 @@ def proxies(overlay, objects):
             assert not wide, f"{overlay}: trusts all of {private} as proxies"
 
 
+def released_overlay():
+    """Checks that what operators wrote on top of the released manifests keeps its effect."""
+    objects = render("released-overlay", "tests/k8s")
+    backups("released", objects)
+    job = objects["CronJob", "backup"]
+    (container,) = job["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"]
+    assert environment(objects, container, "backup")["KEEP"] == "30"
+    assert "--keep=$(KEEP)" in container["command"]
+    assert job["spec"]["schedule"] == "0 1 * * *"
+    assert job["metadata"]["annotations"]["chatterbox/shell-image"] == "mirror.example.org/busybox:1.36"
+    assert objects["PersistentVolumeClaim", "backups"]["spec"]["resources"]["requests"]["storage"] == "200Gi"
+    assert objects["ConfigMap", config_of(objects, "gateway")]["data"]["CHATTERBOX_GATEWAY_SENDS_BURST"] == "40"
+    assert objects["Service", "replica-0"]["metadata"]["namespace"] == "team"
+    # Their own pods, such as one that copies backups, rely on these policies.
+    for name in ("nothing", "names", "metrics"):
+        assert objects["NetworkPolicy", name]["spec"]["podSelector"] == {}, name
+
+
 def config_of(objects, name):
     container = workloads(objects)[name]["spec"]["template"]["spec"]["containers"][0]
     return container["envFrom"][0]["configMapRef"]["name"]
@@ -345,6 +363,7 @@ def config_of(objects, name):
 
 def main():
     (programs,) = sys.argv[1:]
+    released_overlay()
     for overlay in OVERLAYS:
         objects = render(overlay)
         schemas(overlay, objects)

@@ -11,10 +11,10 @@ OVERLAYS = ("dev", "prod", "prod-cert-manager", "prod-gateway-api", "prod-monito
 POD_KINDS = ("StatefulSet", "Deployment")
 
 
-def render(overlay):
+def render(overlay, parent="k8s/overlays"):
     """All objects of an overlay, by (kind, name)."""
     text = subprocess.run(
-        ["kubectl", "kustomize", f"k8s/overlays/{overlay}"], check=True, capture_output=True, text=True
+        ["kubectl", "kustomize", f"{parent}/{overlay}"], check=True, capture_output=True, text=True
     ).stdout
     objects = [found for found in yaml.safe_load_all(text) if found]
     by_name = {(found["kind"], found["metadata"]["name"]): found for found in objects}

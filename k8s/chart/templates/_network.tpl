@@ -5,12 +5,15 @@ kind: NetworkPolicy
 metadata:
   {{- include "chatterbox.metadata" (slice . 0 2) | nindent 2 }}
 spec:
+  {{- if eq (len .) 3 }}
   podSelector:
-    {{- if eq (len .) 3 }}
     matchLabels: {app.kubernetes.io/component: {{ last . }}}
-    {{- else }}
+  {{- else if (first .).Values.networkPolicy.wholeNamespace }}
+  podSelector: {}
+  {{- else }}
+  podSelector:
     matchLabels: {app.kubernetes.io/name: chatterbox}
-    {{- end }}
+  {{- end }}
 {{- end }}
 
 {{/* A peer in a rule: the pods of a component. */}}

@@ -34,7 +34,8 @@ spec:
           restartPolicy: Never
           {{- include "chatterbox.pod" (list . $own) | nindent 10 }}
           containers:
-            - name: backup
+            # Overlays find KEEP by this name in their patches, so it must stay.
+            - name: keep
               command:
                 - /usr/local/bin/chatterbox
                 - backup

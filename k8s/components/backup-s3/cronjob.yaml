@@ -8,7 +8,7 @@ spec:
       template:
         spec:
           containers:
-            - name: backup
+            - name: keep
               envFrom:
                 - secretRef: {name: backup-s3}
               env:

@@ -40,7 +40,8 @@ spec:
             fsGroupChangePolicy: OnRootMismatch
             seccompProfile: {type: RuntimeDefault}
           containers:
-            - name: backup
+            # Overlays find KEEP by this name in their patches, so it must stay.
+            - name: keep
               command:
                 - /usr/local/bin/chatterbox
                 - backup

@@ -10,3 +10,4 @@ resources:
   - claim.yaml
   - cronjob.yaml
   - network.yaml
+configurations: [images.yaml]

@@ -7,8 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: chatterbox
 spec:
-  podSelector:
-    matchLabels: {app.kubernetes.io/name: chatterbox}
+  podSelector: {}
   policyTypes: [Egress]
   egress:
     - to:

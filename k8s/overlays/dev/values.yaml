@@ -3,6 +3,7 @@ image: {tag: local}
 keepVoters: false
 tls: {source: none}
 backups: {enabled: false}
+networkPolicy: {wholeNamespace: true}
 replica:
   spread: preferred
   storage: {size: 1Gi}

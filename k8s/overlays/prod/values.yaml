@@ -3,6 +3,7 @@ image: {repository: registry.example.org/chatterbox, tag: 0.1.0}
 tls: {source: existing}
 ingress: {enabled: true, host: chat.example.org, className: nginx, secretName: chat-certificate}
 backups: {bindAtOnce: false}
+networkPolicy: {wholeNamespace: true}
 replica:
   storage: {size: 50Gi}
 membership: {podManagementPolicy: OrderedReady}
