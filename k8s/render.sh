@@ -25,13 +25,14 @@ $3"
 
 # rendered TEMPLATE OPTION…: the objects of a template without what kustomize does itself: it sets
 # namespace and tag, and renames a ConfigMap that has changed. TLS is a patch in components/tls.
+# Kustomize cannot set a namespace in a selector, so its admission policy holds in all namespaces.
 rendered() {
     template=$1
     shift
     objects=$(helm template chatterbox chart --namespace chatterbox --kube-version 1.30.0 \
         --show-only "templates/$template" --set image.tag=TAG "$@" 2>&1) || { echo "$objects" >&2; exit 1; }
     printf '%s\n' "$objects" | sed -e 1d -e '/^# Source: /d' -e '/^$/d' -e '/^  namespace: /d' \
-        -e '/ checksum\/settings: /d' -e 's/image: "chatterbox:TAG"/image: chatterbox/'
+        -e '/ checksum\/settings: /d' -e '/^  matchResources: /d' -e 's/image: "chatterbox:TAG"/image: chatterbox/'
 }
 
 # object FILE TEMPLATE OPTION…

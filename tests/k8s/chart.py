@@ -40,13 +40,14 @@ def comparable(objects):
     """The objects as text, without what kustomize and Helm must do differently.
 
     Kustomize appends a hash to the name of a ConfigMap where the chart has an annotation, creates the
-    namespace, labels more, and sorts what its patches add first.
+    namespace, labels more, sorts what its patches add first, and guards the voters of all namespaces.
     """
     renamed = {name: name.rpartition("-")[0] for kind, name in objects if kind == "ConfigMap" and "-" in name}
     objects.pop(("Namespace", "chatterbox"), None)
     for (kind, _), found in objects.items():
         if kind.startswith("ValidatingAdmission"):
             found["metadata"].pop("namespace", None)
+            found["spec"].pop("matchResources", None)
         if kind in ("StatefulSet", "Deployment"):
             found["spec"]["template"]["metadata"]["annotations"].pop("checksum/settings", None)
             for claim in found["spec"].get("volumeClaimTemplates", []):
@@ -168,6 +169,15 @@ def uses_every_value():
     assert address == "https://chat.example.org/", address
 
 
+def keeps_to_its_own_pods():
+    objects = chart(namespace="team")
+    binding = objects["ValidatingAdmissionPolicyBinding", "chatterbox-keep-voters.team"]["spec"]
+    selected = binding["matchResources"]["namespaceSelector"]["matchLabels"]
+    assert selected == {"kubernetes.io/metadata.name": "team"}, selected
+    for (kind, name), found in objects.items():
+        assert kind != "NetworkPolicy" or found["spec"]["podSelector"], name
+
+
 def opens_the_port_of_the_bucket():
     for endpoint, port in (("", 443), ("http://minio", 80), ("https://[fd00::1]:9000/", 9000)):
         objects = chart(values={"backups": {"s3": {"url": "s3://a/b", "endpoint": endpoint}}})
@@ -201,6 +211,7 @@ def main():
     knows_only_real_settings(programs)
     passes_settings_as_they_were_written()
     uses_every_value()
+    keeps_to_its_own_pods()
     opens_the_port_of_the_bucket()
     refuses_wrong_values_by_name()
     print(f"the chart equals {len(OVERLAYS)} overlays, and takes and refuses values as it should")

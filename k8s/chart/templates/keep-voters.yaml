@@ -48,4 +48,5 @@ metadata:
 spec:
   policyName: chatterbox-keep-voters{{ $suffix }}
   validationActions: [Deny]
+  matchResources: {namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: {{ quote .Release.Namespace }}}}}
 {{- end }}
