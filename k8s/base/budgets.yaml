@@ -20,5 +20,7 @@ metadata:
     app.kubernetes.io/name: chatterbox
 spec:
   maxUnavailable: 1
+  # A gateway that is not ready serves nobody, whereas such a replica may still vote.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {app.kubernetes.io/component: gateway}

@@ -95,7 +95,10 @@ spec:
         - name: tmp
           emptyDir: {medium: Memory, sizeLimit: 16Mi}
   volumeClaimTemplates:
-    - metadata:
+    # Kubernetes adds version and kind, and Argo CD would report that as a difference for ever.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         accessModes: [ReadWriteOnce]

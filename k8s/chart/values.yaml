@@ -17,6 +17,9 @@ standbys: 0
 # replica is not ready. It belongs to the whole Kubernetes cluster: turn it off if you may only
 # change your own namespace.
 keepVoters: true
+# The pods run as user and group 65532. false is only for a platform that assigns the user and the
+# group of the volumes itself, such as OpenShift.
+fixedUser: true
 
 gateway:
   # Ignored while the autoscaler is on.

@@ -178,6 +178,14 @@ def keeps_to_its_own_pods():
         assert kind != "NetworkPolicy" or found["spec"]["podSelector"], name
 
 
+def leaves_the_user_to_the_platform():
+    for (kind, name), found in chart("--set=fixedUser=false").items():
+        if kind in ("StatefulSet", "Deployment", "Job", "CronJob"):
+            context = pod_of(found)["securityContext"]
+            assert context["runAsNonRoot"], name
+            assert not {"runAsUser", "runAsGroup", "fsGroup"} & context.keys(), name
+
+
 def opens_the_port_of_the_bucket():
     for endpoint, port in (("", 443), ("http://minio", 80), ("https://[fd00::1]:9000/", 9000)):
         objects = chart(values={"backups": {"s3": {"url": "s3://a/b", "endpoint": endpoint}}})
@@ -212,6 +220,7 @@ def main():
     passes_settings_as_they_were_written()
     uses_every_value()
     keeps_to_its_own_pods()
+    leaves_the_user_to_the_platform()
     opens_the_port_of_the_bucket()
     refuses_wrong_values_by_name()
     print(f"the chart equals {len(OVERLAYS)} overlays, and takes and refuses values as it should")

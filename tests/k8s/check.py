@@ -79,7 +79,9 @@ def stateful_sets(overlay, objects):
         # The patch in prod/storage.yaml replaces the template with its labels.
         if size != "50Gi":
             meta["labels"] = {"app.kubernetes.io/name": "chatterbox"}
-        assert disk == {"metadata": meta, "spec": wanted}, f"{overlay}: {name}: {disk}"
+        # Kubernetes adds these two to a template that lacks them.
+        kind = {"apiVersion": "v1", "kind": "PersistentVolumeClaim"}
+        assert disk == {**kind, "metadata": meta, "spec": wanted}, f"{overlay}: {name}: {disk}"
 
 
 def entrance(overlay, objects):
@@ -307,6 +309,7 @@ def budgets(objects):
     for name in ("replica", "gateway"):
         budget = objects["PodDisruptionBudget", name]["spec"]
         assert budget["maxUnavailable"] == 1, name
+        assert (budget.get("unhealthyPodEvictionPolicy") == "AlwaysAllow") == (name == "gateway"), name
         labels = workloads(objects)[name]["spec"]["template"]["metadata"]["labels"]
         assert budget["selector"]["matchLabels"].items() <= labels.items(), name
     replica = workloads(objects)["replica"]["spec"]

@@ -36,10 +36,12 @@ automountServiceAccountToken: {{ $own.callsKubernetes | default false }}
 enableServiceLinks: false
 securityContext:
   runAsNonRoot: true
+  {{- if (first .).Values.fixedUser }}
   runAsUser: 65532
   runAsGroup: 65532
   # Makes disks writable and the files of Secrets readable.
   fsGroup: 65532
+  {{- end }}
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
 {{- with (first .).Values.image.pullSecrets }}

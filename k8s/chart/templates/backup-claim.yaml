@@ -5,8 +5,10 @@ kind: PersistentVolumeClaim
 metadata:
   {{- include "chatterbox.metadata" (list . "backups") | nindent 2 }}
   annotations:
-    # `helm uninstall` leaves it, like the disks of the replicas.
+    # Helm, Argo CD and Flux never delete it, like the disks of the replicas.
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   {{- include "chatterbox.claim" .Values.backups.storage | nindent 2 }}
 {{- end }}

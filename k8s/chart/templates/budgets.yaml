@@ -10,6 +10,10 @@ metadata:
   {{- include "chatterbox.metadata" (list $ $service) | nindent 2 }}
 spec:
   maxUnavailable: 1
+  {{- if eq $service "gateway" }}
+  # A gateway that is not ready serves nobody, whereas such a replica may still vote.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  {{- end }}
   selector:
     matchLabels: {app.kubernetes.io/component: {{ $service }}}
 {{- end }}

@@ -85,7 +85,10 @@ spec:
         {{- end }}
         {{- with $own.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
-    - metadata:
+    # Kubernetes adds version and kind, and Argo CD would report that as a difference for ever.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         {{- include "chatterbox.claim" $own.storage | nindent 8 }}

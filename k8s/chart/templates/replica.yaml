@@ -17,7 +17,8 @@ spec:
   updateStrategy:
     type: RollingUpdate
     rollingUpdate: {partition: 0}
-  # Gives the gateways time to connect to a new pod before the next one stops.
+  # Gives the gateways time to connect to a new pod before the next one stops. Older versions of
+  # Kubernetes ignore this for parallel pods (kubernetes/kubernetes#119234).
   minReadySeconds: 5
   # Commands that delete or scale pods never delete a disk.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
@@ -112,7 +113,10 @@ spec:
         {{- end }}
         {{- with $own.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
-    - metadata:
+    # Kubernetes adds version and kind, and Argo CD would report that as a difference for ever.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         {{- include "chatterbox.claim" $own.storage | nindent 8 }}

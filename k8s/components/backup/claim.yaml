@@ -7,8 +7,10 @@ metadata:
   labels:
     app.kubernetes.io/name: chatterbox
   annotations:
-    # `helm uninstall` leaves it, like the disks of the replicas.
+    # Helm, Argo CD and Flux never delete it, like the disks of the replicas.
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   accessModes: [ReadWriteOnce]
   resources:

@@ -7,7 +7,9 @@ metadata:
   name: replica
 spec:
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         # With a CSI driver better [ReadWriteOncePod]: a second pod can then never mount the disk, not
