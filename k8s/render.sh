@@ -25,13 +25,14 @@ $3"
 
 # rendered TEMPLATE OPTION…: the objects of a template without what kustomize does itself: it sets
 # namespace and tag, and renames a ConfigMap that has changed. TLS is a patch in components/tls.
+# Kustomize cannot set a namespace in a selector, so its admission policy holds in all namespaces.
 rendered() {
     template=$1
     shift
     objects=$(helm template chatterbox chart --namespace chatterbox --kube-version 1.30.0 \
         --show-only "templates/$template" --set image.tag=TAG "$@" 2>&1) || { echo "$objects" >&2; exit 1; }
     printf '%s\n' "$objects" | sed -e 1d -e '/^# Source: /d' -e '/^$/d' -e '/^  namespace: /d' \
-        -e '/ checksum\/settings: /d' -e 's/image: "chatterbox:TAG"/image: chatterbox/'
+        -e '/ checksum\/settings: /d' -e '/^  matchResources: /d' -e 's/image: "chatterbox:TAG"/image: chatterbox/'
 }
 
 # object FILE TEMPLATE OPTION…
@@ -72,6 +73,6 @@ object components/gateway-api/route.yaml route.yaml --values overlays/prod-gatew
 for name in pod-monitor alerts; do
     object "components/monitoring/$name.yaml" "$name.yaml" --values overlays/prod-monitoring/values.yaml
 done
-object components/traces/network.yaml traces.yaml --values overlays/prod-traces/values.yaml
+object components/traces/network.yaml traces.yaml --values base/values.yaml --values overlays/prod-traces/values.yaml
 
 [ -z "$stale" ] || { echo "error: these differ from the chart; change the chart and run k8s/render.sh:$stale" >&2; exit 1; }

@@ -79,7 +79,9 @@ def stateful_sets(overlay, objects):
         # The patch in prod/storage.yaml replaces the template with its labels.
         if size != "50Gi":
             meta["labels"] = {"app.kubernetes.io/name": "chatterbox"}
-        assert disk == {"metadata": meta, "spec": wanted}, f"{overlay}: {name}: {disk}"
+        # Kubernetes adds these two to a template that lacks them.
+        kind = {"apiVersion": "v1", "kind": "PersistentVolumeClaim"}
+        assert disk == {**kind, "metadata": meta, "spec": wanted}, f"{overlay}: {name}: {disk}"
 
 
 def entrance(overlay, objects):
@@ -307,6 +309,7 @@ def budgets(objects):
     for name in ("replica", "gateway"):
         budget = objects["PodDisruptionBudget", name]["spec"]
         assert budget["maxUnavailable"] == 1, name
+        assert (budget.get("unhealthyPodEvictionPolicy") == "AlwaysAllow") == (name == "gateway"), name
         labels = workloads(objects)[name]["spec"]["template"]["metadata"]["labels"]
         assert budget["selector"]["matchLabels"].items() <= labels.items(), name
     replica = workloads(objects)["replica"]["spec"]
@@ -338,6 +341,24 @@ def proxies(overlay, objects):
             assert not wide, f"{overlay}: trusts all of {private} as proxies"
 
 
+def released_overlay():
+    """Checks that what operators wrote on top of the released manifests keeps its effect."""
+    objects = render("released-overlay", "tests/k8s")
+    backups("released", objects)
+    job = objects["CronJob", "backup"]
+    (container,) = job["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"]
+    assert environment(objects, container, "backup")["KEEP"] == "30"
+    assert "--keep=$(KEEP)" in container["command"]
+    assert job["spec"]["schedule"] == "0 1 * * *"
+    assert job["metadata"]["annotations"]["chatterbox/shell-image"] == "mirror.example.org/busybox:1.36"
+    assert objects["PersistentVolumeClaim", "backups"]["spec"]["resources"]["requests"]["storage"] == "200Gi"
+    assert objects["ConfigMap", config_of(objects, "gateway")]["data"]["CHATTERBOX_GATEWAY_SENDS_BURST"] == "40"
+    assert objects["Service", "replica-0"]["metadata"]["namespace"] == "team"
+    # Their own pods, such as one that copies backups, rely on these policies.
+    for name in ("nothing", "names", "metrics"):
+        assert objects["NetworkPolicy", name]["spec"]["podSelector"] == {}, name
+
+
 def config_of(objects, name):
     container = workloads(objects)[name]["spec"]["template"]["spec"]["containers"][0]
     return container["envFrom"][0]["configMapRef"]["name"]
@@ -345,6 +366,7 @@ def config_of(objects, name):
 
 def main():
     (programs,) = sys.argv[1:]
+    released_overlay()
     for overlay in OVERLAYS:
         objects = render(overlay)
         schemas(overlay, objects)
