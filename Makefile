@@ -85,7 +85,7 @@ k8s-scale: ## Change the number of voters: REPLICAS=3|5|7
 	@OVERLAY='$(OVERLAY)' REPLICAS='$(REPLICAS)' k8s/cluster.sh scale
 
 .PHONY: k8s-roll
-k8s-roll: ## Restart all pods one by one, the leader last
+k8s-roll: ## Restart everything, the replicas one by one
 	@OVERLAY='$(OVERLAY)' k8s/cluster.sh roll
 
 ##@ Develop
