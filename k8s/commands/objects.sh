@@ -14,6 +14,25 @@ its namespace with SPACE=NAME"
 helm_release() { field statefulset/replica '{.metadata.annotations.meta\.helm\.sh/release-name}'; }
 size_of() { field "$1" '{.spec.replicas}'; }
 
+# Sets the number of replicas to $1. Kubernetes then notes kubectl as the manager of that field, and Helm 4
+# would refuse every later change of it as a conflict, so the note is removed.
+resize_replicas() (
+    kube scale statefulset/replica --replicas="$1" || exit 1
+    [ -z "$(helm_release)" ] || retry "$CALL_SECONDS" disown_size ||
+        note "warning: the next helm upgrade may need --force-conflicts"
+)
+
+# Fails if the list of managers has changed meanwhile.
+disown_size() (
+    managers=$(kube get statefulset/replica --show-managed-fields \
+        --output=jsonpath='{range .metadata.managedFields[*]}{.manager}/{.subresource}{"\n"}{end}') || exit 1
+    index=$(print "$managers" | awk '$0 == "kubectl/scale" { print NR - 1; exit }')
+    entry=/metadata/managedFields/$index
+    [ -z "$index" ] || kube patch statefulset/replica --type=json >/dev/null 2>&1 --patch="[
+        {\"op\": \"test\", \"path\": \"$entry/subresource\", \"value\": \"scale\"},
+        {\"op\": \"remove\", \"path\": \"$entry\"}]"
+)
+
 # Prints the value that the pods of the StatefulSet $1 get for the variable $2.
 setting() (
     container='.spec.template.spec.containers[0]' value=''

@@ -38,7 +38,7 @@ remove_replicas() {
     for node in $(nodes_between "$pods" "$present" .); do ctl node drain "$node"; done
     print "waiting until the drained replicas have stopped voting"
     retry "$READY_SECONDS" have_surplus_left || fail "some drained replicas still vote; see: $(call status)"
-    kube scale statefulset/replica --replicas="$pods"
+    resize_replicas "$pods"
 }
 
 scale() {
@@ -61,8 +61,8 @@ scale() {
     fi
     check_machines "$pods"
     require_all_ready
-    if [ "$pods" -lt "$present" ]; then remove_replicas; else kube scale statefulset/replica --replicas="$pods"; fi
-    [ -z "$release" ] || print "Set the value voters too, or the next upgrade returns to the earlier number: $upgrade"
+    if [ "$pods" -lt "$present" ]; then remove_replicas; else resize_replicas "$pods"; fi
+    [ -z "$release" ] || print "Set the value voters too, because every upgrade applies it: $upgrade"
     print "waiting until $target replicas vote; membership pauses between two changes"
     retry "$READY_SECONDS" do_wanted_vote ||
         fail "there are not $target voters yet after $READY_SECONDS s; see: $(call status)"

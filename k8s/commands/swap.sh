@@ -25,7 +25,8 @@ ways_on() {
     if [ "$1" = restore ]; then
         print "a restore has stopped the chat and has not ended. No data were deleted.
   To restore again:              BACKUP=NAME $(call restore)
-  To return to the earlier data: $(call undo-restore)"
+  To return to the earlier data: $(call undo-restore)
+If an image or a setting keeps the pods from starting, return first, then mend it and restore again."
     else
         print "undo-restore has stopped the chat and has not ended. No data were deleted.
   To finish it: $(call undo-restore)"
@@ -99,7 +100,7 @@ move_aside() {
 
 start_chat() {
     kube scale statefulset/membership --replicas=1
-    kube scale statefulset/replica --replicas="$replicas"
+    resize_replicas "$replicas"
     kube scale deployment/gateway --replicas="$gateways"
 }
 
