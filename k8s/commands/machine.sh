@@ -59,12 +59,21 @@ delete_disk() (
 
 create_backups_claim() (
     manifest=$(field "$REPLACING" '{.data.backups}')
-    [ -n "$manifest" ] && [ -z "$(field persistentvolumeclaim/backups '{.metadata.uid}')" ] || exit 0
-    if [ -n "$(helm_release)" ]; then manager=helm; else manager=chatterbox; fi
-    # `create` would rewrite the annotation of the last apply, and the next apply would then try to remove
-    # the storage class, which cannot be changed.
-    print "$manifest" | kube apply --server-side --field-manager="$manager" --filename=-
-    print "The claim backups is empty. Make a backup when all replicas vote: $(call backup)"
+    [ -n "$manifest" ] || exit 0
+    if [ -z "$(field persistentvolumeclaim/backups '{.metadata.uid}')" ]; then
+        if [ -n "$(helm_release)" ]; then manager=helm; else manager=chatterbox; fi
+        # `create` would rewrite the annotation of the last apply, and the next apply would then try to remove
+        # the storage class, which cannot be changed.
+        print "$manifest" | kube apply --server-side --field-manager="$manager" --filename=-
+        print "The claim backups is empty. Make a backup when all replicas vote: $(call backup)"
+    fi
+    # Helm would try the same with a default class, unless that field has a second manager.
+    kube apply --server-side --field-manager=chatterbox-class --filename=- >/dev/null <<CLASS
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: backups}
+spec: {$(print "$manifest" | grep '^  storageClassName:' || true)}
+CLASS
 )
 
 lacks_spare_machine() (

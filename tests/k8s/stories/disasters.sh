@@ -42,7 +42,17 @@ refuse_restores_that_cannot_run() {
 
 is_not_ready() { [ "$(kubectl get node "$1" --output=jsonpath='{.status.conditions[?(@.type=="Ready")].status}')" != True ]; }
 
-# The machine of membership also has a replica, as always with three machines.
+# The worst machine to lose has membership and the backups, and as one of three also a replica.
+move_membership_to_the_backups() {
+    machine=$(value persistentvolumeclaim/backups '{.metadata.annotations.volume\.kubernetes\.io/selected-node}')
+    [ "$(node_of membership-0)" != "$machine" ] || return 0
+    kubectl cordon --selector="kubernetes.io/hostname!=$machine"
+    kube delete --wait=false persistentvolumeclaim/data-membership-0
+    kube delete pod membership-0
+    within 120 kube wait --for=condition=Ready pod/membership-0
+    kubectl uncordon --selector="kubernetes.io/hostname!=$machine"
+}
+
 lose_a_machine() {
     lost=$(node_of membership-0)
     refuses 'is ready' answering "$lost" "MACHINE=$lost" replace-machine
@@ -57,6 +67,8 @@ lose_a_machine() {
     kubectl delete node "$lost"
     cluster status
     cluster backup
+    # The claim `backups` was made again behind Helm's back.
+    helm upgrade chat k8s/chart --namespace "$SPACE" --reuse-values
 }
 
 restore_and_return() {
@@ -95,6 +107,10 @@ restore_from_the_bucket() {
     holds "$(chat Lea 'in the new cluster')" 'Gus: before the backup' 'Lea: in the new cluster'
     rolled_out
     voters_are 3
+    # The restore must leave the number of replicas to Helm.
+    helm template chat k8s/chart --namespace "$SPACE" --show-only templates/replica.yaml \
+        --set replica.storage.accessMode=ReadWriteOncePod,standbys=1 |
+        kube apply --server-side --field-manager=helm --dry-run=server --filename=-
     # A backup reads every file, and says if one is missing.
     made=$(cluster backup)
     ! print "$made" | grep incomplete || fail "files are missing"
@@ -106,6 +122,7 @@ story_disasters() {
     step "disasters: helm install" install_with_bucket --set membership.settings.replace_after_ms=15000
     step "disasters: a backup" back_up
     step "disasters: restores that cannot run" refuse_restores_that_cannot_run
+    step "disasters: membership beside the backups" move_membership_to_the_backups
     # Those whose gateway was on that machine wait until Kubernetes takes it out of the Service.
     step "disasters: a lost machine" under_load "disasters: a lost machine" 60000 lose_a_machine
     step "disasters: a restore and the way back" restore_and_return
