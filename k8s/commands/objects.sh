@@ -120,10 +120,11 @@ why_not_running() (
     done
     reason=$(field "pod/$1" '{.status.message} {.status.conditions[?(@.type=="PodScheduled")].message} {.status..state.waiting.message} {.status..state.terminated.message}' |
         sed -e 's/^ *//' -e 's/ *$//')
-    # A volume that cannot be mounted shows only in an event.
-    [ -n "$reason" ] || reason=$(kube get events --sort-by=.metadata.creationTimestamp \
-        --field-selector="type=Warning,involvedObject.uid=$(field "pod/$1" '{.metadata.uid}')" \
-        --output=jsonpath='{range .items[*]}{.message}{"\n"}{end}' 2>/dev/null | sed '/^$/d' | tail -n 1)
+    # A volume that cannot be mounted shows only in an event. The events of a pod that has run are outdated.
+    [ -n "$reason" ] || [ "$(field "pod/$1" '{.status.phase}')" = Failed ] ||
+        reason=$(kube get events --sort-by=.metadata.creationTimestamp \
+            --field-selector="type=Warning,involvedObject.uid=$(field "pod/$1" '{.metadata.uid}')" \
+            --output=jsonpath='{range .items[*]}{.message}{"\n"}{end}' 2>/dev/null | sed '/^$/d' | tail -n 1)
     print "${reason:-Kubernetes names no reason}"
 )
 
