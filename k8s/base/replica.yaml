@@ -45,8 +45,9 @@ spec:
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
-      # Gives a leader time to transfer leadership, and every replica time to close its files.
-      terminationGracePeriodSeconds: 30
+      # A voter waits for stop_wait_seconds while the quorum depends on it. Then a leader transfers
+      # leadership, and every replica closes its files.
+      terminationGracePeriodSeconds: 75
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -104,6 +105,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 15
           # Ready while it votes, hears a leader and is not far behind; a standby while no voter is
           # missing. Updates and drains wait for this. One failure may be just an election.
           readinessProbe:

@@ -13,6 +13,7 @@
 {{- else if eq $service "replica" -}}
   {{- $_ := set $settings "listen" "0.0.0.0:1061" -}}
   {{- $_ = set $settings "data" "/data/replica" -}}
+  {{- $_ = set $settings "stop_wait_seconds" 60 -}}
   {{- $_ = set $settings "membership" "http://membership:1051" -}}
   {{- $_ = set $settings "cluster" "chatterbox" -}}
 {{- else -}}

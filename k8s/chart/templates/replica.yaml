@@ -29,8 +29,10 @@ spec:
       {{- include "chatterbox.podMetadata" (list . "replica") | nindent 6 }}
     spec:
       {{- include "chatterbox.pod" (list . $own) | nindent 6 }}
-      # Gives a leader time to transfer leadership, and every replica time to close its files.
-      terminationGracePeriodSeconds: 30
+      # A voter waits for stop_wait_seconds while the quorum depends on it. Then a leader transfers
+      # leadership, and every replica closes its files.
+      {{- $wait := (include "chatterbox.variables" (list . "replica") | fromYaml).CHATTERBOX_REPLICA_STOP_WAIT_SECONDS }}
+      terminationGracePeriodSeconds: {{ add (int $wait) 15 }}
       affinity:
         podAntiAffinity:
           {{- if eq $own.spread "required" }}
@@ -89,6 +91,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 15
           # Ready while it votes, hears a leader and is not far behind; a standby while no voter is
           # missing. Updates and drains wait for this. One failure may be just an election.
           readinessProbe:

@@ -37,6 +37,10 @@ ops::settings! {
         /// s3://BUCKET/FOLDER, the same for all replicas. The variables of the AWS tools name
         /// key, region and endpoint.
         pub file_storage: String = String::new(),
+        /// Seconds for which a voter that is told to stop goes on while the quorum depends on it; 0
+        /// stops at once. Whatever stops it must wait longer than that.
+        #[range(0..=3600)]
+        pub stop_wait_seconds: u64 = 0,
         /// Address for metrics, host:port; off when empty.
         pub metrics: String = String::new(),
         /// Lets admins kill, pause and isolate this replica from the page. Not for production.

@@ -14,3 +14,4 @@ pub(crate) mod fatal;
 pub(crate) mod quarantine;
 pub(crate) mod retire;
 pub(crate) mod shutdown;
+mod turn;

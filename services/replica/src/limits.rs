@@ -379,6 +379,9 @@ pub const REBUILDS_FORGOTTEN_AFTER: Duration = Duration::from_hours(24);
 
 // The graceful stop.
 
+/// How often a voter that waits for its turn to stop asks the others. Longer than an idle replica takes
+/// to update its health service.
+pub const TURN_POLL_INTERVAL: Duration = Duration::from_millis(300);
 /// How long a leader tries to transfer its leadership. An election would take about as long.
 pub const TRANSFER_TIMEOUT: Duration = Duration::from_millis(700);
 /// How often it checks whether another node leads.

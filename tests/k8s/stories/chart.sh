@@ -57,6 +57,12 @@ drain_each_node() {
     rolled_out
 }
 
+# As when a drain and an update each stop one: the second has to wait for the first to come back.
+delete_two_voters() {
+    kube delete pod replica-0 replica-2
+    rolled_out
+}
+
 # evict POD: asks as a drain does, and changes nothing.
 evict() {
     printf '{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "%s"}}' "$1" |
@@ -81,6 +87,7 @@ story_chart() {
     step "chart: network policies" admit_strangers_only_to_the_page
     measured "chart: helm upgrade" upgrade_chart
     measured "chart: a drain of each node" drain_each_node
+    measured "chart: two voters at once" delete_two_voters
     measured "chart: a new disk" replace_a_disk
     remove_installation
 }

@@ -1,11 +1,12 @@
 //! The graceful stop. A leader first transfers the leadership, so that clients need not wait for an
 //! election.
 //!
-//! In: the signal to stop. Out: [`Shared::stopping`]. Must hold: this takes at most
-//! [`TRANSFER_TIMEOUT`], and until then the replica does all of its work. Tests: restart.rs in
-//! tests/scenarios.
+//! In: the signal to stop. Out: [`Shared::stopping`]. Must hold: this takes at most the setting
+//! `stop_wait_seconds` and [`TRANSFER_TIMEOUT`], and until then the replica does all of its work. Tests:
+//! restart.rs in tests/scenarios.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use ops::shutdown::Token;
 use paxos::ids::NodeId;
@@ -13,11 +14,17 @@ use paxos::status::{RoleName, Status};
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::lifecycle::stage::{Member, Shared, Stage};
+use crate::lifecycle::turn::await_turn;
 use crate::limits::{TRANSFER_POLL_INTERVAL, TRANSFER_TIMEOUT};
 
-/// Waits for `signal`, transfers the leadership, and then stops all tasks.
-pub(crate) async fn shut_down(shared: Arc<Shared>, signal: Token) {
+/// Waits for `signal` and up to `patience` for its turn, transfers the leadership, and then stops all tasks.
+pub(crate) async fn shut_down(shared: Arc<Shared>, signal: Token, patience: Duration) {
     signal.cancelled().await;
+    shared.told_to_stop.cancel();
+    if !patience.is_zero() && timeout(patience, await_turn(&shared)).await.is_err() {
+        tracing::warn!("no other voter became ready in time; this stop takes the quorum");
+    }
+    shared.leaving.cancel();
     if let Stage::Member(member) = shared.stage()
         && timeout(TRANSFER_TIMEOUT, transfer_leadership(&member))
             .await

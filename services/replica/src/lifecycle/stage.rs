@@ -48,6 +48,9 @@ pub(crate) struct Shared {
     pub(crate) address: String,
     /// Cancelled when the process has to end. All tasks stop with it.
     pub(crate) stopping: Token,
+    /// Cancelled before that: when the process is told to stop, and when its turn has come.
+    pub(crate) told_to_stop: Token,
+    pub(crate) leaving: Token,
     /// A random number of this process. It shows other nodes when two processes run with one disk.
     pub(crate) process: u64,
     /// The certificates, and the way to connect to other services.
@@ -74,6 +77,8 @@ impl Shared {
         Self {
             address,
             stopping,
+            told_to_stop: Token::new(),
+            leaving: Token::new(),
             process: rand::random(),
             tls,
             faults: FaultInjector::default(),

@@ -19,7 +19,13 @@ use crate::limits::{HEALTH_INTERVAL, HEALTH_LAG_SLOTS_MAX, HEALTH_VOTERS_MIN};
 use crate::log_throttle::LogThrottle;
 use crate::rpc::{Admin, Chat, Peer};
 
+/// The name of [`Health::chat`].
+pub(crate) const READY: &str = ChatServer::<Chat>::NAME;
+/// The name of [`Health::staying`], which is no gRPC service.
+pub(crate) const STAYING: &str = "staying";
+
 const NOT_SERVING: Health = Health {
+    staying: false,
     replica: false,
     chat: false,
     peer: false,
@@ -33,6 +39,8 @@ struct Health {
     /// As far as this replica is concerned, another one may stop. Kubernetes calls that ready.
     chat: bool,
     peer: bool,
+    /// The process has not been told to stop.
+    staying: bool,
 }
 
 /// Starts the service. It reports `NOT_SERVING` from its first answer on; by default it would begin
@@ -90,11 +98,11 @@ async fn publish(reporter: &HealthReporter, health: Health) {
         replica,
         chat,
         peer,
+        staying,
     } = health;
     reporter.set_service_status("", status(replica)).await;
-    reporter
-        .set_service_status(ChatServer::<Chat>::NAME, status(chat))
-        .await;
+    reporter.set_service_status(READY, status(chat)).await;
+    reporter.set_service_status(STAYING, status(staying)).await;
     reporter
         .set_service_status(PeerServer::<Peer>::NAME, status(peer))
         .await;
@@ -105,8 +113,12 @@ async fn publish(reporter: &HealthReporter, health: Health) {
 }
 
 fn present_health(shared: &Shared, log_throttle: &mut LogThrottle) -> Health {
+    let staying = !shared.told_to_stop.is_cancelled();
     let Ok(member) = shared.member() else {
-        return NOT_SERVING;
+        return Health {
+            staying,
+            ..NOT_SERVING
+        };
     };
     let status = member.driver.status();
     let may_vote = status.active && status.admitted;
@@ -115,8 +127,9 @@ fn present_health(shared: &Shared, log_throttle: &mut LogThrottle) -> Health {
     let is_behind = is_behind(&member, log_throttle);
     Health {
         replica,
-        chat: replica && !is_behind && leaves_no_gap(&status),
+        chat: replica && !is_behind && leaves_no_gap(&status) && !shared.leaving.is_cancelled(),
         peer: true,
+        staying,
     }
 }
 

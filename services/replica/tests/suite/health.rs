@@ -70,3 +70,24 @@ async fn stops_being_ready_when_it_leads_without_a_majority() {
         wait_for(&cluster, leader, service, ServingStatus::NotServing).await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn goes_on_voting_after_a_signal_until_the_missing_voter_is_back() {
+    let mut cluster = Cluster::running(3).await;
+    cluster.kill(0);
+    cluster.restart_patient(0, 3600).await;
+    cluster.commit(sign_up("alice")).await;
+    wait_for(&cluster, 0, "chatterbox.v1.Chat", ServingStatus::Serving).await;
+    cluster.kill(2);
+
+    cluster.processes[0].as_ref().expect("it runs").signal();
+    wait_for(&cluster, 0, "staying", ServingStatus::NotServing).await;
+    // Long enough for it to ask the others several times.
+    tokio::time::sleep(replica::limits::TURN_POLL_INTERVAL * 4).await;
+    cluster.commit_among(&[0, 1], sign_up("bob")).await;
+
+    cluster.restart(2).await;
+    let waiting = cluster.processes[0].take().expect("it runs");
+    waiting.stop().await.expect("its turn has come");
+    cluster.commit_among(&[1, 2], sign_up("carol")).await;
+}

@@ -54,7 +54,7 @@ pub(crate) struct Process {
 
 impl Process {
     /// Returns `None` while a killed process still uses the address.
-    fn try_start(data: &Path, address: SocketAddr) -> Option<Self> {
+    fn try_start(data: &Path, address: SocketAddr, stop_wait_seconds: u64) -> Option<Self> {
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .worker_threads(2)
             .enable_all()
@@ -67,7 +67,10 @@ impl Process {
                 return None;
             }
         };
-        let options = options(data, &address.to_string());
+        let options = Options {
+            stop_wait_seconds,
+            ..options(data, &address.to_string())
+        };
         let stop = Token::new();
         let task = runtime.spawn(replica::run(options, listener, stop.clone()));
         Some(Self {
@@ -79,9 +82,10 @@ impl Process {
 
     /// Starts a replica and waits until it has opened its files. It tries again while a killed
     /// process still uses the directory or the address.
-    async fn start(data: &Path, address: SocketAddr) -> Self {
+    async fn start(data: &Path, address: SocketAddr, stop_wait_seconds: u64) -> Self {
         eventually("the directory and the port are free", async || {
-            let process = tokio::task::block_in_place(|| Self::try_start(data, address))?;
+            let process =
+                tokio::task::block_in_place(|| Self::try_start(data, address, stop_wait_seconds))?;
             let runs = eventually("the replica has started or ended", async || {
                 if process.task.is_finished() {
                     return Some(false);
@@ -100,6 +104,11 @@ impl Process {
         if let Some(runtime) = self.runtime.take() {
             runtime.shutdown_background();
         }
+    }
+
+    /// Tells the process to stop, without waiting for its end.
+    pub(crate) fn signal(&self) {
+        self.stop.cancel();
     }
 
     /// Stops the process like SIGTERM.
@@ -189,7 +198,7 @@ impl Cluster {
         };
         for data in directories {
             let address = SocketAddr::from(([127, 0, 0, 1], testkit::ports::free()));
-            let process = Process::start(data.path(), address).await;
+            let process = Process::start(data.path(), address, 0).await;
             cluster.processes.push(Some(process));
             cluster.addresses.push(address);
             cluster.data.push(data);
@@ -314,8 +323,13 @@ impl Cluster {
 
     /// Starts a killed replica on its old directory and address.
     pub(crate) async fn restart(&mut self, index: usize) {
+        self.restart_patient(index, 0).await;
+    }
+
+    /// The same with this value of the setting `stop_wait_seconds`.
+    pub(crate) async fn restart_patient(&mut self, index: usize, seconds: u64) {
         assert!(self.processes[index].is_none(), "it does not run");
-        let process = Process::start(self.data[index].path(), self.addresses[index]).await;
+        let process = Process::start(self.data[index].path(), self.addresses[index], seconds).await;
         self.processes[index] = Some(process);
     }
 

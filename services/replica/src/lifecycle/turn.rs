@@ -1,0 +1,132 @@
+//! Waits for a voter's turn to stop.
+//!
+//! A drain and an update of Kubernetes know nothing of each other, and may each stop a voter. So a voter
+//! that is told to stop says so in its health service, and goes on until a majority of the others is
+//! ready. Only availability depends on this. Tests: below, and tests/suite/health.rs.
+
+use futures_util::future::join_all;
+use paxos::ids::NodeId;
+use paxos::quorum::Quorum;
+use tokio::time::{sleep, timeout};
+use tonic::Code;
+use tonic_health::pb::HealthCheckRequest;
+use tonic_health::pb::health_check_response::ServingStatus;
+use tonic_health::pb::health_client::HealthClient;
+
+use crate::lifecycle::stage::{Member, Shared};
+use crate::limits::{HEALTH_VOTERS_MIN, PEER_CONNECT_TIMEOUT, TURN_POLL_INTERVAL};
+use crate::log_throttle::LogThrottle;
+use crate::peers;
+use crate::rpc::health::{READY, STAYING};
+
+/// Another voter that answers.
+#[derive(Clone, Copy, Debug)]
+struct Voter {
+    node: NodeId,
+    is_ready: bool,
+    /// It has not been told to stop.
+    is_staying: bool,
+}
+
+/// Returns when this replica can stop without taking the quorum, or when waiting cannot help.
+pub(super) async fn await_turn(shared: &Shared) {
+    let mut log_throttle = LogThrottle::default();
+    while let Ok(member) = shared.member() {
+        let status = member.driver.status();
+        let voters = status.configuration.voters.len();
+        if !status.is_voter || voters < HEALTH_VOTERS_MIN {
+            return;
+        }
+        // First, so that two voters that are told to stop at once have heard of each other.
+        sleep(TURN_POLL_INTERVAL).await;
+        let asked = status.peers.keys();
+        let asked = asked.map(|node| timeout(PEER_CONNECT_TIMEOUT, ask(shared, &member, *node)));
+        let answers = join_all(asked).await;
+        let others: Vec<Voter> = answers.into_iter().flatten().flatten().collect();
+        if is_turn(status.node, voters, &others) {
+            return;
+        }
+        if log_throttle.should_log() {
+            tracing::warn!(
+                "the quorum depends on this replica, so it stops when another voter is ready"
+            );
+        }
+    }
+}
+
+/// Of two voters that wait, the lower one goes first. If all wait, the whole cluster is being stopped.
+fn is_turn(own: NodeId, voters: usize, others: &[Voter]) -> bool {
+    let remains = |other: &&Voter| other.is_ready && (other.is_staying || other.node > own);
+    others.iter().filter(remains).count() >= Quorum::new(voters).majority()
+        || others.iter().all(|other| !other.is_staying)
+}
+
+async fn ask(shared: &Shared, member: &Member, node: NodeId) -> Option<Voter> {
+    let endpoint = peers::endpoint(&member.directory.address_of(node)?).ok()?;
+    let connected = shared.tls.connect(&endpoint, &[tls::Role::Replica]).await;
+    let mut client = HealthClient::new(connected.ok()?);
+    let mut serves = [false; 2];
+    for (service, serves) in [STAYING, READY].into_iter().zip(&mut serves) {
+        let service = service.to_owned();
+        *serves = match client.check(HealthCheckRequest { service }).await {
+            Ok(answer) => answer.into_inner().status() == ServingStatus::Serving,
+            // An older program lacks the name, and never waits.
+            Err(status) if status.code() == Code::NotFound => true,
+            Err(_) => return None,
+        };
+    }
+    let [is_staying, is_ready] = serves;
+    Some(Voter {
+        node,
+        is_ready,
+        is_staying,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{NodeId, Voter, is_turn};
+
+    /// One letter per voter: `r` is ready, `s` starts, `w` waits for its turn, `-` does not answer, and
+    /// `!` is the one that asks.
+    fn may_stop(cluster: &str) -> bool {
+        let letters = || (1..).map(NodeId).zip(cluster.chars());
+        let (own, _) = letters()
+            .find(|(_, letter)| *letter == '!')
+            .expect("one asks");
+        let answers = letters().filter(|(_, letter)| "rsw".contains(*letter));
+        let voter = |(node, letter)| Voter {
+            node,
+            is_ready: letter != 's',
+            is_staying: letter != 'w',
+        };
+        is_turn(own, cluster.len(), &answers.map(voter).collect::<Vec<_>>())
+    }
+
+    #[test]
+    fn stops_only_while_a_majority_remains() {
+        for (cluster, expected) in [
+            ("!rr", true),
+            ("!r-", false),
+            ("!rs", false),
+            ("!rrr-", true),
+            ("!rr--", false),
+            ("!rr-", false),
+        ] {
+            assert_eq!(may_stop(cluster), expected, "{cluster}");
+        }
+    }
+
+    #[test]
+    fn lets_one_of_two_go_first() {
+        assert!(may_stop("!wr"));
+        assert!(!may_stop("w!r"));
+    }
+
+    #[test]
+    fn does_not_delay_the_stop_of_the_whole_cluster() {
+        for cluster in ["ww!", "-w!", "--!"] {
+            assert!(may_stop(cluster), "{cluster}");
+        }
+    }
+}
