@@ -6,8 +6,16 @@ install_the_release() {
     AUTHORITY=$work/authority CHATTERCTL=$old_program "$work/released/k8s/cluster.sh" certificates
     OVERLAY=prod "$work/released/k8s/cluster.sh" up
     holds "$(chat Cem 'in the release')" 'Cem: in the release'
+    # The released backup gives up at once if the policies of other machines do not know its pod yet.
+    kube create --filename=- <<POLICY
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: everybody}
+spec: {podSelector: {}, ingress: [{}]}
+POLICY
     kube create job --from=cronjob/backup backup-now
     kube wait --for=condition=complete job/backup-now --timeout=120s
+    kube delete networkpolicy everybody
     # The autoscaler adds the second gateway.
     kube wait --for=jsonpath='{.status.readyReplicas}'=2 deployment/gateway --timeout=120s
 }
