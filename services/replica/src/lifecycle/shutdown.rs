@@ -44,7 +44,8 @@ async fn transfer_leadership(member: &Member) {
         let status = member.driver.status_now().await;
         if status.role != RoleName::Leader {
             if began.elapsed() > TRANSFER_POLL_INTERVAL {
-                tracing::info!(to = ?status.leader, "transferred the leadership");
+                let to = status.leader.map(tracing::field::display);
+                tracing::info!(to, "transferred the leadership");
             }
             return;
         }
