@@ -23,16 +23,11 @@ mod verify;
 use std::ffi::OsString;
 use std::path::Path;
 use std::process::ExitCode;
-use std::time::Duration;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
 
 use crate::cli::{Cli, Command};
 use crate::output::Output;
-
-/// How long a finished command waits for its threads. A name lookup cannot be cancelled, and takes
-/// many seconds while the name server is down.
-const EXIT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Where `up` finds the programs of the services.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -75,7 +70,7 @@ pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
         }
         run(cli.command, services, &mut output).await
     });
-    runtime.shutdown_timeout(EXIT_TIMEOUT);
+    ops::shutdown::close_runtime(runtime);
     match result {
         Ok(code) => code,
         // A reader such as `head` has closed the pipe.
