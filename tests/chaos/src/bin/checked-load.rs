@@ -15,7 +15,6 @@ use chaos::signals::Signals;
 use checker::folder::CLIENTS;
 use checker::{Clock, Kind};
 use clap::Parser;
-use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep};
 use workload::{Summary, Workload};
 
@@ -43,9 +42,6 @@ struct Options {
     /// Folder for the histories and `verdict.txt`. It must not hold an earlier run.
     #[arg(long)]
     out: PathBuf,
-    /// Also end the load when standard input ends.
-    #[arg(long)]
-    until_input_ends: bool,
     /// Fail if no client was acknowledged for longer than this although one waited.
     #[arg(long)]
     pause_max_ms: Option<u64>,
@@ -81,7 +77,6 @@ async fn main() -> Result<ExitCode> {
     tokio::select! {
         failed = supervise(&mut load, usize::from(options.clients)) => failed?,
         () = signals.received() => {}
-        () = input_ended(), if options.until_input_ends => {}
     }
     let summary = Box::pin(load.stop(DRAIN_TIMEOUT, READ_TIMEOUT)).await;
     let failures = judge(&options, began, &summary)?;
@@ -112,17 +107,6 @@ async fn supervise(load: &mut Workload, clients: usize) -> Result<()> {
         load.check()?;
         sleep(POLL_INTERVAL).await;
     }
-}
-
-async fn input_ended() {
-    let (ended, has_ended) = oneshot::channel::<()>();
-    // A blocked read of tokio's standard input would keep the runtime from shutting down.
-    std::thread::spawn(move || {
-        // An input that cannot be read has ended as well.
-        let _ = std::io::copy(&mut std::io::stdin(), &mut std::io::sink());
-        drop(ended);
-    });
-    let _ = has_ended.await;
 }
 
 /// Prints the line of figures, and returns everything that does not hold.
