@@ -269,7 +269,7 @@ case $PART in
     all)
         need_repository
         need curl
-        python_venv target/s3-venv 'moto[s3]==5.2.7' flask flask-cors
+        s3_server
         SERVER=$PWD/target/s3-venv/bin/moto_server
         export SERVER
         # part NAME

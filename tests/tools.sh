@@ -85,6 +85,9 @@ python_venv() {
     print "$*" >"$venv/packages"
 }
 
+# Installs moto, an S3 server, as target/s3-venv/bin/moto_server.
+s3_server() { python_venv target/s3-venv 'moto[s3]==5.2.7' flask flask-cors; }
+
 # Whether protoc is installed with the definitions that come with it: Debian has two packages.
 has_protoc() {
     protoc_test=$(mktemp -d)

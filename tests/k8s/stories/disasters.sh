@@ -7,7 +7,7 @@ FOLDER=s3://backups/chat
 bucket_url() { print "http://$LAB_MACHINE:$BUCKET_PORT"; }
 
 start_bucket() {
-    python_venv target/s3-venv 'moto[s3]==5.2.7' flask flask-cors
+    s3_server
     target/s3-venv/bin/moto_server --host "$LAB_MACHINE" --port "$BUCKET_PORT" >"$work/bucket.log" 2>&1 &
     bucket=$!
     within 60 curl --fail --silent --noproxy '*' --request PUT "$(bucket_url)/backups"
