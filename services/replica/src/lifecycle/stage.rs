@@ -48,8 +48,9 @@ pub(crate) struct Shared {
     pub(crate) address: String,
     /// Cancelled when the process has to end. All tasks stop with it.
     pub(crate) stopping: Token,
-    /// Cancelled before that: when the process is told to stop, and when its turn has come.
+    /// Cancelled when the process receives the signal to stop.
     pub(crate) told_to_stop: Token,
+    /// Cancelled when the replica has waited for its turn, before it transfers the leadership.
     pub(crate) leaving: Token,
     /// A random number of this process. It shows other nodes when two processes run with one disk.
     pub(crate) process: u64,

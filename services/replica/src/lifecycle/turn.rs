@@ -24,7 +24,7 @@ use crate::rpc::health::{READY, STAYING};
 struct Voter {
     node: NodeId,
     is_ready: bool,
-    /// It has not been told to stop.
+    /// The voter has received no signal to stop.
     is_staying: bool,
 }
 
@@ -37,7 +37,7 @@ pub(super) async fn await_turn(shared: &Shared) {
         if !status.is_voter || voters < HEALTH_VOTERS_MIN {
             return;
         }
-        // First, so that two voters that are told to stop at once have heard of each other.
+        // The pause comes first, so that two voters that are signalled together see each other's state.
         sleep(TURN_POLL_INTERVAL).await;
         let asked = status.peers.keys();
         let asked = asked.map(|node| timeout(PEER_CONNECT_TIMEOUT, ask(shared, &member, *node)));
@@ -54,7 +54,8 @@ pub(super) async fn await_turn(shared: &Shared) {
     }
 }
 
-/// Of two voters that wait, the lower one goes first. If all wait, the whole cluster is being stopped.
+/// Whether the voter `own` may stop. If two voters wait, the one with the lower id stops first. If all
+/// voters wait, the whole cluster is being stopped, so each may stop.
 fn is_turn(own: NodeId, voters: usize, others: &[Voter]) -> bool {
     let remains = |other: &&Voter| other.is_ready && (other.is_staying || other.node > own);
     others.iter().filter(remains).count() >= Quorum::new(voters).majority()

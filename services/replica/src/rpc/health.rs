@@ -1,6 +1,6 @@
 //! The standard gRPC health service.
 //!
-//! Whoever restarts replicas one by one waits for it. So a replica is healthy only once the quorum can
+//! Rolling restarts and drains wait for this service. So a replica is healthy only once the quorum can
 //! count on it: data on its disk say nothing about that. Tests: tests/suite/health.rs.
 
 use std::sync::Arc;
