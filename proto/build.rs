@@ -4,7 +4,8 @@
 use std::error::Error;
 use std::path::PathBuf;
 
-const FILES: [&str; 11] = [
+const FILES: [&str; 12] = [
+    "chatterbox/v1/jobs.proto",
     "chatterbox/v1/command.proto",
     "chatterbox/v1/files.proto",
     "chatterbox/v1/trace.proto",

@@ -4,6 +4,10 @@
 
 #![warn(missing_docs)]
 
+mod query;
+
+pub use query::Query;
+
 /// Version 1 of the contract.
 pub mod v1 {
     // Generated code documents fields through the .proto comments, where there are any.

@@ -10,34 +10,35 @@ use ops::shutdown::Token as Stop;
 use tokio::sync::Semaphore;
 use tokio_util::task::TaskTracker;
 
-use crate::auth::Credentials;
-use crate::auth::cookies::SessionCookies;
-use crate::auth::origin::check_origin;
-use crate::auth::passwords::Passwords;
-use crate::auth::rate_limiter::RateLimiter;
-use crate::auth::session_cache::SessionCache;
-use crate::auth::token_uses::TokenUses;
-use crate::config::{Options, parse_network};
-use crate::errors::Error;
-use crate::files::Files;
-use crate::frames::{Me, ServerFrame};
-use crate::ids::Slot;
-use crate::integrations::outgoing::Outgoing;
-use crate::limits::SLASH_COMMANDS_RUNNING_MAX;
-use crate::notifications::Notifier;
-use crate::notifications::mail::mailer::Mailer;
-use crate::presence::PresenceService;
-use crate::replicas::channels::Channels;
-use crate::replicas::cluster::Cluster;
-use crate::replicas::reads::Reads;
-use crate::replicas::router::Router;
-use crate::replicas::seen::SeenSlot;
-use crate::replicas::tail::Tail;
-use crate::server::port::connection_limiter::ConnectionLimiter;
-use crate::server::port::trusted_proxies::TrustedProxies;
-use crate::socket::hub::Hub;
-use crate::socket::user_limiter::UserLimiter;
-use crate::telemetry::logs::ProxyWarnings;
+use crate::shared::auth::Credentials;
+use crate::shared::auth::cookies::SessionCookies;
+use crate::shared::auth::origin::check_origin;
+use crate::shared::auth::passwords::Passwords;
+use crate::shared::auth::rate_limiter::RateLimiter;
+use crate::shared::auth::session_cache::SessionCache;
+use crate::shared::auth::token_uses::TokenUses;
+use crate::shared::config::{Options, parse_network};
+use crate::shared::errors::Error;
+use crate::features::files::Files;
+use frames::{Me, ServerFrame};
+use frames::ids::Slot;
+use crate::shared::outgoing::Outgoing;
+use crate::shared::limits::SLASH_COMMANDS_RUNNING_MAX;
+use crate::features::notifications::Notifier;
+use crate::features::notifications::mail::mailer::Mailer;
+use crate::features::presence::PresenceService;
+use crate::shared::replicas::Replicas;
+use crate::shared::replicas::channels::Channels;
+use crate::shared::replicas::cluster::Cluster;
+use crate::shared::replicas::reads::Reads;
+use crate::shared::replicas::router::Router;
+use crate::shared::replicas::seen::SeenSlot;
+use crate::shared::replicas::tail::Tail;
+use crate::transport::server::port::connection_limiter::ConnectionLimiter;
+use crate::shared::proxies::TrustedProxies;
+use crate::transport::socket::hub::Hub;
+use crate::shared::limits::user_limiter::UserLimiter;
+use crate::shared::telemetry::logs::ProxyWarnings;
 
 /// The gateway's shared state. There is one per process; every request and every socket holds a
 /// reference to it.
@@ -45,6 +46,7 @@ use crate::telemetry::logs::ProxyWarnings;
 pub(crate) struct App {
     /// The validated settings. They do not change while the process runs.
     pub(crate) options: Options,
+    pub(crate) replicas: Replicas,
     /// The current view of the replicas. Background tasks keep it up to date, and end when the last
     /// handle is dropped.
     pub(crate) cluster: Cluster,
@@ -153,6 +155,7 @@ impl App {
             tokio::spawn(notifier.run());
         }
         Arc::new(Self {
+            replicas: Replicas { reads: reads.clone(), router: router.clone(), cluster: cluster.clone() },
             mailer: options.mailer().and_then(Result::ok),
             outgoing,
             slash_commands: Arc::new(Semaphore::new(SLASH_COMMANDS_RUNNING_MAX)),
@@ -238,7 +241,7 @@ impl App {
 
     pub(crate) fn cluster_frame(&self) -> Option<Utf8Bytes> {
         let cluster = self.cluster.view().frame(&self.options);
-        ServerFrame::Cluster(cluster).serialise()
+        crate::shared::convert::serialise(&ServerFrame::Cluster(cluster))
     }
 
     /// Why this gateway cannot serve requests at the moment; `None` if it can.

@@ -3,9 +3,9 @@
 
 use std::time::{Duration, UNIX_EPOCH};
 
-use crate::files;
-use crate::integrations::{incoming, programs};
-use crate::replicas::search_query;
+use crate::features::files;
+use crate::features::integrations::{incoming, programs};
+use crate::features::search::query;
 
 /// A content type, a line break, and the body of a request to a webhook.
 pub fn webhook_body(input: &[u8]) {

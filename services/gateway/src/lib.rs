@@ -8,34 +8,15 @@
 //! To learn the code, follow a request: it arrives at `server`, is handled by `http` or `socket`,
 //! and reaches the cluster through `replicas`.
 
-// The process and its shared state.
 mod app;
-pub mod config;
 mod service;
 
-// The path of a request, from the public port to the replicas.
-mod server;
-
-mod http;
-mod socket;
-
-mod auth;
-mod files;
-mod integrations;
-mod notifications;
-mod presence;
-mod replicas;
-
-// The client protocol.
-mod errors;
-pub mod frames;
-pub mod ids;
-
-// Used everywhere.
-mod limits;
-mod telemetry;
+mod features;
+mod shared;
+mod transport;
 
 #[cfg(any(test, fuzzing))]
 pub mod fuzzing;
 
 pub use service::{Error, main, run};
+pub use shared::config;

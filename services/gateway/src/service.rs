@@ -11,14 +11,14 @@ use tokio::net::TcpListener;
 use tokio::time::timeout;
 
 use crate::app::App;
-use crate::config::Options;
-use crate::files::preview::process as preview_process;
-use crate::integrations::programs::delivery;
-use crate::limits::{CLOSE_TIMEOUT, DRAIN_TIMEOUT};
-use crate::notifications::{mail, reminders};
-use crate::server::port::Port;
-use crate::socket::cluster_updates;
-use crate::telemetry::metrics::{self, Snapshot};
+use crate::shared::config::Options;
+use crate::features::files::preview::process as preview_process;
+use crate::features::integrations::programs::delivery;
+use crate::shared::limits::{CLOSE_TIMEOUT, DRAIN_TIMEOUT};
+use crate::features::notifications::{mail, reminders};
+use crate::transport::server::port::Port;
+use crate::transport::socket::cluster_updates;
+use crate::shared::telemetry::metrics::{self, Snapshot};
 
 /// Why the gateway could not start or continue.
 #[derive(Debug, thiserror::Error)]

@@ -3,8 +3,8 @@
 use std::hint::black_box;
 
 use anyhow::Result;
-use gateway::frames::{Event, EventKind, Person, ServerFrame};
-use gateway::ids::{Cid, MsgNo, RoomId, Seq, Slot, UserId};
+use frames::{Event, EventKind, Person, ServerFrame};
+use frames::ids::{Cid, MsgNo, RoomId, Seq, Slot, UserId};
 use uuid::Uuid;
 
 use crate::body;

@@ -2,7 +2,7 @@
 
 use anyhow::{Context as _, Result};
 use checker::{ChangeRow, MessageRow, Range, Row, digest};
-use gateway::frames::{Event, EventKind, EventsAnswer};
+use frames::{Event, EventKind, EventsAnswer};
 use wire::Account;
 
 pub(crate) fn row(event: &Event) -> Row {

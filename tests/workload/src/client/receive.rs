@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use checker::{Event, Range};
-use gateway::frames::{ClientFrame, ErrorCode, ServerFrame};
+use frames::{ClientFrame, ErrorCode, ServerFrame};
 use rand::Rng as _;
 use tokio::time::Instant;
 use uuid::Uuid;
@@ -71,7 +71,7 @@ impl Client {
         }
     }
 
-    fn on_event(&mut self, room: u64, event: &gateway::frames::Event) -> Result<()> {
+    fn on_event(&mut self, room: u64, event: &frames::Event) -> Result<()> {
         let row = history::row(event);
         let live = self
             .connection

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use anyhow::Result;
 use checker::{Event, digest};
-use gateway::frames::ClientFrame;
-use gateway::ids::{Cid, RoomId, Seq};
+use frames::ClientFrame;
+use frames::ids::{Cid, RoomId, Seq};
 use rand::Rng as _;
 use tokio::time::Instant;
 use uuid::Uuid;

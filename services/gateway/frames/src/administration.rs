@@ -1,0 +1,167 @@
+//! What admins read about the whole team, as bodies of HTTP answers: docs/protocol.md, section 1.
+
+use proto::v1;
+use serde::{Deserialize, Serialize};
+
+use super::{AccountRole, Person};
+use crate::ids::{RoomId, UserId};
+
+/// What an entry of the audit log is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum AuditAction {
+    SignedUp,
+    SignedIn,
+    PasswordChanged,
+    PasswordReset,
+    RoleChanged,
+    Deactivated,
+    Reactivated,
+    SettingsChanged,
+    InvitationCreated,
+    InvitationRevoked,
+    HookCreated,
+    HookDeleted,
+    BotCreated,
+    TokenCreated,
+    TokenRevoked,
+    RoomArchived,
+    RoomRestored,
+    MemberRemoved,
+    MessageRemoved,
+    /// A later version of the replicas has recorded it.
+    Other,
+}
+
+impl AuditAction {
+    fn from_wire(action: v1::AuditAction) -> Self {
+        match action {
+            v1::AuditAction::SignedUp => Self::SignedUp,
+            v1::AuditAction::SignedIn => Self::SignedIn,
+            v1::AuditAction::PasswordChanged => Self::PasswordChanged,
+            v1::AuditAction::PasswordReset => Self::PasswordReset,
+            v1::AuditAction::RoleChanged => Self::RoleChanged,
+            v1::AuditAction::Deactivated => Self::Deactivated,
+            v1::AuditAction::Activated => Self::Reactivated,
+            v1::AuditAction::SettingsChanged => Self::SettingsChanged,
+            v1::AuditAction::InvitationCreated => Self::InvitationCreated,
+            v1::AuditAction::InvitationRevoked => Self::InvitationRevoked,
+            v1::AuditAction::HookCreated => Self::HookCreated,
+            v1::AuditAction::HookDeleted => Self::HookDeleted,
+            v1::AuditAction::BotCreated => Self::BotCreated,
+            v1::AuditAction::TokenCreated => Self::TokenCreated,
+            v1::AuditAction::TokenRevoked => Self::TokenRevoked,
+            v1::AuditAction::RoomArchived => Self::RoomArchived,
+            v1::AuditAction::RoomReopened => Self::RoomRestored,
+            v1::AuditAction::MemberRemoved => Self::MemberRemoved,
+            v1::AuditAction::MessageRemoved => Self::MessageRemoved,
+            v1::AuditAction::Unspecified => Self::Other,
+        }
+    }
+}
+
+/// Answers `GET /api/v1/audit`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct AuditAnswer {
+    /// The newest first. Can be empty although there are older ones.
+    pub entries: Vec<AuditEntry>,
+    /// The `before` of the next page. Left out at the end of the log.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub next: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct AuditEntry {
+    pub id: String,
+    /// Milliseconds since 1970.
+    pub ts: u64,
+    /// Who did it, with the name of today.
+    pub author: Person,
+    pub action: AuditAction,
+    /// The account that it concerned.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub user: Option<Person>,
+    /// Left out for a private room that the caller is not in.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub room: Option<RoomId>,
+    /// Empty for a private room that the caller is not in, and left out without a room.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub room_name: Option<String>,
+    /// The role that was granted.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub role: Option<AccountRole>,
+    /// The IP address of the client. Left out if it is unknown.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub address: Option<String>,
+}
+
+impl AuditEntry {
+    pub fn from_wire(entry: v1::AuditEntry) -> Self {
+        let record = entry.record.unwrap_or_default();
+        let person = |id, name| Person {
+            id: UserId(id),
+            name,
+        };
+        let role = Some(record.role()).filter(|role| *role != v1::Role::Unspecified);
+        let is_named = !entry.room_name.is_empty();
+        Self {
+            id: entry.id.to_string(),
+            ts: entry.timestamp_ms,
+            author: person(entry.author, entry.author_name),
+            action: AuditAction::from_wire(record.action()),
+            user: (record.user > 0).then(|| person(record.user, entry.user_name)),
+            room: is_named.then_some(RoomId(record.room)),
+            room_name: (record.room > 0).then_some(entry.room_name),
+            role: role.map(AccountRole::from_wire),
+            address: Some(record.address).filter(|address| !address.is_empty()),
+        }
+    }
+}
+
+/// Answers `GET /api/v1/storage`. Sizes are in bytes; a limit that is left out does not exist.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct StorageAnswer {
+    /// Of all files, uploads included.
+    pub used: u64,
+    /// The limit for all files.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub limit: Option<u64>,
+    /// The limit for the files of an account.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub account_limit: Option<u64>,
+    /// The limit for a file; 0: no files can be sent.
+    pub file_limit: u64,
+    /// The accounts that use most, at most 100.
+    pub accounts: Vec<AccountStorage>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct AccountStorage {
+    pub id: UserId,
+    pub name: String,
+    pub used: u64,
+}
+
+/// Answers `GET /api/v1/bots`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct BotsAnswer {
+    pub bots: Vec<BotEntry>,
+}
+
+/// An active bot with an access token.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct BotEntry {
+    pub id: UserId,
+    pub name: String,
+    pub created_ms: u64,
+    /// As in `SessionEntry`.
+    #[serde(skip_serializing_if = "super::event::is_zero", default)]
+    pub used_ms: u64,
+}

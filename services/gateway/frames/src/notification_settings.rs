@@ -1,0 +1,128 @@
+//! What notifies a user: settings of a room, and for all of them.
+
+use proto::v1;
+use serde::{Deserialize, Serialize};
+
+use super::event::is_zero;
+use crate::ids::{Cid, RoomId, number};
+
+/// Which messages of a room notify a user.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum NotificationLevel {
+    /// Those that mention the user or the whole room; in a direct room all.
+    #[default]
+    Mentions,
+    All,
+    Nothing,
+}
+
+/// A user's settings for a room.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NotificationSettings {
+    pub room: RoomId,
+    pub level: NotificationLevel,
+    pub favourite: bool,
+    /// No notifications from the room before this time, in milliseconds since 1970.
+    #[serde(skip_serializing_if = "is_zero", default, deserialize_with = "number")]
+    pub muted_until_ms: u64,
+}
+
+/// A user's preferences for all notifications.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+#[serde(default)]
+pub struct NotificationPreferences {
+    /// No notifications before this time, in milliseconds since 1970.
+    #[serde(deserialize_with = "number")]
+    pub paused_until_ms: u64,
+    /// No notifications from this minute of each day …
+    pub quiet_from: u32,
+    /// … until this one. The same for both: there is no such time.
+    pub quiet_until: u32,
+    /// Of these minutes, such as `Europe/Berlin`.
+    pub time_zone: String,
+    /// Messages with one of these words notify like mentions.
+    pub keywords: Vec<String>,
+    /// Notifications do not show who wrote what.
+    pub hide_text: bool,
+}
+
+impl From<v1::NotificationPreferences> for NotificationPreferences {
+    fn from(preferences: v1::NotificationPreferences) -> Self {
+        Self {
+            paused_until_ms: preferences.paused_until_ms,
+            quiet_from: preferences.quiet_from,
+            quiet_until: preferences.quiet_until,
+            time_zone: preferences.time_zone,
+            keywords: preferences.keywords,
+            hide_text: preferences.hide_text,
+        }
+    }
+}
+
+impl From<NotificationPreferences> for v1::NotificationPreferences {
+    fn from(preferences: NotificationPreferences) -> Self {
+        Self {
+            paused_until_ms: preferences.paused_until_ms,
+            quiet_from: preferences.quiet_from,
+            quiet_until: preferences.quiet_until,
+            time_zone: preferences.time_zone,
+            keywords: preferences.keywords,
+            hide_text: preferences.hide_text,
+        }
+    }
+}
+
+/// Answers `GET /api/v1/me/notifications`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct NotificationsAnswer {
+    pub preferences: NotificationPreferences,
+    /// For `PushManager.subscribe`; left out if this gateway cannot reach push services.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub push_key: Option<String>,
+    /// Whether this session's browser receives notifications.
+    pub subscribed: bool,
+    /// Gets mails about unread messages.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub email: Option<String>,
+    /// Whether this chat sends mails.
+    pub can_mail: bool,
+}
+
+/// `PUT /api/v1/me/email`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct SetEmail {
+    pub email: String,
+    /// Of the mails: `en` or `de`.
+    #[serde(default)]
+    pub language: String,
+}
+
+/// `PUT /api/v1/me/notifications`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct ChangeNotifications {
+    pub cid: Cid,
+    pub preferences: NotificationPreferences,
+}
+
+/// `PUT /api/v1/me/push`: a `PushSubscription` as browsers write it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct SubscribePush {
+    pub cid: Cid,
+    pub endpoint: String,
+    pub keys: PushKeys,
+}
+
+/// In base64url.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct PushKeys {
+    pub p256dh: String,
+    pub auth: String,
+}

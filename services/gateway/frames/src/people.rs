@@ -1,0 +1,455 @@
+//! Accounts, sessions and invitations, as bodies of HTTP requests and answers: docs/protocol.md,
+//! section 1.
+
+use std::fmt;
+use std::time::Duration;
+
+use proto::v1;
+use serde::{Deserialize, Serialize};
+
+use crate::ids::{Cid, RoomId, UserId, number};
+
+/// A password in clear text. `Debug` does not print it, so that it cannot get into a log.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct Password(pub String);
+
+impl fmt::Debug for Password {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("Password(…)")
+    }
+}
+
+/// The role of an account: docs/protocol.md, section 1.2, has the permissions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum AccountRole {
+    /// Has all permissions.
+    Owner,
+    /// Manages accounts below admin, and invitations.
+    Admin,
+    /// Manages rooms.
+    Moderator,
+    /// Creates rooms, joins public ones and adds members.
+    Member,
+    /// Sees only the rooms that it was added to, and the people in them.
+    Guest,
+    /// A program, with the permissions of a guest.
+    Bot,
+}
+
+impl AccountRole {
+    /// Roles that a later version has added get the fewest permissions.
+    pub fn from_wire(role: v1::Role) -> Self {
+        match role {
+            v1::Role::Owner => Self::Owner,
+            v1::Role::Admin => Self::Admin,
+            v1::Role::Moderator => Self::Moderator,
+            v1::Role::Member => Self::Member,
+            v1::Role::Bot => Self::Bot,
+            v1::Role::Guest | v1::Role::Unspecified => Self::Guest,
+        }
+    }
+
+    pub fn to_wire(self) -> v1::Role {
+        match self {
+            Self::Owner => v1::Role::Owner,
+            Self::Admin => v1::Role::Admin,
+            Self::Moderator => v1::Role::Moderator,
+            Self::Member => v1::Role::Member,
+            Self::Guest => v1::Role::Guest,
+            Self::Bot => v1::Role::Bot,
+        }
+    }
+}
+
+/// What a user is doing, such as "🌴 On holiday until Monday".
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+#[serde(default)]
+pub struct UserStatus {
+    /// One emoji, or empty.
+    pub emoji: String,
+    /// At most 100 characters.
+    pub text: String,
+    /// When it ends, in milliseconds since 1970; 0 if it has no end.
+    #[serde(deserialize_with = "number")]
+    pub until_ms: u64,
+}
+
+impl From<v1::Status> for UserStatus {
+    fn from(status: v1::Status) -> Self {
+        Self {
+            emoji: status.emoji,
+            text: status.text,
+            until_ms: status.until_ms,
+        }
+    }
+}
+
+impl From<UserStatus> for v1::Status {
+    fn from(status: UserStatus) -> Self {
+        Self {
+            emoji: status.emoji.trim().to_owned(),
+            text: status.text.trim().to_owned(),
+            until_ms: status.until_ms,
+        }
+    }
+}
+
+/// The signed-in user.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct Me {
+    pub id: UserId,
+    pub name: String,
+    pub role: AccountRole,
+    /// 1 to 12, or 0 for the colour that follows from the id.
+    pub colour: u32,
+    /// An account without a password is lost with its last session.
+    pub has_password: bool,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub status: Option<UserStatus>,
+    /// Of the access token that made the request. Left out for the session of a device.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub scope: Option<TokenScope>,
+    /// When this access token ends, in milliseconds since 1970. Left out if it never does.
+    #[serde(skip_serializing_if = "super::event::is_zero", default)]
+    pub until_ms: u64,
+}
+
+/// What an access token allows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[derive(schemars::JsonSchema)]
+pub enum TokenScope {
+    /// Reading rooms, messages and files.
+    Read,
+    /// Also messages, files and reminders.
+    Write,
+    /// All that the account may do.
+    All,
+}
+
+impl TokenScope {
+    pub fn from_wire(scope: v1::TokenScope) -> Option<Self> {
+        match scope {
+            v1::TokenScope::Unspecified => None,
+            v1::TokenScope::Read => Some(Self::Read),
+            v1::TokenScope::Write => Some(Self::Write),
+            v1::TokenScope::All => Some(Self::All),
+        }
+    }
+
+    pub const fn to_wire(self) -> v1::TokenScope {
+        match self {
+            Self::Read => v1::TokenScope::Read,
+            Self::Write => v1::TokenScope::Write,
+            Self::All => v1::TokenScope::All,
+        }
+    }
+}
+
+impl Me {
+    pub fn from_wire(user: u64, name: String, profile: Option<v1::Profile>) -> Self {
+        let profile = profile.unwrap_or_default();
+        Self {
+            scope: None,
+            until_ms: 0,
+            id: UserId(user),
+            name,
+            role: AccountRole::from_wire(profile.role()),
+            colour: profile.colour,
+            has_password: profile.has_password,
+            status: profile.status.map(UserStatus::from),
+        }
+    }
+
+    /// How long the access token of the request is still valid. `None`: it has no end.
+    pub fn token_ends_in(&self, now_ms: u64) -> Option<Duration> {
+        let left_ms = self.until_ms.saturating_sub(now_ms);
+        (self.until_ms != 0).then_some(Duration::from_millis(left_ms))
+    }
+}
+
+/// `POST /api/v1/sign-in`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct SignIn {
+    pub cid: Cid,
+    pub name: String,
+    pub password: Password,
+    /// As in `SignUp`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub secret: Option<String>,
+}
+
+/// `PATCH /api/v1/me`. Missing fields stay unchanged.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct ChangeMe {
+    pub cid: Cid,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub name: Option<String>,
+    /// 0 to 12, as in `Me`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub colour: Option<u32>,
+    /// An empty one removes the status.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub status: Option<UserStatus>,
+}
+
+impl ChangeMe {
+    /// `name`: the valid form of the requested name; empty if it stays.
+    pub fn to_wire(&self, name: &str) -> v1::ChangeProfile {
+        v1::ChangeProfile {
+            name: name.to_owned(),
+            colour: self.colour,
+            status: self.status.clone().map(v1::Status::from),
+        }
+    }
+}
+
+/// `POST /api/v1/me/password`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct ChangePassword {
+    pub cid: Cid,
+    /// The current password, if the account has one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub current: Option<Password>,
+    /// The new password.
+    pub password: Password,
+}
+
+/// `POST /api/v1/me/deactivate`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct Deactivate {
+    pub cid: Cid,
+    /// The current password, if the account has one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub current: Option<Password>,
+}
+
+/// An entry in the user's list of sessions.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct SessionEntry {
+    /// The id for `DELETE /api/v1/me/sessions/{id}`. It cannot be used to sign in.
+    pub id: String,
+    /// The leader's clock in milliseconds since 1970.
+    pub created_ms: u64,
+    /// Browser and system, such as `Firefox, Linux`; may be empty.
+    pub device: String,
+    /// It is the session of this request.
+    pub current: bool,
+    /// Only for access tokens.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub scope: Option<TokenScope>,
+    /// When an access token ends, in milliseconds since 1970; 0: never.
+    #[serde(skip_serializing_if = "super::event::is_zero", default)]
+    pub until_ms: u64,
+    /// When an access token was last used, with a delay of some minutes; left out if it never was.
+    #[serde(skip_serializing_if = "super::event::is_zero", default)]
+    pub used_ms: u64,
+}
+
+/// `POST /api/v1/me/tokens`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct CreateToken {
+    pub cid: Cid,
+    /// What it is for.
+    pub name: String,
+    /// 32 to 128 random characters. A repeated request gets the same token.
+    pub secret: String,
+    pub scope: TokenScope,
+    /// Milliseconds since 1970; without it, the token never ends.
+    #[serde(default, deserialize_with = "number")]
+    pub until_ms: u64,
+}
+
+/// `POST /api/v1/bots`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct CreateBot {
+    pub cid: Cid,
+    pub name: String,
+    /// As in `CreateToken`.
+    pub secret: String,
+}
+
+/// Answers `POST /api/v1/me/tokens` and `POST /api/v1/bots`. The token is not shown again.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct TokenAnswer {
+    pub token: String,
+}
+
+/// Answers `GET /api/v1/me/sessions`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct SessionsAnswer {
+    /// Newest first.
+    pub sessions: Vec<SessionEntry>,
+}
+
+/// A user in the directory.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct PersonEntry {
+    pub id: UserId,
+    /// The current name.
+    pub name: String,
+    pub role: AccountRole,
+    /// As in `Me`.
+    pub colour: u32,
+    /// `false` if the account is deactivated.
+    pub active: bool,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub status: Option<UserStatus>,
+}
+
+impl PersonEntry {
+    pub fn from_wire(person: v1::PersonInfo) -> Self {
+        Self {
+            id: UserId(person.user),
+            role: AccountRole::from_wire(person.role()),
+            name: person.name,
+            colour: person.colour,
+            active: person.active,
+            status: person.status.map(UserStatus::from),
+        }
+    }
+}
+
+impl From<Me> for PersonEntry {
+    /// An account that is signed in is active.
+    fn from(me: Me) -> Self {
+        Self {
+            id: me.id,
+            name: me.name,
+            role: me.role,
+            colour: me.colour,
+            active: true,
+            status: me.status,
+        }
+    }
+}
+
+/// Answers `GET /api/v1/people`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct PeopleAnswer {
+    /// Sorted by id.
+    pub people: Vec<PersonEntry>,
+}
+
+/// `PATCH /api/v1/people/{id}`, with either `role` or `active`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct ChangePerson {
+    pub cid: Cid,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub role: Option<AccountRole>,
+    /// `false` deactivates the account, `true` reactivates it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub active: Option<bool>,
+}
+
+/// `POST /api/v1/people/{id}/password`: replaces a forgotten password.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct ResetPassword {
+    pub cid: Cid,
+    /// The new password, which the caller passes on to the user.
+    pub password: Password,
+}
+
+/// Who can sign up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum SignUpMode {
+    /// Everyone who reaches the page.
+    Open,
+    /// Only people with an invitation.
+    Invitation,
+    Closed,
+}
+
+/// Answers `GET /api/v1/settings`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct SettingsAnswer {
+    pub sign_up: SignUpMode,
+    /// There are accounts. The first one becomes the owner.
+    pub has_accounts: bool,
+    /// The name of the team.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub team: Option<String>,
+}
+
+/// `PATCH /api/v1/settings`. At least one setting; absent ones stay.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct ChangeSettings {
+    pub cid: Cid,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub sign_up: Option<SignUpMode>,
+    /// The name of the team: 1 to 64 characters, or empty for none.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub team: Option<String>,
+}
+
+/// `POST /api/v1/invitations`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct CreateInvitation {
+    pub cid: Cid,
+    /// 32 to 128 random characters, created by the client. The link is `#/invitation/SECRET`.
+    pub secret: String,
+    /// How many accounts can be created with it: 1 to 1000.
+    pub uses: u32,
+    /// The role of these accounts: member or guest.
+    pub role: AccountRole,
+    /// A room that they join. The caller must be a member.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub room: Option<RoomId>,
+}
+
+/// Answers `POST /api/v1/invitations`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct InvitationAnswer {
+    /// The id for `DELETE /api/v1/invitations/{id}`.
+    pub id: u64,
+}
+
+/// An invitation that is still valid.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct InvitationEntry {
+    pub id: u64,
+    /// The name of the user who created it.
+    pub created_by: String,
+    /// The leader's clock in milliseconds since 1970.
+    pub created_ms: u64,
+    /// How many accounts can still be created with it.
+    pub uses_left: u32,
+    /// The role of these accounts.
+    pub role: AccountRole,
+    /// The room that they join.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub room: Option<RoomId>,
+}
+
+/// Answers `GET /api/v1/invitations`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(schemars::JsonSchema)]
+pub struct InvitationsAnswer {
+    /// Newest first.
+    pub invitations: Vec<InvitationEntry>,
+}

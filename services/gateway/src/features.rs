@@ -1,0 +1,15 @@
+//! The middle floor: one folder per feature, with its routes and jobs.
+
+pub(crate) mod accounts;
+pub(crate) mod activity;
+pub(crate) mod audit;
+pub(crate) mod cluster;
+pub(crate) mod files;
+pub(crate) mod integrations;
+pub(crate) mod notifications;
+pub(crate) mod presence;
+pub(crate) mod reminders;
+pub(crate) mod rooms;
+pub(crate) mod search;
+pub(crate) mod team;
+pub(crate) mod tokens;

@@ -1,0 +1,106 @@
+//! The audit log as a table for spreadsheets.
+//!
+//! Must hold: no name becomes a formula, whatever separator the program expects.
+
+use jiff::Timestamp;
+use serde::Serialize;
+
+use frames::AuditEntry;
+
+/// The byte order mark tells Excel that names are in UTF-8.
+pub(super) const HEAD: &str =
+    "\u{feff}time,author,author_id,action,user,user_id,room,role,address\r\n";
+
+pub(super) fn row(entry: &AuditEntry) -> String {
+    let time = i64::try_from(entry.ts).unwrap_or(i64::MAX);
+    let time = Timestamp::from_millisecond(time).unwrap_or(Timestamp::MAX);
+    let user = entry.user.as_ref();
+    // No room can have this name.
+    let room = entry.room_name.as_deref().map(|name| match name {
+        "" => "(private)",
+        name => name,
+    });
+    let cells = [
+        time.to_string(),
+        text(&entry.author.name),
+        entry.author.id.to_string(),
+        word(&entry.action),
+        user.map_or(String::new(), |user| text(&user.name)),
+        user.map_or(String::new(), |user| user.id.to_string()),
+        room.map_or(String::new(), text),
+        entry.role.as_ref().map_or(String::new(), word),
+        entry.address.clone().unwrap_or_default(),
+    ];
+    let cells = cells.map(|cell| format!("\"{}\"", cell.replace('"', "\"\"")));
+    format!("{}\r\n", cells.join(","))
+}
+
+/// As in JSON.
+fn word(value: &impl Serialize) -> String {
+    let value = serde_json::to_value(value).unwrap_or_default();
+    value.as_str().unwrap_or_default().to_owned()
+}
+
+/// What a person wrote. An apostrophe keeps a spreadsheet from calculating. It is also needed after a
+/// semicolon: a German Excel begins a cell there.
+fn text(written: &str) -> String {
+    let mut safe = String::with_capacity(written.len());
+    let mut begins = true;
+    for letter in written.chars() {
+        let is_formula = matches!(letter, '=' | '+' | '-' | '@' | '＝' | '＋' | '－' | '＠');
+        if begins && is_formula {
+            safe.push('\'');
+        }
+        begins = matches!(letter, ';' | ',' | '"' | '\t') || begins && letter.is_whitespace();
+        safe.push(letter);
+    }
+    safe
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use frames::{AccountRole, AuditAction, Person};
+    use frames::ids::UserId;
+
+    fn person(id: u64, name: &str) -> Person {
+        Person {
+            id: UserId(id),
+            name: name.to_owned(),
+        }
+    }
+
+    #[test]
+    fn writes_a_row_with_the_time_in_utc() {
+        let entry = AuditEntry {
+            id: "65536".to_owned(),
+            ts: 1_797_800_762_000,
+            author: person(1, "Łukasz \"Luk\" 山田"),
+            action: AuditAction::RoleChanged,
+            user: Some(person(2, "=1+1")),
+            room: None,
+            room_name: Some(String::new()),
+            role: Some(AccountRole::Admin),
+            address: Some("192.0.2.7".to_owned()),
+        };
+        let expected = "\"2026-12-20T21:06:02Z\",\"Łukasz \"\"Luk\"\" 山田\",\"1\",\"role_changed\",\
+                        \"'=1+1\",\"2\",\"(private)\",\"admin\",\"192.0.2.7\"\r\n";
+        assert_eq!(row(&entry), expected);
+    }
+
+    #[test]
+    fn keeps_names_from_becoming_formulas() {
+        for (written, safe) in [
+            ("Ann-Marie", "Ann-Marie"),
+            ("ann@home", "ann@home"),
+            ("-1", "'-1"),
+            ("@SUM(A1)", "'@SUM(A1)"),
+            ("＝1", "'＝1"),
+            (" =1", " '=1"),
+            ("Ann;=1", "Ann;'=1"),
+            ("Ann\"=1", "Ann\"'=1"),
+        ] {
+            assert_eq!(text(written), safe);
+        }
+    }
+}

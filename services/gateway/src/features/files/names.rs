@@ -1,0 +1,170 @@
+//! Names of files: tidied when they arrive, and written into the header of a download.
+//!
+//! Must hold: a name leaves no directory, hides no extension, and cannot end its header. Whatever the
+//! file was called, it gets a name that can be saved on every system.
+
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+
+use crate::shared::limits::FILE_NAME_BYTES_MAX;
+
+/// For a file without a usable name.
+const UNNAMED: &str = "file";
+
+/// What RFC 8187 allows unencoded: `attr-char`.
+const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
+    .remove(b'!')
+    .remove(b'#')
+    .remove(b'$')
+    .remove(b'&')
+    .remove(b'+')
+    .remove(b'-')
+    .remove(b'.')
+    .remove(b'^')
+    .remove(b'_')
+    .remove(b'`')
+    .remove(b'|')
+    .remove(b'~');
+
+/// The name under which a file is stored.
+pub(crate) fn tidy(name: &str) -> String {
+    // Some programs send the whole path.
+    let name = name.rsplit(['/', '\\']).next().unwrap_or_default();
+    let name: String = name
+        .chars()
+        .filter(|c| !c.is_control() && !turns_text(*c))
+        .collect();
+    // Cutting comes before the other checks, because it can leave a dot at the end, or a device's name.
+    let name = shorten(trim(&name), FILE_NAME_BYTES_MAX);
+    match trim(&name) {
+        "" => UNNAMED.to_owned(),
+        name if is_reserved(name) => {
+            trim(&shorten(&format!("_{name}"), FILE_NAME_BYTES_MAX)).to_owned()
+        }
+        name => name.to_owned(),
+    }
+}
+
+fn trim(name: &str) -> &str {
+    name.trim_matches(|c: char| c.is_whitespace() || c == '.')
+}
+
+/// Marks that change the direction of text: they would show `gpj.exe` as `exe.jpg`.
+pub(super) const fn turns_text(c: char) -> bool {
+    matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
+/// Names of devices, under which Windows saves no file.
+pub(super) fn is_reserved(name: &str) -> bool {
+    let stem = name
+        .split('.')
+        .next()
+        .unwrap_or_default()
+        .to_ascii_uppercase();
+    let numbered = |device: &str| {
+        let number = stem.strip_prefix(device);
+        number.is_some_and(|number| number.len() == 1 && number.as_bytes()[0].is_ascii_digit())
+    };
+    matches!(stem.as_str(), "CON" | "PRN" | "AUX" | "NUL") || numbered("COM") || numbered("LPT")
+}
+
+/// Cuts before the extension.
+fn shorten(name: &str, bytes_max: usize) -> String {
+    if name.len() <= bytes_max {
+        return name.to_owned();
+    }
+    let extension = name.rfind('.').map_or("", |dot| &name[dot..]);
+    // A longer one is no extension.
+    let extension = if extension.len() > 16 { "" } else { extension };
+    let stem = &name[..name.floor_char_boundary(bytes_max - extension.len())];
+    format!("{}{extension}", stem.trim_end())
+}
+
+/// The header `Content-Disposition`. `inline`: the browser may show the file.
+pub(crate) fn disposition(name: &str, inline: bool) -> String {
+    let kind = if inline { "inline" } else { "attachment" };
+    let is_plain = |c: char| matches!(c, ' '..='~') && !matches!(c, '"' | '\\' | '%');
+    let plain: String = name
+        .chars()
+        .map(|c| if is_plain(c) { c } else { '_' })
+        .collect();
+    // The plain one comes first: some programs read only that, and others stumble over the order.
+    let encoded = utf8_percent_encode(name, ENCODED);
+    format!("{kind}; filename=\"{plain}\"; filename*=UTF-8''{encoded}")
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::features::files::properties::{check_disposition, check_stored_name};
+    use crate::fuzzing::seeded;
+
+    #[test]
+    fn stores_names_that_every_system_can_save() {
+        for (sent, stored) in [
+            ("Hafenplan März.pdf", "Hafenplan März.pdf"),
+            ("図面 (最終).png", "図面 (最終).png"),
+            ("C:\\Users\\ann\\plan.pdf", "plan.pdf"),
+            ("../../etc/passwd", "passwd"),
+            ("photo\u{202e}gpj.exe", "photogpj.exe"),
+            ("a\r\nSet-Cookie: x.txt", "aSet-Cookie: x.txt"),
+            (" .htaccess. ", "htaccess"),
+            ("con.txt", "_con.txt"),
+            ("COM1", "_COM1"),
+            ("COMMON.md", "COMMON.md"),
+            ("..", "file"),
+            ("", "file"),
+        ] {
+            assert_eq!(tidy(sent), stored, "{sent:?}");
+        }
+    }
+
+    #[test]
+    fn cuts_long_names_before_the_extension() {
+        let name = tidy(&format!("{}.tar.gz", "ä".repeat(200)));
+        assert!(
+            name.len() <= FILE_NAME_BYTES_MAX && name.ends_with("ä.gz"),
+            "{name}"
+        );
+        assert_eq!(tidy(&"x".repeat(300)).len(), FILE_NAME_BYTES_MAX);
+        assert_eq!(tidy(&format!("con{}x.txt", " ".repeat(300))), "_con.txt");
+        assert_eq!(
+            tidy(&format!("a{}{}", ".".repeat(300), "b".repeat(20))),
+            "a"
+        );
+    }
+
+    #[test]
+    fn writes_names_in_every_script_into_the_header() {
+        assert_eq!(
+            disposition("Hafenplan März (100%) \"neu\".pdf", false),
+            "attachment; filename=\"Hafenplan M_rz (100_) _neu_.pdf\"; \
+             filename*=UTF-8''Hafenplan%20M%C3%A4rz%20%28100%25%29%20%22neu%22.pdf"
+        );
+        assert!(disposition("a.png", true).starts_with("inline; "));
+    }
+
+    /// Any text, and names that are cut near a dot, a space or a character of several bytes.
+    fn name() -> impl Strategy<Value = String> {
+        prop_oneof![
+            "(?s).{0,40}",
+            "(con|NUL|com1|[./ ]{0,3})[. ]{0,3}[a-z\u{202e}\"%]{0,6}",
+            "(con|a)( {240,260}|[a. ]{240,260}|[aä図. ]{100,200})[.]?[a-z]{0,20}",
+        ]
+    }
+
+    proptest! {
+        #![proptest_config(seeded(1000))]
+
+        #[test]
+        fn makes_any_name_safe_in_one_pass(sent in name()) {
+            check_stored_name(&sent);
+        }
+
+        #[test]
+        fn carries_any_name_through_the_header(sent in name()) {
+            check_disposition(&sent);
+        }
+    }
+}

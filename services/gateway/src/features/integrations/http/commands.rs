@@ -1,0 +1,112 @@
+//! Slash commands of other programs, as members use them, and their later answers.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::body::Bytes;
+use axum::extract::{Path, State};
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::{IntoResponse as _, Response};
+
+use crate::app::App;
+use crate::shared::errors::Error;
+use frames::{CommandAnswer, CommandEntry, CommandsAnswer, ErrorCode, RunCommand};
+use crate::features::rooms::room_id;
+use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
+use frames::ids::{Slot, UserId};
+use crate::features::integrations::programs::answer::from_payload;
+use crate::features::integrations::programs::{hooks, late_answers, slash_commands};
+use crate::shared::limits::MESSAGE_BYTES_MAX;
+
+use super::{Refused, read_body};
+
+/// `GET /api/v1/commands`.
+pub(crate) async fn list(
+    State(app): State<Arc<App>>,
+    Caller(_): Caller,
+) -> Result<Json<CommandsAnswer>, Error> {
+    let hooks = hooks(&app.replicas, UserId(0)).await?.into_iter();
+    let mut commands: Vec<CommandEntry> = hooks
+        .filter(|hook| !hook.command.is_empty())
+        .map(|hook| CommandEntry {
+            name: hook.command,
+            description: hook.description,
+        })
+        .collect();
+    commands.sort_by(|one, other| one.name.cmp(&other.name));
+    Ok(Json(CommandsAnswer { commands }))
+}
+
+/// `POST /api/v1/rooms/{room}/commands`.
+pub(crate) async fn run(
+    State(app): State<Arc<App>>,
+    _: TrustedOrigin,
+    Caller(caller): Caller,
+    Path(room): Path<String>,
+    JsonBody(RunCommand { text }): JsonBody<RunCommand>,
+) -> Result<Json<CommandAnswer>, Error> {
+    let room = room_id(&room)?;
+    app.user_limiter.count_request(caller.user.id)?;
+    if text.len() > MESSAGE_BYTES_MAX {
+        return Err(Error::new(ErrorCode::TooLarge, "text: is too long"));
+    }
+    let text = text.trim();
+    let (name, text) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
+    let hook = slash_commands::find(&app, &slash_commands::name(name)).await?;
+    let mut rooms = app.reads.rooms(caller.user.id, Slot(0)).await?.into_iter();
+    let room = rooms.find(|found| found.id == room);
+    let room = room.ok_or_else(|| Error::new(ErrorCode::NotFound, "there is no such room"))?;
+    if !room.joined {
+        return Err(Error::new(ErrorCode::NotMember, "join the room first"));
+    }
+    if room.about.archived {
+        return Err(Error::new(ErrorCode::RoomArchived, "the room is archived"));
+    }
+    // Programs that do not answer must not take the place of other requests.
+    let Ok(permit) = Arc::clone(&app.slash_commands).try_acquire_owned() else {
+        return Err(Error::overloaded(
+            "too many commands wait for their programs",
+            3000,
+        ));
+    };
+    let text = text.trim().to_owned();
+    // The room gets its answer even if the caller closes the page.
+    let running = tokio::spawn(async move {
+        let _permit = permit;
+        slash_commands::run(app, hook, caller.user, room, text).await
+    });
+    let answer = running
+        .await
+        .map_err(|_| Error::internal("the command failed"))?;
+    Ok(Json(answer?))
+}
+
+/// `POST /hooks/commands/{token}`: a later answer, as to the `response_url` of Slack.
+pub(crate) async fn answer(
+    State(app): State<Arc<App>>,
+    Path(token): Path<String>,
+    headers: HeaderMap,
+    body: Bytes,
+) -> Response {
+    let expired = Refused(StatusCode::NOT_FOUND, "expired_url");
+    let command_use = match late_answers::verify(&app, &token).await {
+        Ok(Some(command_use)) => command_use,
+        Ok(None) => return expired.into_response(),
+        Err(error) => return Refused::from_error(&error).into_response(),
+    };
+    let answer = match read_body(&headers, body, from_payload).await {
+        Ok(Some(answer)) => answer,
+        Ok(None) => return Refused(StatusCode::BAD_REQUEST, "no_text").into_response(),
+        Err(refused) => return refused.into_response(),
+    };
+    match late_answers::receive(&app, command_use, answer).await {
+        Ok(true) => (StatusCode::OK, "ok").into_response(),
+        Ok(false) => expired.into_response(),
+        // The user who ran the command is deactivated.
+        Err(error) if error.code == ErrorCode::Unauthenticated => expired.into_response(),
+        Err(error) if error.code == ErrorCode::Forbidden => {
+            Refused(StatusCode::FORBIDDEN, "action_prohibited").into_response()
+        }
+        Err(error) => Refused::from_error(&error).into_response(),
+    }
+}

@@ -1,0 +1,100 @@
+//! Slash commands and outgoing webhooks, as admins manage them.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::State;
+use axum::http::StatusCode;
+use proto::v1::outcome::Result as CommandResult;
+use proto::v1::{self, command};
+use reqwest::Url;
+
+use crate::app::App;
+use crate::shared::errors::Error;
+use frames::{
+    CreateOutgoingHook, ErrorCode, HookAnswer, OutgoingHookEntry, OutgoingHooksAnswer, validate,
+};
+use crate::shared::extract::{Admin, JsonBody, TrustedOrigin};
+use frames::ids::{RoomId, UserId};
+use crate::features::integrations::programs::{hooks, slash_commands};
+use crate::shared::replicas::router::accepted;
+
+/// `GET /api/v1/outgoing-hooks`.
+pub(crate) async fn list(
+    State(app): State<Arc<App>>,
+    Admin(admin): Admin,
+) -> Result<Json<OutgoingHooksAnswer>, Error> {
+    let hooks = hooks(&app.replicas, admin.user.id).await?.into_iter();
+    let hooks = hooks.map(|hook| OutgoingHookEntry {
+        id: UserId(hook.hook),
+        name: hook.name,
+        url: hook.url,
+        command: Some(hook.command).filter(|command| !command.is_empty()),
+        description: hook.description,
+        room: Some(RoomId(hook.room)).filter(|room| room.0 > 0),
+        room_name: hook.room_name,
+        words: hook.words,
+        created_by: hook.created_by,
+        created_ms: hook.created_ms,
+        suspended: hook.suspended,
+    });
+    let hooks = hooks.collect();
+    Ok(Json(OutgoingHooksAnswer { hooks }))
+}
+
+/// `POST /api/v1/outgoing-hooks`.
+pub(crate) async fn create(
+    State(app): State<Arc<App>>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    JsonBody(request): JsonBody<CreateOutgoingHook>,
+) -> Result<(StatusCode, Json<HookAnswer>), Error> {
+    let command = match (&request.command, request.room) {
+        (Some(command), None) => command_name(command)?,
+        (None, Some(_)) => String::new(),
+        _ => return Err(Error::bad_request("send either command or room")),
+    };
+    let body = command::Body::CreateOutgoingHook(v1::CreateOutgoingHook {
+        name: validate::person_name(&request.name)?.to_owned(),
+        url: url(&app, &request.url)?,
+        secret: request.secret,
+        command,
+        description: request.description.trim().to_owned(),
+        room: request.room.unwrap_or_default().0,
+        words: request.words,
+    });
+    match accepted(app.router.execute(admin.user.id, request.cid, body).await?)? {
+        CommandResult::AccountCreated(created) => {
+            let id = UserId(created.user);
+            Ok((StatusCode::CREATED, Json(HookAnswer { id })))
+        }
+        _ => Err(Error::bad_request(
+            "cid: already used for another kind of request",
+        )),
+    }
+}
+
+fn command_name(typed: &str) -> Result<String, Error> {
+    let name = slash_commands::name(typed);
+    if name.is_empty() {
+        return Err(Error::bad_request("command: is missing"));
+    }
+    if slash_commands::is_built_in(&name) {
+        let message = format!("command: the chat itself has a command /{name}");
+        return Err(Error::new(ErrorCode::NameTaken, message));
+    }
+    Ok(name)
+}
+
+fn url(app: &App, typed: &str) -> Result<String, Error> {
+    let url: Url = typed.trim().parse().map_err(|_| {
+        Error::bad_request("url: must be an address such as https://deploy.example.org/chat")
+    })?;
+    if let Some(outgoing) = &app.outgoing {
+        outgoing.check(&url).map_err(|error| {
+            let remedy = "An operator can allow its network with the setting outgoing_networks";
+            Error::bad_request(format!("url: {error}. {remedy}"))
+        })?;
+    }
+    Ok(url.into())
+}

@@ -1,0 +1,98 @@
+//! Requests to other programs: for slash commands, and for the messages of a room.
+//!
+//! In: an `OutgoingHook` and what happened. Out: a form and proofs as Slack and Mattermost send them, and the
+//! program's answer as a message.
+//! Must hold: every request goes through [`Outgoing`](super::outgoing::Outgoing), and a slow program delays
+//! nothing but its own answers.
+
+pub(crate) mod answer;
+pub(crate) mod delivery;
+pub(crate) mod late_answers;
+mod posts;
+#[cfg(any(test, fuzzing))]
+pub(crate) mod properties;
+mod request;
+pub(crate) mod slash_commands;
+
+use proto::v1::{GetSettingsRequest, ListOutgoingHooksRequest, OutgoingHook};
+use uuid::Uuid;
+
+use crate::shared::replicas::Replicas;
+use crate::shared::errors::Error;
+use frames::ids::{Cid, Slot, UserId};
+use crate::shared::replicas::cluster::SHARD;
+use crate::shared::replicas::reads::ReplicaClient;
+
+/// Slash commands and outgoing webhooks, the newest first. `UserId(0)`: with their secrets.
+pub(crate) async fn hooks(replicas: &Replicas, user: UserId) -> Result<Vec<OutgoingHook>, Error> {
+    let min_slot = replicas.reads.at_least(Slot(0));
+    let request = ListOutgoingHooksRequest {
+        shard: SHARD,
+        min_slot: min_slot.0,
+        user: user.0,
+    };
+    let ask = |mut chat: ReplicaClient| async move { chat.list_outgoing_hooks(request).await };
+    let found = replicas.reads.read(min_slot, ask).await;
+    Ok(found.map_err(|status| Error::from_status(&status))?.hooks)
+}
+
+/// The name of the team as Slack and Mattermost write it in addresses: `harbour-crew`.
+async fn team_domain(replicas: &Replicas) -> Result<String, Error> {
+    let min_slot = replicas.reads.at_least(Slot(0));
+    let request = GetSettingsRequest {
+        shard: SHARD,
+        min_slot: min_slot.0,
+    };
+    let ask = |mut chat: ReplicaClient| async move { chat.get_settings(request).await };
+    let found = replicas.reads.read(min_slot, ask).await;
+    let team = found.map_err(|status| Error::from_status(&status))?.team;
+    Ok(domain(&team))
+}
+
+fn domain(team: &str) -> String {
+    let team = team.to_lowercase();
+    let words = team.split(|c: char| !c.is_alphanumeric());
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    match words.is_empty() {
+        true => "chatterbox".to_owned(),
+        false => words.join("-"),
+    }
+}
+
+/// The same for the same content, so that a repeated command has no second effect.
+fn derived_cid(at_ms: u64, content: &[u8]) -> Cid {
+    use sha2::{Digest as _, Sha256};
+    let digest = Sha256::digest(content);
+    let mut random = [0; 10];
+    random.copy_from_slice(&digest[..10]);
+    Cid(uuid::Builder::from_unix_timestamp_millis(at_ms, &random).into_uuid())
+}
+
+fn new_cid() -> Cid {
+    Cid(Uuid::now_v7())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn writes_teams_as_domains() {
+        for (team, expected) in [
+            ("Harbour Crew", "harbour-crew"),
+            (" Zoë & Co. ", "zoë-co"),
+            ("", "chatterbox"),
+            ("🚢", "chatterbox"),
+        ] {
+            assert_eq!(domain(team), expected);
+        }
+    }
+
+    #[test]
+    fn derives_valid_cids() {
+        let cid = derived_cid(1_700_000_000_000, b"one");
+        assert_eq!(Cid::parse(&cid.to_string()), Some(cid));
+        assert_eq!(cid, derived_cid(1_700_000_000_000, b"one"));
+        assert_ne!(cid, derived_cid(1_700_000_000_000, b"two"));
+    }
+}

@@ -1,0 +1,156 @@
+//! Runs a slash command of another program: sends it, and shows or posts the answer.
+
+use std::sync::Arc;
+
+use proto::v1::OutgoingHook;
+use tokio::time::Instant;
+use uuid::Uuid;
+
+use crate::app::App;
+use crate::shared::errors::Error;
+use frames::{CommandAnswer, ErrorCode, Me, ProgramFailure, RoomKind, RoomSummary};
+use frames::ids::{Slot, UserId};
+use crate::shared::limits::{HOOK_WAIT_MAX, SLASH_COMMAND_TIMEOUT};
+
+use super::answer::{Answer, to_command};
+use super::request::{Failure, Field, send};
+use super::{hooks, late_answers, new_cid, posts, team_domain};
+
+/// What the page itself does. A test compares them with `web/src/composer/commands.ts`.
+const BUILT_IN: [&str; 6] = ["invite", "me", "remind", "shrug", "status", "topic"];
+
+/// `/Deploy`, as keyboards of phones write it, is `deploy`.
+pub(crate) fn name(typed: &str) -> String {
+    typed.trim().trim_start_matches('/').to_ascii_lowercase()
+}
+
+pub(crate) fn is_built_in(name: &str) -> bool {
+    BUILT_IN.contains(&name)
+}
+
+/// The command of this name, with its secret.
+pub(crate) async fn find(app: &App, name: &str) -> Result<OutgoingHook, Error> {
+    let mut hooks = hooks(&app.replicas, UserId(0)).await?.into_iter();
+    let found = hooks.find(|hook| !hook.command.is_empty() && hook.command == name);
+    found.ok_or_else(|| Error::new(ErrorCode::NotFound, format!("there is no command /{name}")))
+}
+
+/// Sends the command once: a second time could do its work twice.
+pub(crate) async fn run(
+    app: Arc<App>,
+    hook: OutgoingHook,
+    caller: Me,
+    room: RoomSummary,
+    text: String,
+) -> Result<CommandAnswer, Error> {
+    let Some(outgoing) = &app.outgoing else {
+        return Err(Error::internal(
+            "this gateway cannot send requests: it has no certificates",
+        ));
+    };
+    let mut fields: Vec<Field> = vec![
+        ("team_id", app.cluster.view().cluster_id.clone()),
+        ("team_domain", team_domain(&app.replicas).await?),
+        ("channel_id", room.id.to_string()),
+        ("channel_name", channel_name(&room)),
+        ("user_id", caller.id.to_string()),
+        ("user_name", caller.name.clone()),
+        ("command", format!("/{}", hook.command)),
+        ("text", text),
+        ("trigger_id", Uuid::new_v4().to_string()),
+    ];
+    if let Some(address) = late_answers::address(&app, &hook, room.id, caller.id).await? {
+        fields.push(("response_url", address));
+    }
+    let reply = send(outgoing, &hook, &fields, SLASH_COMMAND_TIMEOUT).await;
+    match reply.and_then(|reply| to_command(&reply)) {
+        Ok(None) => Ok(shown(&hook, None)),
+        Ok(Some(answer)) if answer.is_for_room => post(&app, &hook, &caller, &room, answer).await,
+        Ok(Some(answer)) => Ok(shown(&hook, Some(answer))),
+        Err(failure) => Ok(CommandAnswer {
+            failure: Some(kind(&failure)),
+            status: match failure {
+                Failure::Status(status, _) => Some(status.as_u16()),
+                _ => None,
+            },
+            ..shown(&hook, None)
+        }),
+    }
+}
+
+/// Slack's name for direct messages; theirs are lists of people here.
+fn channel_name(room: &RoomSummary) -> String {
+    match room.about.kind {
+        RoomKind::Direct => "directmessage".to_owned(),
+        _ => room.name.clone(),
+    }
+}
+
+async fn post(
+    app: &App,
+    hook: &OutgoingHook,
+    caller: &Me,
+    room: &RoomSummary,
+    answer: Answer,
+) -> Result<CommandAnswer, Error> {
+    let until = Instant::now() + HOOK_WAIT_MAX;
+    let posts = answer.message.clone().posts(&hook.name, room.id, false);
+    let posted = match posts::join(&app.replicas, hook, room.id, caller.id, until).await {
+        Ok(Slot(_)) => posts::post(&app.replicas, hook, posts, |_| new_cid(), until).await,
+        Err(refusal) => Err(refusal),
+    };
+    Ok(match posted {
+        Ok(()) => shown(hook, None),
+        Err(error) => CommandAnswer {
+            not_posted: Some(error.code),
+            ..shown(hook, Some(answer))
+        },
+    })
+}
+
+/// What the caller alone sees.
+fn shown(hook: &OutgoingHook, answer: Option<Answer>) -> CommandAnswer {
+    let posts = answer.map(|answer| answer.message.posts(&hook.name, Default::default(), false));
+    let posts = posts.unwrap_or_default();
+    let first = posts.first().cloned().unwrap_or_default();
+    let texts: Vec<String> = posts.into_iter().map(|post| post.body).collect();
+    CommandAnswer {
+        name: match first.shown_name.as_str() {
+            "" => hook.name.clone(),
+            name => name.to_owned(),
+        },
+        emoji: first.shown_emoji,
+        text: texts.join("\n"),
+        not_posted: None,
+        failure: None,
+        status: None,
+    }
+}
+
+fn kind(failure: &Failure) -> ProgramFailure {
+    match failure {
+        Failure::Unreachable => ProgramFailure::Unreachable,
+        Failure::TimedOut => ProgramFailure::TimedOut,
+        Failure::Status(..) => ProgramFailure::Refused,
+        Failure::Broken | Failure::Unreadable => ProgramFailure::Unreadable,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn knows_the_commands_of_the_page() {
+        let path = "../../web/src/composer/commands.ts";
+        let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
+        let page = std::fs::read_to_string(path).expect("the page");
+        let list = page.split_once("COMMANDS = [").expect("a list").1;
+        let list = list.split_once(']').expect("its end").0;
+        let names: Vec<&str> = list
+            .split(',')
+            .map(|name| name.trim().trim_matches('"'))
+            .collect();
+        assert_eq!(names, BUILT_IN);
+    }
+}

@@ -1,0 +1,275 @@
+//! One request to a push service: encryption, proof of who sends it, and what the answer means
+//! (RFC 8030, 8291 and 8292).
+
+use std::collections::HashMap;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use axum::http::{HeaderMap, StatusCode, header};
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
+use ops::retry_after;
+use proto::v1::PushSubscription;
+use reqwest::Url;
+use serde_json::json;
+use sha2::{Digest as _, Sha256};
+use web_push_native::p256::ecdsa::signature::{Signer as _, Verifier as _};
+use web_push_native::p256::ecdsa::{Signature, SigningKey};
+use web_push_native::{Auth, encrypt, p256};
+
+use crate::shared::outgoing::Outgoing;
+use crate::shared::limits::{PUSH_ORIGINS_MAX, PUSH_TOKEN_VALIDITY, PUSH_TTL};
+
+/// What to do after an attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Answer {
+    /// The push service delivers the notification when the device is reachable.
+    Accepted,
+    /// The browser does not receive notifications any more.
+    Gone,
+    /// Try again, after this time if the service names one.
+    Later(Option<Duration>),
+    /// Another attempt would fail, too.
+    Refused(StatusCode),
+}
+
+/// Sends for this cluster.
+#[derive(Debug)]
+pub(super) struct Push {
+    outgoing: Outgoing,
+    key: SigningKey,
+    contact: String,
+    /// By origin: the proof, and when it must be replaced.
+    tokens: Mutex<HashMap<String, (String, SystemTime)>>,
+}
+
+/// A new key for a cluster.
+pub(crate) fn new_key() -> Vec<u8> {
+    loop {
+        let bytes: [u8; 32] = rand::random();
+        // One in 2^32 is no valid key.
+        if SigningKey::from_slice(&bytes).is_ok() {
+            return bytes.to_vec();
+        }
+    }
+}
+
+/// As browsers want it when they subscribe. `None`: the key is damaged.
+pub(crate) fn public_key(private_key: &[u8]) -> Option<String> {
+    let key = SigningKey::from_slice(private_key).ok()?;
+    let point = key.verifying_key().to_encoded_point(false);
+    Some(BASE64.encode(point.as_bytes()))
+}
+
+/// Separates these signatures from those for push services.
+const SIGNED: &[u8] = b"chatterbox link v1\0";
+
+/// Signs a text of this cluster. `None`: the key is damaged.
+pub(crate) fn sign(private_key: &[u8], text: &[u8]) -> Option<Vec<u8>> {
+    let key = SigningKey::from_slice(private_key).ok()?;
+    let signature: Signature = key.sign(&[SIGNED, text].concat());
+    Some(signature.to_vec())
+}
+
+pub(crate) fn is_signed(private_key: &[u8], text: &[u8], signature: &[u8]) -> bool {
+    let key = SigningKey::from_slice(private_key);
+    let signature = Signature::from_slice(signature);
+    let (Ok(key), Ok(signature)) = (key, signature) else {
+        return false;
+    };
+    let text = [SIGNED, text].concat();
+    key.verifying_key().verify(&text, &signature).is_ok()
+}
+
+/// Whether a browser's public key is a point of the curve.
+pub(crate) fn is_key(p256dh: &[u8]) -> bool {
+    p256::PublicKey::from_sec1_bytes(p256dh).is_ok()
+}
+
+impl Push {
+    pub(super) fn new(outgoing: Outgoing, private_key: &[u8], contact: String) -> Option<Self> {
+        Some(Self {
+            outgoing,
+            key: SigningKey::from_slice(private_key).ok()?,
+            contact,
+            tokens: Mutex::default(),
+        })
+    }
+
+    /// `topic`: a later notification with the same one replaces this one, if it has not arrived yet.
+    pub(super) async fn send(
+        &self,
+        to: &PushSubscription,
+        payload: &[u8],
+        topic: &str,
+        is_urgent: bool,
+    ) -> Answer {
+        let refused = Answer::Refused(StatusCode::BAD_REQUEST);
+        let (Ok(url), Ok(key)) = (
+            to.endpoint.parse::<Url>(),
+            p256::PublicKey::from_sec1_bytes(&to.p256dh),
+        ) else {
+            return refused;
+        };
+        // The conversion panics for any other length.
+        if to.auth.len() != size_of::<Auth>() {
+            return refused;
+        }
+        let auth = Auth::clone_from_slice(&to.auth);
+        let Ok(body) = encrypt(payload.to_vec(), &key, &auth) else {
+            return refused;
+        };
+        let request = match self.outgoing.post(&url) {
+            Ok(request) => request,
+            Err(error) => {
+                tracing::info!(%error, "a browser's address for notifications is refused");
+                return refused;
+            }
+        };
+        let sent = request
+            .header("ttl", PUSH_TTL.as_secs())
+            .header("urgency", if is_urgent { "high" } else { "normal" })
+            .header("topic", self::topic(&to.token_hash, topic))
+            .header(header::CONTENT_ENCODING, "aes128gcm")
+            .header(header::CONTENT_TYPE, "application/octet-stream")
+            .header(header::AUTHORIZATION, self.authorization(&url))
+            .body(body)
+            .send()
+            .await;
+        match sent {
+            Ok(answer) => meaning(answer.status(), answer.headers()),
+            // Its text may contain the address, which is a secret.
+            Err(_) => Answer::Later(None),
+        }
+    }
+
+    fn authorization(&self, url: &Url) -> String {
+        let origin = url.origin().ascii_serialization();
+        let now = SystemTime::now();
+        let mut tokens = self.tokens.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((token, until)) = tokens.get(&origin)
+            && *until > now
+        {
+            return token.clone();
+        }
+        if tokens.len() >= PUSH_ORIGINS_MAX {
+            tokens.clear();
+        }
+        let expires = now + PUSH_TOKEN_VALIDITY;
+        let seconds = expires.duration_since(UNIX_EPOCH).unwrap_or_default();
+        let part = |value: serde_json::Value| BASE64.encode(value.to_string());
+        let claims = json!({"aud": origin, "exp": seconds.as_secs(), "sub": self.contact});
+        let signed = format!(
+            "{}.{}",
+            part(json!({"typ": "JWT", "alg": "ES256"})),
+            part(claims)
+        );
+        let signature: Signature = self.key.sign(signed.as_bytes());
+        let point = self.key.verifying_key().to_encoded_point(false);
+        let token = format!(
+            "vapid t={signed}.{}, k={}",
+            BASE64.encode(signature.to_bytes()),
+            BASE64.encode(point.as_bytes())
+        );
+        // Replaced long before it ends, also by a service whose clock is ahead.
+        let until = now + PUSH_TOKEN_VALIDITY / 2;
+        tokens.insert(origin, (token.clone(), until));
+        token
+    }
+}
+
+/// Push services see it, so it reveals no room.
+fn topic(token_hash: &[u8], topic: &str) -> String {
+    let digest = Sha256::new()
+        .chain_update(token_hash)
+        .chain_update(topic)
+        .finalize();
+    // 32 characters, the most that is allowed.
+    BASE64.encode(digest.get(..24).unwrap_or_default())
+}
+
+fn meaning(status: StatusCode, headers: &HeaderMap) -> Answer {
+    let after = retry_after::read(headers);
+    match status.as_u16() {
+        200..=299 => Answer::Accepted,
+        404 | 410 => Answer::Gone,
+        // The push service of Edge throttles with 406.
+        429 | 500..=599 => Answer::Later(after),
+        406 if after.is_some() => Answer::Later(after),
+        _ => Answer::Refused(status),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn understands_answers() {
+        let mut headers = HeaderMap::new();
+        assert_eq!(meaning(StatusCode::CREATED, &headers), Answer::Accepted);
+        assert_eq!(meaning(StatusCode::GONE, &headers), Answer::Gone);
+        let refused = StatusCode::FORBIDDEN;
+        assert_eq!(meaning(refused, &headers), Answer::Refused(refused));
+        headers.insert(header::RETRY_AFTER, "900".parse().expect("a value"));
+        let later = Answer::Later(Some(Duration::from_secs(900)));
+        for status in [StatusCode::TOO_MANY_REQUESTS, StatusCode::NOT_ACCEPTABLE] {
+            assert_eq!(meaning(status, &headers), later);
+        }
+    }
+
+    #[test]
+    fn bounds_the_pause_that_a_service_names_as_number_or_date() {
+        for value in ["18446744073709551615", "Fri, 31 Dec 9999 23:59:59 GMT"] {
+            let mut headers = HeaderMap::new();
+            headers.insert(header::RETRY_AFTER, value.parse().expect("a value"));
+            let answer = meaning(StatusCode::TOO_MANY_REQUESTS, &headers);
+            assert_eq!(
+                answer,
+                Answer::Later(Some(retry_after::WAIT_MAX)),
+                "{value}"
+            );
+        }
+    }
+
+    #[test]
+    fn signs_texts() {
+        let (key, other) = (new_key(), new_key());
+        let signature = sign(&key, b"text").expect("a key");
+        assert!(is_signed(&key, b"text", &signature));
+        assert!(!is_signed(&key, b"test", &signature));
+        assert!(!is_signed(&other, b"text", &signature));
+        assert!(!is_signed(&key, b"text", b"short"));
+    }
+
+    #[test]
+    fn proves_who_sends() {
+        use web_push_native::p256::ecdsa::VerifyingKey;
+        let key = new_key();
+        let outgoing = Outgoing::new(&[]).expect("a client");
+        let push = Push::new(outgoing, &key, "mailto:admin@example.org".to_owned());
+        let push = push.expect("a key");
+        let url = "https://push.example.org:444/secret"
+            .parse()
+            .expect("a URL");
+        let header = push.authorization(&url);
+        let (token, public) = header
+            .strip_prefix("vapid t=")
+            .and_then(|rest| rest.split_once(", k="))
+            .expect("two parts");
+        assert_eq!(Some(public.to_owned()), public_key(&key));
+        let (signed, signature) = token.rsplit_once('.').expect("a signature");
+        let bytes = |text: &str| BASE64.decode(text).expect("base64");
+        let point = VerifyingKey::from_sec1_bytes(&bytes(public)).expect("a point");
+        let signature = Signature::from_slice(&bytes(signature)).expect("a signature");
+        point.verify(signed.as_bytes(), &signature).expect("valid");
+        let claims = bytes(signed.split_once('.').expect("claims").1);
+        let claims: serde_json::Value = serde_json::from_slice(&claims).expect("JSON");
+        assert_eq!(claims["aud"], "https://push.example.org:444");
+        assert_eq!(
+            header,
+            push.authorization(&url),
+            "one token for each origin"
+        );
+    }
+}

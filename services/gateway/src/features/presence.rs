@@ -1,0 +1,206 @@
+//! Typing notifications and presence: best effort, never stored.
+//!
+//! In: what the sessions report about their users, and relay messages of other gateways. Out:
+//! frames that a slow client loses first.
+//! Must hold: nothing ever waits for typing or presence. Lost notifications repair themselves:
+//! typing with the user's next keystrokes, presence with the next announcement. Presence that a
+//! gateway does not renew expires.
+
+mod relay;
+mod table;
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use proto::v1::whisper::Kind;
+use proto::v1::{Newcomer, PersonPresence, Presences, Whisper as RelayMessage, Writing};
+use tokio::sync::mpsc;
+use tokio::time::{Instant, MissedTickBehavior, interval};
+
+use frames::{Person, PersonEntry, Presence, ServerFrame};
+use frames::ids::{RoomId, UserId};
+use crate::shared::limits::token_bucket::{Rate, TokenBucket};
+use crate::shared::limits::{
+    PRESENCE_ANNOUNCE_INTERVAL, PRESENCE_FLUSH_INTERVAL, PRESENCE_USERS_PER_MESSAGE,
+    TYPING_RELAYED_BURST, TYPING_RELAYED_PER_SECOND,
+};
+use crate::shared::replicas::channels::Channels;
+use crate::shared::replicas::cluster::Cluster;
+use crate::shared::replicas::reads::Reads;
+use crate::transport::socket::connection::Connection;
+use crate::transport::socket::hub::Hub;
+
+use relay::Relay;
+use table::PresenceTable;
+
+/// Limits the typing notifications that this gateway relays to the others.
+const TYPING_RATE: Rate = Rate {
+    burst: TYPING_RELAYED_BURST,
+    per_second: TYPING_RELAYED_PER_SECOND,
+};
+
+/// Typing and presence of this gateway's users, and of the users elsewhere that they see.
+#[derive(Debug)]
+pub(crate) struct PresenceService {
+    hub: Arc<Hub>,
+    reads: Reads,
+    table: Mutex<PresenceTable>,
+    relay: Relay,
+    typing: Mutex<TokenBucket>,
+}
+
+impl PresenceService {
+    /// Starts the relay and the task that receives from it.
+    pub(crate) fn start(
+        cluster: Cluster,
+        channels: Arc<Channels>,
+        hub: Arc<Hub>,
+        reads: Reads,
+    ) -> Arc<Self> {
+        let (relay, received) = Relay::start(cluster, channels);
+        let service = Arc::new(Self {
+            hub,
+            reads,
+            table: Mutex::default(),
+            relay,
+            typing: Mutex::new(TokenBucket::new(TYPING_RATE, Instant::now())),
+        });
+        tokio::spawn(Arc::clone(&service).run(received));
+        tokio::spawn(Arc::clone(&service).follow_profiles());
+        service
+    }
+
+    fn table(&self) -> std::sync::MutexGuard<'_, PresenceTable> {
+        self.table.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    // --- Called by sessions ---
+
+    /// A connection of the user is ready.
+    pub(crate) fn connect(&self, connection: &Connection) {
+        self.table().connect(connection);
+    }
+
+    /// A connection has closed.
+    pub(crate) fn disconnect(&self, connection: &Connection) {
+        self.table().disconnect(connection, Instant::now());
+    }
+
+    /// The user went idle on this device, or is active again.
+    pub(crate) fn set_idle(&self, connection: &Connection, idle: bool) {
+        self.table().set_idle(connection, idle);
+    }
+
+    /// Whether the user is at one of their devices.
+    pub(crate) fn is_active(&self, user: UserId) -> bool {
+        self.table().presence_of(user) == Presence::Online
+    }
+
+    /// Replaces the users whose presence the connection receives.
+    pub(crate) fn watch(&self, connection: &Arc<Connection>, people: Vec<UserId>) {
+        self.table().watch(connection, people);
+    }
+
+    /// Notifies the other members of the room, at all gateways, that a user is typing.
+    pub(crate) fn send_typing(&self, room: RoomId, person: Person) {
+        let mut bucket = self.typing.lock().unwrap_or_else(PoisonError::into_inner);
+        let relayed = bucket.take(TYPING_RATE, Instant::now()).is_ok();
+        drop(bucket);
+        if relayed {
+            self.relay.send(Kind::Writing(Writing {
+                room: room.0,
+                user: person.id.0,
+                name: person.name.clone(),
+            }));
+        }
+        self.show_typing(room, person);
+    }
+
+    fn show_typing(&self, room: RoomId, person: Person) {
+        let user = person.id;
+        if let Some(text) = crate::shared::convert::serialise(&ServerFrame::Typing { room, person }) {
+            self.hub.send_typing(room, user, &text);
+        }
+    }
+
+    // --- Called by the relay ---
+
+    async fn run(self: Arc<Self>, mut received: mpsc::Receiver<relay::Received>) {
+        let mut flush = interval(PRESENCE_FLUSH_INTERVAL);
+        flush.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut announce_at = Instant::now();
+        loop {
+            tokio::select! {
+                event = received.recv() => match event {
+                    // Answered with the next flush, however many gateways start at once.
+                    Some(relay::Received::Message(RelayMessage {
+                        kind: Some(Kind::Newcomer(_)),
+                        ..
+                    })) => {
+                        announce_at = Instant::now();
+                    }
+                    Some(relay::Received::Message(message)) => self.on_message(message),
+                    // This gateway and those behind the replica do not know each other's users yet.
+                    Some(relay::Received::Connected) => {
+                        self.relay.send(Kind::Newcomer(Newcomer {}));
+                        announce_at = Instant::now();
+                    }
+                    None => return,
+                },
+                _ = flush.tick() => {
+                    let now = Instant::now();
+                    if announce_at <= now {
+                        announce_at = now + PRESENCE_ANNOUNCE_INTERVAL;
+                        let local_users = self.table().local_users();
+                        self.announce(local_users);
+                    }
+                    let changed = self.table().tick(now);
+                    self.announce(changed);
+                }
+            }
+        }
+    }
+
+    /// Reads each changed profile once, for all connections that watch the user. If no replica answers,
+    /// they get the change when they connect again and load the list of people.
+    async fn follow_profiles(self: Arc<Self>) {
+        loop {
+            let (user, slot) = self.hub.next_profile_change().await;
+            if !self.table().is_watched(user) {
+                continue;
+            }
+            if let Ok(state) = self.reads.user_state(user, slot).await {
+                let profile = PersonEntry::from(state.user);
+                self.table().send_profile(&profile);
+            }
+        }
+    }
+
+    fn on_message(&self, message: RelayMessage) {
+        match message.kind {
+            Some(Kind::Writing(typing)) => {
+                let (id, name) = (UserId(typing.user), typing.name);
+                self.show_typing(RoomId(typing.room), Person { id, name });
+            }
+            Some(Kind::Presences(presences)) => {
+                let people = presences.people.iter().filter_map(|entry| {
+                    Some((UserId(entry.user), Presence::from_wire(entry.presence())?))
+                });
+                self.table()
+                    .announced(message.gateway, people, Instant::now());
+            }
+            // `None`: a kind that a later version has added.
+            Some(Kind::Newcomer(_)) | None => {}
+        }
+    }
+
+    fn announce(&self, people: Vec<(UserId, Presence)>) {
+        for chunk in people.chunks(PRESENCE_USERS_PER_MESSAGE) {
+            let people = chunk.iter().map(|(user, presence)| PersonPresence {
+                user: user.0,
+                presence: presence.to_wire().into(),
+            });
+            let people = people.collect();
+            self.relay.send(Kind::Presences(Presences { people }));
+        }
+    }
+}

@@ -1,0 +1,218 @@
+//! The query language of the search field: words, "phrases", `-excluded`, `from:`, `in:`, `has:`,
+//! `before:` and `after:`. docs/protocol.md, section 1.1, describes it.
+//!
+//! In: the text that a user entered. Out: the query for a replica. Unknown operators are treated as
+//! words; only a query without any word is an error.
+
+#[cfg(any(test, fuzzing))]
+pub(crate) mod properties;
+
+use crate::shared::errors::Error;
+use frames::ErrorCode;
+use crate::shared::limits::SEARCH_CHARS_MAX;
+
+const DAY_MS: u64 = 24 * 60 * 60 * 1000;
+
+/// A parsed query.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct SearchQuery {
+    pub(crate) words: Vec<String>,
+    pub(crate) excluded: Vec<String>,
+    /// Only messages with files.
+    pub(crate) has_file: bool,
+    pub(crate) from: Option<String>,
+    pub(crate) in_room: Option<String>,
+    /// Only messages before this time, in milliseconds since 1970.
+    pub(crate) before_ms: Option<u64>,
+    /// Only messages at this time or later.
+    pub(crate) after_ms: Option<u64>,
+}
+
+pub(crate) fn parse(input: &str) -> Result<SearchQuery, Error> {
+    if input.chars().take(SEARCH_CHARS_MAX + 1).count() > SEARCH_CHARS_MAX {
+        return Err(Error::new(
+            ErrorCode::TooLarge,
+            format!("q: must have at most {SEARCH_CHARS_MAX} characters"),
+        ));
+    }
+    let mut query = SearchQuery::default();
+    for token in tokens(input) {
+        let Token {
+            negated,
+            operator,
+            text,
+        } = token;
+        match operator.as_str() {
+            "from" | "in" | "has" | "before" | "after" if negated => {
+                return Err(Error::bad_request(
+                    "q: only words can be excluded with -, not operators",
+                ));
+            }
+            "from" => query.from = Some(text.trim_start_matches('@').to_owned()),
+            "in" => query.in_room = Some(text.trim_start_matches('#').to_owned()),
+            "has" if text.eq_ignore_ascii_case("file") => query.has_file = true,
+            "has" => return Err(Error::bad_request("q: after has: there must be file")),
+            "before" => query.before_ms = Some(day(&text, "before")?),
+            "after" => query.after_ms = Some(day(&text, "after")?),
+            _ if negated => query.excluded.push(text),
+            _ => query.words.push(text),
+        }
+    }
+    let is_word = |word: &String| word.chars().any(char::is_alphanumeric);
+    if !query.has_file && !query.words.iter().any(is_word) {
+        return Err(Error::bad_request("q: must have at least one word"));
+    }
+    Ok(query)
+}
+
+#[derive(Debug, Default)]
+struct Token {
+    negated: bool,
+    operator: String,
+    text: String,
+}
+
+const OPERATORS: [&str; 5] = ["from", "in", "has", "before", "after"];
+
+/// As keyboards and word processors of many languages write them. Any two belong together.
+const QUOTES: [char; 14] = [
+    '"', '“', '”', '„', '‟', '«', '»', '「', '」', '『', '』', '＂', '〝', '〞',
+];
+
+/// Phones turn a hyphen before a word into a dash.
+const MINUS: [char; 3] = ['-', '–', '−'];
+
+/// Splits the text at white space that is not within quotes. There may be a space behind the colon
+/// of an operator.
+fn tokens(input: &str) -> Vec<Token> {
+    let (mut tokens, mut rest) = (Vec::new(), input.trim_start());
+    while !rest.is_empty() {
+        let mut token = Token::default();
+        if let Some(after_token) = rest.strip_prefix(MINUS)
+            && !after_token.starts_with(char::is_whitespace)
+        {
+            (token.negated, rest) = (true, after_token);
+        }
+        for operator in OPERATORS {
+            let found = rest
+                .get(..operator.len())
+                .is_some_and(|word| word.eq_ignore_ascii_case(operator));
+            let after_token = rest.get(operator.len()..).unwrap_or_default();
+            if found && let Some(after_token) = after_token.strip_prefix([':', '：']) {
+                (token.operator, rest) = (operator.to_owned(), after_token.trim_start());
+                break;
+            }
+        }
+        let (text, after_token) = match rest.strip_prefix(QUOTES) {
+            // The user may still be typing: a missing quote is added at the end.
+            Some(quoted) => quoted.split_once(QUOTES).unwrap_or((quoted, "")),
+            None => rest.split_once(char::is_whitespace).unwrap_or((rest, "")),
+        };
+        token.text = text.to_owned();
+        rest = after_token.trim_start();
+        if !token.text.trim().is_empty() {
+            tokens.push(token);
+        }
+    }
+    tokens
+}
+
+/// The start of a day in UTC, such as `2026-11-26`, in milliseconds since 1970.
+fn day(text: &str, operator: &str) -> Result<u64, Error> {
+    let invalid = || {
+        Error::bad_request(format!(
+            "q: {operator}: must be a date since 1970, such as 2026-11-26"
+        ))
+    };
+    let mut parts = text.splitn(3, '-').map(str::parse::<u64>);
+    let (Some(Ok(year)), Some(Ok(month)), Some(Ok(day))) =
+        (parts.next(), parts.next(), parts.next())
+    else {
+        return Err(invalid());
+    };
+    if !(1970..=9999).contains(&year) || !(1..=12).contains(&month) {
+        return Err(invalid());
+    }
+    let is_leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
+    let february = if is_leap { 29 } else { 28 };
+    let months = [31, february, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+    let before: u64 = months.iter().take(month as usize - 1).sum();
+    if !(1..=months[month as usize - 1]).contains(&day) {
+        return Err(invalid());
+    }
+    let leaps = |year: u64| year / 4 - year / 100 + year / 400;
+    let days = (year - 1970) * 365 + leaps(year - 1) - leaps(1969) + before + day - 1;
+    Ok(days * DAY_MS)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn words(words: &[&str]) -> Vec<String> {
+        words.iter().map(|word| (*word).to_owned()).collect()
+    }
+
+    #[test]
+    fn parses_operators_and_quotes() {
+        let query = parse(
+            r#"lost "slot 48" from:"Ann Lee" In:#general -draft -"not this" after:2026-11-26 c++"#,
+        );
+        let query = query.unwrap();
+        assert_eq!(query.words, words(&["lost", "slot 48", "c++"]));
+        assert_eq!(query.excluded, words(&["draft", "not this"]));
+        assert_eq!(query.from.as_deref(), Some("Ann Lee"));
+        assert_eq!(query.in_room.as_deref(), Some("general"));
+        assert_eq!(query.after_ms, Some(1_795_651_200_000));
+        assert_eq!(parse("\"open").unwrap().words, words(&["open"]));
+        assert_eq!(
+            parse("http://x a:b").unwrap().words,
+            words(&["http://x", "a:b"])
+        );
+        assert_eq!(parse("- a").unwrap().words, words(&["-", "a"]));
+    }
+
+    /// Property: a query means the same with the signs that phones and word processors put in.
+    #[test]
+    fn accepts_queries_as_people_type_them() {
+        let plain = parse(r#""slot 48" from:Ben in:general -draft word"#).unwrap();
+        for typed in [
+            "„slot 48“ from: Ben in: #general –draft word",
+            "“slot 48” From:  @Ben in:general −draft word",
+            "«slot 48» from：Ben in：general -draft word",
+            "「slot 48」 from:„Ben“ in:general -draft word",
+        ] {
+            assert_eq!(parse(typed).unwrap(), plain, "{typed}");
+        }
+        assert_eq!(parse("word from:").unwrap().from, None);
+        assert!(parse("Has: file").unwrap().has_file);
+        assert!(parse("has:wheels").is_err());
+    }
+
+    #[test]
+    fn parses_only_valid_dates() {
+        assert_eq!(day("1970-01-01", "x").unwrap(), 0);
+        assert_eq!(day("2000-03-01", "x").unwrap(), 951_868_800_000);
+        assert_eq!(day("2024-02-29", "x").unwrap(), 1_709_164_800_000);
+        for invalid in [
+            "",
+            "2026",
+            "2026-13-01",
+            "2025-02-29",
+            "1969-12-31",
+            "2026-1-0",
+            "x-y-z",
+        ] {
+            assert!(day(invalid, "x").is_err(), "{invalid}");
+        }
+    }
+
+    #[test]
+    fn rejects_queries_without_a_word() {
+        for input in ["", "  ", "from:ann", "-word", "!!", "before:2026-01-01"] {
+            assert!(parse(input).is_err(), "{input:?}");
+        }
+        let long = parse(&"x".repeat(SEARCH_CHARS_MAX + 1)).unwrap_err();
+        assert_eq!(long.code, ErrorCode::TooLarge);
+    }
+}

@@ -1,0 +1,96 @@
+//! Access tokens of programs, and the accounts of bots.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::State;
+use axum::http::StatusCode;
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use ops::clock::now_ms;
+use proto::v1::{self, command};
+
+use crate::app::App;
+use crate::shared::auth::Token;
+use crate::shared::auth::tokens::{end_of_new_token, parent_hash};
+use crate::shared::errors::Error;
+use crate::shared::validate;
+use frames::{
+    AccountRole, BotEntry, BotsAnswer, CreateBot, CreateToken, PersonEntry, TokenAnswer,
+};
+use crate::shared::extract::{Admin, Caller, JsonBody, TrustedOrigin};
+use crate::shared::limits::BOT_READS_MAX;
+use crate::shared::replicas::router::accepted;
+
+/// `POST /api/v1/me/tokens`.
+pub(crate) async fn create(
+    State(app): State<Arc<App>>,
+    _: TrustedOrigin,
+    Caller(caller): Caller,
+    JsonBody(request): JsonBody<CreateToken>,
+) -> Result<(StatusCode, Json<TokenAnswer>), Error> {
+    validate::secret(&request.secret)?;
+    let token = Token::from_secret(request.cid, &request.secret);
+    let body = command::Body::CreateToken(v1::CreateToken {
+        token_hash: token.hash().to_vec(),
+        name: request.name.trim().to_owned(),
+        scope: request.scope.to_wire().into(),
+        until_ms: end_of_new_token(&caller.user, request.until_ms),
+        parent_hash: parent_hash(&caller),
+    });
+    accepted(
+        app.router
+            .execute(caller.user.id, request.cid, body)
+            .await?,
+    )?;
+    Ok(shown(token))
+}
+
+/// `GET /api/v1/bots`.
+pub(crate) async fn bots(
+    State(app): State<Arc<App>>,
+    Admin(admin): Admin,
+) -> Result<Json<BotsAnswer>, Error> {
+    let people = app.reads.people(admin.user.id).await?;
+    let is_bot = |person: &PersonEntry| person.role == AccountRole::Bot && person.active;
+    let bots = people.into_iter().filter(is_bot);
+    let bots = stream::iter(bots.map(|bot| with_token(&app, bot)));
+    let bots: Vec<_> = bots.buffered(BOT_READS_MAX).try_collect().await?;
+    let bots = bots.into_iter().flatten().collect();
+    Ok(Json(BotsAnswer { bots }))
+}
+
+/// `None` for a webhook, which has an account, but no token, and for a bot whose token has ended.
+async fn with_token(app: &App, bot: PersonEntry) -> Result<Option<BotEntry>, Error> {
+    let sessions = app.reads.sessions(bot.id).await?;
+    // A revoked token is deleted, but an expired one stays in the state.
+    let is_valid = |token: &&v1::SessionInfo| token.until_ms == 0 || token.until_ms > now_ms();
+    Ok(sessions.iter().find(is_valid).map(|token| BotEntry {
+        id: bot.id,
+        name: bot.name,
+        created_ms: token.created_ms,
+        used_ms: token.used_ms,
+    }))
+}
+
+/// `POST /api/v1/bots`.
+pub(crate) async fn create_bot(
+    State(app): State<Arc<App>>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    JsonBody(request): JsonBody<CreateBot>,
+) -> Result<(StatusCode, Json<TokenAnswer>), Error> {
+    validate::secret(&request.secret)?;
+    let token = Token::from_secret(request.cid, &request.secret);
+    let body = command::Body::CreateBot(v1::CreateBot {
+        name: validate::person_name(&request.name)?.to_owned(),
+        token_hash: token.hash().to_vec(),
+        parent_hash: parent_hash(&admin),
+    });
+    accepted(app.router.execute(admin.user.id, request.cid, body).await?)?;
+    Ok(shown(token))
+}
+
+fn shown(token: Token) -> (StatusCode, Json<TokenAnswer>) {
+    let token = token.into_text();
+    (StatusCode::CREATED, Json(TokenAnswer { token }))
+}

@@ -1,5 +1,0 @@
-//! Other programs: those that post into the chat, and those that the chat calls.
-
-pub(crate) mod incoming;
-pub(crate) mod outgoing;
-pub(crate) mod programs;

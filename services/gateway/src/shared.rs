@@ -1,0 +1,13 @@
+//! The bottom floor: what all features share. It imports no feature and no transport.
+
+pub(crate) mod auth;
+pub mod config;
+pub(crate) mod convert;
+pub(crate) mod errors;
+pub(crate) mod extract;
+pub(crate) mod limits;
+pub(crate) mod outgoing;
+pub(crate) mod proxies;
+pub(crate) mod replicas;
+pub(crate) mod telemetry;
+pub(crate) mod validate;

@@ -1,0 +1,248 @@
+//! Authentication: session tokens, passwords and the origin of requests.
+//!
+//! In: the headers of a request. Out: its session token, if any.
+//! Must hold: a token travels only in the cookie or the `Authorization` header, and the replicas
+//! get only its SHA-256. A cookie alone is never enough to change something or to open a socket:
+//! the `Origin` must match, too, because browsers attach cookies to the requests of any website.
+
+pub(crate) mod cookies;
+pub(crate) mod origin;
+pub(crate) mod passwords;
+pub(crate) mod rate_limiter;
+pub(crate) mod session_cache;
+pub(crate) mod token_uses;
+pub(crate) mod tokens;
+
+use axum::http::{HeaderMap, header};
+use rand::Rng as _;
+use sha2::{Digest as _, Sha256};
+
+use crate::shared::errors::Error;
+use crate::shared::validate;
+use frames::ids::Cid;
+use crate::shared::limits::DEVICE_BYTES_MAX;
+
+use cookies::SessionCookies;
+
+/// 32 bytes in base64url, without padding.
+const TOKEN_CHARS: usize = 43;
+const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+/// The secret of a session. It has no `Debug`, so that it cannot get into a log.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) struct Token(String);
+
+impl Token {
+    pub(crate) fn random() -> Self {
+        let mut bytes = [0; 32];
+        rand::rng().fill(&mut bytes);
+        Self(base64url(&bytes))
+    }
+
+    /// The token for a sign-up or sign-in with a client's secret. Repeating the request gives the
+    /// same session, through any gateway.
+    pub(crate) fn from_secret(cid: Cid, secret: &str) -> Self {
+        let digest = Sha256::new()
+            .chain_update(b"chatterbox session v1\0")
+            .chain_update(cid.0.as_bytes())
+            .chain_update(secret.as_bytes())
+            .finalize();
+        Self(base64url(&digest))
+    }
+
+    /// Parses the value of a header; `None` if it cannot be a token of ours.
+    fn parse(text: &str) -> Option<Self> {
+        let is_token =
+            text.len() == TOKEN_CHARS && text.bytes().all(|byte| ALPHABET.contains(&byte));
+        is_token.then(|| Self(text.to_owned()))
+    }
+
+    /// To show it to its owner.
+    pub(crate) fn into_text(self) -> String {
+        self.0
+    }
+
+    /// What the replicas store instead of the token.
+    pub(crate) fn hash(&self) -> [u8; 32] {
+        Sha256::digest(self.0.as_bytes()).into()
+    }
+}
+
+fn base64url(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(bytes.len() * 4 / 3 + 1);
+    for chunk in bytes.chunks(3) {
+        let mut group = [0; 4];
+        group[1..=chunk.len()].copy_from_slice(chunk);
+        let group = u32::from_be_bytes(group);
+        for index in 0..=chunk.len() {
+            let six = (group >> (18 - 6 * index)) & 0x3f;
+            text.push(char::from(ALPHABET[six as usize]));
+        }
+    }
+    text
+}
+
+/// What the replicas store of the secret at the end of an address. `purpose`: so that no address serves as
+/// another.
+pub(crate) fn secret_hash(purpose: &str, secret: &str) -> Result<Vec<u8>, Error> {
+    validate::secret(secret)?;
+    let digest = Sha256::new()
+        .chain_update(format!("chatterbox {purpose} v1\0"))
+        .chain_update(secret.as_bytes())
+        .finalize();
+    Ok(digest.to_vec())
+}
+
+/// How a request authenticates.
+pub(crate) enum Credentials {
+    /// The browser's cookies. Browsers attach them whichever website caused the request.
+    Cookies(Vec<Token>),
+    /// The `Authorization` header, which another website cannot make the browser send.
+    Bearer(Token),
+    /// No token, or one that cannot be ours.
+    None,
+}
+
+impl Credentials {
+    /// The header takes precedence over the cookie.
+    pub(crate) fn from_headers(headers: &HeaderMap, cookies: &SessionCookies) -> Self {
+        let bearer = headers
+            .get(header::AUTHORIZATION)
+            .and_then(|value| value.to_str().ok())
+            .and_then(|value| value.split_once(' '))
+            .filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"))
+            .and_then(|(_, token)| Token::parse(token.trim()));
+        if let Some(token) = bearer {
+            return Self::Bearer(token);
+        }
+        let tokens = cookies.tokens(headers);
+        if tokens.is_empty() {
+            Self::None
+        } else {
+            Self::Cookies(tokens)
+        }
+    }
+
+    /// The first one whose session exists counts.
+    pub(crate) fn tokens(&self) -> &[Token] {
+        match self {
+            Self::Cookies(tokens) => tokens,
+            Self::Bearer(token) => std::slice::from_ref(token),
+            Self::None => &[],
+        }
+    }
+}
+
+/// The name of a session in the user's list: browser and system, as far as the header tells.
+pub(crate) fn device_name(headers: &HeaderMap) -> String {
+    let agent = headers.get(header::USER_AGENT);
+    let agent = agent.and_then(|value| value.to_str().ok()).unwrap_or("");
+    // The order matters: most browsers also claim to be the ones below them.
+    let browser = [
+        ("Edg", "Edge"),
+        ("OPR/", "Opera"),
+        ("Firefox/", "Firefox"),
+        ("Chrome/", "Chrome"),
+        ("Safari/", "Safari"),
+    ];
+    let system = [
+        ("Android", "Android"),
+        ("iPhone", "iOS"),
+        ("iPad", "iPadOS"),
+        ("Windows", "Windows"),
+        ("Mac OS X", "macOS"),
+        ("CrOS", "ChromeOS"),
+        ("Linux", "Linux"),
+    ];
+    let find = |known: &[(&str, &'static str)]| {
+        let found = known.iter().find(|(mark, _)| agent.contains(mark));
+        found.map(|(_, name)| *name)
+    };
+    match (find(&browser), find(&system)) {
+        (Some(browser), Some(system)) => format!("{browser}, {system}"),
+        (Some(name), None) | (None, Some(name)) => name.to_owned(),
+        (None, None) => agent
+            .chars()
+            .take_while(|c| c.is_ascii_alphanumeric() || "-_. ".contains(*c))
+            .take(DEVICE_BYTES_MAX)
+            .collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::http::HeaderValue;
+
+    use super::*;
+
+    pub(super) fn headers(pairs: &[(&'static str, &str)]) -> HeaderMap {
+        let mut headers = HeaderMap::new();
+        for (name, value) in pairs {
+            headers.append(*name, HeaderValue::from_str(value).unwrap());
+        }
+        headers
+    }
+
+    #[test]
+    fn encodes_base64url_without_padding() {
+        for (bytes, text) in [
+            (&b""[..], ""),
+            (b"f", "Zg"),
+            (b"fo", "Zm8"),
+            (b"foo", "Zm9v"),
+            (b"foobar", "Zm9vYmFy"),
+            (&[0xfb, 0xff, 0xfe], "-__-"),
+        ] {
+            assert_eq!(base64url(bytes), text);
+        }
+        assert_eq!(Token::random().0.len(), TOKEN_CHARS);
+    }
+
+    #[test]
+    fn derives_the_same_token_only_from_the_same_secret() {
+        let cid = Cid::parse("019aaf3e-6b7c-7a00-8000-000000000001").unwrap();
+        let token = Token::from_secret(cid, "one");
+        assert!(token == Token::from_secret(cid, "one"));
+        assert!(token != Token::from_secret(cid, "two"));
+    }
+
+    #[test]
+    fn finds_tokens_in_cookies_and_headers() {
+        let token = Token::random();
+        let find = |headers: HeaderMap| {
+            let found = Credentials::from_headers(&headers, &SessionCookies::new("0f8c"));
+            (
+                matches!(found, Credentials::Cookies(_)),
+                found.tokens().to_vec(),
+            )
+        };
+        let text = &token.0;
+        let cookie = headers(&[("cookie", &format!("a=b; chatterbox_session={text}; c=d"))]);
+        assert!(find(cookie) == (true, vec![token.clone()]));
+        let bearer = headers(&[("authorization", &format!("Bearer {text}"))]);
+        assert!(find(bearer) == (false, vec![token.clone()]));
+        for invalid in [
+            headers(&[]),
+            headers(&[("cookie", "chatterbox_session=short")]),
+            headers(&[("authorization", "Basic abc")]),
+        ] {
+            assert!(find(invalid).1.is_empty());
+        }
+    }
+
+    #[test]
+    fn names_sessions_after_browser_and_system() {
+        let firefox = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
+        let edge = "Mozilla/5.0 (Windows NT 10.0) AppleWebKit/537.36 (KHTML, like Gecko) \
+                    Chrome/140.0 Safari/537.36 Edg/140.0";
+        for (agent, wanted) in [
+            (firefox, "Firefox, Linux"),
+            (edge, "Edge, Windows"),
+            ("chatterctl/0.1", "chatterctl"),
+            ("", ""),
+            (&*"x".repeat(500), &*"x".repeat(DEVICE_BYTES_MAX)),
+        ] {
+            assert_eq!(device_name(&headers(&[("user-agent", agent)])), wanted);
+        }
+    }
+}

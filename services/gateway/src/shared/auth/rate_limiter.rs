@@ -1,0 +1,210 @@
+//! Rate limits: password attempts per account and address, and all HTTP requests per address.
+//!
+//! In: the account that is tried, and the client's address. Out: permission, or the time to wait.
+//! Must hold: an account that does not exist is limited like one that does, so that the limit does
+//! not reveal which names exist; memory is bounded.
+
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
+use std::sync::{Mutex, PoisonError};
+
+use tokio::time::Instant;
+
+use crate::shared::config::Options;
+use crate::shared::errors::Error;
+use frames::ids::UserId;
+use crate::shared::limits::RATE_LIMITER_KEYS_MAX;
+use crate::shared::limits::token_bucket::{Rate, TokenBucket};
+use crate::shared::proxies::ClientAddress;
+use crate::shared::telemetry::logs::{LogThrottle, over_limit};
+use crate::shared::telemetry::metrics::{METRICS, Rejection};
+
+/// What an attempt or a request counts for.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+enum Key {
+    Account(UserId),
+    /// A name without an account, in lower case.
+    Name(String),
+    /// Password attempts from an address: an IPv4 address, or an IPv6 /64, which one customer has.
+    AttemptsFrom(ClientAddress),
+    /// HTTP requests of any kind from such an address.
+    RequestsFrom(ClientAddress),
+}
+
+/// One token bucket per account and address.
+#[derive(Debug)]
+pub(crate) struct RateLimiter {
+    attempts_per_account: Rate,
+    attempts_per_address: Rate,
+    requests_per_address: Rate,
+    buckets: Mutex<HashMap<Key, TokenBucket>>,
+    attempts_log: LogThrottle,
+    requests_log: LogThrottle,
+}
+
+/// The account whose password is tried.
+#[derive(Clone, Debug)]
+pub(crate) enum AttemptedAccount<'a> {
+    Known(UserId),
+    /// A name that no account has.
+    Unknown(&'a str),
+}
+
+impl RateLimiter {
+    pub(crate) fn new(options: &Options) -> Self {
+        let per_minute = |count: u32| Rate {
+            burst: count,
+            per_second: f64::from(count) / 60.0,
+        };
+        Self {
+            attempts_per_account: per_minute(options.sign_ins_per_minute),
+            attempts_per_address: per_minute(options.sign_ins_per_minute_address),
+            requests_per_address: Rate {
+                burst: options.requests_per_second_address.saturating_mul(2),
+                per_second: f64::from(options.requests_per_second_address),
+            },
+            buckets: Mutex::default(),
+            attempts_log: LogThrottle::default(),
+            requests_log: LogThrottle::default(),
+        }
+    }
+
+    /// Counts a password attempt from this address.
+    pub(crate) fn attempt_from(&self, client: ClientAddress) -> Result<(), Error> {
+        self.take(Key::AttemptsFrom(client.prefix()))
+            .inspect_err(|_| {
+                METRICS.sign_in_limited();
+                over_limit(&self.attempts_log, client, "sign_ins_per_minute_address");
+            })
+    }
+
+    /// Counts an HTTP request from this address.
+    pub(crate) fn request_from(&self, client: ClientAddress) -> Result<(), Error> {
+        self.take(Key::RequestsFrom(client.prefix()))
+            .inspect_err(|_| {
+                METRICS.rejected(Rejection::Requests);
+                over_limit(&self.requests_log, client, "requests_per_second_address");
+            })
+    }
+
+    /// Counts a password attempt for this account.
+    pub(crate) fn attempt_on(&self, account: AttemptedAccount<'_>) -> Result<(), Error> {
+        let key = match account {
+            AttemptedAccount::Known(user) => Key::Account(user),
+            AttemptedAccount::Unknown(name) => Key::Name(name.trim().to_lowercase()),
+        };
+        self.take(key).inspect_err(|_| METRICS.sign_in_limited())
+    }
+
+    fn rate(&self, key: &Key) -> Rate {
+        let (rate, client) = match key {
+            Key::Account(_) | Key::Name(_) => return self.attempts_per_account,
+            Key::AttemptsFrom(client) => (self.attempts_per_address, client),
+            Key::RequestsFrom(client) => (self.requests_per_address, client),
+        };
+        let factor = client.limit_factor();
+        Rate {
+            burst: rate.burst.saturating_mul(factor),
+            per_second: rate.per_second * f64::from(factor),
+        }
+    }
+
+    fn take(&self, key: Key) -> Result<(), Error> {
+        let (now, rate) = (Instant::now(), self.rate(&key));
+        let mut buckets = self.buckets.lock().unwrap_or_else(PoisonError::into_inner);
+        if buckets.len() >= RATE_LIMITER_KEYS_MAX {
+            buckets.retain(|key, bucket| !bucket.is_full(self.rate(key), now));
+        }
+        let full = buckets.len() >= RATE_LIMITER_KEYS_MAX;
+        let bucket = match buckets.entry(key) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            // With the memory full, letting new keys pass would let an attacker evade the limits.
+            Entry::Vacant(_) if full => {
+                return Err(Error::rate_limited("server busy; try again shortly", 1000));
+            }
+            Entry::Vacant(entry) => entry.insert(TokenBucket::new(rate, now)),
+        };
+        bucket
+            .take_and_report(rate, now)
+            .map_err(|ms| Error::rate_limited("too many attempts; try again later", ms))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::shared::limits::SHARED_ADDRESS_FACTOR;
+
+    fn limiter(attempts_per_account: u32, attempts_per_address: u32) -> RateLimiter {
+        RateLimiter::new(&Options {
+            sign_ins_per_minute: attempts_per_account,
+            sign_ins_per_minute_address: attempts_per_address,
+            ..Options::default()
+        })
+    }
+
+    /// Each account and each unknown name has its own limit; names ignore case.
+    #[test]
+    fn limits_each_account_on_its_own() {
+        let limiter = limiter(2, 100);
+        for account in [
+            AttemptedAccount::Known(UserId(1)),
+            AttemptedAccount::Unknown("nobody"),
+        ] {
+            limiter.attempt_on(account.clone()).unwrap();
+            limiter.attempt_on(account.clone()).unwrap();
+            let error = limiter.attempt_on(account).unwrap_err();
+            assert!(error.retry_ms.is_some_and(|ms| ms > 10_000), "{error:?}");
+        }
+        limiter
+            .attempt_on(AttemptedAccount::Unknown(" NOBODY "))
+            .unwrap_err();
+        limiter
+            .attempt_on(AttemptedAccount::Known(UserId(2)))
+            .unwrap();
+    }
+
+    /// A client over its request limit learns how long to wait, and can still try a password.
+    #[test]
+    fn limits_requests_apart_from_attempts() {
+        let limiter = RateLimiter::new(&Options {
+            requests_per_second_address: 5,
+            ..Options::default()
+        });
+        let from = |text: &str| ClientAddress::single(text.parse().unwrap());
+        for _ in 0..10 {
+            limiter.request_from(from("192.0.2.1")).unwrap();
+        }
+        let error = limiter.request_from(from("192.0.2.1")).unwrap_err();
+        assert!(error.retry_ms.is_some_and(|ms| ms <= 200), "{error:?}");
+        limiter.attempt_from(from("192.0.2.1")).unwrap();
+        limiter.request_from(from("192.0.2.2")).unwrap();
+    }
+
+    /// All addresses of one customer count as one, for IPv6 too.
+    #[test]
+    fn limits_each_address_on_its_own() {
+        let limiter = limiter(100, 1);
+        let from = |text: &str| limiter.attempt_from(ClientAddress::single(text.parse().unwrap()));
+        from("192.0.2.1").unwrap();
+        from("::ffff:192.0.2.1").unwrap_err();
+        from("192.0.2.2").unwrap();
+        from("2001:db8::1").unwrap();
+        from("2001:db8::2").unwrap_err();
+        from("2001:db8:0:1::1").unwrap();
+    }
+
+    /// A proxy that names no client is limited as well, but less, since many people may share it.
+    #[test]
+    fn allows_more_for_a_shared_address() {
+        let limiter = limiter(100, 2);
+        let proxy = ClientAddress {
+            address: "10.0.0.1".parse().unwrap(),
+            shared: true,
+        };
+        for _ in 0..2 * SHARED_ADDRESS_FACTOR {
+            limiter.attempt_from(proxy).unwrap();
+        }
+        limiter.attempt_from(proxy).unwrap_err();
+    }
+}

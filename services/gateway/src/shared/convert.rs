@@ -1,0 +1,380 @@
+//! Converts the messages of replicas (protobuf) into those of clients (JSON).
+
+use proto::v1;
+
+use crate::shared::errors::Error;
+use frames::{
+    About, AccountRole, ClusterEvent, Edit, Event, EventKind, EventsAnswer, File, InvitationEntry,
+    Joined, LastReply, Me, MentionsAnswer, MessagesAnswer, NotificationLevel, NotificationSettings,
+    Person, Reaction, RoomKind, RoomSummary, SearchAnswer, SearchHit, SettingsAnswer, SignUpMode,
+    SnippetPiece, Thread, ThreadsAnswer,
+};
+use frames::ids::{Cid, FileId, MsgNo, NodeId, RoomId, Seq, Slot, UserId, UserSeq};
+
+pub(crate) fn event(event: v1::RoomEvent) -> Result<Event, Error> {
+    let (room, seq) = (event.room, event.seq);
+    let broken = || {
+        tracing::error!(room, seq, "an event of an unknown kind");
+        Error::internal("an event that this version of the gateway does not know")
+    };
+    let kind = match event.kind.ok_or_else(broken)? {
+        v1::room_event::Kind::Message(message) => self::message(message).ok_or_else(broken)?,
+        v1::room_event::Kind::Edited(edited) => EventKind::Edited {
+            of: Seq(edited.target),
+            body: edited.body,
+            mentions: edited.mentions.into_iter().map(UserId).collect(),
+        },
+        v1::room_event::Kind::Deleted(deleted) => EventKind::Deleted {
+            of: Seq(deleted.target),
+        },
+        v1::room_event::Kind::ReactionAdded(reaction) => EventKind::ReactionAdded {
+            of: Seq(reaction.target),
+            emoji: reaction.emoji,
+        },
+        v1::room_event::Kind::ReactionRemoved(reaction) => EventKind::ReactionRemoved {
+            of: Seq(reaction.target),
+            emoji: reaction.emoji,
+        },
+        v1::room_event::Kind::Pinned(pin) => EventKind::Pinned {
+            of: Seq(pin.target),
+        },
+        v1::room_event::Kind::Unpinned(pin) => EventKind::Unpinned {
+            of: Seq(pin.target),
+        },
+        v1::room_event::Kind::Created(_) => EventKind::Created,
+        v1::room_event::Kind::Joined(_) => EventKind::Joined,
+        v1::room_event::Kind::Left(_) => EventKind::Left,
+        v1::room_event::Kind::Added(added) => EventKind::Added {
+            by: UserId(added.by),
+        },
+        v1::room_event::Kind::Removed(removed) => EventKind::Removed {
+            by: UserId(removed.by),
+        },
+        v1::room_event::Kind::Renamed(renamed) => EventKind::Renamed { name: renamed.name },
+        v1::room_event::Kind::Topic(topic) => EventKind::Topic { topic: topic.topic },
+        v1::room_event::Kind::Archived(archived) => match archived.archived {
+            true => EventKind::Archived,
+            false => EventKind::Restored,
+        },
+        v1::room_event::Kind::Notice(event) => EventKind::ClusterEvent {
+            event: cluster_event(event).ok_or_else(broken)?,
+        },
+    };
+    Ok(Event {
+        seq: Seq(seq),
+        slot: Slot(event.slot),
+        ts: event.timestamp_ms,
+        author: Person {
+            id: UserId(event.author),
+            name: event.author_name,
+        },
+        kind,
+    })
+}
+
+/// The text of a frame. Sharing it between sockets is cheap.
+pub(crate) fn serialise(frame: &frames::ServerFrame) -> Option<axum::extract::ws::Utf8Bytes> {
+    match serde_json::to_string(frame) {
+        Ok(text) => Some(text.into()),
+        Err(error) => {
+            tracing::error!(%error, "cannot serialise a frame");
+            None
+        }
+    }
+}
+
+/// `None` if the message has no valid `cid`.
+fn message(message: v1::MessageEvent) -> Option<EventKind> {
+    let state = message.state.unwrap_or_default();
+    let known = |seq: u64| (seq > 0).then_some(Seq(seq));
+    let reaction = |reaction: v1::Reaction| Reaction {
+        emoji: reaction.emoji,
+        people: reaction.people.into_iter().map(reactor).collect(),
+    };
+    Some(EventKind::Message {
+        msg_no: MsgNo(message.msg_no),
+        cid: Cid::from_bytes(&message.cid)?,
+        body: message.body,
+        reply_to: known(message.reply_to),
+        deleted: message.deleted,
+        removed_by: (state.taken_away_by > 0).then_some(UserId(state.taken_away_by)),
+        rev: known(state.rev),
+        edited: known(state.edited_seq).map(|seq| Edit {
+            seq,
+            ts: state.edited_ms,
+        }),
+        pinned: known(state.pinned_seq),
+        replies: state.replies,
+        reactions: state.reactions.into_iter().map(reaction).collect(),
+        mentions: message.mentions.into_iter().map(UserId).collect(),
+        files: message.files.into_iter().map(file).collect(),
+        shown_name: message.shown_name,
+        shown_emoji: message.shown_emoji,
+    })
+}
+
+pub(crate) fn file(file: v1::File) -> File {
+    File {
+        id: FileId(file.file),
+        name: file.name,
+        size: file.size,
+        media_type: file.media_type,
+        width: file.width,
+        height: file.height,
+        blurhash: file.blurhash,
+    }
+}
+
+fn reactor(person: v1::Reactor) -> Person {
+    Person {
+        id: UserId(person.user),
+        name: person.name,
+    }
+}
+
+/// `None` for a kind that a later version has added.
+fn cluster_event(event: v1::Notice) -> Option<ClusterEvent> {
+    let nodes = |nodes: Vec<u64>| nodes.into_iter().map(NodeId).collect();
+    let known = |node: u64| (node > 0).then_some(NodeId(node));
+    let measured = |ms: u64| (ms > 0).then_some(ms);
+    Some(match event.kind? {
+        v1::notice::Kind::Elected(elected) => ClusterEvent::LeaderElected {
+            node: NodeId(elected.node),
+            ballot: format!("{}.{}", elected.round, elected.node),
+            epoch: elected.epoch,
+            previous: known(elected.previous),
+            gap_ms: measured(elected.gap_ms),
+        },
+        v1::notice::Kind::Silent(silent) => ClusterEvent::VoterUnreachable {
+            node: NodeId(silent.node),
+            for_ms: silent.for_ms,
+        },
+        v1::notice::Kind::Heard(heard) => ClusterEvent::VoterReachable {
+            node: NodeId(heard.node),
+            after_ms: measured(heard.after_ms),
+        },
+        v1::notice::Kind::Voters(changed) => ClusterEvent::VotersChanged {
+            epoch: changed.epoch,
+            voters: nodes(changed.voters),
+            added: nodes(changed.added),
+            removed: nodes(changed.removed),
+        },
+        v1::notice::Kind::Skipped(step) => ClusterEvent::StepSkipped { slot: step.slot },
+        v1::notice::Kind::Finding(_) => ClusterEvent::SharedFinding,
+    })
+}
+
+pub(crate) fn events(page: v1::GetHistoryResponse) -> Result<EventsAnswer, Error> {
+    let head = Seq(page.head);
+    let events = page
+        .events
+        .into_iter()
+        .map(event)
+        .collect::<Result<_, _>>()?;
+    let slot = Slot(page.applied);
+    Ok(EventsAnswer { events, head, slot })
+}
+
+pub(crate) fn messages(found: v1::ListMessagesResponse) -> Result<MessagesAnswer, Error> {
+    let events = found.events.into_iter().map(event);
+    Ok(MessagesAnswer {
+        events: events.collect::<Result<_, _>>()?,
+        more: found.more,
+    })
+}
+
+pub(crate) fn search(found: v1::SearchResponse) -> SearchAnswer {
+    SearchAnswer {
+        lags: found.indexed < found.applied,
+        next: cursor(found.next),
+        hits: found.hits.into_iter().map(hit).collect(),
+    }
+}
+
+pub(crate) fn mentions(found: v1::ListMentionsResponse) -> MentionsAnswer {
+    MentionsAnswer {
+        hits: found.hits.into_iter().map(hit).collect(),
+        next: cursor(found.next),
+    }
+}
+
+pub(crate) fn threads(found: v1::ListThreadsResponse) -> Result<ThreadsAnswer, Error> {
+    Ok(ThreadsAnswer {
+        threads: found
+            .threads
+            .into_iter()
+            .map(thread)
+            .collect::<Result<_, _>>()?,
+        next: cursor(found.next),
+    })
+}
+
+fn cursor(next: u64) -> Option<u64> {
+    (next > 0).then_some(next)
+}
+
+fn hit(hit: v1::SearchHit) -> SearchHit {
+    let piece = |piece: v1::SnippetPiece| SnippetPiece {
+        text: piece.text,
+        hit: piece.hit,
+    };
+    SearchHit {
+        room: RoomId(hit.room),
+        room_name: hit.room_name,
+        seq: Seq(hit.seq),
+        ts: hit.timestamp_ms,
+        author: Person {
+            id: UserId(hit.author),
+            name: hit.author_name,
+        },
+        snippet: hit.snippet.into_iter().map(piece).collect(),
+    }
+}
+
+fn thread(thread: v1::Thread) -> Result<Thread, Error> {
+    let message = thread
+        .message
+        .ok_or_else(|| Error::internal("a thread without its first message"))?;
+    let room = RoomId(message.room);
+    let message = event(message)?;
+    let replies = match &message.kind {
+        EventKind::Message { replies, .. } => *replies,
+        _ => 0,
+    };
+    Ok(Thread {
+        room,
+        room_name: thread.room_name,
+        message,
+        replies,
+        last: LastReply {
+            seq: Seq(thread.last_seq),
+            ts: thread.last_ms,
+            author: Person {
+                id: UserId(thread.last_author),
+                name: thread.last_author_name,
+            },
+        },
+    })
+}
+
+pub(crate) fn joined(room: v1::JoinedRoom) -> Joined {
+    Joined {
+        level: level(room.level()),
+        favourite: room.favourite,
+        muted_until_ms: room.muted_until_ms,
+        id: RoomId(room.room),
+        name: room.name,
+        head: Seq(room.head),
+        members: room.members,
+        system: room.system,
+        read: Seq(room.read_seq),
+        unread: room.unread,
+        unread_more: room.unread_more,
+        mentions: room.mentions,
+        about: About {
+            kind: kind(room.kind),
+            topic: room.topic,
+            archived: room.archived,
+            people: room.people.into_iter().map(UserId).collect(),
+        },
+    }
+}
+
+pub(crate) fn notification_settings(settings: v1::RoomWishes) -> NotificationSettings {
+    NotificationSettings {
+        room: RoomId(settings.room),
+        level: level(settings.level()),
+        favourite: settings.favourite,
+        muted_until_ms: settings.muted_until_ms,
+    }
+}
+
+/// Levels that a later version has added are read as the default.
+fn level(level: v1::NotificationLevel) -> NotificationLevel {
+    match level {
+        v1::NotificationLevel::Unspecified => NotificationLevel::Mentions,
+        v1::NotificationLevel::All => NotificationLevel::All,
+        v1::NotificationLevel::Nothing => NotificationLevel::Nothing,
+    }
+}
+
+pub(crate) fn level_to_wire(level: NotificationLevel) -> v1::NotificationLevel {
+    match level {
+        NotificationLevel::Mentions => v1::NotificationLevel::Unspecified,
+        NotificationLevel::All => v1::NotificationLevel::All,
+        NotificationLevel::Nothing => v1::NotificationLevel::Nothing,
+    }
+}
+
+pub(crate) fn summary(room: v1::RoomSummary) -> RoomSummary {
+    RoomSummary {
+        id: RoomId(room.room),
+        name: room.name,
+        members: room.members,
+        joined: room.joined,
+        head: Seq(room.head),
+        about: About {
+            kind: kind(room.kind),
+            topic: room.topic,
+            archived: room.archived,
+            people: room.people.into_iter().map(UserId).collect(),
+        },
+    }
+}
+
+/// Kinds that a later version has added are treated as the most private one.
+fn kind(kind: i32) -> RoomKind {
+    match v1::RoomKind::try_from(kind) {
+        Ok(v1::RoomKind::Public) => RoomKind::Public,
+        Ok(v1::RoomKind::Direct) => RoomKind::Direct,
+        Ok(v1::RoomKind::Private | v1::RoomKind::Unspecified) | Err(_) => RoomKind::Private,
+    }
+}
+
+/// What a session starts from.
+pub(crate) struct UserState {
+    pub(crate) user: Me,
+    pub(crate) user_seq: UserSeq,
+    pub(crate) rooms: Vec<Joined>,
+    pub(crate) team: Option<String>,
+    /// The slot at which the replica read this state.
+    pub(crate) applied: Slot,
+}
+
+pub(crate) fn user_state(state: v1::GetUserStateResponse) -> UserState {
+    UserState {
+        user: Me::from_wire(state.user, state.name, state.profile),
+        user_seq: UserSeq(state.useq),
+        rooms: state.rooms.into_iter().map(joined).collect(),
+        team: team(state.team),
+        applied: Slot(state.applied),
+    }
+}
+
+fn team(name: String) -> Option<String> {
+    (!name.is_empty()).then_some(name)
+}
+
+/// Modes that a later version has added are treated as the strictest one.
+pub(crate) fn settings(settings: v1::GetSettingsResponse) -> SettingsAnswer {
+    SettingsAnswer {
+        sign_up: match settings.sign_up() {
+            v1::SignUpMode::Open => SignUpMode::Open,
+            v1::SignUpMode::Invitation => SignUpMode::Invitation,
+            v1::SignUpMode::Closed | v1::SignUpMode::Unspecified => SignUpMode::Closed,
+        },
+        has_accounts: settings.has_accounts,
+        team: team(settings.team),
+    }
+}
+
+pub(crate) fn invitation(invitation: v1::InvitationInfo) -> InvitationEntry {
+    InvitationEntry {
+        id: invitation.invitation,
+        role: AccountRole::from_wire(invitation.role()),
+        created_by: invitation.created_by,
+        created_ms: invitation.created_ms,
+        uses_left: invitation.uses_left,
+        room: (invitation.room > 0).then_some(RoomId(invitation.room)),
+    }
+}

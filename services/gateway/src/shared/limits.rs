@@ -1,0 +1,434 @@
+//! Every bound of the gateway, with its reason. docs/protocol.md, section 4, lists those that
+//! clients notice.
+
+pub(crate) mod user_limiter;
+
+pub(crate) mod quota;
+pub(crate) mod token_bucket;
+
+use std::time::Duration;
+
+/// A frame from a client. It is larger than a message, since JSON may write a character as
+/// `\u0000`.
+pub(crate) const FRAME_BYTES_MAX: usize = 64 * 1024;
+pub(crate) const MESSAGE_BYTES_MAX: usize = 16 * 1024;
+/// The text in the search field.
+pub(crate) const SEARCH_CHARS_MAX: usize = 256;
+pub(crate) const SEARCH_PAGE_MAX: u32 = 50;
+pub(crate) const SEARCH_PAGE_DEFAULT: u32 = 20;
+/// The emoji of a reaction; some consist of many code points.
+pub(crate) const EMOJI_BYTES_MAX: usize = 64;
+/// After trimming.
+pub(crate) const PERSON_NAME_CHARS_MAX: usize = 32;
+pub(crate) const ROOM_NAME_CHARS_MAX: usize = 64;
+/// The secret of a sign-up or an invitation. 32 random characters cannot be guessed.
+pub(crate) const SECRET_CHARS: std::ops::RangeInclusive<usize> = 32..=128;
+
+/// The minimum of NIST SP 800-63B, third revision. The fourth one asks for 15 where nothing but a
+/// password protects an account, but clients of the first release accept 8. The limits for attempts
+/// per account and address make up for it.
+pub(crate) const PASSWORD_CHARS_MIN: usize = 8;
+/// Enough for a sentence in any script.
+pub(crate) const PASSWORD_BYTES_MAX: usize = 512;
+/// Passwords that wait for a thread. At 25 ms each, the last one waits for a second.
+pub(crate) const PASSWORDS_WAITING_MAX: usize = 64;
+/// Threads that hash passwords, however many cores there are. Each keeps the memory of a hash, 19
+/// MiB by default, and eight hash 300 passwords per second.
+pub(crate) const PASSWORD_WORKERS_MAX: usize = 8;
+/// Accounts and addresses with a token bucket. All of them take a few MiB.
+pub(crate) const RATE_LIMITER_KEYS_MAX: usize = 20_000;
+/// Limits per address are this many times higher for a trusted proxy that does not name its
+/// clients. One user behind it must not lock out all others at once, but guessing passwords must
+/// still hit a limit.
+pub(crate) const SHARED_ADDRESS_FACTOR: u32 = 10;
+/// Between two warnings about the same misconfiguration of a proxy.
+pub(crate) const WARNING_INTERVAL: Duration = Duration::from_secs(10 * 60);
+/// The name of a session's device, in ASCII.
+pub(crate) const DEVICE_BYTES_MAX: usize = 64;
+
+/// Unanswered requests per connection. The page has at most one message per room in flight.
+pub(crate) const IN_FLIGHT_MAX: usize = 16;
+/// Frames that wait for a slow client.
+pub(crate) const OUTBOX_FRAMES_MAX: usize = 512;
+/// Bytes that wait for a slow client. If all of 10,000 clients stop reading, this is 10 GB, until
+/// they lag and their events are dropped.
+pub(crate) const OUTBOX_BYTES_MAX: usize = 1024 * 1024;
+/// Frames that are written in one system call.
+pub(crate) const FLUSH_FRAMES_MAX: usize = 64;
+/// Bytes that are written in one system call. tungstenite keeps a buffer of this size per
+/// connection, so it determines what an idle connection costs.
+pub(crate) const FLUSH_BYTES_MAX: usize = 8 * 1024;
+/// tungstenite allocates this buffer for every connection.
+pub(crate) const SOCKET_READ_BUFFER_BYTES: usize = 4 * 1024;
+/// Events that wait for a session: its user joined a room, it lags, the gateway stops.
+pub(crate) const SESSION_EVENTS_MAX: usize = 64;
+/// A socket is closed at this number of malformed frames.
+pub(crate) const MALFORMED_MAX: u32 = 10;
+
+/// Serialised events that the hub keeps per room while a client is subscribed. They cover the
+/// moment between the end of a replay and the live events, and short disconnections.
+pub(crate) const RING_FRAMES_MAX: usize = 64;
+/// The total size of these events.
+pub(crate) const RING_BYTES_MAX: usize = 64 * 1024;
+/// A client that misses more events than this gets a `gap` and the newest ones.
+pub(crate) const REPLAY_EVENTS_MAX: u64 = 500;
+/// The number of events after such a `gap`.
+pub(crate) const REPLAY_NEWEST: u64 = 50;
+/// Events per read of a replay. 100 messages of full size are 1.6 MB.
+pub(crate) const REPLAY_PAGE: u32 = 100;
+/// Rooms that one socket replays at the same time. Each may hold a page in memory, and replicas
+/// have a bounded number of readers.
+pub(crate) const REPLAYS_MAX: usize = 4;
+pub(crate) const HISTORY_PAGE_MAX: u32 = 200;
+pub(crate) const HISTORY_PAGE_DEFAULT: u32 = 50;
+/// Entries of the audit log in one answer of a replica, which returns no more.
+pub(crate) const AUDIT_READ: u32 = 200;
+/// Such answers that are searched for one page: 4,000 entries, some ten milliseconds.
+pub(crate) const AUDIT_READS_MAX: u32 = 20;
+/// Reads that one request for the list of bots has in flight.
+pub(crate) const BOT_READS_MAX: usize = 8;
+/// An answer of a replica. A history page of full size fits.
+pub(crate) const REPLY_BYTES_MAX: usize = 16 * 1024 * 1024;
+
+/// Commands of all clients without an outcome. The leader's window is full long before, at 60,000
+/// commands per second and a timeout of 5 s.
+pub(crate) const PENDING_MAX: usize = 16 * 1024;
+/// With this many commands in flight, new ones report no progress. Its two frames need a write each, more
+/// than the answer and the event together.
+pub(crate) const PROGRESS_PENDING_MAX: usize = 8;
+/// Commands that wait for the router's task.
+pub(crate) const SUBMIT_QUEUE_MAX: usize = 1024;
+/// Commands that wait for the flow control of the stream to the leader.
+pub(crate) const LINK_QUEUE_MAX: usize = 256;
+/// Commands or replies that the router handles before other work gets its turn.
+pub(crate) const ROUTER_TURN_MAX: usize = 256;
+/// Replies that wait for a session: one per unanswered request, and some for progress.
+pub(crate) const REPLIES_MAX: usize = IN_FLIGHT_MAX + 32;
+/// Updates from the pollers that wait to be merged into the view.
+pub(crate) const CLUSTER_UPDATES_MAX: usize = 64;
+pub(crate) const SESSIONS_CACHED_MAX: usize = 10_000;
+/// Users whose request rate is kept after their last socket has closed.
+pub(crate) const USER_LIMITS_MAX: usize = 10_000;
+/// Requests in progress, for the API and for webhooks each. Further ones get `overloaded`.
+pub(crate) const HTTP_CONCURRENT_MAX: usize = 256;
+pub(crate) const HTTP_BODY_BYTES_MAX: usize = 64 * 1024;
+/// Larger bodies, as webhooks may have them, that are in memory at the same time: 64 MiB.
+pub(crate) const HTTP_LARGE_BODIES_MAX: usize = 64;
+/// Upgrades to a WebSocket in progress. All clients of a gateway that has stopped come at once.
+pub(crate) const SOCKET_UPGRADES_MAX: usize = 10_000;
+/// Requests for files in progress: twice the connections that one address has by default.
+pub(crate) const FILE_REQUESTS_MAX: usize = 2000;
+/// Until the response to a request for a file begins. It may wait for other downloads and for a preview.
+pub(crate) const FILE_REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
+/// When to try again after an error that passes at an unknown time: an election takes about as long.
+pub(crate) const HTTP_RETRY_MS: u32 = 1000;
+
+/// Between two reports of used access tokens. Their owners see the day, so minutes are exact enough.
+pub(crate) const TOKEN_USE_INTERVAL: Duration = Duration::from_secs(5 * 60);
+/// Access tokens per report. The use of further ones is reported when they are used again.
+pub(crate) const TOKEN_USES_MAX: usize = 1000;
+
+/// A part of a file, as replicas accept it.
+pub(crate) const FILE_CHUNK_BYTES: usize = 1024 * 1024;
+/// Chunks of one upload that are on their way to the replicas. One alone would wait for a disk, then
+/// for the log, then for a disk. With more, the syncs of messages wait behind theirs.
+pub(crate) const UPLOAD_WINDOW: usize = 3;
+/// Chunks in memory for all uploads together: 64 MiB.
+pub(crate) const UPLOAD_CHUNKS_MAX: usize = 64;
+/// The share of one user: four uploads at full speed.
+pub(crate) const UPLOAD_CHUNKS_PER_USER_MAX: usize = 4 * UPLOAD_WINDOW;
+/// Requests whose content is received at the same time, each with a chunk or two in memory. Others wait.
+pub(crate) const UPLOADS_MAX: usize = 512;
+/// The share of one user: more than the files of a message.
+pub(crate) const UPLOADS_PER_USER_MAX: usize = 16;
+/// How long an upload waits for others to end.
+pub(crate) const UPLOAD_WAIT_TIMEOUT: Duration = Duration::from_secs(10);
+/// Chunks that a download has ready. One is being sent, the next one is read.
+pub(crate) const DOWNLOAD_WINDOW: usize = 2;
+/// Downloads at the same time, each with up to three chunks in memory. Others wait.
+pub(crate) const DOWNLOADS_MAX: usize = 64;
+/// The share of one user: more than the six connections of a browser.
+pub(crate) const DOWNLOADS_PER_USER_MAX: usize = 8;
+/// Larger pictures have no preview.
+pub(crate) const PREVIEW_SOURCE_MAX: u64 = 32 << 20;
+/// Previews in memory.
+pub(crate) const PREVIEWS_CACHED_BYTES_MAX: u64 = 32 << 20;
+/// How long a preview may take, with the time to read the picture.
+pub(crate) const PREVIEW_TIMEOUT: Duration = Duration::from_secs(15);
+/// How long a download waits for others to end.
+pub(crate) const DOWNLOAD_WAIT_TIMEOUT: Duration = Duration::from_secs(10);
+/// An upload ends if nothing arrives for this long. What has arrived is kept.
+pub(crate) const UPLOAD_STALL_TIMEOUT: Duration = Duration::from_secs(60);
+/// For storing or reading a chunk at one replica.
+pub(crate) const FILE_CHUNK_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a chunk is offered again while no majority takes it: an election, or a restart.
+pub(crate) const FILE_STORE_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long a download waits for a replica that may have the next chunk.
+pub(crate) const FILE_READ_TIMEOUT: Duration = Duration::from_secs(15);
+pub(crate) const FILE_RETRY_DELAY: Duration = Duration::from_millis(250);
+/// How long the other replicas may take to store a chunk that a majority has. Later they fetch it.
+pub(crate) const FILE_STORE_REST_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long an upload waits for its message, as in `machine::limits`.
+pub(crate) const UPLOAD_KEPT_FOR: Duration = Duration::from_secs(24 * 60 * 60);
+/// The name of a file in UTF-8, as file systems allow it.
+pub(crate) const FILE_NAME_BYTES_MAX: usize = 255;
+
+/// Between two attempts for a command that must succeed.
+pub(crate) const COMMAND_RETRY_PAUSE: Duration = Duration::from_millis(200);
+/// How long a command is retried before the client gets `no_quorum`. The protocol promises an
+/// answer within 5 s.
+pub(crate) const SUBMIT_TIMEOUT: Duration = Duration::from_millis(4500);
+/// A command that is unanswered for this long makes the gateway poll the replicas at once: the
+/// leader may have failed.
+pub(crate) const SUBMIT_SLOW_AFTER: Duration = Duration::from_millis(250);
+/// How often the router checks timeouts while commands are pending.
+pub(crate) const ROUTER_TICK: Duration = Duration::from_millis(25);
+/// Between two attempts to reach a leader.
+pub(crate) const LINK_BACKOFF: Duration = Duration::from_millis(25);
+/// Before a command is sent again that an overloaded replica rejected without naming a time.
+pub(crate) const OVERLOADED_BACKOFF: Duration = Duration::from_millis(50);
+
+/// After its last answer, a connection is read until the client pauses for this long. Closing it with
+/// unread bytes would reset it, and the client might lose the answer.
+pub(crate) const LINGER_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// After the system refused a new connection, for example for lack of file descriptors.
+pub(crate) const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
+
+/// Between two status requests to a replica.
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// The same while no leader is known, or after a sign that the view is outdated.
+pub(crate) const POLL_INTERVAL_FAST: Duration = Duration::from_millis(50);
+/// How long such a sign keeps the interval short.
+pub(crate) const POLL_FAST_FOR: Duration = Duration::from_secs(2);
+/// A status request without an answer after this time counts as missed.
+pub(crate) const POLL_TIMEOUT: Duration = Duration::from_millis(400);
+/// A replica counts as unreachable after this many missed requests. One can be a busy machine.
+pub(crate) const POLL_MISSES_MAX: u32 = 2;
+/// Between two `cluster` frames.
+pub(crate) const CLUSTER_FRAME_INTERVAL: Duration = Duration::from_millis(250);
+/// The same when only slots advanced, as they do with each message.
+pub(crate) const CLUSTER_SLOTS_INTERVAL: Duration = Duration::from_secs(1);
+/// Between two requests to the membership service, unless it asks for others.
+pub(crate) const MEMBERSHIP_INTERVAL: Duration = Duration::from_secs(1);
+/// The same until it answers for the first time.
+pub(crate) const MEMBERSHIP_INTERVAL_FIRST: Duration = Duration::from_millis(200);
+pub(crate) const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(1);
+
+pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
+/// For a read from one replica, before the next one is tried.
+pub(crate) const READ_ATTEMPT_TIMEOUT: Duration = Duration::from_millis(700);
+/// For the last replica that is tried. Replicas themselves wait up to 2 s for a slot.
+pub(crate) const READ_LAST_TIMEOUT: Duration = Duration::from_millis(2500);
+/// How long a read that needs the leader waits for one: long enough for an election.
+pub(crate) const READ_LEADER_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long `start` waits for this gateway to follow the log to the client's slot.
+pub(crate) const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(2);
+/// How often the gateway checks whether it should follow another replica.
+pub(crate) const TAIL_CHECK_INTERVAL: Duration = Duration::from_millis(250);
+/// A replica is left if its log stops for this long while another one advances.
+pub(crate) const TAIL_STALL_TIMEOUT: Duration = Duration::from_millis(1000);
+/// The gateway switches to a new leader after this time. Leaders apply first, but the first seconds
+/// after an election may bring another one.
+pub(crate) const TAIL_LEADER_SETTLED: Duration = Duration::from_secs(5);
+/// How long a starting gateway waits for an election before it follows another replica.
+pub(crate) const TAIL_FIRST_LEADER_TIMEOUT: Duration = Duration::from_secs(1);
+/// Between two attempts to follow a log.
+pub(crate) const TAIL_BACKOFF: Duration = Duration::from_millis(50);
+
+/// Users that one client can watch: the members of a large room.
+pub(crate) const WATCHED_MAX: usize = 500;
+/// Typing notifications that wait for a slow client. No user could read more at once.
+pub(crate) const TYPING_QUEUE_MAX: usize = 32;
+/// How long a typing notification is valid: docs/protocol.md, section 2.9.
+pub(crate) const TYPING_VALID_FOR: Duration = Duration::from_secs(5);
+/// `typing`, `away` and `watch` frames that a client can send at once …
+pub(crate) const PRESENCE_FRAMES_BURST: u32 = 20;
+/// … and per second. While typing, a client sends one every 3 s.
+pub(crate) const PRESENCE_FRAMES_PER_SECOND: f64 = 2.0;
+/// Typing notifications that a gateway relays to the others at once …
+pub(crate) const TYPING_RELAYED_BURST: u32 = 200;
+/// … and per second. Further ones reach only the users of this gateway.
+pub(crate) const TYPING_RELAYED_PER_SECOND: f64 = 200.0;
+/// How long the presence that another gateway announced is valid.
+pub(crate) const PRESENCE_LEASE: Duration = Duration::from_secs(60);
+/// How often a gateway announces all of its users. A lease survives two lost announcements.
+pub(crate) const PRESENCE_ANNOUNCE_INTERVAL: Duration = Duration::from_secs(20);
+/// Changes of presence are collected for this long before they are relayed.
+pub(crate) const PRESENCE_FLUSH_INTERVAL: Duration = Duration::from_millis(250);
+/// A user stays online for this long after the last socket closed. Reloading the page takes less.
+pub(crate) const PRESENCE_GRACE: Duration = Duration::from_secs(5);
+/// Users of other gateways with a lease. All of them take a few MiB.
+pub(crate) const PRESENCE_LEASES_MAX: usize = 100_000;
+/// Users per relay message. Each takes at most 13 bytes.
+pub(crate) const PRESENCE_USERS_PER_MESSAGE: usize = 1000;
+/// The size of a relay message that replicas accept.
+pub(crate) const RELAY_MESSAGE_BYTES_MAX: usize = 32 * 1024;
+/// Relay messages that wait for a replica. The users of a full gateway fit.
+pub(crate) const RELAY_SEND_QUEUE_MAX: usize = 256;
+/// Relay messages of other gateways that wait to be handled.
+pub(crate) const RELAY_RECEIVE_QUEUE_MAX: usize = 1024;
+/// Between two attempts to open a relay stream.
+pub(crate) const RELAY_RETRY_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Clients send a frame at least this often.
+pub(crate) const HEARTBEAT: Duration = Duration::from_secs(15);
+/// A connection without a frame for this long is closed. One lost heartbeat is tolerated.
+pub(crate) const IDLE_TIMEOUT: Duration = Duration::from_secs(35);
+/// A client that is silent for this long is sent a ping. Browsers run the timers of a hidden page
+/// only once a minute, so its heartbeats come too late.
+pub(crate) const PING_AFTER: Duration = Duration::from_secs(17);
+/// How long a new socket may take to send `start`.
+pub(crate) const START_TIMEOUT: Duration = Duration::from_secs(5);
+/// A client that takes nothing for this long is gone.
+pub(crate) const FLUSH_TIMEOUT: Duration = Duration::from_secs(35);
+/// How long a cached session is valid. Usually the log reports its end at once; this is the bound
+/// for a gateway that cannot follow the log.
+pub(crate) const SESSION_CACHED_FOR: Duration = Duration::from_secs(30);
+pub(crate) const HTTP_TIMEOUT: Duration = Duration::from_secs(10);
+/// Spans for one batch of the followed log.
+pub(crate) const FAN_OUT_TRACES_MAX: usize = 256;
+/// How long a shutdown waits for requests in flight.
+pub(crate) const DRAIN_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long a closing socket may take for the close handshake.
+pub(crate) const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
+/// Clients reconnect at a random moment within this time after a shutdown, not all at once.
+pub(crate) const DRAIN_SPREAD_MS: u32 = 2000;
+
+const _: () = assert!(PRESENCE_USERS_PER_MESSAGE * 15 < RELAY_MESSAGE_BYTES_MAX);
+const _: () = assert!(3 * PRESENCE_ANNOUNCE_INTERVAL.as_secs() <= PRESENCE_LEASE.as_secs());
+// A frame holds any message, even if JSON needs two bytes for each of its characters.
+const _: () = assert!(FRAME_BYTES_MAX >= 2 * MESSAGE_BYTES_MAX);
+// A replay pauses while the queue is half full, so the events that the hub adds at its end still
+// fit.
+const _: () = assert!(OUTBOX_FRAMES_MAX / 2 > RING_FRAMES_MAX + 1);
+const _: () = assert!(OUTBOX_BYTES_MAX / 2 > RING_BYTES_MAX + FRAME_BYTES_MAX);
+const _: () = assert!(REPLAY_NEWEST <= REPLAY_PAGE as u64);
+const _: () = assert!(SUBMIT_TIMEOUT.as_millis() < 5000);
+const _: () = assert!(READ_LEADER_TIMEOUT.as_millis() + READ_LAST_TIMEOUT.as_millis() < 5000);
+
+/// For a request to an address that a user has chosen.
+pub(crate) const OUTGOING_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const OUTGOING_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How long a push service keeps a notification for a device that is off.
+pub(crate) const PUSH_TTL: Duration = Duration::from_secs(24 * 60 * 60);
+/// Push services accept a day.
+pub(crate) const PUSH_TOKEN_VALIDITY: Duration = Duration::from_secs(12 * 60 * 60);
+/// Push services for which a token is kept. Browsers know four.
+pub(crate) const PUSH_ORIGINS_MAX: usize = 100;
+/// Requests to push services at the same time.
+pub(crate) const PUSH_REQUESTS_MAX: usize = 256;
+/// Browsers for which a notification is on its way or waits for another attempt.
+pub(crate) const PUSH_WAITING_MAX: usize = 50_000;
+/// Rooms whose notifications wait for one browser.
+pub(crate) const PUSH_ROOMS_MAX: usize = 20;
+/// Messages that a waiting notification can fall back to when the newer ones are deleted.
+pub(crate) const PUSH_EVENTS_MAX: usize = 10;
+/// A notification whose first attempt starts within this time is not read again from a replica.
+pub(crate) const PUSH_FRESH_FOR: Duration = Duration::from_secs(1);
+/// Attempts for a notification, with pauses that double.
+pub(crate) const PUSH_ATTEMPTS_MAX: u32 = 8;
+pub(crate) const PUSH_PAUSE_MIN: Duration = Duration::from_secs(1);
+pub(crate) const PUSH_PAUSE_MAX: Duration = Duration::from_secs(60 * 60);
+
+/// Messages within this time share a claim. If the gateway dies, those of about this time are sent again.
+pub(crate) const NOTIFICATION_DELAY: Duration = Duration::from_millis(25);
+/// How often a gateway checks whether another one still notifies, and for browsers that have answered.
+pub(crate) const NOTIFICATION_WATCH_INTERVAL: Duration = Duration::from_secs(1);
+/// How often the gateway that notifies reports, while there are messages.
+pub(crate) const NOTIFICATION_REPORT_INTERVAL: Duration = Duration::from_secs(2);
+/// Without a report for this time after a message, another gateway takes over. Its claim of the same
+/// messages is refused until then, too.
+pub(crate) const NOTIFICATION_TAKEOVER: Duration = Duration::from_secs(6);
+/// After this time, notifications count as sent although attempts go on. Another gateway would send them
+/// again otherwise.
+pub(crate) const NOTIFICATION_BATCH_TIMEOUT: Duration = Duration::from_secs(20);
+pub(crate) const NOTIFICATION_BATCHES_MAX: usize = 200;
+/// How often to check whether a user who was at the page has left it without reading a message, …
+pub(crate) const NOTIFICATION_PRESENT_PAUSE: Duration = Duration::from_secs(10);
+/// … for how long, …
+pub(crate) const NOTIFICATION_PRESENT_TIMEOUT: Duration = Duration::from_secs(15 * 60);
+/// … and for how many messages and people.
+pub(crate) const NOTIFICATION_PRESENT_MAX: usize = 10_000;
+
+/// How often to poll for mails that are due.
+pub(crate) const MAIL_INTERVAL: Duration = Duration::from_secs(10);
+/// The events of a room that are searched for unread messages, back from the last mention.
+pub(crate) const MAIL_MESSAGES_EXAMINED: u32 = 100;
+/// Messages of a room that a mail quotes.
+pub(crate) const MAIL_MESSAGES_MAX: usize = 5;
+/// For handing one mail to the mail server. All other mails of the gateway wait meanwhile.
+pub(crate) const MAIL_SEND_TIMEOUT: Duration = Duration::from_secs(60);
+/// For the mail that confirms an address. It must fail, and be logged, before the user's request does.
+pub(crate) const MAIL_QUESTION_TIMEOUT: Duration = Duration::from_secs(8);
+/// Before a gateway tries again to send a mail that the server could not take. Servers that greylist
+/// accept a second attempt after some minutes.
+pub(crate) const MAIL_RETRY_PAUSE_MS: u64 = 5 * 60 * 1000;
+/// How long the links in mails work.
+pub(crate) const MAIL_LINK_VALIDITY: Duration = Duration::from_secs(30 * 24 * 60 * 60);
+/// Between two mails of a user to addresses that are not confirmed.
+pub(crate) const MAIL_QUESTION_PAUSE: Duration = Duration::from_secs(60);
+
+/// How often to poll for reminders that are due.
+pub(crate) const REMINDER_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The body of a request to a webhook.
+pub(crate) const HOOK_BODY_BYTES_MAX: usize = 1024 * 1024;
+/// As Slack allows.
+pub(crate) const HOOK_ATTACHMENTS_MAX: usize = 100;
+/// Messages of one request: an endless text is cut.
+pub(crate) const HOOK_MESSAGES_MAX: usize = 5;
+/// How long the request of a program waits, when it sends too fast or there is no quorum.
+pub(crate) const HOOK_WAIT_MAX: Duration = Duration::from_secs(8);
+/// For the response to a program: this wait, a read before it and a command after it.
+pub(crate) const HOOK_REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
+/// Payloads that are parsed at the same time. Each takes a thread, and many times its size in memory.
+pub(crate) const HOOK_PARSERS_MAX: usize = 4;
+
+/// What a program answers to a slash command or a message: more than the longest message.
+pub(crate) const PROGRAM_ANSWER_BYTES_MAX: usize = 64 * 1024;
+/// As Slack allows. The user waits for it.
+pub(crate) const SLASH_COMMAND_TIMEOUT: Duration = Duration::from_secs(3);
+/// Slash commands that wait for their programs: a part of `HTTP_CONCURRENT_MAX`.
+pub(crate) const SLASH_COMMANDS_RUNNING_MAX: usize = 64;
+/// How often and how long a program may answer a slash command later, as Slack allows.
+pub(crate) const LATE_ANSWERS_MAX: u8 = 5;
+pub(crate) const LATE_ANSWER_VALIDITY: Duration = Duration::from_secs(30 * 60);
+
+/// Messages within this time share one check for outgoing webhooks.
+pub(crate) const DELIVERY_DELAY: Duration = Duration::from_millis(100);
+/// How often to poll for messages that another gateway has claimed, or that could not be read.
+pub(crate) const DELIVERY_WATCH_INTERVAL: Duration = Duration::from_secs(2);
+/// For one request with a message.
+pub(crate) const DELIVERY_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a gateway claims the messages of a webhook: for a request and the report about it. After a crash,
+/// another gateway continues after this time.
+pub(crate) const DELIVERY_CLAIM: Duration = Duration::from_secs(20);
+/// Between two attempts to send a message, doubled each time.
+pub(crate) const DELIVERY_PAUSE_MIN: Duration = Duration::from_secs(1);
+pub(crate) const DELIVERY_PAUSE_MAX: Duration = Duration::from_secs(60);
+/// Older messages are sent, but not again.
+pub(crate) const DELIVERY_RETRIED_FOR: Duration = Duration::from_secs(60 * 60);
+/// Events that are read to find the next message. If it is not among them, more follow at once.
+pub(crate) const DELIVERY_PAGE: u32 = 20;
+/// Events without a message for the program after which a gateway reports them: so many are read again after a
+/// restart.
+pub(crate) const DELIVERY_REPORT_EVENTS: u64 = 500;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// tests/faults shows that these timers end the waits. It cannot assert the durations, which
+    /// depend on the machine.
+    #[test]
+    fn timers_fit_the_promised_bounds() {
+        // A client gets an answer to every command.
+        assert!(SUBMIT_TIMEOUT + ROUTER_TICK < Duration::from_secs(5));
+        // The gateway leaves a paused leader after another one was elected.
+        assert!(POLL_INTERVAL + POLL_TIMEOUT < Duration::from_secs(1));
+        // A shutdown closes all sockets.
+        assert!(DRAIN_TIMEOUT + CLOSE_TIMEOUT <= Duration::from_secs(4));
+    }
+}

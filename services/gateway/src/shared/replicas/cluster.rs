@@ -1,0 +1,76 @@
+//! The replicas as this gateway sees them, and which one leads.
+//!
+//! In: the list of servers from the membership service, and the status that each replica reports.
+//! While the service is unreachable, the last list remains valid. Out: a [`View`], which the
+//! router, reads, the log follower and clients watch.
+//! Must hold: `quorum` is true only while a reachable replica reports that it leads with a
+//! majority. Missing answers can remove a leader, but never make one.
+
+mod membership;
+mod monitor;
+mod view;
+
+use std::sync::Arc;
+
+use tokio::sync::{mpsc, watch};
+
+pub(crate) use view::{Node, View};
+
+use crate::shared::config::Options;
+use crate::shared::limits::CLUSTER_UPDATES_MAX;
+use crate::shared::replicas::channels::Channels;
+
+/// There is only one shard. Requests name it, so that more need no new protocol.
+pub(crate) const SHARD: u32 = 0;
+
+/// A handle on the view. Clones share it.
+#[derive(Clone, Debug)]
+pub(crate) struct Cluster {
+    view: watch::Receiver<Arc<View>>,
+    pace: Arc<monitor::PollPace>,
+}
+
+impl Cluster {
+    /// Starts the polling. It ends with the runtime, or when the last handle is dropped.
+    pub(crate) fn start(
+        options: &Options,
+        channels: Arc<Channels>,
+        connections: Arc<std::sync::atomic::AtomicU32>,
+    ) -> Self {
+        let tls = channels.tls().clone();
+        let (view_sender, view) = watch::channel(Arc::new(View::empty()));
+        let (updates, inbox) = mpsc::channel(CLUSTER_UPDATES_MAX);
+        let pace = Arc::new(monitor::PollPace::default());
+        let monitor = monitor::Monitor::new(
+            Arc::clone(&channels),
+            Arc::clone(&pace),
+            updates.clone(),
+            view_sender,
+            &options.replicas,
+        );
+        tokio::spawn(monitor.run(inbox));
+        tokio::spawn(membership::follow(
+            options.clone(),
+            tls,
+            updates,
+            connections,
+        ));
+        Self { view, pace }
+    }
+
+    /// The latest view.
+    pub(crate) fn view(&self) -> Arc<View> {
+        Arc::clone(&self.view.borrow())
+    }
+
+    /// A receiver that is notified of each new view.
+    pub(crate) fn watch(&self) -> watch::Receiver<Arc<View>> {
+        self.view.clone()
+    }
+
+    /// Polls all replicas at once, and frequently for a while, because there is a sign that the
+    /// view is outdated.
+    pub(crate) fn poll_now(&self) {
+        self.pace.poll_now();
+    }
+}

@@ -1,0 +1,222 @@
+//! Follows the applied log of one replica and passes it to the hub.
+//!
+//! In: the `Tail` stream of a replica. Out: [`Hub::apply`], in the order of the slots.
+//! Must hold: the hub gets each slot exactly once, even if the replicas change. A new stream begins
+//! after the last slot, and everything up to that slot is dropped.
+//! Tests: tests/faults/tail.rs
+
+use std::sync::Arc;
+
+use proto::v1::chat_client::ChatClient;
+use proto::v1::{TailRequest, TailResponse, effect};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
+use tonic::{Code, Status, Streaming};
+
+use frames::ids::{NodeId, Slot};
+use crate::shared::limits::{
+    CONNECT_TIMEOUT, REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_FIRST_LEADER_TIMEOUT,
+    TAIL_LEADER_SETTLED, TAIL_STALL_TIMEOUT,
+};
+use crate::shared::replicas::channels::Channels;
+use crate::shared::replicas::cluster::{Cluster, Node, SHARD, View};
+use crate::transport::socket::hub::Hub;
+use crate::shared::telemetry::traces::FanOut;
+
+/// The log of a new cluster begins above this slot. A request for 0 would mean "only new events",
+/// and could miss the first ones.
+const BEFORE_THE_FIRST: Slot = Slot(1);
+
+pub(crate) struct Tail {
+    cluster: Cluster,
+    channels: Arc<Channels>,
+    hub: Arc<Hub>,
+    /// The name of this gateway, for traces.
+    gateway: String,
+    /// The replica that was left last. Another one is preferred until the log advances again.
+    avoid: Option<NodeId>,
+    /// The current leader, and since when it is known.
+    leader: Option<(NodeId, Instant)>,
+}
+
+impl Tail {
+    pub(crate) fn new(
+        cluster: Cluster,
+        channels: Arc<Channels>,
+        hub: Arc<Hub>,
+        gateway: String,
+    ) -> Self {
+        Self {
+            cluster,
+            channels,
+            hub,
+            gateway,
+            avoid: None,
+            leader: None,
+        }
+    }
+
+    /// Follows one replica after the other. It never returns.
+    pub(crate) async fn run(mut self) {
+        self.wait_for_first_leader().await;
+        loop {
+            let view = self.cluster.view();
+            let Some(node) = self.choose(&view).cloned() else {
+                sleep(TAIL_BACKOFF).await;
+                continue;
+            };
+            let reason = match self.follow(&node).await {
+                Ok(reason) => reason.to_owned(),
+                Err(status) => {
+                    self.on_error(&status);
+                    self.cluster.poll_now();
+                    status.message().to_owned()
+                }
+            };
+            tracing::info!(
+                node = %node.id,
+                slot = %self.hub.position_or_zero(),
+                reason,
+                "stopped following a log"
+            );
+            self.avoid = Some(node.id);
+            sleep(TAIL_BACKOFF).await;
+        }
+    }
+
+    /// The first replica that answers is usually a follower, whose events come later. Without a majority
+    /// there is no leader, and the history can be read all the same.
+    async fn wait_for_first_leader(&self) {
+        let mut view = self.cluster.watch();
+        // Both fail only when the gateway stops.
+        let _ = view
+            .wait_for(|view| view.nodes.iter().any(Node::serves))
+            .await;
+        let _ = timeout(
+            TAIL_FIRST_LEADER_TIMEOUT,
+            view.wait_for(|view| view.quorum()),
+        )
+        .await;
+    }
+
+    /// The leader, because it applies first; otherwise the replica that has applied most. The one
+    /// that was just left is chosen only if there is no other.
+    fn choose<'a>(&self, view: &'a View) -> Option<&'a Node> {
+        let leader = view.quorum_leader().map(|node| node.id);
+        let serving = view.nodes.iter().filter(|node| node.serves());
+        serving.max_by_key(|node| {
+            (
+                Some(node.id) != self.avoid,
+                Some(node.id) == leader,
+                node.applied(),
+            )
+        })
+    }
+
+    /// Follows one replica until there is a reason to leave it, which it returns.
+    async fn follow(&mut self, node: &Node) -> Result<&'static str, Status> {
+        let after = match self.hub.position() {
+            Some(position) => position,
+            None => node.applied(),
+        };
+        let mut log = self.open(node, after).await?;
+        self.hub.start_at(after);
+        tracing::info!(node = %node.id, after = %after, "following a log");
+        let mut check = interval(TAIL_CHECK_INTERVAL);
+        check.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut last_advance = Instant::now();
+        loop {
+            tokio::select! {
+                response = log.message() => match response? {
+                    Some(response) => {
+                        self.handle(response);
+                        last_advance = Instant::now();
+                    }
+                    None => return Ok("the replica closed the stream"),
+                },
+                _ = check.tick() => {
+                    if let Some(reason) = self.reason_to_leave(node, last_advance) {
+                        return Ok(reason);
+                    }
+                }
+            }
+        }
+    }
+
+    async fn open(&self, node: &Node, after: Slot) -> Result<Streaming<TailResponse>, Status> {
+        let replica = self
+            .channels
+            .get(&node.address)
+            .ok_or_else(|| Status::internal("the replica has no address"))?;
+        let mut chat = ChatClient::new(replica.stream).max_decoding_message_size(REPLY_BYTES_MAX);
+        let request = TailRequest {
+            shard: SHARD,
+            after_slot: after.max(BEFORE_THE_FIRST).0,
+        };
+        timeout(CONNECT_TIMEOUT * 2, chat.tail(request))
+            .await
+            .map_err(|_| Status::deadline_exceeded("the stream did not open in time"))?
+            .map(tonic::Response::into_inner)
+    }
+
+    fn handle(&mut self, response: TailResponse) {
+        self.avoid = None;
+        let fan_out = FanOut::begin(&response.traces, self.hub.position_or_zero());
+        let effects = response
+            .effects
+            .into_iter()
+            .filter_map(|effect| effect.kind);
+        let slot = Slot(response.slot);
+        self.hub
+            .apply(slot, effects.filter(|kind| self.is_new(kind)));
+        fan_out.end(&self.gateway);
+    }
+
+    /// A response covers a range of slots. The range may begin below the slot up to which another
+    /// replica has already sent the log.
+    fn is_new(&self, kind: &effect::Kind) -> bool {
+        let slot = match kind {
+            effect::Kind::Room(event) => event.slot,
+            effect::Kind::User(event) => event.slot,
+        };
+        Slot(slot) > self.hub.position_or_zero()
+    }
+
+    fn reason_to_leave(&mut self, node: &Node, last_advance: Instant) -> Option<&'static str> {
+        let view = self.cluster.view();
+        let now = Instant::now();
+        let stalled = now.duration_since(last_advance) > TAIL_STALL_TIMEOUT;
+        let position = self.hub.position_or_zero();
+        if stalled && view.applied() > position {
+            let other = view
+                .nodes
+                .iter()
+                .any(|other| other.id != node.id && other.applied() > position);
+            if other {
+                return Some("its log has stopped while another one advances");
+            }
+        }
+        let leader = view.quorum_leader()?.id;
+        match self.leader {
+            Some((known, since)) if known == leader => {
+                let settled = now.duration_since(since) > TAIL_LEADER_SETTLED;
+                (settled && leader != node.id).then_some("another replica leads and applies first")
+            }
+            _ => {
+                self.leader = Some((leader, now));
+                None
+            }
+        }
+    }
+
+    /// If the replica has dropped the slots after our last one, the log cannot be continued. All
+    /// clients then reconnect and load what they missed from the history.
+    fn on_error(&self, status: &Status) {
+        if status.code() == Code::OutOfRange {
+            tracing::error!(
+                %status,
+                "cannot continue the log; closing all sockets, so clients resume from the history"
+            );
+            self.hub.reset();
+        }
+    }
+}

@@ -1,0 +1,303 @@
+//! The metrics of the gateway. docs/operate/monitoring.md explains the important ones.
+
+use std::sync::LazyLock;
+use std::time::Duration;
+
+use ops::metrics::{Counter, Family, Gauge, Histogram, Label, Registry, Unit, durations, gauge};
+use proto::v1::Outcome;
+use proto::v1::outcome::Result as CommandResult;
+
+use crate::shared::errors::Error;
+
+const COMMITTED: Label = [("outcome", "committed")];
+const DUPLICATE: Label = [("outcome", "duplicate")];
+const REFUSED: Label = [("outcome", "refused")];
+const FAILED: Label = [("outcome", "failed")];
+
+/// Why the public port rejected a connection, a request or a socket.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Rejection {
+    /// Above the setting `connections`.
+    Full,
+    /// Above the setting `connections_per_address`.
+    Address,
+    /// The TLS handshake failed or took too long.
+    Handshake,
+    /// The head of a request took too long.
+    SlowHead,
+    /// The body of a request took too long.
+    SlowBody,
+    /// The body of a request was too large.
+    LargeBody,
+    /// The client stopped reading an answer.
+    Stalled,
+    /// Too many frames on a socket.
+    Frames,
+    /// Too many requests from one address.
+    Requests,
+}
+
+impl Rejection {
+    const ALL: [Self; 9] = [
+        Self::Full,
+        Self::Address,
+        Self::Handshake,
+        Self::SlowHead,
+        Self::SlowBody,
+        Self::LargeBody,
+        Self::Stalled,
+        Self::Frames,
+        Self::Requests,
+    ];
+
+    fn label(self) -> Label {
+        let why = match self {
+            Self::Full => "full",
+            Self::Address => "address",
+            Self::Handshake => "handshake",
+            Self::SlowHead => "slow_head",
+            Self::SlowBody => "slow_body",
+            Self::LargeBody => "large_body",
+            Self::Stalled => "stalled",
+            Self::Frames => "frames",
+            Self::Requests => "requests",
+        };
+        [("why", why)]
+    }
+}
+
+/// Metrics that are updated where something happens.
+#[derive(Debug)]
+pub(crate) struct Metrics {
+    requests: Family<Label, Histogram, fn() -> Histogram>,
+    queued_events: Counter,
+    lagged_clients: Counter,
+    closed_slow_clients: Counter,
+    dropped_typing: Counter,
+    wrong_passwords: Counter,
+    limited_sign_ins: Counter,
+    rejections: Family<Label, Counter>,
+    notifications: Family<Label, Counter>,
+    pending_commands: Gauge,
+}
+
+pub(crate) static METRICS: LazyLock<Metrics> = LazyLock::new(|| Metrics {
+    requests: Family::new_with_constructor(durations),
+    queued_events: Counter::default(),
+    lagged_clients: Counter::default(),
+    closed_slow_clients: Counter::default(),
+    dropped_typing: Counter::default(),
+    wrong_passwords: Counter::default(),
+    limited_sign_ins: Counter::default(),
+    rejections: Family::default(),
+    notifications: Family::default(),
+    pending_commands: Gauge::default(),
+});
+
+impl Metrics {
+    /// A request has its result, this long after it arrived.
+    pub(crate) fn request_finished(&self, result: &Result<Outcome, Error>, after: Duration) {
+        let label = match result {
+            Ok(outcome) if outcome.duplicate => &DUPLICATE,
+            Ok(outcome) if matches!(outcome.result, Some(CommandResult::Refusal(_))) => &REFUSED,
+            Ok(_) => &COMMITTED,
+            Err(_) => &FAILED,
+        };
+        self.requests
+            .get_or_create(label)
+            .observe(after.as_secs_f64());
+    }
+
+    pub(crate) fn event_queued(&self) {
+        self.queued_events.inc();
+    }
+
+    pub(crate) fn client_lagged(&self) {
+        self.lagged_clients.inc();
+    }
+
+    pub(crate) fn slow_client_closed(&self) {
+        self.closed_slow_clients.inc();
+    }
+
+    pub(crate) fn typing_dropped(&self) {
+        self.dropped_typing.inc();
+    }
+
+    /// `what`: `sent`, `gone`, `refused` or `dropped`.
+    pub(crate) fn notification(&self, what: &'static str) {
+        self.notifications.get_or_create(&[("result", what)]).inc();
+    }
+
+    pub(crate) fn wrong_password(&self) {
+        self.wrong_passwords.inc();
+    }
+
+    pub(crate) fn sign_in_limited(&self) {
+        self.limited_sign_ins.inc();
+    }
+
+    pub(crate) fn rejected(&self, why: Rejection) {
+        self.rejections.get_or_create(&why.label()).inc();
+    }
+
+    pub(crate) fn set_pending_commands(&self, commands: usize) {
+        self.pending_commands.set(gauge(commands as u64));
+    }
+}
+
+/// The state of the gateway at the moment when the metrics are read.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Snapshot {
+    pub(crate) sockets: u64,
+    pub(crate) connections: u32,
+    pub(crate) followed_slot: u64,
+    pub(crate) ready: bool,
+    pub(crate) quorum: bool,
+    pub(crate) membership: bool,
+    pub(crate) replicas_serving: u64,
+}
+
+/// Registers all metrics. The returned function updates those that come from a [`Snapshot`], and
+/// must run before each read.
+pub(crate) fn registry(
+    snapshot: impl Fn() -> Snapshot + Send + Sync + 'static,
+) -> (Registry, impl Fn() + Send + Sync + 'static) {
+    let mut registry = Registry::with_prefix("chatterbox_gateway");
+    register_counters(&mut registry);
+    let (sockets, connections, followed_slot) = <(Gauge, Gauge, Gauge)>::default();
+    let (ready, quorum, membership) = <(Gauge, Gauge, Gauge)>::default();
+    let replicas_serving = Gauge::<i64>::default();
+    for (name, help, gauge) in [
+        ("sockets", "Open WebSockets", &sockets),
+        (
+            "connections",
+            "Open connections to the public port, WebSockets included",
+            &connections,
+        ),
+        (
+            "followed_slot",
+            "Slot up to which this gateway has followed the log",
+            &followed_slot,
+        ),
+        ("ready", "1: the gateway can serve requests", &ready),
+        (
+            "quorum",
+            "1: a leader reaches a majority of the replicas",
+            &quorum,
+        ),
+        (
+            "membership",
+            "1: the membership service answers",
+            &membership,
+        ),
+        (
+            "replicas_serving",
+            "Replicas that serve reads",
+            &replicas_serving,
+        ),
+    ] {
+        registry.register(name, help, gauge.clone());
+    }
+    let refresh = move || {
+        let now = snapshot();
+        sockets.set(gauge(now.sockets));
+        connections.set(i64::from(now.connections));
+        followed_slot.set(gauge(now.followed_slot));
+        ready.set(i64::from(now.ready));
+        quorum.set(i64::from(now.quorum));
+        membership.set(i64::from(now.membership));
+        replicas_serving.set(gauge(now.replicas_serving));
+    };
+    (registry, refresh)
+}
+
+fn register_counters(registry: &mut Registry) {
+    let metrics = &*METRICS;
+    // Served as 0 from the start. Prometheus sees no increase in a series that begins with 1.
+    for why in Rejection::ALL {
+        drop(metrics.rejections.get_or_create(&why.label()));
+    }
+    for result in ["sent", "gone", "refused", "dropped"] {
+        drop(metrics.notifications.get_or_create(&[("result", result)]));
+    }
+    registry.register(
+        "notifications",
+        "Notifications for closed pages, by their result",
+        metrics.notifications.clone(),
+    );
+    registry.register_with_unit(
+        "request",
+        "Time from the arrival of a request to its answer",
+        Unit::Seconds,
+        metrics.requests.clone(),
+    );
+    registry.register(
+        "pending_commands",
+        "Commands that were submitted to the leader and have no outcome yet",
+        metrics.pending_commands.clone(),
+    );
+    registry.register(
+        "refused",
+        "Connections, requests and WebSockets rejected at the public port",
+        metrics.rejections.clone(),
+    );
+    for (name, help, counter) in [
+        (
+            "fan_out_events",
+            "Events added to the queues of WebSockets",
+            &metrics.queued_events,
+        ),
+        (
+            "lagged_sockets",
+            "Times that a client read too slowly and missed events",
+            &metrics.lagged_clients,
+        ),
+        (
+            "closed_slow_sockets",
+            "WebSockets closed because the client did not read its answers",
+            &metrics.closed_slow_clients,
+        ),
+        (
+            "ephemeral_dropped",
+            "Typing notifications dropped because too many waited for a client",
+            &metrics.dropped_typing,
+        ),
+        (
+            "wrong_passwords",
+            "Sign-ins with a wrong name or password",
+            &metrics.wrong_passwords,
+        ),
+        (
+            "sign_ins_limited",
+            "Sign-ins rejected by a rate limit",
+            &metrics.limited_sign_ins,
+        ),
+    ] {
+        registry.register(name, help, counter.clone());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn counts_requests_by_outcome() {
+        let outcome = |duplicate| Outcome {
+            duplicate,
+            ..Outcome::default()
+        };
+        METRICS.request_finished(&Ok(outcome(false)), Duration::from_millis(3));
+        METRICS.request_finished(&Ok(outcome(true)), Duration::from_millis(3));
+        METRICS.request_finished(&Err(Error::internal("test")), Duration::from_millis(3));
+        let mut registry = Registry::default();
+        register_counters(&mut registry);
+        let mut text = String::new();
+        ops::metrics::encode(&mut text, &registry).expect("encoding must succeed");
+        for outcome in ["committed", "duplicate", "failed"] {
+            let wanted = format!("request_seconds_count{{outcome=\"{outcome}\"}}");
+            assert!(text.contains(&wanted), "{wanted} is missing in {text}");
+        }
+    }
+}

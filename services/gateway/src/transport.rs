@@ -1,0 +1,5 @@
+//! The top floor: how requests arrive. It joins the features, and no lower floor imports it.
+
+pub(crate) mod openapi;
+pub(crate) mod server;
+pub(crate) mod socket;

@@ -1,0 +1,285 @@
+//! The limits that every request passes: the size of its body, the time for the body and for the
+//! response, and the number of requests in progress.
+//!
+//! Must hold: a client that sends slowly delays no ordinary request. So a request counts as in
+//! progress only when its body has arrived, and only large bodies share a limit before that.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::body::{Body, Bytes, HttpBody as _};
+use axum::extract::{Request, State};
+use axum::http::{HeaderValue, Method, StatusCode, header};
+use axum::middleware::Next;
+use axum::response::{IntoResponse as _, Response};
+use bytes::BytesMut;
+use futures_util::StreamExt as _;
+use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::time::timeout;
+
+use crate::shared::errors::Error;
+use frames::ErrorCode;
+use crate::features::integrations::http;
+use crate::shared::limits::{
+    FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX, HOOK_BODY_BYTES_MAX, HOOK_REQUEST_TIMEOUT,
+    HTTP_BODY_BYTES_MAX, HTTP_CONCURRENT_MAX, HTTP_LARGE_BODIES_MAX, HTTP_TIMEOUT,
+    SOCKET_UPGRADES_MAX,
+};
+use crate::shared::telemetry::metrics::{METRICS, Rejection};
+
+/// Routes that share their limits. Each group counts its own requests, so a flood of webhooks leaves
+/// the API alone, and health checks succeed when the API is overloaded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Group {
+    Api,
+    /// Requests of other programs, which expect the responses of Slack.
+    Hooks,
+    Files,
+    /// The upgrade to a WebSocket. The socket has the limits of its session.
+    Sockets,
+    /// The page and the health checks, which never wait for anything.
+    Page,
+}
+
+impl Group {
+    /// Whether requests count for `requests_per_second_address`. A whole office behind one address
+    /// loads the page and reconnects at the same moment.
+    pub(super) const fn has_rate_limit(self) -> bool {
+        match self {
+            Self::Api | Self::Hooks | Self::Files => true,
+            Self::Sockets | Self::Page => false,
+        }
+    }
+}
+
+/// The limits of a group, and how much of them is in use.
+#[derive(Debug)]
+pub(super) struct RequestLimits {
+    group: Group,
+    body_bytes_max: usize,
+    body_timeout: Duration,
+    /// From the end of the body to the head of the response.
+    response_timeout: Duration,
+    in_progress: Semaphore,
+    /// Bodies above [`HTTP_BODY_BYTES_MAX`] that are in memory, whole or in part.
+    large_bodies: Semaphore,
+}
+
+/// Why a request does not get the response of its handler.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Exceeded {
+    BodySize,
+    BodyTime,
+    /// The connection ended within the body, or its chunks are malformed.
+    BodyBroken,
+    LargeBodies,
+    InProgress,
+    ResponseTime,
+}
+
+/// Enforces the limits. The layers of tower-http would answer without the bodies that clients expect.
+pub(super) async fn enforce(
+    State(limits): State<Arc<RequestLimits>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let handled = limits.run(request, move |request| next.run(request)).await;
+    handled.unwrap_or_else(|exceeded| limits.refusal(exceeded))
+}
+
+impl RequestLimits {
+    pub(super) fn new(group: Group, body_timeout: Duration) -> Self {
+        let (body_bytes_max, response_timeout, in_progress_max) = match group {
+            Group::Api | Group::Page => (HTTP_BODY_BYTES_MAX, HTTP_TIMEOUT, HTTP_CONCURRENT_MAX),
+            Group::Hooks => (
+                HOOK_BODY_BYTES_MAX,
+                HOOK_REQUEST_TIMEOUT,
+                HTTP_CONCURRENT_MAX,
+            ),
+            Group::Files => (HTTP_BODY_BYTES_MAX, FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX),
+            Group::Sockets => (HTTP_BODY_BYTES_MAX, HTTP_TIMEOUT, SOCKET_UPGRADES_MAX),
+        };
+        Self {
+            group,
+            body_bytes_max,
+            body_timeout,
+            response_timeout,
+            in_progress: Semaphore::new(in_progress_max),
+            large_bodies: Semaphore::new(HTTP_LARGE_BODIES_MAX),
+        }
+    }
+
+    async fn run<F: Future<Output = Response>>(
+        &self,
+        request: Request,
+        handler: impl FnOnce(Request) -> F,
+    ) -> Result<Response, Exceeded> {
+        if self.is_upload(&request) {
+            let _in_progress = self.begin()?;
+            return Ok(handler(request).await);
+        }
+        let (parts, body) = request.into_parts();
+        let read = timeout(self.body_timeout, self.read(body)).await;
+        let (bytes, _large_body) = read.map_err(|_| Exceeded::BodyTime)??;
+        let _in_progress = self.begin()?;
+        let response = handler(Request::from_parts(parts, Body::from(bytes)));
+        let response = timeout(self.response_timeout, response).await;
+        response.map_err(|_| Exceeded::ResponseTime)
+    }
+
+    /// The content of a file may take hours and gigabytes. `files::upload` reads it after the caller
+    /// is authenticated, up to the size of the file and until it stalls.
+    fn is_upload(&self, request: &Request) -> bool {
+        self.group == Group::Files
+            && matches!(
+                *request.method(),
+                Method::PUT | Method::PATCH | Method::POST
+            )
+            && !request.body().is_end_stream()
+    }
+
+    fn begin(&self) -> Result<SemaphorePermit<'_>, Exceeded> {
+        let permit = self.in_progress.try_acquire();
+        permit.map_err(|_| Exceeded::InProgress)
+    }
+
+    /// The whole body, with its permit if it is a large one.
+    async fn read(&self, body: Body) -> Result<(Bytes, Option<SemaphorePermit<'_>>), Exceeded> {
+        if body.size_hint().lower() > self.body_bytes_max as u64 {
+            return Err(Exceeded::BodySize);
+        }
+        let (mut bytes, mut permit) = (BytesMut::new(), None);
+        let mut chunks = body.into_data_stream();
+        while let Some(chunk) = chunks.next().await {
+            let chunk = chunk.map_err(|_| Exceeded::BodyBroken)?;
+            let length = bytes.len() + chunk.len();
+            if length > self.body_bytes_max {
+                return Err(Exceeded::BodySize);
+            }
+            if length > HTTP_BODY_BYTES_MAX && permit.is_none() {
+                let acquired = self.large_bodies.try_acquire();
+                permit = Some(acquired.map_err(|_| Exceeded::LargeBodies)?);
+            }
+            bytes.extend_from_slice(&chunk);
+        }
+        Ok((bytes.freeze(), permit))
+    }
+
+    fn refusal(&self, exceeded: Exceeded) -> Response {
+        let error = match exceeded {
+            Exceeded::BodySize => {
+                METRICS.rejected(Rejection::LargeBody);
+                let bytes_max = self.body_bytes_max;
+                let message = format!("the body of a request can have at most {bytes_max} bytes");
+                Error::new(ErrorCode::TooLarge, message)
+            }
+            Exceeded::BodyTime => {
+                METRICS.rejected(Rejection::SlowBody);
+                Error::bad_request("the body of the request took too long")
+            }
+            Exceeded::BodyBroken => Error::bad_request("the body of the request ended early"),
+            Exceeded::LargeBodies | Exceeded::InProgress => {
+                Error::overloaded("this gateway is overloaded", 500)
+            }
+            Exceeded::ResponseTime => Error::internal("the request timed out"),
+        };
+        let status = match exceeded {
+            Exceeded::BodyTime => StatusCode::REQUEST_TIMEOUT,
+            _ => error.status(),
+        };
+        let mut response = match self.group {
+            Group::Hooks => hooks::over_limit(status),
+            _ => (status, error).into_response(),
+        };
+        // The rest of the body is not read, so the connection cannot carry another request.
+        if !matches!(exceeded, Exceeded::InProgress | Exceeded::ResponseTime) {
+            let close = HeaderValue::from_static("close");
+            response.headers_mut().insert(header::CONNECTION, close);
+        }
+        response
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::convert::Infallible;
+    use std::future::{pending, ready};
+
+    use futures_util::{FutureExt as _, stream};
+
+    use super::*;
+
+    const GROUPS: [Group; 5] = [
+        Group::Api,
+        Group::Hooks,
+        Group::Files,
+        Group::Sockets,
+        Group::Page,
+    ];
+    const NEVER: Duration = Duration::from_secs(3600);
+
+    /// Why a request with this body fails, whose handler responds at once.
+    async fn exceeded(limits: &RequestLimits, body: Body) -> Option<Exceeded> {
+        let handled = limits.run(Request::new(body), |_| ready(().into_response()));
+        handled.await.err()
+    }
+
+    #[tokio::test]
+    async fn refuses_requests_while_too_many_are_in_progress() {
+        for group in GROUPS {
+            let limits = RequestLimits {
+                in_progress: Semaphore::new(1),
+                ..RequestLimits::new(group, NEVER)
+            };
+            let waiting = limits.run(Request::new(Body::empty()), |_| pending::<Response>());
+            let mut waiting = Box::pin(waiting);
+            assert!(waiting.as_mut().now_or_never().is_none());
+            let refused = exceeded(&limits, Body::empty()).await;
+            assert_eq!(refused, Some(Exceeded::InProgress), "{group:?}");
+            let response = limits.refusal(Exceeded::InProgress);
+            assert_eq!(response.status(), StatusCode::SERVICE_UNAVAILABLE);
+            assert!(response.headers().contains_key(header::RETRY_AFTER));
+            drop(waiting);
+            assert_eq!(exceeded(&limits, Body::empty()).await, None, "{group:?}");
+        }
+    }
+
+    #[tokio::test]
+    async fn counts_uploads_as_in_progress() {
+        let limits = RequestLimits {
+            in_progress: Semaphore::new(0),
+            ..RequestLimits::new(Group::Files, NEVER)
+        };
+        let mut upload = Request::new(Body::from(vec![0_u8; 2 * HTTP_BODY_BYTES_MAX]));
+        *upload.method_mut() = Method::PUT;
+        let handled = limits.run(upload, |_| ready(().into_response())).await;
+        assert_eq!(handled.err(), Some(Exceeded::InProgress));
+    }
+
+    #[tokio::test]
+    async fn ends_requests_whose_handler_hangs() {
+        for group in GROUPS {
+            let limits = RequestLimits {
+                response_timeout: Duration::from_millis(1),
+                ..RequestLimits::new(group, NEVER)
+            };
+            let handled = limits.run(Request::new(Body::empty()), |_| pending::<Response>());
+            let refused = handled.await.err();
+            assert_eq!(refused, Some(Exceeded::ResponseTime), "{group:?}");
+        }
+    }
+
+    #[tokio::test]
+    async fn limits_bodies_that_announce_no_length() {
+        for group in GROUPS {
+            let limits = RequestLimits::new(group, NEVER);
+            let chunks = |last: usize| {
+                let chunks = [vec![0_u8; limits.body_bytes_max - 1], vec![0_u8; last]];
+                Body::from_stream(stream::iter(chunks.map(Ok::<_, Infallible>)))
+            };
+            assert_eq!(exceeded(&limits, chunks(1)).await, None, "{group:?}");
+            let refused = exceeded(&limits, chunks(2)).await;
+            assert_eq!(refused, Some(Exceeded::BodySize), "{group:?}");
+        }
+    }
+}

@@ -1,0 +1,362 @@
+//! The HTTP routes and their layers.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Router;
+use axum::extract::{Request, State};
+use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{delete, get, patch, post, put};
+use tower_http::compression::CompressionLayer;
+use tower_http::compression::predicate::{DefaultPredicate, Predicate as _};
+use tower_http::set_header::SetResponseHeaderLayer;
+use tower_http::trace::{DefaultOnResponse, TraceLayer};
+use tracing::Level;
+
+use crate::app::App;
+use crate::shared::errors::Error;
+use crate::features::cluster::{self as status, fault_injection, slots};
+use crate::features::files::{http as files, storage, tus as uploads};
+use crate::features::integrations::http as hooks;
+use crate::features::notifications::http as notifications;
+use crate::features::{accounts, activity, audit, reminders, rooms, search, team as people, tokens};
+use crate::shared::extract::{Encrypted, peer};
+use crate::transport::openapi;
+use crate::shared::limits::quota;
+use crate::features::notifications::mail::link;
+use crate::shared::replicas::router::for_client;
+use crate::transport::server::page;
+use crate::shared::proxies::ClientAddress;
+use crate::transport::server::request_limits::{Group, RequestLimits, enforce};
+use crate::transport::socket::upgrade::upgrade;
+use crate::shared::telemetry::metrics::METRICS;
+
+/// Everything that the public port serves. A route belongs into one of the groups, which gives it
+/// its limits. The last layer is the outermost.
+pub(super) fn router(app: Arc<App>) -> Router {
+    let groups = [
+        (Group::Api, api(&app)),
+        (Group::Hooks, webhooks()),
+        (Group::Files, files()),
+        (Group::Sockets, Router::new().route("/ws", get(upgrade))),
+        (Group::Page, page_and_health()),
+    ];
+    groups
+        .into_iter()
+        .map(|(group, routes)| limited(&app, group, routes))
+        .fold(Router::<Arc<App>>::new(), |all, routes| all.merge(routes))
+        // Behind a proxy, connections are the proxy's, so the limit per address applies to
+        // requests.
+        .layer(from_fn_with_state(Arc::clone(&app), limit_connections))
+        .with_state(Arc::clone(&app))
+        // Text shrinks to a quarter. Sockets are not affected, since an upgrade has no body.
+        .layer(
+            CompressionLayer::new()
+                .gzip(true)
+                .compress_when(DefaultPredicate::new().and(is_no_file)),
+        )
+        // On every answer, even errors: a page that an attacker smuggles in cannot run scripts.
+        .layer(from_fn_with_state(app, add_security_headers))
+        // Outermost, so that it sees every request, whatever happens to it.
+        .layer(
+            TraceLayer::new_for_http()
+                .make_span_with(|request: &Request| {
+                    let (method, path) = (request.method(), shown_path(request.uri().path()));
+                    tracing::debug_span!("request", %method, path)
+                })
+                .on_response(DefaultOnResponse::new().level(Level::DEBUG))
+                // A 503 is not a fault of the HTTP layer. The code that produced it has logged the
+                // reason.
+                .on_failure(()),
+        )
+}
+
+fn limited(app: &Arc<App>, group: Group, routes: Router<Arc<App>>) -> Router<Arc<App>> {
+    let body_timeout = Duration::from_millis(app.options.body_timeout_ms.into());
+    let limits = Arc::new(RequestLimits::new(group, body_timeout));
+    let routes = routes.layer(from_fn_with_state(limits, enforce));
+    match group.has_rate_limit() {
+        // Outside the other limits, so that a request is rejected before any work is done.
+        true => routes.layer(from_fn_with_state(Arc::clone(app), limit_rate)),
+        false => routes,
+    }
+}
+
+fn api(app: &Arc<App>) -> Router<Arc<App>> {
+    Router::new()
+        .route("/api/v1/sign-up", post(accounts::sign_up))
+        .route("/api/v1/sign-in", post(accounts::sign_in))
+        .route("/api/v1/sign-out", post(accounts::sign_out))
+        .route("/api/v1/me", get(accounts::me).patch(accounts::change_me))
+        .route("/api/v1/me/password", post(accounts::change_password))
+        .route("/api/v1/me/deactivate", post(accounts::deactivate))
+        .route("/api/v1/me/sessions", get(accounts::sessions))
+        .route("/api/v1/me/tokens", post(tokens::create))
+        .route("/api/v1/bots", get(tokens::bots).post(tokens::create_bot))
+        .route("/api/v1/me/sessions/{id}", delete(accounts::revoke_session))
+        .route(
+            "/api/v1/me/notifications",
+            get(notifications::get).put(notifications::change),
+        )
+        .route(
+            "/api/v1/me/push",
+            put(notifications::subscribe).delete(notifications::unsubscribe),
+        )
+        .route(
+            "/api/v1/me/email",
+            put(notifications::set_email).delete(notifications::remove_email),
+        )
+        .route(
+            "/api/v1/reminders",
+            get(reminders::list).post(reminders::add),
+        )
+        .route("/api/v1/reminders/{id}", delete(reminders::delete))
+        .route("/api/v1/hooks", get(hooks::list).post(hooks::create))
+        .route("/api/v1/hooks/{id}", delete(hooks::delete))
+        .route(
+            "/api/v1/outgoing-hooks",
+            get(hooks::outgoing::list).post(hooks::outgoing::create),
+        )
+        .route("/api/v1/commands", get(hooks::commands::list))
+        .route("/api/v1/mail/{link}", get(link::show).post(link::follow))
+        .route("/api/v1/people", get(people::list))
+        .route("/api/v1/people/{id}", patch(people::change))
+        .route("/api/v1/people/{id}/password", post(people::reset_password))
+        .route(
+            "/api/v1/settings",
+            get(people::settings).patch(people::change_settings),
+        )
+        .route(
+            "/api/v1/invitations",
+            get(people::invitations).post(people::create_invitation),
+        )
+        .route(
+            "/api/v1/invitations/{id}",
+            delete(people::revoke_invitation),
+        )
+        .route("/api/v1/audit", get(audit::list))
+        .route("/api/v1/audit.csv", get(audit::download))
+        .route("/api/v1/storage", get(storage::get))
+        .route("/api/v1/rooms", get(rooms::list))
+        .route("/api/v1/rooms/{room}/events", get(rooms::events))
+        .route("/api/v1/rooms/{room}/members", get(rooms::members))
+        .route("/api/v1/rooms/{room}/pins", get(rooms::pins))
+        .route("/api/v1/rooms/{room}/files", get(rooms::files))
+        .route("/api/v1/rooms/{room}/messages", post(rooms::post))
+        .route("/api/v1/rooms/{room}/commands", post(hooks::commands::run))
+        .route(
+            "/api/v1/rooms/{room}/messages/{seq}/replies",
+            get(rooms::replies),
+        )
+        .route(
+            "/api/v1/rooms/{room}/messages/{seq}/versions",
+            get(rooms::versions),
+        )
+        .route("/api/v1/unread", get(rooms::unread))
+        .route("/api/v1/search", get(search::search))
+        .route("/api/v1/mentions", get(activity::mentions))
+        .route("/api/v1/threads", get(activity::threads))
+        .route("/api/v1/cluster", get(status::cluster))
+        .route("/api/v1/slots/{slot}", get(slots::slot))
+        .route("/api/v1/demo/{node}", post(fault_injection::inject_fault))
+        .route("/api/v1/openapi.json", get(openapi::openapi))
+        .route("/api/v1/docs", get(page::api_docs))
+        .method_not_allowed_fallback(method_not_allowed)
+        // Answers depend on the user and the moment, so no cache may keep them.
+        .layer(SetResponseHeaderLayer::overriding(
+            header::CACHE_CONTROL,
+            HeaderValue::from_static("no-store"),
+        ))
+        // For the audit log.
+        .layer(from_fn_with_state(Arc::clone(app), name_client))
+}
+
+/// For logs: some paths end with a secret.
+fn shown_path(path: &str) -> &str {
+    let secret = ["/hooks/", "/api/v1/mail/"];
+    let begin = secret.iter().find(|begin| path.starts_with(**begin));
+    begin.copied().unwrap_or(path)
+}
+
+/// The routes for the content of files.
+fn files() -> Router<Arc<App>> {
+    Router::new()
+        .route(
+            "/api/v1/uploads",
+            post(uploads::post_to_all).options(uploads::options),
+        )
+        .route(
+            "/api/v1/uploads/",
+            post(uploads::post_to_all).options(uploads::options),
+        )
+        .route(
+            "/api/v1/uploads/{id}",
+            patch(uploads::resume)
+                .post(uploads::post_to_one)
+                .head(uploads::progress)
+                .delete(uploads::end)
+                .options(uploads::options),
+        )
+        .route(
+            "/api/v1/files/{id}",
+            get(files::download).put(files::upload),
+        )
+        .route("/api/v1/files/{id}/{name}", get(files::download))
+        .method_not_allowed_fallback(method_not_allowed)
+}
+
+/// The routes at which other programs post.
+fn webhooks() -> Router<Arc<App>> {
+    Router::new()
+        .route("/hooks/{secret}", post(hooks::post))
+        .route("/hooks/{secret}/", post(hooks::post))
+        .route("/hooks/{secret}/{dialect}", post(hooks::post))
+        .route("/hooks/commands/{token}", post(hooks::commands::answer))
+        .method_not_allowed_fallback(method_not_allowed)
+}
+
+fn page_and_health() -> Router<Arc<App>> {
+    Router::new()
+        .route("/health/live", get(status::live))
+        .route("/health/ready", get(status::ready))
+        .fallback(page::serve)
+}
+
+/// axum adds the allowed methods.
+async fn method_not_allowed() -> Response {
+    let error = Error::bad_request("method not allowed here");
+    (StatusCode::METHOD_NOT_ALLOWED, error).into_response()
+}
+
+/// Files are sent as they are: most are compressed already, and a part of one has no meaning in a
+/// compressed stream.
+fn is_no_file(_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions) -> bool {
+    !headers.contains_key(header::ACCEPT_RANGES)
+}
+
+async fn name_client(client: ClientAddress, request: Request, next: Next) -> Response {
+    for_client(client, next.run(request)).await
+}
+
+async fn limit_rate(
+    State(app): State<Arc<App>>,
+    client: ClientAddress,
+    request: Request,
+    next: Next,
+) -> Response {
+    // Not for every request: the health checks of a proxy are its own and name no client.
+    if client.shared && app.proxy_warnings.unnamed.due() {
+        let header = &app.trusted_proxies.header;
+        // Collected, because the iterator prints all headers of the request, with their secrets.
+        let values: Vec<_> = request.headers().get_all(header).iter().collect();
+        tracing::warn!(
+            proxy = %client.address,
+            %header,
+            ?values,
+            "a trusted proxy names no client in this header, so all users behind it share its \
+             limits. Configure it to add the client's address, and list only proxies in \
+             trusted_proxies"
+        );
+    }
+    let answer = async {
+        match app.rate_limiter.request_from(client) {
+            Ok(()) => next.run(request).await,
+            Err(error) => error.into_response(),
+        }
+    };
+    quota::with_headers(answer).await
+}
+
+async fn limit_connections(
+    State(app): State<Arc<App>>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    let peer = peer(request.extensions());
+    if !app.trusted_proxies.contains(peer) {
+        let header = &app.trusted_proxies.header;
+        app.proxy_warnings
+            .check_unlisted(peer, request.headers(), header);
+        // The client's connection has a permit already.
+        return next.run(request).await;
+    }
+    let client = app.trusted_proxies.client(peer, request.headers());
+    match app.connection_limiter.acquire_for_request(client) {
+        Ok(permit) => {
+            let permit = Arc::new(permit);
+            // A WebSocket keeps the permit for as long as it is open.
+            request.extensions_mut().insert(Arc::clone(&permit));
+            let response = next.run(request).await;
+            drop(permit);
+            response
+        }
+        Err(why) => {
+            METRICS.rejected(why);
+            Error::rate_limited("too many connections from this address", 1000).into_response()
+        }
+    }
+}
+
+async fn add_security_headers(
+    State(app): State<Arc<App>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let policy = content_security_policy(request.headers());
+    let encrypted = request.extensions().get::<Encrypted>().is_some();
+    let mut response = next.run(request).await;
+    let headers = response.headers_mut();
+    // A file has a stricter one.
+    headers
+        .entry(header::CONTENT_SECURITY_POLICY)
+        .or_insert(policy);
+    // Browsers ignore it over plain HTTP, and behind a proxy it is up to the proxy.
+    if encrypted {
+        let hsts = format!("max-age={}", app.options.hsts_seconds);
+        if let Ok(hsts) = HeaderValue::from_str(&hsts) {
+            headers.insert(header::STRICT_TRANSPORT_SECURITY, hsts);
+        }
+    }
+    for (name, value) in [
+        (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+        (header::REFERRER_POLICY, "no-referrer"),
+        (header::X_FRAME_OPTIONS, "DENY"),
+        (
+            HeaderName::from_static("cross-origin-opener-policy"),
+            "same-origin",
+        ),
+        (
+            HeaderName::from_static("cross-origin-resource-policy"),
+            "same-origin",
+        ),
+        (
+            HeaderName::from_static("permissions-policy"),
+            "camera=(), microphone=(), geolocation=(), payment=(), usb=()",
+        ),
+    ] {
+        headers.insert(name, HeaderValue::from_static(value));
+    }
+    response
+}
+
+/// `'self'` includes our WebSocket in current browsers, but older versions of Safari need its
+/// address.
+fn content_security_policy(headers: &HeaderMap) -> HeaderValue {
+    let is_plain = |host: &&str| {
+        host.bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || b".-:[]".contains(&byte))
+    };
+    let host = headers
+        .get(header::HOST)
+        .and_then(|host| host.to_str().ok())
+        .filter(is_plain);
+    let sockets = host.map_or(String::new(), |host| format!(" ws://{host} wss://{host}"));
+    let policy = format!(
+        "default-src 'self'; script-src 'self'; style-src 'self'; connect-src 'self'{sockets}; \
+         img-src 'self' data: blob:; media-src 'self' blob:; base-uri 'none'; frame-ancestors 'none'; \
+         form-action 'self'; object-src 'none'; require-trusted-types-for 'script'"
+    );
+    HeaderValue::from_str(&policy).unwrap_or(HeaderValue::from_static("default-src 'self'"))
+}

@@ -1,0 +1,70 @@
+//! A connection: the handle through which the rest of the gateway reaches a socket and its session.
+
+use tokio::sync::mpsc;
+
+use frames::{Joined, NotificationSettings, ReadMarker};
+use frames::ids::{RoomId, UserId, UserSeq};
+
+use super::CloseReason;
+use super::outbox::Outbox;
+
+/// An open socket with a session, as the hub and the other sessions see it.
+#[derive(Debug)]
+pub(crate) struct Connection {
+    pub(crate) id: u64,
+    pub(crate) user: UserId,
+    /// Identifies the session, so that its end closes the socket.
+    pub(crate) token_hash: [u8; 32],
+    pub(crate) outbox: Outbox,
+    inbox: mpsc::Sender<SessionEvent>,
+}
+
+impl Connection {
+    pub(crate) fn new(
+        id: u64,
+        user: UserId,
+        token_hash: [u8; 32],
+        inbox: mpsc::Sender<SessionEvent>,
+    ) -> Self {
+        Self {
+            id,
+            user,
+            token_hash,
+            outbox: Outbox::default(),
+            inbox,
+        }
+    }
+
+    /// Notifies the session. If even its inbox is full, the client is too slow and the socket is
+    /// closed.
+    pub(super) fn notify(&self, event: SessionEvent) {
+        if self.inbox.try_send(event).is_err() {
+            self.outbox.close(CloseReason::Slow);
+        }
+    }
+
+    /// Called when the queue overflowed and was cleared.
+    pub(super) fn report_lag(&self) {
+        tracing::debug!(user = %self.user, "a client reads too slowly and lags");
+        self.notify(SessionEvent::Lags);
+    }
+}
+
+/// An event for the session of a connection.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum SessionEvent {
+    /// The user joined a room.
+    Joined(UserSeq, Joined),
+    /// The user left a room.
+    Left(UserSeq, RoomId),
+    /// The user's read marker moved.
+    Read(UserSeq, ReadMarker),
+    /// The user's notification settings for a room changed.
+    Notifications(UserSeq, NotificationSettings),
+    /// The user's name, colour, role or password changed.
+    Profile(UserSeq),
+    /// The client reads too slowly: its queue overflowed and was cleared.
+    Lags,
+    /// The gateway is shutting down.
+    Drain,
+}

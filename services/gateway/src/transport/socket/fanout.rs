@@ -1,0 +1,338 @@
+//! A room as the hub holds it: its subscribers, and its latest events.
+//!
+//! A subscriber replays the room's history from a replica until the hub's ring buffer has the rest,
+//! and then goes live. That is one step under the hub's lock: the newer events from the ring enter
+//! the queue, and every later event follows. So there is no gap between replay and live events.
+//! Must hold: per subscriber, `seq` increases by one from event to event. If an event is missing,
+//! the subscriber lags and replays again.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use axum::extract::ws::Utf8Bytes;
+
+use frames::ServerFrame;
+use frames::ids::{RoomId, Seq, Slot};
+use crate::shared::limits::{RING_BYTES_MAX, RING_FRAMES_MAX};
+
+use super::connection::Connection;
+use super::outbox::Pushed;
+
+/// The progress of a subscriber.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Progress {
+    /// It is replaying the history and gets no live events.
+    Replaying,
+    /// It has received everything up to this event.
+    Live(Seq),
+}
+
+#[derive(Debug)]
+struct Subscriber {
+    connection: Arc<Connection>,
+    state: Progress,
+}
+
+/// A room with at least one subscriber.
+#[derive(Debug)]
+pub(super) struct Room {
+    /// The hub's position when this entry was created. The hub has received every event above it.
+    since: Slot,
+    /// Every event above it is in the ring, or still to come. `None` until the first event, or a
+    /// read at `since` or later, has determined it.
+    floor: Option<Seq>,
+    /// The highest `seq` that is known.
+    head: Seq,
+    /// The latest events, serialised.
+    ring: VecDeque<(Seq, Utf8Bytes)>,
+    ring_bytes: usize,
+    subscribers: Vec<Subscriber>,
+}
+
+impl Room {
+    pub(super) fn new(since: Slot) -> Self {
+        Self {
+            since,
+            floor: None,
+            head: Seq(0),
+            ring: VecDeque::new(),
+            ring_bytes: 0,
+            subscribers: Vec::new(),
+        }
+    }
+
+    pub(super) fn since(&self) -> Slot {
+        self.since
+    }
+
+    pub(super) fn head(&self) -> Seq {
+        self.head
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.subscribers.is_empty()
+    }
+
+    pub(super) fn connections(&self) -> impl Iterator<Item = &Connection> {
+        self.subscribers
+            .iter()
+            .map(|subscriber| &*subscriber.connection)
+    }
+
+    /// Adds a subscriber, or makes it replay again.
+    pub(super) fn subscribe(&mut self, connection: &Arc<Connection>) {
+        match self
+            .subscribers
+            .iter_mut()
+            .find(|subscriber| subscriber.connection.id == connection.id)
+        {
+            Some(subscriber) => subscriber.state = Progress::Replaying,
+            None => self.subscribers.push(Subscriber {
+                connection: Arc::clone(connection),
+                state: Progress::Replaying,
+            }),
+        }
+    }
+
+    pub(super) fn unsubscribe(&mut self, connection: u64) {
+        if let Some(at) = self
+            .subscribers
+            .iter()
+            .position(|subscriber| subscriber.connection.id == connection)
+        {
+            self.subscribers.swap_remove(at);
+        }
+    }
+
+    /// A read of a state that contains `as_of` found this head.
+    pub(super) fn learn_head(&mut self, head: Seq, as_of: Slot) {
+        if as_of < self.since {
+            return;
+        }
+        self.head = self.head.max(head);
+        if self.ring.is_empty() {
+            self.floor = Some(self.floor.map_or(head, |floor| floor.max(head)));
+        }
+    }
+
+    /// Makes a subscriber live that has received everything up to `last`. Returns `false` if the
+    /// ring does not have all events after it, up to the head: `live` promises that the client is
+    /// up to date.
+    pub(super) fn go_live(&mut self, room: RoomId, connection: &Connection, last: Seq) -> bool {
+        let end = self.ring.back().map_or(last, |(seq, _)| last.max(*seq));
+        if end < self.head || self.floor.is_none_or(|floor| last < floor) {
+            return false;
+        }
+        let Some(subscriber) = self
+            .subscribers
+            .iter_mut()
+            .find(|subscriber| subscriber.connection.id == connection.id)
+        else {
+            // It unsubscribed during the replay, so there is nothing left to do.
+            return true;
+        };
+        let mut at = last;
+        for (seq, text) in self.ring.iter().filter(|(seq, _)| *seq > last) {
+            if connection.outbox.push_event(text.clone()) == Pushed::Overflowed {
+                connection.report_lag();
+                return true;
+            }
+            at = *seq;
+        }
+        subscriber.state = Progress::Live(at);
+        if let Some(text) = crate::shared::convert::serialise(&ServerFrame::Live { room, head: at })
+            && connection.outbox.push_event(text) == Pushed::Overflowed
+        {
+            connection.report_lag();
+        }
+        true
+    }
+
+    /// Stores an event and sends it to all live subscribers.
+    pub(super) fn publish(&mut self, seq: Seq, text: &Utf8Bytes) {
+        if let Some((last, _)) = self.ring.back() {
+            if seq <= *last {
+                return;
+            }
+            if seq != last.next() {
+                tracing::error!(%seq, %last, "an event is missing in the followed log");
+                self.ring.clear();
+                self.ring_bytes = 0;
+            }
+        }
+        if self.ring.is_empty() {
+            self.floor = Some(Seq(seq.0.saturating_sub(1)));
+        }
+        self.head = self.head.max(seq);
+        self.store(seq, text);
+        for subscriber in &mut self.subscribers {
+            let Progress::Live(last) = subscriber.state else {
+                continue;
+            };
+            if seq <= last {
+                continue;
+            }
+            subscriber.state = Progress::Live(seq);
+            let connection = &subscriber.connection;
+            let is_next = seq == last.next();
+            if !is_next && connection.outbox.force_lag() || is_next && overflows(connection, text) {
+                connection.report_lag();
+            }
+        }
+    }
+
+    /// Empties the ring. Subscribers then read these events from a replica.
+    pub(super) fn clear_ring(&mut self) {
+        if let Some((last, _)) = self.ring.back() {
+            self.floor = Some(*last);
+        }
+        self.ring.clear();
+        self.ring_bytes = 0;
+    }
+
+    fn store(&mut self, seq: Seq, text: &Utf8Bytes) {
+        self.ring_bytes += text.len();
+        self.ring.push_back((seq, text.clone()));
+        while self.ring.len() > RING_FRAMES_MAX || self.ring_bytes > RING_BYTES_MAX {
+            let Some((dropped, text)) = self.ring.pop_front() else {
+                break;
+            };
+            self.ring_bytes -= text.len();
+            self.floor = Some(dropped);
+        }
+    }
+}
+
+fn overflows(connection: &Connection, text: &Utf8Bytes) -> bool {
+    connection.outbox.push_event(text.clone()) == Pushed::Overflowed
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::sync::mpsc;
+
+    use super::super::connection::SessionEvent;
+    use super::super::outbox::Next;
+    use super::*;
+    use frames::ids::UserId;
+    use crate::shared::limits::SESSION_EVENTS_MAX;
+
+    const ROOM: RoomId = RoomId(1);
+
+    fn connection(id: u64) -> (Arc<Connection>, mpsc::Receiver<SessionEvent>) {
+        let (inbox, events) = mpsc::channel(SESSION_EVENTS_MAX);
+        (
+            Arc::new(Connection::new(id, UserId(id), [0; 32], inbox)),
+            events,
+        )
+    }
+
+    fn event(room: &mut Room, seq: u64) {
+        room.publish(Seq(seq), &format!("e{seq}").into());
+    }
+
+    async fn sent(connection: &Connection) -> Vec<String> {
+        match connection.outbox.next().await {
+            Next::Frames(frames) => frames.iter().map(|text| text.as_str().to_owned()).collect(),
+            other => panic!("{other:?}"),
+        }
+    }
+
+    #[tokio::test]
+    async fn joins_replay_and_live_events_without_gap_or_duplicate() {
+        let (connection, _events) = connection(1);
+        let mut room = Room::new(Slot(100));
+        room.subscribe(&connection);
+        assert!(
+            !room.go_live(ROOM, &connection, Seq(5)),
+            "the head is unknown"
+        );
+        room.learn_head(Seq(5), Slot(99));
+        assert!(
+            !room.go_live(ROOM, &connection, Seq(5)),
+            "a read of an older state does not count"
+        );
+        event(&mut room, 6);
+        event(&mut room, 7);
+        assert!(
+            !room.go_live(ROOM, &connection, Seq(4)),
+            "event 5 is neither replayed nor in the ring"
+        );
+        assert!(room.go_live(ROOM, &connection, Seq(6)));
+        event(&mut room, 8);
+        event(&mut room, 8);
+        assert_eq!(
+            sent(&connection).await,
+            ["e7", r#"{"t":"live","room":1,"head":7}"#, "e8"]
+        );
+    }
+
+    #[tokio::test]
+    async fn skips_events_that_a_replay_already_had() {
+        let (connection, _events) = connection(1);
+        let mut room = Room::new(Slot(100));
+        room.subscribe(&connection);
+        room.learn_head(Seq(9), Slot(120));
+        assert!(room.go_live(ROOM, &connection, Seq(9)));
+        event(&mut room, 8);
+        event(&mut room, 9);
+        event(&mut room, 10);
+        assert_eq!(
+            sent(&connection).await,
+            [r#"{"t":"live","room":1,"head":9}"#, "e10"]
+        );
+    }
+
+    #[tokio::test]
+    async fn waits_for_all_events_up_to_the_known_head() {
+        let (connection, _events) = connection(1);
+        let mut room = Room::new(Slot(100));
+        room.subscribe(&connection);
+        event(&mut room, 8);
+        room.learn_head(Seq(9), Slot(120));
+        assert!(
+            !room.go_live(ROOM, &connection, Seq(8)),
+            "a read found event 9, which the stream has not delivered yet"
+        );
+        event(&mut room, 9);
+        assert!(room.go_live(ROOM, &connection, Seq(8)));
+        assert_eq!(
+            sent(&connection).await,
+            ["e9", r#"{"t":"live","room":1,"head":9}"#]
+        );
+    }
+
+    #[tokio::test]
+    async fn makes_a_subscriber_lag_when_an_event_is_missing() {
+        let (connection, mut events) = connection(1);
+        let mut room = Room::new(Slot(100));
+        room.subscribe(&connection);
+        room.learn_head(Seq(1), Slot(100));
+        assert!(room.go_live(ROOM, &connection, Seq(1)));
+        event(&mut room, 3);
+        assert!(connection.outbox.is_lagging());
+        assert_eq!(events.try_recv().ok(), Some(SessionEvent::Lags));
+    }
+
+    #[test]
+    fn bounds_the_ring_and_knows_where_it_begins() {
+        let (connection, _events) = connection(1);
+        let mut room = Room::new(Slot(100));
+        room.subscribe(&connection);
+        for seq in 1..=200 {
+            event(&mut room, seq);
+        }
+        assert_eq!(room.ring.len(), RING_FRAMES_MAX);
+        assert!(!room.go_live(ROOM, &connection, Seq(100)));
+        assert!(room.go_live(ROOM, &connection, Seq(200 - RING_FRAMES_MAX as u64)));
+    }
+
+    #[test]
+    fn removes_subscribers() {
+        let (connection, _events) = connection(7);
+        let mut room = Room::new(Slot(100));
+        room.subscribe(&connection);
+        room.unsubscribe(7);
+        assert!(room.is_empty());
+    }
+}

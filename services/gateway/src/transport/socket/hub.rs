@@ -1,0 +1,445 @@
+//! Distributes the events of the followed log to the sockets.
+//!
+//! In: the effects of each slot, in order; connections that open and close. Out: frames in the
+//! queues of the connections.
+//! Must hold: the position in the log, the rooms and their subscribers change together, under one
+//! lock. So a new subscriber knows from which slot on it gets everything. Nothing waits while the
+//! lock is held. A connection handles each event of its user once and in order. Its initial state
+//! may come from a replica that is ahead of the followed log; events that this state includes
+//! arrive later and are skipped.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use axum::extract::ws::Utf8Bytes;
+use proto::v1::{RoomEvent, UserEvent, effect, room_event, user_event};
+use tokio::sync::{Notify, watch};
+use tokio::time::timeout;
+
+use crate::shared::auth::session_cache::SessionCache;
+use crate::shared::convert;
+use frames::{ReadMarker, ServerFrame};
+use frames::ids::{RoomId, Seq, Slot, UserId, UserSeq};
+use crate::shared::replicas::seen::SeenSlot;
+
+use super::CloseReason;
+use super::connection::{Connection, SessionEvent};
+use super::fanout::Room;
+
+/// A connection that is subscribed to the events of its user.
+#[derive(Debug)]
+struct UserSubscription {
+    connection: Arc<Connection>,
+    /// The last user event that was delivered, or that the connection's initial state included.
+    user_seq: UserSeq,
+    /// Whether the connection is subscribed to its rooms. Until then its state is not recent enough
+    /// to apply events to.
+    is_ready: bool,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    /// The slot up to which the log has been followed; `None` before the first one.
+    position: Option<Slot>,
+    rooms: HashMap<RoomId, Room>,
+    subscriptions: HashMap<UserId, Vec<UserSubscription>>,
+    /// The rooms of each connection, by its id, to remove its subscriptions when it closes.
+    rooms_of: HashMap<u64, BTreeSet<RoomId>>,
+}
+
+/// The subscriptions of all connections.
+#[derive(Debug)]
+pub(crate) struct Hub {
+    state: Mutex<State>,
+    positions: watch::Sender<Option<Slot>>,
+    seen: Arc<SeenSlot>,
+    sessions: Arc<SessionCache>,
+    next_id: AtomicU64,
+    /// Users whose profile changed, each once, with the slot of the last change.
+    changed_profiles: Mutex<BTreeMap<UserId, Slot>>,
+    profile_changed: Notify,
+}
+
+impl Hub {
+    pub(crate) fn new(seen: Arc<SeenSlot>, sessions: Arc<SessionCache>) -> Self {
+        Self {
+            state: Mutex::default(),
+            positions: watch::channel(None).0,
+            seen,
+            sessions,
+            next_id: AtomicU64::new(1),
+            changed_profiles: Mutex::default(),
+            profile_changed: Notify::new(),
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    // --- Called by the log follower ---
+
+    /// The slot up to which the log has been followed.
+    pub(crate) fn position(&self) -> Option<Slot> {
+        self.lock().position
+    }
+
+    /// Changes with each slot.
+    pub(crate) fn watch_position(&self) -> watch::Receiver<Option<Slot>> {
+        self.positions.subscribe()
+    }
+
+    /// The same for display.
+    pub(crate) fn position_or_zero(&self) -> Slot {
+        self.position().unwrap_or_default()
+    }
+
+    /// Sets the position from which the log is followed, unless there is one.
+    pub(crate) fn start_at(&self, slot: Slot) {
+        let mut state = self.lock();
+        if state.position.is_none() {
+            // Sessions that were cached at an older slot may have ended since, unnoticed.
+            self.sessions.clear();
+        }
+        let position = *state.position.get_or_insert(slot);
+        drop(state);
+        self.publish_position(position);
+    }
+
+    /// Distributes the effects of all slots up to and including `slot`.
+    pub(crate) fn apply(&self, slot: Slot, effects: impl Iterator<Item = effect::Kind>) {
+        // The iterator reads the position, so it must not run while the lock is held.
+        let effects: Vec<effect::Kind> = effects.collect();
+        // Raised first: a lookup that begins after a session ended must not reach a replica that
+        // still has it.
+        self.seen.raise(slot);
+        let mut state = self.lock();
+        for effect in effects {
+            match effect {
+                effect::Kind::Room(event) => state.room_event(event),
+                effect::Kind::User(event) => self.user_event(&mut state, event),
+            }
+        }
+        let position = state.position.map_or(slot, |position| position.max(slot));
+        state.position = Some(position);
+        drop(state);
+        self.publish_position(position);
+    }
+
+    /// Called when the log cannot be continued. All clients reconnect and start again.
+    pub(crate) fn reset(&self) {
+        let mut state = self.lock();
+        state.position = None;
+        state.rooms.clear();
+        // The missing part of the log may have ended sessions.
+        self.sessions.clear();
+        for subscription in state.subscriptions.values().flatten() {
+            subscription.connection.outbox.close(CloseReason::Behind);
+        }
+        drop(state);
+        self.positions.send_replace(None);
+    }
+
+    fn publish_position(&self, position: Slot) {
+        self.seen.raise(position);
+        self.positions.send_replace(Some(position));
+    }
+
+    fn user_event(&self, state: &mut State, event: UserEvent) {
+        let (user, user_seq) = (UserId(event.user), UserSeq(event.useq));
+        let (room, session_event) = match event.kind {
+            Some(user_event::Kind::Joined(room)) => (
+                RoomId(room.room),
+                SessionEvent::Joined(user_seq, convert::joined(room)),
+            ),
+            Some(user_event::Kind::Left(room)) => {
+                (RoomId(room), SessionEvent::Left(user_seq, RoomId(room)))
+            }
+            Some(user_event::Kind::Read(marker)) => {
+                let marker = ReadMarker {
+                    room: RoomId(marker.room),
+                    seq: Seq(marker.seq),
+                    unread: marker.unread,
+                };
+                (marker.room, SessionEvent::Read(user_seq, marker))
+            }
+            Some(user_event::Kind::Wishes(settings)) => {
+                let settings = convert::notification_settings(settings);
+                (
+                    settings.room,
+                    SessionEvent::Notifications(user_seq, settings),
+                )
+            }
+            Some(user_event::Kind::SessionRevoked(token_hash)) => {
+                state.end_sessions(user, |connection| {
+                    connection.token_hash[..] == token_hash[..]
+                });
+                self.sessions.remove(&token_hash);
+                return;
+            }
+            Some(user_event::Kind::SessionsEnded(kept)) => {
+                state.end_sessions(user, |connection| connection.token_hash[..] != kept[..]);
+                self.sessions.remove_all_of(user);
+                return;
+            }
+            Some(user_event::Kind::ProfileChanged(_)) => {
+                self.sessions.remove_all_of(user);
+                for connection in state.record_user_event(user, user_seq) {
+                    connection.notify(SessionEvent::Profile(user_seq));
+                }
+                self.changed_profiles().insert(user, Slot(event.slot));
+                self.profile_changed.notify_one();
+                return;
+            }
+            None => return,
+        };
+        for connection in state.record_user_event(user, user_seq) {
+            // Subscribed here and not by the session, which handles the event later. Until then, a
+            // user who left would still receive messages, and leaving again could miss the
+            // subscription.
+            match session_event {
+                SessionEvent::Joined(..) => drop(state.subscribe(&connection, room)),
+                SessionEvent::Left(..) => state.unsubscribe(room, connection.id),
+                _ => {}
+            }
+            connection.notify(session_event.clone());
+        }
+    }
+
+    fn changed_profiles(&self) -> MutexGuard<'_, BTreeMap<UserId, Slot>> {
+        self.changed_profiles
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Waits for a user whose profile changed. Changes of the same user in the meantime are one.
+    pub(crate) async fn next_profile_change(&self) -> (UserId, Slot) {
+        loop {
+            let next = self.changed_profiles().pop_first();
+            match next {
+                Some(change) => return change,
+                None => self.profile_changed.notified().await,
+            }
+        }
+    }
+
+    // --- Called by sessions ---
+
+    /// Waits until the log has been followed up to `slot`. Returns whether it was in time.
+    pub(crate) async fn wait_for(&self, slot: Slot, limit: Duration) -> bool {
+        let mut positions = self.positions.subscribe();
+        let there =
+            positions.wait_for(|position| position.is_some_and(|position| position >= slot));
+        timeout(limit, there)
+            .await
+            .is_ok_and(|reached| reached.is_ok())
+    }
+
+    /// An id for a new connection.
+    pub(crate) fn next_connection_id(&self) -> u64 {
+        self.next_id.fetch_add(1, Ordering::Relaxed)
+    }
+
+    /// Subscribes a connection to the events of its user, including the end of the session. Returns
+    /// the position in the log; everything before it must be read from a replica. `None`: no log is
+    /// being followed, and there is no subscription.
+    pub(crate) fn subscribe_user(&self, connection: &Arc<Connection>) -> Option<Slot> {
+        let mut state = self.lock();
+        let position = state.position?;
+        state
+            .subscriptions
+            .entry(connection.user)
+            .or_default()
+            .push(UserSubscription {
+                connection: Arc::clone(connection),
+                user_seq: UserSeq(0),
+                is_ready: false,
+            });
+        Some(position)
+    }
+
+    /// Subscribes a connection to its rooms, and starts delivering its user's events. `user_seq` is
+    /// the last user event that the list of rooms includes. Returns the slot from which on the hub
+    /// has all events of these rooms.
+    ///
+    /// # Errors
+    ///
+    /// If newer user events have arrived, the list may be outdated. The slot says from where to
+    /// read it again.
+    pub(crate) fn subscribe_rooms(
+        &self,
+        connection: &Arc<Connection>,
+        user_seq: UserSeq,
+        rooms: impl Iterator<Item = RoomId>,
+    ) -> Result<Slot, Slot> {
+        let mut state = self.lock();
+        let position = state.position.unwrap_or_default();
+        if let Some(subscription) = state.subscription(connection) {
+            if subscription.user_seq > user_seq {
+                return Err(position);
+            }
+            (subscription.user_seq, subscription.is_ready) = (user_seq, true);
+        }
+        let since = rooms.map(|room| state.subscribe(connection, room)).max();
+        Ok(since.unwrap_or_default())
+    }
+
+    /// Removes all subscriptions of a closed connection.
+    pub(crate) fn remove(&self, connection: &Connection) {
+        let mut state = self.lock();
+        for room in state.rooms_of.remove(&connection.id).unwrap_or_default() {
+            state.unsubscribe(room, connection.id);
+        }
+        if let Some(subscriptions) = state.subscriptions.get_mut(&connection.user) {
+            subscriptions.retain(|other| other.connection.id != connection.id);
+            if subscriptions.is_empty() {
+                state.subscriptions.remove(&connection.user);
+            }
+        }
+    }
+
+    /// Subscribes a connection to a room, at first for a replay. Returns the slot from which on the
+    /// hub has all events of the room. A read must contain that slot.
+    pub(crate) fn subscribe(&self, connection: &Arc<Connection>, room: RoomId) -> Slot {
+        self.lock().subscribe(connection, room)
+    }
+
+    pub(crate) fn unsubscribe(&self, connection: &Connection, room: RoomId) {
+        self.lock().unsubscribe(room, connection.id);
+    }
+
+    /// Reads of a state that contains `as_of` found these heads.
+    pub(crate) fn learn_heads(&self, heads: impl Iterator<Item = (RoomId, Seq)>, as_of: Slot) {
+        let mut state = self.lock();
+        for (room, head) in heads {
+            if let Some(room) = state.rooms.get_mut(&room) {
+                room.learn_head(head, as_of);
+            }
+        }
+    }
+
+    /// Makes a connection live in a room of which it has received everything up to `last`. `false`:
+    /// events after it are missing, and must be read from a replica.
+    pub(crate) fn go_live(&self, connection: &Connection, room: RoomId, last: Seq) -> bool {
+        match self.lock().rooms.get_mut(&room) {
+            Some(entry) => entry.go_live(room, connection, last),
+            // The connection left the room, or the log was reset.
+            None => true,
+        }
+    }
+
+    /// The highest known `seq` of a room that has subscribers.
+    pub(crate) fn head(&self, room: RoomId) -> Option<Seq> {
+        self.lock().rooms.get(&room).map(Room::head)
+    }
+
+    // --- Broadcasts ---
+
+    /// Sends a typing notification to the other members of a room.
+    pub(crate) fn send_typing(&self, room: RoomId, user: UserId, text: &Utf8Bytes) {
+        if let Some(entry) = self.lock().rooms.get(&room) {
+            for connection in entry
+                .connections()
+                .filter(|connection| connection.user != user)
+            {
+                connection.outbox.push_typing(room, user, text.clone());
+            }
+        }
+    }
+
+    /// Sends the state of the cluster to all connections.
+    pub(crate) fn broadcast_cluster(&self, text: &Utf8Bytes) {
+        for UserSubscription { connection, .. } in self.lock().subscriptions.values().flatten() {
+            connection.outbox.push_cluster(text.clone());
+        }
+    }
+
+    /// Notifies all sessions that the gateway is shutting down.
+    pub(crate) fn drain(&self) {
+        for UserSubscription { connection, .. } in self.lock().subscriptions.values().flatten() {
+            connection.notify(SessionEvent::Drain);
+        }
+    }
+}
+
+impl State {
+    /// Closes the sockets of the user's sessions that have ended.
+    fn end_sessions(&self, user: UserId, ended: impl Fn(&Connection) -> bool) {
+        let subscriptions = self.subscriptions.get(&user).into_iter().flatten();
+        for UserSubscription { connection, .. } in
+            subscriptions.filter(|subscription| ended(&subscription.connection))
+        {
+            connection.outbox.revoke();
+        }
+    }
+
+    fn room_event(&mut self, event: RoomEvent) {
+        let (room, seq) = (RoomId(event.room), Seq(event.seq));
+        let Some(entry) = self.rooms.get_mut(&room) else {
+            return;
+        };
+        if matches!(event.kind, Some(room_event::Kind::Deleted(_))) {
+            // A deleted text must not reach anyone who subscribes later.
+            entry.clear_ring();
+        }
+        let Ok(event) = convert::event(event) else {
+            return;
+        };
+        if let Some(text) = crate::shared::convert::serialise(&ServerFrame::RoomEvent { room, event }) {
+            entry.publish(seq, &text);
+        }
+    }
+
+    fn subscribe(&mut self, connection: &Arc<Connection>, room: RoomId) -> Slot {
+        let position = self.position.unwrap_or_default();
+        let entry = self
+            .rooms
+            .entry(room)
+            .or_insert_with(|| Room::new(position));
+        entry.subscribe(connection);
+        self.rooms_of.entry(connection.id).or_default().insert(room);
+        entry.since()
+    }
+
+    fn unsubscribe(&mut self, room: RoomId, connection: u64) {
+        if let Some(rooms) = self.rooms_of.get_mut(&connection) {
+            rooms.remove(&room);
+        }
+        if let Some(entry) = self.rooms.get_mut(&room) {
+            entry.unsubscribe(connection);
+            self.remove_if_empty(room);
+        }
+    }
+
+    fn subscription(&mut self, connection: &Connection) -> Option<&mut UserSubscription> {
+        let subscriptions = self.subscriptions.get_mut(&connection.user)?;
+        subscriptions
+            .iter_mut()
+            .find(|other| other.connection.id == connection.id)
+    }
+
+    /// Records a user event. Returns the connections that have not seen it and are ready to handle
+    /// it.
+    fn record_user_event(&mut self, user: UserId, user_seq: UserSeq) -> Vec<Arc<Connection>> {
+        let mut notified = Vec::new();
+        for subscription in self.subscriptions.get_mut(&user).into_iter().flatten() {
+            if subscription.user_seq < user_seq {
+                subscription.user_seq = user_seq;
+                notified.extend(
+                    subscription
+                        .is_ready
+                        .then(|| Arc::clone(&subscription.connection)),
+                );
+            }
+        }
+        notified
+    }
+
+    fn remove_if_empty(&mut self, room: RoomId) {
+        if self.rooms.get(&room).is_some_and(Room::is_empty) {
+            self.rooms.remove(&room);
+        }
+    }
+}

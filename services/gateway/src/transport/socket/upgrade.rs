@@ -1,0 +1,123 @@
+//! Upgrades an HTTP request to a WebSocket and starts its session.
+
+use std::sync::Arc;
+
+use axum::extract::ws::rejection::WebSocketUpgradeRejection;
+use axum::extract::ws::{WebSocket, WebSocketUpgrade};
+use axum::extract::{Extension, State};
+use axum::http::{HeaderMap, header};
+use axum::response::{IntoResponse, Response};
+use futures_util::StreamExt as _;
+use tokio::time::timeout;
+
+use crate::app::{App, Identity};
+use crate::shared::errors::Error;
+use frames::{ErrorCode, TokenScope};
+use crate::shared::limits::{
+    CLOSE_TIMEOUT, FLUSH_BYTES_MAX, FRAME_BYTES_MAX, OUTBOX_BYTES_MAX, SOCKET_READ_BUFFER_BYTES,
+};
+use crate::shared::replicas::router::for_client;
+use crate::transport::server::port::connection_limiter::Permit;
+use crate::shared::proxies::ClientAddress;
+
+use super::user_limiter::SocketPermit;
+use super::{CloseReason, session, writer};
+
+/// The only version of the protocol.
+pub(crate) const SUBPROTOCOL: &str = "chatterbox.v1.json";
+/// tungstenite closes the socket without a reason above its limit. Ours is lower, so that the
+/// client learns why.
+const FRAME_BYTES_HARD: usize = 2 * FRAME_BYTES_MAX;
+
+/// `GET /ws`.
+pub(crate) async fn upgrade(
+    State(app): State<Arc<App>>,
+    client: ClientAddress,
+    headers: HeaderMap,
+    proxied: Option<Extension<Arc<Permit>>>,
+    socket: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
+) -> Response {
+    let socket = match socket {
+        Ok(socket) => socket,
+        Err(rejection) => {
+            // Proxies remove `Upgrade` and `Connection` unless configured otherwise, but keep this
+            // header.
+            if headers.contains_key(header::SEC_WEBSOCKET_KEY) && app.proxy_warnings.upgrade.due() {
+                tracing::warn!(
+                    reason = rejection.body_text(),
+                    "rejected a WebSocket. If a proxy is in front, configure it to use HTTP/1.1 \
+                     and to forward the headers Upgrade and Connection"
+                );
+            }
+            let message = format!(
+                "{}; a proxy must use HTTP/1.1 and forward the headers Upgrade and Connection",
+                rejection.body_text()
+            );
+            return Error::bad_request(message).into_response();
+        }
+    };
+    if let Err(error) = app.check_origin(&headers) {
+        return error.into_response();
+    }
+    if app.stopping.is_cancelled() {
+        return Error::overloaded("the gateway is shutting down", 1000).into_response();
+    }
+    let socket = socket
+        .protocols([SUBPROTOCOL])
+        .max_message_size(FRAME_BYTES_HARD)
+        .max_frame_size(FRAME_BYTES_HARD)
+        .read_buffer_size(SOCKET_READ_BUFFER_BYTES)
+        .write_buffer_size(FLUSH_BYTES_MAX)
+        .max_write_buffer_size(OUTBOX_BYTES_MAX);
+    if socket.selected_protocol().is_none() {
+        let message = format!("the subprotocol must be {SUBPROTOCOL}");
+        return Error::bad_request(message).into_response();
+    }
+    let admitted = admit(&app, &headers).await;
+    let sockets = app.sockets.clone();
+    socket.on_upgrade(move |socket| {
+        // axum drops the tasks of upgraded connections with the server, so a tracker waits for
+        // them.
+        sockets.track_future(async move {
+            // Behind a proxy, a client keeps its permit for as long as its socket is open.
+            let _permit = proxied;
+            match admitted {
+                Ok((identity, permit)) => {
+                    for_client(client, session::run(socket, app, identity, permit)).await;
+                }
+                Err(close) => reject(socket, close).await,
+            }
+        })
+    })
+}
+
+type Admitted = (Identity, SocketPermit);
+
+/// Browsers do not show the status of a rejected upgrade, so rejections are sent as close codes.
+async fn admit(app: &App, headers: &HeaderMap) -> Result<Admitted, CloseReason> {
+    let identity = app
+        .authenticate(headers)
+        .await
+        .map_err(|error| match error.code {
+            ErrorCode::Unauthenticated => CloseReason::Unauthenticated,
+            // The session could not be checked. The client tries again, maybe at another gateway.
+            _ => CloseReason::Behind,
+        })?;
+    if identity.user.scope == Some(TokenScope::Read) {
+        return Err(CloseReason::Unauthenticated);
+    }
+    let permit = app
+        .user_limiter
+        .open_socket(identity.user.id)
+        .ok_or(CloseReason::TooManySockets)?;
+    Ok((identity, permit))
+}
+
+async fn reject(mut socket: WebSocket, close: CloseReason) {
+    let close_handshake = async {
+        if socket.send(writer::close_message(close)).await.is_ok() {
+            while let Some(Ok(_)) = socket.next().await {}
+        }
+    };
+    let _ = timeout(CLOSE_TIMEOUT, close_handshake).await;
+}
