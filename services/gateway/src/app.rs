@@ -10,6 +10,10 @@ use ops::shutdown::Token as Stop;
 use tokio::sync::Semaphore;
 use tokio_util::task::TaskTracker;
 
+use crate::features::files::Files;
+use crate::features::notifications::Notifier;
+use crate::features::notifications::mail::mailer::Mailer;
+use crate::features::presence::PresenceService;
 use crate::shared::auth::Credentials;
 use crate::shared::auth::cookies::SessionCookies;
 use crate::shared::auth::origin::check_origin;
@@ -19,14 +23,10 @@ use crate::shared::auth::session_cache::SessionCache;
 use crate::shared::auth::token_uses::TokenUses;
 use crate::shared::config::{Options, parse_network};
 use crate::shared::errors::Error;
-use crate::features::files::Files;
-use frames::{Me, ServerFrame};
-use frames::ids::Slot;
-use crate::shared::outgoing::Outgoing;
 use crate::shared::limits::SLASH_COMMANDS_RUNNING_MAX;
-use crate::features::notifications::Notifier;
-use crate::features::notifications::mail::mailer::Mailer;
-use crate::features::presence::PresenceService;
+use crate::shared::limits::user_limiter::UserLimiter;
+use crate::shared::outgoing::Outgoing;
+use crate::shared::proxies::TrustedProxies;
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::Cluster;
@@ -34,11 +34,11 @@ use crate::shared::replicas::reads::Reads;
 use crate::shared::replicas::router::Router;
 use crate::shared::replicas::seen::SeenSlot;
 use crate::shared::replicas::tail::Tail;
-use crate::transport::server::port::connection_limiter::ConnectionLimiter;
-use crate::shared::proxies::TrustedProxies;
-use crate::transport::socket::hub::Hub;
-use crate::shared::limits::user_limiter::UserLimiter;
 use crate::shared::telemetry::logs::ProxyWarnings;
+use crate::transport::server::port::connection_limiter::ConnectionLimiter;
+use crate::transport::socket::hub::Hub;
+use frames::ids::Slot;
+use frames::{Me, ServerFrame};
 
 /// The gateway's shared state. There is one per process; every request and every socket holds a
 /// reference to it.
@@ -155,7 +155,11 @@ impl App {
             tokio::spawn(notifier.run());
         }
         Arc::new(Self {
-            replicas: Replicas { reads: reads.clone(), router: router.clone(), cluster: cluster.clone() },
+            replicas: Replicas {
+                reads: reads.clone(),
+                router: router.clone(),
+                cluster: cluster.clone(),
+            },
             mailer: options.mailer().and_then(Result::ok),
             outgoing,
             slash_commands: Arc::new(Semaphore::new(SLASH_COMMANDS_RUNNING_MAX)),

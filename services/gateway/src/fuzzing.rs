@@ -33,7 +33,7 @@ pub fn retry_after(input: &[u8]) {
 
 /// The text in the search field.
 pub fn search_query(input: &[u8]) {
-    search_query::properties::check_query(&String::from_utf8_lossy(input));
+    query::properties::check_query(&String::from_utf8_lossy(input));
 }
 
 /// The size of a file, a line break, and the value of the header `Range`.

@@ -11,14 +11,15 @@ use tokio::net::TcpListener;
 use tokio::time::timeout;
 
 use crate::app::App;
-use crate::shared::config::Options;
 use crate::features::files::preview::process as preview_process;
 use crate::features::integrations::programs::delivery;
+use crate::features::notifications::mail;
+use crate::features::reminders::job as reminders;
+use crate::shared::config::Options;
 use crate::shared::limits::{CLOSE_TIMEOUT, DRAIN_TIMEOUT};
-use crate::features::notifications::{mail, reminders};
+use crate::shared::telemetry::metrics::{self, Snapshot};
 use crate::transport::server::port::Port;
 use crate::transport::socket::cluster_updates;
-use crate::shared::telemetry::metrics::{self, Snapshot};
 
 /// Why the gateway could not start or continue.
 #[derive(Debug, thiserror::Error)]

@@ -3,8 +3,8 @@
 use std::hint::black_box;
 
 use anyhow::Result;
-use frames::{Event, EventKind, Person, ServerFrame};
 use frames::ids::{Cid, MsgNo, RoomId, Seq, Slot, UserId};
+use frames::{Event, EventKind, Person, ServerFrame};
 use uuid::Uuid;
 
 use crate::body;

@@ -15,8 +15,8 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use checker::{Clock, Event, Marker, Range, Recorder, digest};
-use frames::{ClientFrame, RoomSeqs, ServerFrame};
 use frames::ids::{Cid, RoomId, Seq, Slot, UserSeq};
+use frames::{ClientFrame, RoomSeqs, ServerFrame};
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use tokio::sync::watch;

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
-use frames::{ClientFrame, RoomSeqs, ServerFrame};
 use frames::ids::{Cid, RoomId, Slot, UserSeq};
+use frames::{ClientFrame, RoomSeqs, ServerFrame};
 use tokio::time::{Instant, sleep, timeout};
 use tokio_tungstenite::tungstenite::Message;
 use uuid::Uuid;

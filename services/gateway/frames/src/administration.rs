@@ -7,8 +7,7 @@ use super::{AccountRole, Person};
 use crate::ids::{RoomId, UserId};
 
 /// What an entry of the audit log is about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum AuditAction {
     SignedUp,
@@ -26,6 +25,7 @@ pub enum AuditAction {
     BotCreated,
     TokenCreated,
     TokenRevoked,
+    TestMailSent,
     RoomArchived,
     RoomRestored,
     MemberRemoved,
@@ -52,6 +52,7 @@ impl AuditAction {
             v1::AuditAction::BotCreated => Self::BotCreated,
             v1::AuditAction::TokenCreated => Self::TokenCreated,
             v1::AuditAction::TokenRevoked => Self::TokenRevoked,
+            v1::AuditAction::TestMailSent => Self::TestMailSent,
             v1::AuditAction::RoomArchived => Self::RoomArchived,
             v1::AuditAction::RoomReopened => Self::RoomRestored,
             v1::AuditAction::MemberRemoved => Self::MemberRemoved,
@@ -62,8 +63,7 @@ impl AuditAction {
 }
 
 /// Answers `GET /api/v1/audit`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct AuditAnswer {
     /// The newest first. Can be empty although there are older ones.
     pub entries: Vec<AuditEntry>,
@@ -72,8 +72,7 @@ pub struct AuditAnswer {
     pub next: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct AuditEntry {
     pub id: String,
     /// Milliseconds since 1970.
@@ -122,8 +121,7 @@ impl AuditEntry {
 }
 
 /// Answers `GET /api/v1/storage`. Sizes are in bytes; a limit that is left out does not exist.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct StorageAnswer {
     /// Of all files, uploads included.
     pub used: u64,
@@ -139,8 +137,7 @@ pub struct StorageAnswer {
     pub accounts: Vec<AccountStorage>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct AccountStorage {
     pub id: UserId,
     pub name: String,
@@ -148,15 +145,13 @@ pub struct AccountStorage {
 }
 
 /// Answers `GET /api/v1/bots`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct BotsAnswer {
     pub bots: Vec<BotEntry>,
 }
 
 /// An active bot with an access token.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct BotEntry {
     pub id: UserId,
     pub name: String,

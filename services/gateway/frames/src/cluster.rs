@@ -5,8 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{NodeId, Slot};
 
 /// The role of a replica, as far as this gateway knows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Role {
     /// It orders all commands.
@@ -19,8 +18,7 @@ pub enum Role {
     Unreachable,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Replica {
     pub node: NodeId,
     /// Its display name, such as `r1`.
@@ -51,8 +49,7 @@ pub struct Replica {
     pub suspected: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Cluster {
     /// The name that the operator gave the cluster.
     pub cluster: String,

@@ -5,8 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::NodeId;
 
 /// Something that happened in the cluster.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(tag = "what")]
 pub enum ClusterEvent {
     /// A new leader was elected.
@@ -51,9 +50,7 @@ pub enum ClusterEvent {
     },
     /// A request, or other work for a slot, failed alike on a majority and was left out.
     #[serde(rename = "skipped")]
-    StepSkipped {
-        slot: u64,
-    },
+    StepSkipped { slot: u64 },
     /// A check reports damage in data that a majority has alike.
     #[serde(rename = "finding")]
     SharedFinding,

@@ -7,8 +7,7 @@ use crate::ids::{Cid, FileId, MsgNo, Seq, Slot, UserId};
 use super::{Author, ClusterEvent, Person};
 
 /// An event of a room. Replicas keep all of them.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Event {
     /// Its number in the room, without gaps.
     pub seq: Seq,
@@ -22,8 +21,7 @@ pub struct Event {
     pub kind: EventKind,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum EventKind {
     /// A message was posted.
@@ -139,8 +137,7 @@ pub enum EventKind {
 }
 
 /// A file in a message. Its content is at `files/{id}`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct File {
     pub id: FileId,
     pub name: String,
@@ -160,8 +157,7 @@ pub struct File {
 }
 
 /// The edit that gave a message its text.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Edit {
     /// The number of its event.
     pub seq: Seq,
@@ -170,8 +166,7 @@ pub struct Edit {
 }
 
 /// All reactions to a message with the same emoji.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Reaction {
     pub emoji: String,
     /// In the order in which they reacted.

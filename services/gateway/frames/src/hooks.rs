@@ -7,8 +7,7 @@ use crate::ids::{Cid, RoomId, UserId};
 use super::ErrorCode;
 
 /// `POST /api/v1/hooks`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CreateHook {
     pub cid: Cid,
     /// Of the bot that posts the messages.
@@ -22,22 +21,19 @@ pub struct CreateHook {
 }
 
 /// Answers `POST /api/v1/hooks`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct HookAnswer {
     pub id: UserId,
 }
 
 /// Answers `GET /api/v1/hooks`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct HooksAnswer {
     /// The newest first.
     pub hooks: Vec<HookEntry>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct HookEntry {
     /// The account of its bot.
     pub id: UserId,
@@ -55,8 +51,7 @@ pub struct HookEntry {
 }
 
 /// `POST /api/v1/outgoing-hooks`: a slash command, or a webhook for the messages of a room.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CreateOutgoingHook {
     pub cid: Cid,
     /// Of the bot that posts the answers.
@@ -80,16 +75,14 @@ pub struct CreateOutgoingHook {
 }
 
 /// Answers `GET /api/v1/outgoing-hooks`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct OutgoingHooksAnswer {
     /// The newest first.
     pub hooks: Vec<OutgoingHookEntry>,
 }
 
 /// A slash command or an outgoing webhook.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct OutgoingHookEntry {
     /// The account of its bot.
     pub id: UserId,
@@ -111,16 +104,14 @@ pub struct OutgoingHookEntry {
 }
 
 /// Answers `GET /api/v1/commands`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CommandsAnswer {
     /// In the order of their names.
     pub commands: Vec<CommandEntry>,
 }
 
 /// A slash command of another program.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CommandEntry {
     /// Without the slash.
     pub name: String,
@@ -128,16 +119,14 @@ pub struct CommandEntry {
 }
 
 /// `POST /api/v1/rooms/{room}/commands`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RunCommand {
     /// As typed: `/deploy web`.
     pub text: String,
 }
 
 /// Answers `POST /api/v1/rooms/{room}/commands` with what the caller alone sees.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CommandAnswer {
     /// Of the program.
     pub name: String,
@@ -159,8 +148,7 @@ pub struct CommandAnswer {
 }
 
 /// How a program failed to answer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ProgramFailure {
     /// It did not receive the command.

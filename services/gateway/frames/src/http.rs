@@ -7,8 +7,7 @@ use crate::ids::{Cid, FileId, MsgNo, NodeId, RoomId, Seq, Slot};
 use super::{ErrorCode, Event, File, Joined, Me, Password, Person, RoomSummary};
 
 /// `POST /api/v1/sign-up`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SignUp {
     pub cid: Cid,
     pub name: String,
@@ -25,23 +24,20 @@ pub struct SignUp {
 }
 
 /// Answers `sign-up`, `sign-in` and `me`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct MeAnswer {
     pub user: Me,
 }
 
 /// Answers `GET /api/v1/rooms`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RoomsAnswer {
     /// Sorted by name.
     pub rooms: Vec<RoomSummary>,
 }
 
 /// Answers `GET /api/v1/rooms/{room}/events`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct EventsAnswer {
     /// Ascending, without gaps.
     pub events: Vec<Event>,
@@ -54,8 +50,7 @@ pub struct EventsAnswer {
 
 /// Answers `GET /api/v1/rooms/{room}/pins`, `…/messages/{seq}/replies` and
 /// `…/messages/{seq}/versions`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct MessagesAnswer {
     /// Pins: latest first. Replies and versions: ascending.
     pub events: Vec<Event>,
@@ -63,8 +58,7 @@ pub struct MessagesAnswer {
 }
 
 /// `POST /api/v1/rooms/{room}/messages`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewMessage {
     /// A retry with the same one posts nothing new.
@@ -80,8 +74,7 @@ pub struct NewMessage {
 }
 
 /// Answers `POST /api/v1/rooms/{room}/messages`, as the frame `ack` does.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Posted {
     pub seq: Seq,
     pub msg_no: MsgNo,
@@ -92,16 +85,14 @@ pub struct Posted {
 }
 
 /// Answers `PUT /api/v1/files/{name}`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct FileAnswer {
     /// Its `id` belongs into `send`.
     pub file: File,
 }
 
 /// Answers `GET /api/v1/search`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SearchAnswer {
     /// Newest first.
     pub hits: Vec<SearchHit>,
@@ -113,8 +104,7 @@ pub struct SearchAnswer {
 }
 
 /// A message that matches a search.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SearchHit {
     pub room: RoomId,
     pub room_name: String,
@@ -126,8 +116,7 @@ pub struct SearchHit {
     pub snippet: Vec<SnippetPiece>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SnippetPiece {
     pub text: String,
     /// This part matches the search.
@@ -136,8 +125,7 @@ pub struct SnippetPiece {
 }
 
 /// Answers `GET /api/v1/mentions`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct MentionsAnswer {
     /// Newest first. The mention is the match in the snippet.
     pub hits: Vec<SearchHit>,
@@ -147,8 +135,7 @@ pub struct MentionsAnswer {
 }
 
 /// Answers `GET /api/v1/threads`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ThreadsAnswer {
     /// The one with the latest reply first.
     pub threads: Vec<Thread>,
@@ -158,8 +145,7 @@ pub struct ThreadsAnswer {
 }
 
 /// A message and its replies.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Thread {
     pub room: RoomId,
     pub room_name: String,
@@ -171,8 +157,7 @@ pub struct Thread {
     pub last: LastReply,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct LastReply {
     pub seq: Seq,
     /// The leader's clock in milliseconds since 1970.
@@ -181,30 +166,26 @@ pub struct LastReply {
 }
 
 /// Answers `GET /api/v1/unread`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct UnreadAnswer {
     /// The same as in `ready`, with fresh counts.
     pub rooms: Vec<Joined>,
 }
 
 /// Answers `GET /api/v1/rooms/{room}/members`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct MembersAnswer {
     pub members: Vec<Person>,
 }
 
 /// The body of an HTTP error.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ErrorAnswer {
     pub error: ErrorBody,
 }
 
 /// An error over HTTP. The fields are those of an `err` frame.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ErrorBody {
     pub code: ErrorCode,
     /// Text for people. Programs use the code.
@@ -217,8 +198,7 @@ pub struct ErrorBody {
 }
 
 /// Answers `/health/live` and `/health/ready`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Health {
     /// `ok` or `unavailable`.
     pub status: String,
@@ -228,8 +208,7 @@ pub struct Health {
 }
 
 /// Answers `GET /api/v1/slots/{slot}`: which replicas hold this entry of the log.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SlotAnswer {
     pub slot: Slot,
     /// One per replica, sorted by node.
@@ -237,8 +216,7 @@ pub struct SlotAnswer {
 }
 
 /// What one replica has of a slot.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SlotCopy {
     pub node: NodeId,
     /// Its display name, such as `r1`.
@@ -252,8 +230,7 @@ pub struct SlotCopy {
 }
 
 /// Whether a replica holds an entry of the log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum CopyState {
     /// The entry is in its log on disk.
@@ -269,15 +246,13 @@ pub enum CopyState {
 }
 
 /// `POST /api/v1/demo/{node}`: breaks a replica on purpose.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct InjectFault {
     pub fault: ReplicaFault,
 }
 
 /// A fault to inject into a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ReplicaFault {
     /// The process is killed as by `kill -9`, and started again.

@@ -74,12 +74,10 @@ number! {
 }
 
 /// The id of a file. A text in JSON, because it can exceed what JavaScript can represent as a number.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[derive(schemars::JsonSchema)]
-pub struct FileId(
-    #[schemars(with = "String", regex(pattern = "^[0-9]{1,19}$"))]
-    pub u64,
-);
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, schemars::JsonSchema,
+)]
+pub struct FileId(#[schemars(with = "String", regex(pattern = "^[0-9]{1,19}$"))] pub u64);
 
 impl fmt::Display for FileId {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -116,14 +114,9 @@ impl Seq {
 }
 
 /// The client's id for a request: a UUIDv7 that stays the same over all retries.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[derive(schemars::JsonSchema)]
-pub struct Cid(
-    #[schemars(with = "String", regex(pattern = CID))]
-    pub Uuid,
-);
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, schemars::JsonSchema)]
+pub struct Cid(#[schemars(with = "String", regex(pattern = CID))] pub Uuid);
 
-#[cfg(test)]
 const CID: &str = "^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}$";
 
 impl Cid {

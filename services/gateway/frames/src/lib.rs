@@ -25,7 +25,6 @@ mod reminders;
 mod room_kind;
 mod room_seqs;
 
-
 pub use administration::*;
 pub use client::ClientFrame;
 pub use cluster::{Cluster, Replica, Role};
@@ -53,8 +52,7 @@ pub use room_kind::{About, RoomKind};
 pub use room_seqs::{ReadMarker, RoomSeqs};
 
 /// A user, with the name that they had at that time.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Person {
     pub id: UserId,
     pub name: String,
@@ -64,8 +62,7 @@ pub struct Person {
 pub type Author = Person;
 
 /// A room that the user is a member of.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Joined {
     pub id: RoomId,
     pub name: String,
@@ -100,8 +97,7 @@ pub struct Joined {
 }
 
 /// A room that the user is a member of or can join.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RoomSummary {
     pub id: RoomId,
     pub name: String,
@@ -115,8 +111,7 @@ pub struct RoomSummary {
 }
 
 /// Why a request failed. docs/protocol.md, section 5, has the HTTP status of each code.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ErrorCode {
     /// The message names the field and what is allowed.

@@ -7,8 +7,9 @@ use super::event::is_zero;
 use crate::ids::{Cid, RoomId, number};
 
 /// Which messages of a room notify a user.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum NotificationLevel {
     /// Those that mention the user or the whole room; in a direct room all.
@@ -30,8 +31,7 @@ pub struct NotificationSettings {
 }
 
 /// A user's preferences for all notifications.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default)]
 pub struct NotificationPreferences {
     /// No notifications before this time, in milliseconds since 1970.
@@ -76,8 +76,7 @@ impl From<NotificationPreferences> for v1::NotificationPreferences {
 }
 
 /// Answers `GET /api/v1/me/notifications`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct NotificationsAnswer {
     pub preferences: NotificationPreferences,
     /// For `PushManager.subscribe`; left out if this gateway cannot reach push services.
@@ -93,8 +92,7 @@ pub struct NotificationsAnswer {
 }
 
 /// `PUT /api/v1/me/email`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SetEmail {
     pub email: String,
     /// Of the mails: `en` or `de`.
@@ -103,16 +101,14 @@ pub struct SetEmail {
 }
 
 /// `PUT /api/v1/me/notifications`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangeNotifications {
     pub cid: Cid,
     pub preferences: NotificationPreferences,
 }
 
 /// `PUT /api/v1/me/push`: a `PushSubscription` as browsers write it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SubscribePush {
     pub cid: Cid,
     pub endpoint: String,
@@ -120,8 +116,7 @@ pub struct SubscribePush {
 }
 
 /// In base64url.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PushKeys {
     pub p256dh: String,
     pub auth: String,

@@ -10,8 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, RoomId, UserId, number};
 
 /// A password in clear text. `Debug` does not print it, so that it cannot get into a log.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Password(pub String);
 
 impl fmt::Debug for Password {
@@ -21,8 +20,7 @@ impl fmt::Debug for Password {
 }
 
 /// The role of an account: docs/protocol.md, section 1.2, has the permissions.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum AccountRole {
     /// Has all permissions.
@@ -65,8 +63,7 @@ impl AccountRole {
 }
 
 /// What a user is doing, such as "🌴 On holiday until Monday".
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default)]
 pub struct UserStatus {
     /// One emoji, or empty.
@@ -99,8 +96,7 @@ impl From<UserStatus> for v1::Status {
 }
 
 /// The signed-in user.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Me {
     pub id: UserId,
     pub name: String,
@@ -174,8 +170,7 @@ impl Me {
 }
 
 /// `POST /api/v1/sign-in`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SignIn {
     pub cid: Cid,
     pub name: String,
@@ -186,8 +181,7 @@ pub struct SignIn {
 }
 
 /// `PATCH /api/v1/me`. Missing fields stay unchanged.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangeMe {
     pub cid: Cid,
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -212,8 +206,7 @@ impl ChangeMe {
 }
 
 /// `POST /api/v1/me/password`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangePassword {
     pub cid: Cid,
     /// The current password, if the account has one.
@@ -224,8 +217,7 @@ pub struct ChangePassword {
 }
 
 /// `POST /api/v1/me/deactivate`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Deactivate {
     pub cid: Cid,
     /// The current password, if the account has one.
@@ -234,8 +226,7 @@ pub struct Deactivate {
 }
 
 /// An entry in the user's list of sessions.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SessionEntry {
     /// The id for `DELETE /api/v1/me/sessions/{id}`. It cannot be used to sign in.
     pub id: String,
@@ -257,8 +248,7 @@ pub struct SessionEntry {
 }
 
 /// `POST /api/v1/me/tokens`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CreateToken {
     pub cid: Cid,
     /// What it is for.
@@ -272,8 +262,7 @@ pub struct CreateToken {
 }
 
 /// `POST /api/v1/bots`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CreateBot {
     pub cid: Cid,
     pub name: String,
@@ -282,23 +271,20 @@ pub struct CreateBot {
 }
 
 /// Answers `POST /api/v1/me/tokens` and `POST /api/v1/bots`. The token is not shown again.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct TokenAnswer {
     pub token: String,
 }
 
 /// Answers `GET /api/v1/me/sessions`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SessionsAnswer {
     /// Newest first.
     pub sessions: Vec<SessionEntry>,
 }
 
 /// A user in the directory.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PersonEntry {
     pub id: UserId,
     /// The current name.
@@ -340,16 +326,14 @@ impl From<Me> for PersonEntry {
 }
 
 /// Answers `GET /api/v1/people`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PeopleAnswer {
     /// Sorted by id.
     pub people: Vec<PersonEntry>,
 }
 
 /// `PATCH /api/v1/people/{id}`, with either `role` or `active`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangePerson {
     pub cid: Cid,
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -360,8 +344,7 @@ pub struct ChangePerson {
 }
 
 /// `POST /api/v1/people/{id}/password`: replaces a forgotten password.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ResetPassword {
     pub cid: Cid,
     /// The new password, which the caller passes on to the user.
@@ -369,8 +352,7 @@ pub struct ResetPassword {
 }
 
 /// Who can sign up.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SignUpMode {
     /// Everyone who reaches the page.
@@ -381,8 +363,7 @@ pub enum SignUpMode {
 }
 
 /// Answers `GET /api/v1/settings`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SettingsAnswer {
     pub sign_up: SignUpMode,
     /// There are accounts. The first one becomes the owner.
@@ -393,8 +374,7 @@ pub struct SettingsAnswer {
 }
 
 /// `PATCH /api/v1/settings`. At least one setting; absent ones stay.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangeSettings {
     pub cid: Cid,
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -405,8 +385,7 @@ pub struct ChangeSettings {
 }
 
 /// `POST /api/v1/invitations`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CreateInvitation {
     pub cid: Cid,
     /// 32 to 128 random characters, created by the client. The link is `#/invitation/SECRET`.
@@ -421,16 +400,14 @@ pub struct CreateInvitation {
 }
 
 /// Answers `POST /api/v1/invitations`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct InvitationAnswer {
     /// The id for `DELETE /api/v1/invitations/{id}`.
     pub id: u64,
 }
 
 /// An invitation that is still valid.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct InvitationEntry {
     pub id: u64,
     /// The name of the user who created it.
@@ -447,8 +424,7 @@ pub struct InvitationEntry {
 }
 
 /// Answers `GET /api/v1/invitations`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct InvitationsAnswer {
     /// Newest first.
     pub invitations: Vec<InvitationEntry>,

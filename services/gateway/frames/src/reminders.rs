@@ -5,8 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, number};
 
 /// `POST /api/v1/reminders`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct AddReminder {
     pub cid: Cid,
     /// Milliseconds since 1970.
@@ -16,15 +15,13 @@ pub struct AddReminder {
 }
 
 /// Answers `GET /api/v1/reminders`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RemindersAnswer {
     /// The next one first.
     pub reminders: Vec<ReminderEntry>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ReminderEntry {
     pub id: String,
     pub at_ms: u64,

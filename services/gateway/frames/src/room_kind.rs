@@ -5,8 +5,9 @@ use serde::{Deserialize, Serialize};
 use crate::ids::UserId;
 
 /// Who can see and join a room. It never changes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum RoomKind {
     /// Everyone except guests and bots can join.
@@ -19,8 +20,7 @@ pub enum RoomKind {
 }
 
 /// The properties that both lists of rooms have.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[derive(schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct About {
     #[serde(default)]
     pub kind: RoomKind,

@@ -10,9 +10,7 @@ use crate::ids::{RoomId, Seq};
 
 /// A `seq` per room. JSON has only strings as keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct RoomSeqs(
-    pub BTreeMap<RoomId, Seq>,
-);
+pub struct RoomSeqs(pub BTreeMap<RoomId, Seq>);
 
 impl<'de> Deserialize<'de> for RoomSeqs {
     /// By hand, because inside a tagged enum serde passes keys on as strings and rejects them as

@@ -24,16 +24,16 @@ use crate::shared::auth::rate_limiter::AttemptedAccount;
 use crate::shared::auth::tokens::require_no_end;
 use crate::shared::auth::{Token, device_name, secret_hash};
 use crate::shared::errors::Error;
+use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
+use crate::shared::proxies::ClientAddress;
+use crate::shared::replicas::router::accepted;
+use crate::shared::telemetry::metrics::METRICS;
 use crate::shared::validate;
+use frames::ids::{Cid, Slot, UserId};
 use frames::{
     ChangeMe, ChangePassword, Deactivate, ErrorCode, Me, MeAnswer, Password, SessionEntry,
     SessionsAnswer, SignIn, SignUp, TokenScope,
 };
-use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
-use frames::ids::{Cid, Slot, UserId};
-use crate::shared::replicas::router::accepted;
-use crate::shared::proxies::ClientAddress;
-use crate::shared::telemetry::metrics::METRICS;
 
 /// The author of a sign-up, which has no account yet.
 const NO_USER: UserId = UserId(0);

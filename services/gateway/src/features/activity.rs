@@ -9,13 +9,14 @@ use proto::v1::{ListMentionsRequest, ListThreadsRequest};
 use serde::Deserialize;
 
 use crate::app::App;
+use crate::shared::convert;
 use crate::shared::errors::Error;
-use frames::{MentionsAnswer, ThreadsAnswer, convert};
 use crate::shared::extract::Caller;
-use frames::ids::{Slot, number};
 use crate::shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::reads::ReplicaClient;
+use frames::ids::{Slot, number};
+use frames::{MentionsAnswer, ThreadsAnswer};
 
 /// The query parameters of a page.
 #[derive(Debug, Default, Deserialize)]

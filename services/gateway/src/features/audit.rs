@@ -17,12 +17,12 @@ use serde::Deserialize;
 
 use crate::app::{App, Identity};
 use crate::shared::errors::Error;
-use frames::{AuditAction, AuditAnswer, AuditEntry};
 use crate::shared::extract::Admin;
-use frames::ids::{Slot, UserId};
 use crate::shared::limits::{AUDIT_READ, AUDIT_READS_MAX, HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::reads::ReplicaClient;
+use frames::ids::{Slot, UserId};
+use frames::{AuditAction, AuditAnswer, AuditEntry};
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]

@@ -31,11 +31,9 @@ use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 
-use crate::shared::errors::Error;
 use crate::features::files::preview::Previews;
 use crate::features::files::shares::Shares;
-use frames::ErrorCode;
-use frames::ids::FileId;
+use crate::shared::errors::Error;
 use crate::shared::limits::{
     DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX, FILE_CHUNK_TIMEOUT, FILE_READ_TIMEOUT, FILE_RETRY_DELAY,
     FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT, UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX,
@@ -43,6 +41,8 @@ use crate::shared::limits::{
 };
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::{Cluster, SHARD, View};
+use frames::ErrorCode;
+use frames::ids::FileId;
 
 /// Stores and reads chunks. Clones share everything.
 #[derive(Clone, Debug)]

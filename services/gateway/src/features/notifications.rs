@@ -25,19 +25,19 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;
 
+use crate::features::presence::PresenceService;
 use crate::shared::errors::Error;
-use frames::ids::{Cid, Slot, UserId};
-use crate::shared::outgoing::Outgoing;
 use crate::shared::limits::{
     NOTIFICATION_BATCH_TIMEOUT, NOTIFICATION_BATCHES_MAX, NOTIFICATION_DELAY,
     NOTIFICATION_PRESENT_MAX, NOTIFICATION_PRESENT_PAUSE, NOTIFICATION_PRESENT_TIMEOUT,
     NOTIFICATION_REPORT_INTERVAL, NOTIFICATION_TAKEOVER, NOTIFICATION_WATCH_INTERVAL,
 };
-use crate::features::presence::PresenceService;
+use crate::shared::outgoing::Outgoing;
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::reads::Reads;
 use crate::shared::replicas::router::{Router, accepted};
 use crate::transport::socket::hub::Hub;
+use frames::ids::{Cid, Slot, UserId};
 
 use outbox::{Item, Outbox};
 use push::Push;

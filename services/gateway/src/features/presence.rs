@@ -16,8 +16,6 @@ use proto::v1::{Newcomer, PersonPresence, Presences, Whisper as RelayMessage, Wr
 use tokio::sync::mpsc;
 use tokio::time::{Instant, MissedTickBehavior, interval};
 
-use frames::{Person, PersonEntry, Presence, ServerFrame};
-use frames::ids::{RoomId, UserId};
 use crate::shared::limits::token_bucket::{Rate, TokenBucket};
 use crate::shared::limits::{
     PRESENCE_ANNOUNCE_INTERVAL, PRESENCE_FLUSH_INTERVAL, PRESENCE_USERS_PER_MESSAGE,
@@ -28,6 +26,8 @@ use crate::shared::replicas::cluster::Cluster;
 use crate::shared::replicas::reads::Reads;
 use crate::transport::socket::connection::Connection;
 use crate::transport::socket::hub::Hub;
+use frames::ids::{RoomId, UserId};
+use frames::{Person, PersonEntry, Presence, ServerFrame};
 
 use relay::Relay;
 use table::PresenceTable;
@@ -117,7 +117,8 @@ impl PresenceService {
 
     fn show_typing(&self, room: RoomId, person: Person) {
         let user = person.id;
-        if let Some(text) = crate::shared::convert::serialise(&ServerFrame::Typing { room, person }) {
+        if let Some(text) = crate::shared::convert::serialise(&ServerFrame::Typing { room, person })
+        {
             self.hub.send_typing(room, user, &text);
         }
     }

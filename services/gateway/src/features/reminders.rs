@@ -12,18 +12,17 @@ use uuid::Uuid;
 
 use crate::app::App;
 use crate::shared::errors::Error;
-use frames::{AddReminder, ErrorCode, ReminderEntry, RemindersAnswer};
 use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
-use frames::ids::Cid;
-use crate::features::reminders::job;
 use crate::shared::replicas::router::accepted;
+use frames::ids::Cid;
+use frames::{AddReminder, ErrorCode, ReminderEntry, RemindersAnswer};
 
 /// `GET /api/v1/reminders`.
 pub(crate) async fn list(
     State(app): State<Arc<App>>,
     Caller(caller): Caller,
 ) -> Result<Json<RemindersAnswer>, Error> {
-    let found = reminders::list(&app, caller.user.id, 0).await?;
+    let found = job::list(&app, caller.user.id, 0).await?;
     let reminders = found.into_iter().map(|one| ReminderEntry {
         id: one.reminder.to_string(),
         at_ms: one.at_ms,

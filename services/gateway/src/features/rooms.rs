@@ -11,16 +11,16 @@ use serde::Deserialize;
 
 use crate::app::{App, Identity};
 use crate::shared::errors::Error;
-use frames::{
-    ErrorCode, EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted, RoomsAnswer,
-    UnreadAnswer,
-};
 use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
-use frames::ids::{MsgNo, RoomId, Seq, Slot};
 use crate::shared::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use crate::shared::replicas::reads::{Page, Related};
 use crate::shared::replicas::router::accepted;
 use crate::transport::socket::requests;
+use frames::ids::{MsgNo, RoomId, Seq, Slot};
+use frames::{
+    ErrorCode, EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted, RoomsAnswer,
+    UnreadAnswer,
+};
 
 /// The query parameters that select a page.
 #[derive(Debug, Default, Deserialize)]

@@ -10,12 +10,12 @@ use axum::extract::{Query, State};
 use serde::Deserialize;
 
 use crate::app::App;
-use crate::shared::errors::Error;
-use frames::SearchAnswer;
-use crate::shared::extract::Caller;
-use frames::ids::{Slot, number};
-use crate::shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use crate::features::search::query::parse;
+use crate::shared::errors::Error;
+use crate::shared::extract::Caller;
+use crate::shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
+use frames::SearchAnswer;
+use frames::ids::{Slot, number};
 
 /// The query parameters of a search.
 #[derive(Debug, Default, Deserialize)]

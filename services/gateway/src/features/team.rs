@@ -16,17 +16,17 @@ use uuid::Uuid;
 use crate::app::App;
 use crate::shared::auth::passwords;
 use crate::shared::auth::secret_hash;
-use crate::shared::errors::Error;
 use crate::shared::convert;
+use crate::shared::errors::Error;
+use crate::shared::extract::{Admin, Caller, JsonBody, TrustedOrigin};
+use crate::shared::replicas::cluster::SHARD;
+use crate::shared::replicas::reads::ReplicaClient;
+use crate::shared::replicas::router::accepted;
+use frames::ids::{Cid, Slot, UserId};
 use frames::{
     ChangePerson, ChangeSettings, CreateInvitation, ErrorCode, InvitationAnswer, InvitationsAnswer,
     PeopleAnswer, ResetPassword, SettingsAnswer, SignUpMode,
 };
-use crate::shared::extract::{Admin, Caller, JsonBody, TrustedOrigin};
-use frames::ids::{Cid, Slot, UserId};
-use crate::shared::replicas::cluster::SHARD;
-use crate::shared::replicas::reads::ReplicaClient;
-use crate::shared::replicas::router::accepted;
 
 /// The user id in a path.
 fn user_id(id: &str) -> Result<u64, Error> {

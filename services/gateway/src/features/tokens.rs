@@ -13,13 +13,11 @@ use crate::app::App;
 use crate::shared::auth::Token;
 use crate::shared::auth::tokens::{end_of_new_token, parent_hash};
 use crate::shared::errors::Error;
-use crate::shared::validate;
-use frames::{
-    AccountRole, BotEntry, BotsAnswer, CreateBot, CreateToken, PersonEntry, TokenAnswer,
-};
 use crate::shared::extract::{Admin, Caller, JsonBody, TrustedOrigin};
 use crate::shared::limits::BOT_READS_MAX;
 use crate::shared::replicas::router::accepted;
+use crate::shared::validate;
+use frames::{AccountRole, BotEntry, BotsAnswer, CreateBot, CreateToken, PersonEntry, TokenAnswer};
 
 /// `POST /api/v1/me/tokens`.
 pub(crate) async fn create(

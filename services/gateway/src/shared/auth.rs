@@ -18,9 +18,9 @@ use rand::Rng as _;
 use sha2::{Digest as _, Sha256};
 
 use crate::shared::errors::Error;
+use crate::shared::limits::DEVICE_BYTES_MAX;
 use crate::shared::validate;
 use frames::ids::Cid;
-use crate::shared::limits::DEVICE_BYTES_MAX;
 
 use cookies::SessionCookies;
 

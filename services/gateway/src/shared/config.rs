@@ -163,8 +163,11 @@ impl Settings for Options {
         errors.check(
             self.argon2_memory_kib <= 1024 * 1024
                 && self.argon2_passes <= 100
-                && crate::shared::auth::passwords::params(self.argon2_memory_kib, self.argon2_passes)
-                    .is_some(),
+                && crate::shared::auth::passwords::params(
+                    self.argon2_memory_kib,
+                    self.argon2_passes,
+                )
+                .is_some(),
             "argon2_memory_kib",
             format!(
                 "{} KiB with {} passes: must be 8 to 1048576 KiB and 1 to 100 passes",

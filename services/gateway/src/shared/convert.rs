@@ -3,13 +3,13 @@
 use proto::v1;
 
 use crate::shared::errors::Error;
+use frames::ids::{Cid, FileId, MsgNo, NodeId, RoomId, Seq, Slot, UserId, UserSeq};
 use frames::{
     About, AccountRole, ClusterEvent, Edit, Event, EventKind, EventsAnswer, File, InvitationEntry,
     Joined, LastReply, Me, MentionsAnswer, MessagesAnswer, NotificationLevel, NotificationSettings,
     Person, Reaction, RoomKind, RoomSummary, SearchAnswer, SearchHit, SettingsAnswer, SignUpMode,
     SnippetPiece, Thread, ThreadsAnswer,
 };
-use frames::ids::{Cid, FileId, MsgNo, NodeId, RoomId, Seq, Slot, UserId, UserSeq};
 
 pub(crate) fn event(event: v1::RoomEvent) -> Result<Event, Error> {
     let (room, seq) = (event.room, event.seq);

@@ -13,9 +13,9 @@ use proto::v1::not_accepted::Reason;
 use proto::v1::{Refusal, RefusalCode};
 use tonic::Code;
 
-use frames::{ErrorAnswer, ErrorBody, ErrorCode, ServerFrame};
-use frames::ids::Cid;
 use crate::shared::limits::HTTP_RETRY_MS;
+use frames::ids::Cid;
+use frames::{ErrorAnswer, ErrorBody, ErrorCode, ServerFrame};
 
 /// Part of the message with which a replica rejects a read of a slot that it has not applied.
 const BEHIND: &str = "behind";

@@ -1,8 +1,5 @@
 //! The HTTP API: docs/protocol.md, section 1. The extractors that all routes share are here.
 
-
-
-
 use std::convert::Infallible;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
@@ -15,9 +12,9 @@ use serde::de::DeserializeOwned;
 
 use crate::app::{App, Identity};
 use crate::shared::errors::Error;
-use frames::{AccountRole, ErrorCode, Me, TokenScope};
-use frames::ids::Slot;
 use crate::shared::proxies::ClientAddress;
+use frames::ids::Slot;
+use frames::{AccountRole, ErrorCode, Me, TokenScope};
 
 /// The authenticated caller.
 pub(crate) struct Caller(pub(crate) Identity);

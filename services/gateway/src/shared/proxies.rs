@@ -14,8 +14,6 @@ use ipnet::IpNet;
 use crate::shared::config::{Options, parse_header, parse_network};
 use crate::shared::limits::SHARED_ADDRESS_FACTOR;
 
-use super::forwarded;
-
 /// The proxies that may name their clients, and how they do it.
 #[derive(Clone, Debug)]
 pub(crate) struct TrustedProxies {

@@ -4,10 +4,10 @@
 //! that names the field.
 
 use crate::shared::errors::Error;
-use frames::ErrorCode;
 use crate::shared::limits::{
     EMOJI_BYTES_MAX, MESSAGE_BYTES_MAX, PERSON_NAME_CHARS_MAX, ROOM_NAME_CHARS_MAX, SECRET_CHARS,
 };
+use frames::ErrorCode;
 
 /// Returns the name without surrounding white space.
 pub(crate) fn person_name(name: &str) -> Result<&str, Error> {

@@ -23,7 +23,6 @@ mod replay;
 
 pub(crate) mod cluster_updates;
 
-
 /// Why a socket is closed: docs/protocol.md, section 3.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CloseReason {

@@ -379,7 +379,7 @@ async fn rejects_numbers_that_json_clients_cannot_represent() {
 
 /// The path of every route in the source, with a value for each parameter, and one of the page.
 fn all_paths() -> Vec<String> {
-    let source = include_str!("../../src/server/routes.rs");
+    let source = include_str!("../../src/transport/server/routes.rs");
     let path = |call: &str| {
         let pattern = call.split('"').nth(1).unwrap();
         let parts = pattern.split('/');

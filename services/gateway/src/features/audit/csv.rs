@@ -60,8 +60,8 @@ fn text(written: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frames::{AccountRole, AuditAction, Person};
     use frames::ids::UserId;
+    use frames::{AccountRole, AuditAction, Person};
 
     fn person(id: u64, name: &str) -> Person {
         Person {

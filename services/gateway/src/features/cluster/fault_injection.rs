@@ -13,9 +13,9 @@ use tokio::time::timeout;
 
 use crate::app::App;
 use crate::shared::errors::Error;
-use frames::{ErrorCode, InjectFault, ReplicaFault};
 use crate::shared::extract::{Admin, Caller, JsonBody, TrustedOrigin};
 use frames::ids::NodeId;
+use frames::{ErrorCode, InjectFault, ReplicaFault};
 
 /// Long enough for the others to elect a leader and to report the replica, too short for the
 /// membership service to replace it.

@@ -13,10 +13,10 @@ use tonic::transport::Channel;
 
 use crate::app::App;
 use crate::shared::errors::Error;
-use frames::{CopyState, SlotAnswer, SlotCopy};
 use crate::shared::extract::Caller;
-use frames::ids::{NUMBER_MAX, NodeId, Slot};
 use crate::shared::replicas::cluster::SHARD;
+use frames::ids::{NUMBER_MAX, NodeId, Slot};
+use frames::{CopyState, SlotAnswer, SlotCopy};
 
 /// Shorter than other calls: an unreachable replica must not delay the answer about the others.
 const COPY_TIMEOUT: Duration = Duration::from_millis(1_000);

@@ -16,10 +16,10 @@ use sha2::{Digest as _, Sha256};
 
 use super::range::{Part, parse_range};
 use super::{Files, media_type, names};
-use crate::shared::errors::Error;
 use crate::shared::convert;
-use frames::ids::{FileId, UserId};
+use crate::shared::errors::Error;
 use crate::shared::limits::{DOWNLOAD_WAIT_TIMEOUT, DOWNLOAD_WINDOW};
+use frames::ids::{FileId, UserId};
 
 /// Nothing in the file can run, load or navigate, wherever it is opened.
 const POLICY: &str = "sandbox; default-src 'none'; style-src 'unsafe-inline'; media-src 'self'";

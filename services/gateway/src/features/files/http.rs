@@ -13,16 +13,17 @@ use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
 use crate::app::{App, Identity};
-use crate::shared::errors::Error;
 use crate::features::files::metadata::Metadata;
 use crate::features::files::upload::{Position, receive};
 use crate::features::files::{names, no_space, no_such_file};
-use frames::{ErrorCode, FileAnswer, convert};
+use crate::shared::convert;
+use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, TrustedOrigin};
-use frames::ids::{Cid, FileId};
 use crate::shared::limits::{FILE_RETRY_DELAY, FILE_STORE_TIMEOUT};
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::router::accepted;
+use frames::ids::{Cid, FileId};
+use frames::{ErrorCode, FileAnswer};
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]

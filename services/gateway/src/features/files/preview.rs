@@ -21,10 +21,11 @@ use tokio::time::timeout;
 
 use super::shares::Shares;
 use super::{Files, download, media_type};
+use crate::shared::convert;
 use crate::shared::errors::Error;
-use frames::{ErrorCode, convert};
-use frames::ids::{FileId, UserId};
 use crate::shared::limits::{PREVIEW_SOURCE_MAX, PREVIEW_TIMEOUT, PREVIEWS_CACHED_BYTES_MAX};
+use frames::ErrorCode;
+use frames::ids::{FileId, UserId};
 
 /// How many previews the cache is laid out for. It can have more.
 const PREVIEWS_EXPECTED: usize = 500;

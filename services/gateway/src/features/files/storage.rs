@@ -8,11 +8,11 @@ use proto::v1::GetStorageRequest;
 
 use crate::app::App;
 use crate::shared::errors::Error;
-use frames::{AccountStorage, StorageAnswer};
 use crate::shared::extract::Admin;
-use frames::ids::{Slot, UserId};
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::reads::ReplicaClient;
+use frames::ids::{Slot, UserId};
+use frames::{AccountStorage, StorageAnswer};
 
 /// `GET /api/v1/storage`.
 pub(crate) async fn get(

@@ -13,12 +13,12 @@ use axum::response::{IntoResponse, Response};
 use ops::clock::now_ms;
 use proto::v1::GetFileResponse;
 
-use super::files::{create, delete, file_id, find, received};
+use super::http::{create, delete, file_id, find, received};
 use crate::app::{App, Identity};
-use crate::shared::errors::Error;
 use crate::features::files::metadata::{format_metadata, parse_metadata};
 use crate::features::files::no_such_file;
 use crate::features::files::upload::{Position, receive};
+use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, TrustedOrigin};
 use crate::shared::limits::UPLOAD_KEPT_FOR;
 

@@ -18,13 +18,13 @@ use uuid::Uuid;
 use super::{media_type, no_such_file};
 use crate::app::App;
 use crate::shared::errors::Error;
-use frames::ErrorCode;
-use frames::ids::{Cid, FileId, UserId};
 use crate::shared::limits::{
     FILE_CHUNK_BYTES, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT, UPLOAD_STALL_TIMEOUT,
     UPLOAD_WAIT_TIMEOUT, UPLOAD_WINDOW,
 };
 use crate::shared::replicas::router::accepted;
+use frames::ErrorCode;
+use frames::ids::{Cid, FileId, UserId};
 
 /// Where the content belongs.
 #[derive(Clone, Copy, Debug)]

@@ -20,17 +20,17 @@ use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
 use crate::app::App;
+use crate::features::integrations::incoming::{Dialect, body, read};
 use crate::shared::auth::secret_hash;
 use crate::shared::errors::Error;
-use crate::shared::validate;
-use frames::{CreateHook, ErrorCode, HookAnswer, HookEntry, HooksAnswer};
 use crate::shared::extract::{Admin, JsonBody, TrustedOrigin};
-use frames::ids::{Cid, RoomId, Slot, UserId};
-use crate::features::integrations::incoming::{Dialect, body, read};
 use crate::shared::limits::{HOOK_PARSERS_MAX, HOOK_WAIT_MAX};
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::reads::ReplicaClient;
 use crate::shared::replicas::router::accepted;
+use crate::shared::validate;
+use frames::ids::{Cid, RoomId, Slot, UserId};
+use frames::{CreateHook, ErrorCode, HookAnswer, HookEntry, HooksAnswer};
 
 /// `GET /api/v1/hooks`.
 pub(crate) async fn list(

@@ -17,11 +17,11 @@ pub(crate) mod slash_commands;
 use proto::v1::{GetSettingsRequest, ListOutgoingHooksRequest, OutgoingHook};
 use uuid::Uuid;
 
-use crate::shared::replicas::Replicas;
 use crate::shared::errors::Error;
-use frames::ids::{Cid, Slot, UserId};
+use crate::shared::replicas::Replicas;
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::reads::ReplicaClient;
+use frames::ids::{Cid, Slot, UserId};
 
 /// Slash commands and outgoing webhooks, the newest first. `UserId(0)`: with their secrets.
 pub(crate) async fn hooks(replicas: &Replicas, user: UserId) -> Result<Vec<OutgoingHook>, Error> {

@@ -5,9 +5,9 @@ use proto::v1::{ListNotificationsRequest, Notification};
 
 use super::schedule;
 use crate::shared::errors::Error;
-use frames::ids::{Slot, UserId};
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::reads::Reads;
+use frames::ids::{Slot, UserId};
 
 /// Applies what depends on the clock: a muted room, a pause, quiet hours, and the end of access
 /// tokens. `None`: the user wants no notification at present.

@@ -12,16 +12,16 @@ use proto::v1::{self, command};
 use uuid::Uuid;
 
 use crate::app::{App, Identity};
-use crate::shared::auth::tokens::require_no_end;
-use crate::shared::errors::Error;
-use frames::{ChangeNotifications, NotificationsAnswer, SetEmail, SubscribePush};
-use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
-use frames::ids::Cid;
-use crate::shared::limits::MAIL_QUESTION_PAUSE;
 use crate::features::notifications::mail::link;
 use crate::features::notifications::preferences::read_with_key;
 use crate::features::notifications::{push, schedule};
+use crate::shared::auth::tokens::require_no_end;
+use crate::shared::errors::Error;
+use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
+use crate::shared::limits::MAIL_QUESTION_PAUSE;
 use crate::shared::replicas::router::accepted;
+use frames::ids::Cid;
+use frames::{ChangeNotifications, NotificationsAnswer, SetEmail, SubscribePush};
 
 /// `GET /api/v1/me/notifications`.
 pub(crate) async fn get(

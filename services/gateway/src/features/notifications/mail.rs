@@ -20,17 +20,17 @@ use tokio::time::sleep;
 use uuid::Uuid;
 
 use crate::app::App;
+use crate::features::notifications::{preferences, schedule};
 use crate::shared::errors::Error;
-use frames::{EventKind, NotificationLevel, RoomKind};
-use frames::ids::{Cid, Seq, Slot, UserId};
 use crate::shared::limits::{
     COMMAND_RETRY_PAUSE, MAIL_INTERVAL, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX,
     MAIL_RETRY_PAUSE_MS, SEARCH_PAGE_MAX,
 };
-use crate::features::notifications::{preferences, schedule};
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::reads::{Page, ReplicaClient};
 use crate::shared::replicas::router::accepted;
+use frames::ids::{Cid, Seq, Slot, UserId};
+use frames::{EventKind, NotificationLevel, RoomKind};
 
 use mailer::{Failure, Mailer};
 use text::UnreadRoom;
@@ -71,8 +71,8 @@ pub(crate) async fn run(app: Arc<App>, mailer: Mailer) {
 async fn addresses(app: &App) -> Result<Vec<MailAddress>, Error> {
     let min_slot = app.reads.at_least(Slot(0));
     let request = ListMailAddressesRequest {
-        shard: SHARD,
         min_slot: min_slot.0,
+        ..Default::default()
     };
     let ask = |mut chat: ReplicaClient| async move { chat.list_mail_addresses(request).await };
     let found = app.reads.read(min_slot, ask).await;

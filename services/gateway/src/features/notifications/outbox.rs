@@ -19,7 +19,6 @@ use uuid::Uuid;
 use super::due;
 use super::push::{Answer, Push};
 use crate::shared::errors::Error;
-use frames::ids::{Cid, UserId};
 use crate::shared::limits::{
     PUSH_ATTEMPTS_MAX, PUSH_EVENTS_MAX, PUSH_FRESH_FOR, PUSH_PAUSE_MAX, PUSH_PAUSE_MIN,
     PUSH_REQUESTS_MAX, PUSH_ROOMS_MAX, PUSH_WAITING_MAX,
@@ -27,6 +26,7 @@ use crate::shared::limits::{
 use crate::shared::replicas::reads::Reads;
 use crate::shared::replicas::router::Router;
 use crate::shared::telemetry::metrics::METRICS;
+use frames::ids::{Cid, UserId};
 
 /// What the service worker of the page reads.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -3,12 +3,12 @@
 use proto::v1::{self, GetNotificationPreferencesRequest, StartPush, command};
 use uuid::Uuid;
 
-use crate::shared::replicas::Replicas;
-use crate::shared::errors::Error;
-use frames::ids::{Cid, Slot, UserId};
 use crate::features::notifications::push;
+use crate::shared::errors::Error;
+use crate::shared::replicas::Replicas;
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::reads::ReplicaClient;
+use frames::ids::{Cid, Slot, UserId};
 
 /// As [`read`], but makes the key of the cluster if there is none.
 pub(crate) async fn read_with_key(
@@ -22,7 +22,9 @@ pub(crate) async fn read_with_key(
     // Without effect if another gateway was first.
     let private_key = push::new_key();
     let body = command::Body::StartPush(StartPush { private_key });
-    let started = replicas.router.execute(UserId(0), Cid(Uuid::now_v7()), body);
+    let started = replicas
+        .router
+        .execute(UserId(0), Cid(Uuid::now_v7()), body);
     match started.await {
         Ok(outcome) => read(replicas, user, Slot(outcome.slot)).await,
         // Not before all replicas run this version.

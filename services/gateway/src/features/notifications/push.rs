@@ -17,8 +17,8 @@ use web_push_native::p256::ecdsa::signature::{Signer as _, Verifier as _};
 use web_push_native::p256::ecdsa::{Signature, SigningKey};
 use web_push_native::{Auth, encrypt, p256};
 
-use crate::shared::outgoing::Outgoing;
 use crate::shared::limits::{PUSH_ORIGINS_MAX, PUSH_TOKEN_VALIDITY, PUSH_TTL};
+use crate::shared::outgoing::Outgoing;
 
 /// What to do after an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -18,13 +18,13 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 use tonic::transport::Channel;
 
-use frames::ids::NodeId;
 use crate::shared::limits::{
     CONNECT_TIMEOUT, RELAY_MESSAGE_BYTES_MAX, RELAY_RECEIVE_QUEUE_MAX, RELAY_RETRY_INTERVAL,
     RELAY_SEND_QUEUE_MAX,
 };
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::{Cluster, SHARD, View};
+use frames::ids::NodeId;
 
 /// What the relay reports.
 #[derive(Debug)]

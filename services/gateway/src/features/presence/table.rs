@@ -11,10 +11,10 @@ use std::sync::Arc;
 
 use tokio::time::Instant;
 
-use frames::{PersonEntry, Presence};
-use frames::ids::UserId;
 use crate::shared::limits::{PRESENCE_GRACE, PRESENCE_LEASE, PRESENCE_LEASES_MAX};
 use crate::transport::socket::connection::Connection;
+use frames::ids::UserId;
+use frames::{PersonEntry, Presence};
 
 /// A user with connections at this gateway, or who had the last one a moment ago.
 #[derive(Debug, Default)]

@@ -11,10 +11,10 @@ use uuid::Uuid;
 
 use crate::app::App;
 use crate::shared::errors::Error;
-use frames::ids::{Cid, Slot, UserId};
 use crate::shared::limits::REMINDER_INTERVAL;
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::reads::ReplicaClient;
+use frames::ids::{Cid, Slot, UserId};
 
 /// Runs as long as the gateway.
 pub(crate) async fn run(app: Arc<App>) {

@@ -8,8 +8,8 @@
 pub(crate) mod properties;
 
 use crate::shared::errors::Error;
-use frames::ErrorCode;
 use crate::shared::limits::SEARCH_CHARS_MAX;
+use frames::ErrorCode;
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 

@@ -14,8 +14,8 @@ use axum::http::{HeaderMap, header};
 
 use super::Credentials;
 use crate::shared::errors::Error;
-use frames::ErrorCode;
 use crate::shared::proxies::forwarded;
+use frames::ErrorCode;
 
 /// Rejects requests that another website made the browser send. It guards sockets and everything
 /// that changes state; reads need no check, since browsers hide their answers from other websites.

@@ -15,10 +15,10 @@ use argon2::Params;
 use tokio::sync::Semaphore;
 
 use crate::shared::errors::Error;
-use frames::Password;
 use crate::shared::limits::{
     PASSWORD_BYTES_MAX, PASSWORD_CHARS_MIN, PASSWORD_WORKERS_MAX, PASSWORDS_WAITING_MAX,
 };
+use frames::Password;
 
 use memory::Memory;
 

@@ -12,12 +12,12 @@ use tokio::time::Instant;
 
 use crate::shared::config::Options;
 use crate::shared::errors::Error;
-use frames::ids::UserId;
 use crate::shared::limits::RATE_LIMITER_KEYS_MAX;
 use crate::shared::limits::token_bucket::{Rate, TokenBucket};
 use crate::shared::proxies::ClientAddress;
 use crate::shared::telemetry::logs::{LogThrottle, over_limit};
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
+use frames::ids::UserId;
 
 /// What an attempt or a request counts for.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

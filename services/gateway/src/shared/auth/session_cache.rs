@@ -7,9 +7,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use tokio::time::Instant;
 
+use crate::shared::limits::{SESSION_CACHED_FOR, SESSIONS_CACHED_MAX};
 use frames::Me;
 use frames::ids::UserId;
-use crate::shared::limits::{SESSION_CACHED_FOR, SESSIONS_CACHED_MAX};
 
 /// Sessions that a replica has confirmed recently. A session that is not here may still exist.
 #[derive(Debug, Default)]
@@ -56,7 +56,9 @@ impl SessionCache {
     /// answer may be older than the end of this session, which the log reports only once.
     pub(crate) fn insert(&self, lookup: Lookup, token_hash: [u8; 32], user: Me) {
         let now = Instant::now();
-        let valid_for = user.token_ends_in(ops::clock::now_ms()).unwrap_or(SESSION_CACHED_FOR);
+        let valid_for = user
+            .token_ends_in(ops::clock::now_ms())
+            .unwrap_or(SESSION_CACHED_FOR);
         let mut cache = self.lock();
         if cache.removals != lookup.removals {
             return;

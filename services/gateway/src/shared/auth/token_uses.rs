@@ -10,10 +10,10 @@ use proto::v1::{ReportTokenUse, command};
 use tokio::time::sleep;
 use uuid::Uuid;
 
-use frames::Me;
-use frames::ids::{Cid, UserId};
 use crate::shared::limits::{TOKEN_USE_INTERVAL, TOKEN_USES_MAX};
 use crate::shared::replicas::router::{Router, accepted};
+use frames::Me;
+use frames::ids::{Cid, UserId};
 
 /// The hashes of the access tokens that were used since the last report.
 #[derive(Debug, Default)]

@@ -8,9 +8,9 @@ use tokio::time::Instant;
 
 use crate::shared::config::Options;
 use crate::shared::errors::Error;
-use frames::ids::UserId;
 use crate::shared::limits::USER_LIMITS_MAX;
 use crate::shared::limits::token_bucket::{Rate, TokenBucket};
+use frames::ids::UserId;
 
 #[derive(Debug)]
 struct UserUsage {

@@ -11,9 +11,6 @@ use std::time::Duration;
 use axum::http::uri::PathAndQuery;
 use proto::Query;
 use proto::v1::QueryRequest;
-use tonic::Request;
-use tonic::client::Grpc;
-use tonic_prost::ProstCodec;
 use proto::v1::chat_client::ChatClient;
 use proto::v1::get_credentials_request::Of;
 use proto::v1::get_history_request::Range;
@@ -25,23 +22,26 @@ use proto::v1::{
     ListPeopleRequest, ListRoomsRequest, ListSessionsRequest, SearchRequest, SessionInfo,
 };
 use tokio::time::{Instant, sleep, timeout};
+use tonic::Request;
+use tonic::client::Grpc;
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
+use tonic_prost::ProstCodec;
 
-use crate::shared::errors::{Error, another_replica_may_answer};
+use crate::features::search::query::SearchQuery;
 use crate::shared::convert;
 use crate::shared::convert::UserState;
-use frames::{
-    EventsAnswer, Me, MessagesAnswer, Person, PersonEntry, RoomSummary, SearchAnswer, TokenScope,
-};
-use frames::ids::{NodeId, RoomId, Seq, Slot, UserId};
+use crate::shared::errors::{Error, another_replica_may_answer};
 use crate::shared::limits::{
     LINK_BACKOFF, READ_ATTEMPT_TIMEOUT, READ_LAST_TIMEOUT, READ_LEADER_TIMEOUT, REPLY_BYTES_MAX,
 };
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::{Cluster, SHARD, View};
-use crate::features::search::query::SearchQuery;
 use crate::shared::replicas::seen::SeenSlot;
+use frames::ids::{NodeId, RoomId, Seq, Slot, UserId};
+use frames::{
+    EventsAnswer, Me, MessagesAnswer, Person, PersonEntry, RoomSummary, SearchAnswer, TokenScope,
+};
 
 pub(crate) type ReplicaClient = ChatClient<Channel>;
 
@@ -101,8 +101,10 @@ impl Reads {
             min_slot: min_slot.0,
             ..QueryRequest::default()
         };
-        self.read_at(min_slot, |channel| call(channel, conditions(), request.clone()))
-            .await
+        self.read_at(min_slot, |channel| {
+            call(channel, conditions(), request.clone())
+        })
+        .await
     }
 
     /// The owner of a session, in a state that contains `min_slot`. `Ok(None)`: the leader has
@@ -466,15 +468,14 @@ impl Reads {
     where
         F: Future<Output = Result<Response<T>, Status>>,
     {
-        self.read_at(min_slot, |channel| ask(ChatClient::new(channel).max_decoding_message_size(REPLY_BYTES_MAX))).await
+        self.read_at(min_slot, |channel| {
+            ask(ChatClient::new(channel).max_decoding_message_size(REPLY_BYTES_MAX))
+        })
+        .await
     }
 
     /// Tries one replica after the other, until one answers or its error is final.
-    async fn read_at<T, F>(
-        &self,
-        min_slot: Slot,
-        ask: impl Fn(Channel) -> F,
-    ) -> Result<T, Status>
+    async fn read_at<T, F>(&self, min_slot: Slot, ask: impl Fn(Channel) -> F) -> Result<T, Status>
     where
         F: Future<Output = Result<Response<T>, Status>>,
     {
@@ -523,7 +524,8 @@ async fn call<Q: Query>(
             let ready = grpc.ready().await;
             ready.map_err(|error| Status::unavailable(error.to_string()))?;
             let path = PathAndQuery::from_static(method);
-            grpc.unary(Request::new(request), path, ProstCodec::default()).await
+            grpc.unary(Request::new(request), path, ProstCodec::default())
+                .await
         }
         (Err(status), _) => Err(status),
     }
@@ -564,6 +566,8 @@ fn unless_ended(session: GetSessionResponse) -> Option<Me> {
         until_ms: session.until_ms,
         ..Me::from_wire(session.user, session.name, session.profile)
     };
-    let is_valid = me.token_ends_in(ops::clock::now_ms()).is_none_or(|left| !left.is_zero());
+    let is_valid = me
+        .token_ends_in(ops::clock::now_ms())
+        .is_none_or(|left| !left.is_zero());
     is_valid.then_some(me)
 }

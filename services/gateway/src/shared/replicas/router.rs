@@ -19,12 +19,12 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 
 use crate::shared::errors::Error;
-use frames::SendState;
-use frames::ids::{Cid, Slot, UserId};
 use crate::shared::limits::{COMMAND_RETRY_PAUSE, IN_FLIGHT_MAX, SUBMIT_QUEUE_MAX};
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::Cluster;
 use crate::shared::replicas::seen::SeenSlot;
+use frames::SendState;
+use frames::ids::{Cid, Slot, UserId};
 
 pub(crate) use client_address::for_client;
 

@@ -12,15 +12,15 @@ use proto::v1::{TailRequest, TailResponse, effect};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 use tonic::{Code, Status, Streaming};
 
-use frames::ids::{NodeId, Slot};
 use crate::shared::limits::{
     CONNECT_TIMEOUT, REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_FIRST_LEADER_TIMEOUT,
     TAIL_LEADER_SETTLED, TAIL_STALL_TIMEOUT,
 };
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::{Cluster, Node, SHARD, View};
-use crate::transport::socket::hub::Hub;
 use crate::shared::telemetry::traces::FanOut;
+use crate::transport::socket::hub::Hub;
+use frames::ids::{NodeId, Slot};
 
 /// The log of a new cluster begins above this slot. A request for 0 would mean "only new events",
 /// and could miss the first ones.

@@ -10,8 +10,8 @@ use ops::traces::{Context, KeyValue, Live, begin, record};
 use proto::v1::{Outcome, TracedSlot};
 
 use crate::shared::errors::Error;
-use frames::ids::Slot;
 use crate::shared::limits::FAN_OUT_TRACES_MAX;
+use frames::ids::Slot;
 
 /// Starts the span of a message. It continues the client's trace if there is a `traceparent`,
 /// otherwise the sampler decides whether to begin one. Other requests are not traced.

@@ -13,8 +13,8 @@ use super::names::operation_id;
 use super::routes::{Answer, Content, Route, Type, number, of, routes};
 use super::variants::{merge_texts, name_kinds};
 use crate::shared::errors::Error;
-use frames::{ErrorAnswer, ErrorCode};
 use frames::ids::NUMBER_MAX;
+use frames::{ErrorAnswer, ErrorCode};
 
 const ABOUT: &str = "Programs send an access token as `Authorization: Bearer TOKEN`; a browser that is \
                      signed in needs none. `X-RateLimit-Remaining` is how many requests are left of the limit \
@@ -307,7 +307,7 @@ fn description_is_up_to_date() {
 
 /// Method and path of each route in `server/routes.rs`.
 fn served() -> BTreeSet<String> {
-    let source = include_str!("../../server/routes.rs");
+    let source = include_str!("../server/routes.rs");
     let mut found = BTreeSet::new();
     for call in source.split(".route(").skip(1) {
         let Some(rest) = call.trim_start().strip_prefix("\"/api/v1") else {

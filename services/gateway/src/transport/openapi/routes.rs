@@ -3,15 +3,15 @@
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde_json::{Value, json};
 
+use crate::shared::limits::{
+    HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX, SEARCH_CHARS_MAX, SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX,
+};
 use frames::ErrorCode::{
     self, BadRequest, Behind, NameTaken, NotFound, NotMember, RoomArchived, SignUpClosed, TooLarge,
     WrongCredentials,
 };
-use frames::*;
 use frames::ids::NUMBER_MAX;
-use crate::shared::limits::{
-    HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX, SEARCH_CHARS_MAX, SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX,
-};
+use frames::*;
 
 pub(super) fn number() -> Value {
     json!({ "type": "integer", "minimum": 0, "maximum": NUMBER_MAX })

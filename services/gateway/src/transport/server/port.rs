@@ -31,12 +31,12 @@ use crate::app::App;
 use crate::shared::config::Options;
 use crate::shared::extract::Encrypted;
 use crate::shared::limits::ACCEPT_PAUSE;
-use crate::transport::server::routes;
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
+use crate::transport::server::routes;
 
+use crate::shared::proxies::TrustedProxies;
 use connection_limiter::{ConnectionLimiter, Permit};
 use timeouts::{ConnectionPhase, RequestGuard, TimedStream, Timeouts};
-use trusted_proxies::TrustedProxies;
 
 /// What all connections share.
 pub(crate) struct Port {

@@ -17,15 +17,15 @@ use futures_util::StreamExt as _;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
 
+use crate::features::integrations::http as hooks;
 use crate::shared::errors::Error;
-use frames::ErrorCode;
-use crate::features::integrations::http;
 use crate::shared::limits::{
     FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX, HOOK_BODY_BYTES_MAX, HOOK_REQUEST_TIMEOUT,
     HTTP_BODY_BYTES_MAX, HTTP_CONCURRENT_MAX, HTTP_LARGE_BODIES_MAX, HTTP_TIMEOUT,
     SOCKET_UPGRADES_MAX,
 };
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
+use frames::ErrorCode;
 
 /// Routes that share their limits. Each group counts its own requests, so a flood of webhooks leaves
 /// the API alone, and health checks succeed when the API is overloaded.

@@ -16,22 +16,24 @@ use tower_http::trace::{DefaultOnResponse, TraceLayer};
 use tracing::Level;
 
 use crate::app::App;
-use crate::shared::errors::Error;
 use crate::features::cluster::{self as status, fault_injection, slots};
 use crate::features::files::{http as files, storage, tus as uploads};
 use crate::features::integrations::http as hooks;
 use crate::features::notifications::http as notifications;
-use crate::features::{accounts, activity, audit, reminders, rooms, search, team as people, tokens};
-use crate::shared::extract::{Encrypted, peer};
-use crate::transport::openapi;
-use crate::shared::limits::quota;
 use crate::features::notifications::mail::link;
-use crate::shared::replicas::router::for_client;
-use crate::transport::server::page;
+use crate::features::{
+    accounts, activity, audit, reminders, rooms, search, team as people, tokens,
+};
+use crate::shared::errors::Error;
+use crate::shared::extract::{Encrypted, peer};
+use crate::shared::limits::quota;
 use crate::shared::proxies::ClientAddress;
+use crate::shared::replicas::router::for_client;
+use crate::shared::telemetry::metrics::METRICS;
+use crate::transport::openapi;
+use crate::transport::server::page;
 use crate::transport::server::request_limits::{Group, RequestLimits, enforce};
 use crate::transport::socket::upgrade::upgrade;
-use crate::shared::telemetry::metrics::METRICS;
 
 /// Everything that the public port serves. A route belongs into one of the groups, which gives it
 /// its limits. The last layer is the outermost.

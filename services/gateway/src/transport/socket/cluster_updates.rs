@@ -5,8 +5,8 @@ use std::sync::Arc;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::app::App;
-use frames::{Cluster, ServerFrame};
 use crate::shared::limits::{CLUSTER_FRAME_INTERVAL, CLUSTER_SLOTS_INTERVAL};
+use frames::{Cluster, ServerFrame};
 
 pub(crate) async fn run(app: Arc<App>) {
     let mut view = app.cluster.watch();
@@ -18,7 +18,9 @@ pub(crate) async fn run(app: Arc<App>) {
         let important = sent.as_ref().map(without_slots) != Some(without_slots(&current));
         let slots_due = sent_at + CLUSTER_SLOTS_INTERVAL;
         if important || changed && Instant::now() >= slots_due {
-            if let Some(text) = crate::shared::convert::serialise(&ServerFrame::Cluster(current.clone())) {
+            if let Some(text) =
+                crate::shared::convert::serialise(&ServerFrame::Cluster(current.clone()))
+            {
                 app.hub.broadcast_cluster(&text);
             }
             sent = Some(current);
@@ -55,8 +57,8 @@ fn without_uptime(cluster: &Cluster) -> Cluster {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frames::{Replica, Role};
     use frames::ids::{NodeId, Slot};
+    use frames::{Replica, Role};
 
     fn cluster(decided: u64, uptime_ms: u64) -> Cluster {
         Cluster {

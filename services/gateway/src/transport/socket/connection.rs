@@ -2,8 +2,8 @@
 
 use tokio::sync::mpsc;
 
-use frames::{Joined, NotificationSettings, ReadMarker};
 use frames::ids::{RoomId, UserId, UserSeq};
+use frames::{Joined, NotificationSettings, ReadMarker};
 
 use super::CloseReason;
 use super::outbox::Outbox;

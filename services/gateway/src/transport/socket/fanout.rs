@@ -11,9 +11,9 @@ use std::sync::Arc;
 
 use axum::extract::ws::Utf8Bytes;
 
+use crate::shared::limits::{RING_BYTES_MAX, RING_FRAMES_MAX};
 use frames::ServerFrame;
 use frames::ids::{RoomId, Seq, Slot};
-use crate::shared::limits::{RING_BYTES_MAX, RING_FRAMES_MAX};
 
 use super::connection::Connection;
 use super::outbox::Pushed;
@@ -214,8 +214,8 @@ mod tests {
     use super::super::connection::SessionEvent;
     use super::super::outbox::Next;
     use super::*;
-    use frames::ids::UserId;
     use crate::shared::limits::SESSION_EVENTS_MAX;
+    use frames::ids::UserId;
 
     const ROOM: RoomId = RoomId(1);
 

@@ -20,9 +20,9 @@ use tokio::time::timeout;
 
 use crate::shared::auth::session_cache::SessionCache;
 use crate::shared::convert;
-use frames::{ReadMarker, ServerFrame};
-use frames::ids::{RoomId, Seq, Slot, UserId, UserSeq};
 use crate::shared::replicas::seen::SeenSlot;
+use frames::ids::{RoomId, Seq, Slot, UserId, UserSeq};
+use frames::{ReadMarker, ServerFrame};
 
 use super::CloseReason;
 use super::connection::{Connection, SessionEvent};
@@ -387,7 +387,9 @@ impl State {
         let Ok(event) = convert::event(event) else {
             return;
         };
-        if let Some(text) = crate::shared::convert::serialise(&ServerFrame::RoomEvent { room, event }) {
+        if let Some(text) =
+            crate::shared::convert::serialise(&ServerFrame::RoomEvent { room, event })
+        {
             entry.publish(seq, &text);
         }
     }

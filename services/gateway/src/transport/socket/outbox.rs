@@ -14,10 +14,12 @@ use axum::extract::ws::Utf8Bytes;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use frames::{PersonEntry, Presence, ServerFrame};
-use frames::ids::{RoomId, UserId};
-use crate::shared::limits::{FLUSH_BYTES_MAX, FLUSH_FRAMES_MAX, OUTBOX_BYTES_MAX, OUTBOX_FRAMES_MAX};
+use crate::shared::limits::{
+    FLUSH_BYTES_MAX, FLUSH_FRAMES_MAX, OUTBOX_BYTES_MAX, OUTBOX_FRAMES_MAX,
+};
 use crate::shared::telemetry::metrics::METRICS;
+use frames::ids::{RoomId, UserId};
+use frames::{PersonEntry, Presence, ServerFrame};
 
 use super::CloseReason;
 use super::presence_queue::PresenceQueue;

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use tokio::time::Instant;
 
 use crate::shared::errors::Error;
-use frames::{AccountRole, ClientFrame, Person};
-use frames::ids::{RoomId, UserId};
 use crate::shared::limits::token_bucket::{Rate, TokenBucket};
 use crate::shared::limits::{PRESENCE_FRAMES_BURST, PRESENCE_FRAMES_PER_SECOND, WATCHED_MAX};
+use frames::ids::{RoomId, UserId};
+use frames::{AccountRole, ClientFrame, Person};
 
 use super::session::Session;
 

@@ -11,9 +11,9 @@ use std::collections::BTreeMap;
 use axum::extract::ws::Utf8Bytes;
 use tokio::time::Instant;
 
-use frames::{PersonEntry, PersonPresence, Presence, ServerFrame};
-use frames::ids::{RoomId, UserId};
 use crate::shared::limits::{TYPING_QUEUE_MAX, TYPING_VALID_FOR};
+use frames::ids::{RoomId, UserId};
+use frames::{PersonEntry, PersonPresence, Presence, ServerFrame};
 
 /// The typing notifications and presence for one client.
 #[derive(Debug, Default)]
@@ -71,7 +71,9 @@ impl PresenceQueue {
                 profile: self.profiles.remove(&id),
             });
             let people = people.collect();
-            frames.extend(crate::shared::convert::serialise(&ServerFrame::Presence { people }));
+            frames.extend(crate::shared::convert::serialise(&ServerFrame::Presence {
+                people,
+            }));
         }
         frames
     }

@@ -12,10 +12,10 @@ use tokio::time::sleep;
 
 use crate::app::App;
 use crate::shared::errors::Error;
-use frames::{EventsAnswer, ServerFrame};
-use frames::ids::{RoomId, Seq, Slot};
 use crate::shared::limits::{REPLAY_EVENTS_MAX, REPLAY_NEWEST, REPLAY_PAGE};
 use crate::shared::replicas::reads::Page;
+use frames::ids::{RoomId, Seq, Slot};
+use frames::{EventsAnswer, ServerFrame};
 
 use super::connection::Connection;
 use super::outbox::Pushed;

@@ -8,11 +8,11 @@ use proto::v1::{
     command::Body,
 };
 
-use crate::shared::errors::Error;
 use crate::shared::convert;
+use crate::shared::errors::Error;
 use crate::shared::validate;
-use frames::{ClientFrame, ServerFrame};
 use frames::ids::{Cid, FileId, MsgNo, RoomId, Seq, Slot};
+use frames::{ClientFrame, ServerFrame};
 
 /// A request that becomes a command.
 #[derive(Debug)]

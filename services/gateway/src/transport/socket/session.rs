@@ -19,10 +19,6 @@ use tokio::time::{Instant, Sleep, sleep, sleep_until, timeout};
 use crate::app::{App, Identity};
 use crate::shared::config::Options;
 use crate::shared::errors::Error;
-use frames::{
-    ByeReason, ClientFrame, Joined, Me, NotificationSettings, ReadMarker, RoomSeqs, ServerFrame,
-};
-use frames::ids::{Cid, RoomId, Seq, UserSeq};
 use crate::shared::limits::token_bucket::{Rate, TokenBucket};
 use crate::shared::limits::{
     CLOSE_TIMEOUT, DRAIN_SPREAD_MS, DRAIN_TIMEOUT, FRAME_BYTES_MAX, HEARTBEAT, IDLE_TIMEOUT,
@@ -32,12 +28,16 @@ use crate::shared::limits::{
 use crate::shared::replicas::router::{Reply, Submission, command};
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
 use crate::shared::telemetry::traces;
+use frames::ids::{Cid, RoomId, Seq, UserSeq};
+use frames::{
+    ByeReason, ClientFrame, Joined, Me, NotificationSettings, ReadMarker, RoomSeqs, ServerFrame,
+};
 
 use super::connection::{Connection, SessionEvent};
 use super::presence::PresenceState;
 use super::replay::{ReplayFrom, replay};
-use super::user_limiter::SocketPermit;
 use super::{CloseReason, requests, writer};
+use crate::shared::limits::user_limiter::SocketPermit;
 
 const VERSION: u32 = 1;
 

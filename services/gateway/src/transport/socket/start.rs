@@ -12,11 +12,11 @@
 
 use tokio::time::{Instant, sleep};
 
-use crate::shared::errors::Error;
 use crate::shared::convert::UserState;
-use frames::{ClientFrame, Joined, Me, RoomSeqs, ServerFrame};
-use frames::ids::{RoomId, Slot};
+use crate::shared::errors::Error;
 use crate::shared::limits::{CATCH_UP_TIMEOUT, OVERLOADED_BACKOFF};
+use frames::ids::{RoomId, Slot};
+use frames::{ClientFrame, Joined, Me, RoomSeqs, ServerFrame};
 
 use super::CloseReason;
 use super::replay::ReplayFrom;

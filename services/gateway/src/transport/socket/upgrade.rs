@@ -12,16 +12,16 @@ use tokio::time::timeout;
 
 use crate::app::{App, Identity};
 use crate::shared::errors::Error;
-use frames::{ErrorCode, TokenScope};
 use crate::shared::limits::{
     CLOSE_TIMEOUT, FLUSH_BYTES_MAX, FRAME_BYTES_MAX, OUTBOX_BYTES_MAX, SOCKET_READ_BUFFER_BYTES,
 };
+use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::router::for_client;
 use crate::transport::server::port::connection_limiter::Permit;
-use crate::shared::proxies::ClientAddress;
+use frames::{ErrorCode, TokenScope};
 
-use super::user_limiter::SocketPermit;
 use super::{CloseReason, session, writer};
+use crate::shared::limits::user_limiter::SocketPermit;
 
 /// The only version of the protocol.
 pub(crate) const SUBPROTOCOL: &str = "chatterbox.v1.json";

@@ -9,14 +9,14 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 
 use crate::app::App;
-use crate::shared::errors::Error;
-use frames::{CommandAnswer, CommandEntry, CommandsAnswer, ErrorCode, RunCommand};
-use crate::features::rooms::room_id;
-use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
-use frames::ids::{Slot, UserId};
 use crate::features::integrations::programs::answer::from_payload;
 use crate::features::integrations::programs::{hooks, late_answers, slash_commands};
+use crate::features::rooms::room_id;
+use crate::shared::errors::Error;
+use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
 use crate::shared::limits::MESSAGE_BYTES_MAX;
+use frames::ids::{Slot, UserId};
+use frames::{CommandAnswer, CommandEntry, CommandsAnswer, ErrorCode, RunCommand};
 
 use super::{Refused, read_body};
 

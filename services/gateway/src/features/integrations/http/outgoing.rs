@@ -10,14 +10,13 @@ use proto::v1::{self, command};
 use reqwest::Url;
 
 use crate::app::App;
-use crate::shared::errors::Error;
-use frames::{
-    CreateOutgoingHook, ErrorCode, HookAnswer, OutgoingHookEntry, OutgoingHooksAnswer, validate,
-};
-use crate::shared::extract::{Admin, JsonBody, TrustedOrigin};
-use frames::ids::{RoomId, UserId};
 use crate::features::integrations::programs::{hooks, slash_commands};
+use crate::shared::errors::Error;
+use crate::shared::extract::{Admin, JsonBody, TrustedOrigin};
 use crate::shared::replicas::router::accepted;
+use crate::shared::validate;
+use frames::ids::{RoomId, UserId};
+use frames::{CreateOutgoingHook, ErrorCode, HookAnswer, OutgoingHookEntry, OutgoingHooksAnswer};
 
 /// `GET /api/v1/outgoing-hooks`.
 pub(crate) async fn list(

@@ -9,9 +9,11 @@ use super::Dialect;
 use super::emoji::with_emoji;
 use super::links::{link, with_hosts};
 use super::markup::{plain, to_markdown};
+use crate::shared::limits::{
+    EMOJI_BYTES_MAX, HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX, MESSAGE_BYTES_MAX,
+};
 use crate::shared::validate;
 use frames::ids::RoomId;
-use crate::shared::limits::{EMOJI_BYTES_MAX, HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX, MESSAGE_BYTES_MAX};
 
 /// What a webhook posts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -467,7 +469,7 @@ mod tests {
     /// The browser tests post the same payloads.
     #[test]
     fn shows_what_programs_send() {
-        let cases = include_str!("../../../../../tests/cases/webhooks.json");
+        let cases = include_str!("../../../../../../tests/cases/webhooks.json");
         let cases: Value = serde_json::from_str(cases).expect("JSON");
         for case in cases.as_array().expect("a list") {
             let sender = text(case, "sender");

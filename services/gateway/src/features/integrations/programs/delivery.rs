@@ -18,8 +18,6 @@ use tokio::time::{Instant, sleep};
 
 use crate::app::App;
 use crate::shared::errors::Error;
-use frames::ErrorCode;
-use frames::ids::{RoomId, Seq, Slot, UserId};
 use crate::shared::limits::{
     DELIVERY_CLAIM, DELIVERY_DELAY, DELIVERY_PAGE, DELIVERY_PAUSE_MAX, DELIVERY_PAUSE_MIN,
     DELIVERY_REPORT_EVENTS, DELIVERY_RETRIED_FOR, DELIVERY_TIMEOUT, DELIVERY_WATCH_INTERVAL,
@@ -27,6 +25,8 @@ use crate::shared::limits::{
 };
 use crate::shared::replicas::reads::Page;
 use crate::shared::replicas::router::accepted;
+use frames::ErrorCode;
+use frames::ids::{RoomId, Seq, Slot, UserId};
 
 use super::answer::{Answer, to_message};
 use super::request::{Failure, send};

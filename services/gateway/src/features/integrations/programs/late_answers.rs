@@ -13,14 +13,14 @@ use proto::v1::{MessagePosted, OpenDirectRoom, OutgoingHook, PostMessage, comman
 use tokio::time::Instant;
 
 use crate::app::App;
-use crate::shared::errors::Error;
-use frames::{ErrorCode, EventKind};
-use frames::ids::{Cid, RoomId, Seq, Slot, UserId};
-use crate::shared::limits::{HOOK_WAIT_MAX, LATE_ANSWER_VALIDITY, LATE_ANSWERS_MAX};
 use crate::features::notifications::preferences::private_key;
 use crate::features::notifications::push;
+use crate::shared::errors::Error;
+use crate::shared::limits::{HOOK_WAIT_MAX, LATE_ANSWER_VALIDITY, LATE_ANSWERS_MAX};
 use crate::shared::replicas::reads::Page;
 use crate::shared::replicas::router::accepted;
+use frames::ids::{Cid, RoomId, Seq, Slot, UserId};
+use frames::{ErrorCode, EventKind};
 
 use super::answer::Answer;
 use super::{derived_cid, hooks, new_cid, posts};

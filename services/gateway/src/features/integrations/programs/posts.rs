@@ -3,11 +3,11 @@
 use proto::v1::{AddMember, OutgoingHook, PostMessage, command};
 use tokio::time::Instant;
 
-use crate::shared::replicas::Replicas;
 use crate::shared::errors::Error;
+use crate::shared::replicas::Replicas;
+use crate::shared::replicas::router::accepted;
 use frames::ErrorCode;
 use frames::ids::{Cid, RoomId, Slot, UserId};
-use crate::shared::replicas::router::accepted;
 
 use super::new_cid;
 

@@ -11,8 +11,8 @@ use proto::v1::OutgoingHook;
 use reqwest::{Body, Response, Url};
 use sha2::Sha256;
 
-use crate::shared::outgoing::Outgoing;
 use crate::shared::limits::PROGRAM_ANSWER_BYTES_MAX;
+use crate::shared::outgoing::Outgoing;
 
 pub(super) type Field = (&'static str, String);
 

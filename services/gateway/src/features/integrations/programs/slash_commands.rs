@@ -8,9 +8,9 @@ use uuid::Uuid;
 
 use crate::app::App;
 use crate::shared::errors::Error;
-use frames::{CommandAnswer, ErrorCode, Me, ProgramFailure, RoomKind, RoomSummary};
-use frames::ids::{Slot, UserId};
 use crate::shared::limits::{HOOK_WAIT_MAX, SLASH_COMMAND_TIMEOUT};
+use frames::ids::{Slot, UserId};
+use frames::{CommandAnswer, ErrorCode, Me, ProgramFailure, RoomKind, RoomSummary};
 
 use super::answer::{Answer, to_command};
 use super::request::{Failure, Field, send};

@@ -21,13 +21,13 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use crate::app::{App, Identity};
-use crate::shared::errors::Error;
-use frames::ErrorCode;
-use frames::ids::{Cid, Slot, UserId};
-use crate::shared::limits::MAIL_LINK_VALIDITY;
 use crate::features::notifications::preferences::{private_key, read_with_key};
 use crate::features::notifications::push;
+use crate::shared::errors::Error;
+use crate::shared::limits::MAIL_LINK_VALIDITY;
 use crate::shared::replicas::router::accepted;
+use frames::ErrorCode;
+use frames::ids::{Cid, Slot, UserId};
 
 const DEACTIVATED: &str = "<p>Nothing was changed, because this account is deactivated. It gets no mails. \
     If it is reactivated, they can resume: then use the link in the next mail.</p>\

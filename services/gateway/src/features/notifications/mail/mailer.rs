@@ -10,9 +10,9 @@ use lettre::{AsyncSmtpTransport, AsyncTransport as _, Tokio1Executor};
 use tokio::time::{Instant, timeout};
 use uuid::Uuid;
 
-use frames::ids::UserId;
-use crate::shared::limits::{MAIL_QUESTION_PAUSE, MAIL_QUESTION_TIMEOUT, MAIL_SEND_TIMEOUT};
 use crate::features::notifications::mail::text;
+use crate::shared::limits::{MAIL_QUESTION_PAUSE, MAIL_QUESTION_TIMEOUT, MAIL_SEND_TIMEOUT};
+use frames::ids::UserId;
 
 /// Sends mails of this installation.
 #[derive(Clone, Debug)]

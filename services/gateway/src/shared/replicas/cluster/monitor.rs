@@ -12,11 +12,11 @@ use tokio::task::AbortHandle;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 
-use frames::ids::NodeId;
 use crate::shared::limits::{
     POLL_FAST_FOR, POLL_INTERVAL, POLL_INTERVAL_FAST, POLL_MISSES_MAX, POLL_TIMEOUT,
 };
 use crate::shared::replicas::channels::Channels;
+use frames::ids::NodeId;
 
 use super::view::{Node, View};
 

@@ -4,8 +4,8 @@ use proto::v1::GetStatusResponse;
 use proto::v1::get_status_response::Phase;
 
 use crate::shared::config::Options;
-use frames::{Cluster, Replica, Role};
 use frames::ids::{NodeId, Slot};
+use frames::{Cluster, Replica, Role};
 
 use super::SHARD;
 

@@ -11,8 +11,6 @@ use tokio::sync::mpsc::error::TrySendError;
 use tokio::time::{Duration, Instant, MissedTickBehavior, interval};
 
 use crate::shared::errors::Error;
-use frames::SendState;
-use frames::ids::{Cid, NodeId, Slot, UserId};
 use crate::shared::limits::{
     LINK_BACKOFF, OVERLOADED_BACKOFF, PENDING_MAX, PROGRESS_PENDING_MAX, ROUTER_TICK,
     ROUTER_TURN_MAX, SUBMIT_SLOW_AFTER,
@@ -21,6 +19,8 @@ use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::Cluster;
 use crate::shared::replicas::seen::SeenSlot;
 use crate::shared::telemetry::metrics::METRICS;
+use frames::SendState;
+use frames::ids::{Cid, NodeId, Slot, UserId};
 
 use super::link::{self, Link, LinkEvent};
 use super::pending::PendingCommands;

@@ -8,8 +8,8 @@ use tokio::time::timeout;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Channel;
 
-use frames::ids::NodeId;
 use crate::shared::limits::{CONNECT_TIMEOUT, LINK_QUEUE_MAX, ROUTER_TURN_MAX};
+use frames::ids::NodeId;
 
 /// An event of a stream. The number tells late events of an old stream from current ones.
 #[derive(Debug)]

@@ -9,12 +9,12 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use crate::shared::errors::Error;
-use frames::SendState;
-use frames::ids::Slot;
 use crate::shared::limits::{IN_FLIGHT_MAX, SUBMIT_TIMEOUT};
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::telemetry::metrics::METRICS;
 use crate::shared::telemetry::traces;
+use frames::SendState;
+use frames::ids::Slot;
 
 use super::{CommandKey, Reply, Submission};
 

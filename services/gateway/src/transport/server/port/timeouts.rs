@@ -15,8 +15,8 @@ use tokio::time::{Instant, Sleep, sleep_until};
 
 use crate::shared::config::Options;
 use crate::shared::limits::LINGER_TIMEOUT;
-use crate::transport::server::port::connection_limiter::Permit;
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
+use crate::transport::server::port::connection_limiter::Permit;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {

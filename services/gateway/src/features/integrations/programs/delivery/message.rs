@@ -2,9 +2,9 @@
 
 use proto::v1::OutgoingHook;
 
-use frames::{Event, EventKind};
-use frames::ids::{Seq, UserId};
 use crate::features::integrations::programs::request::Field;
+use frames::ids::{Seq, UserId};
+use frames::{Event, EventKind};
 
 pub(super) struct Message {
     pub(super) seq: Seq,
