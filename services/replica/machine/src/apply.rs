@@ -398,7 +398,6 @@ impl Context<'_> {
                 self.create_outgoing_hook(author, &command)
             }
             command::Body::ClaimDelivery(command) => self.claim_delivery(author, &command),
-            command::Body::RenewLease(_) | command::Body::RecordTestMail(_) => unreachable!(),
             command::Body::ReportTokenUse(command) => self.report_token_use(author, &command),
             command::Body::CreateToken(command) => self.create_token(author, &command),
             command::Body::CreateBot(command) => self.create_bot(author, &command),

@@ -117,8 +117,6 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         | Body::ClaimMail(_)
         | Body::SendReminder(_)
         | Body::ClaimDelivery(_)
-        | Body::RenewLease(_)
-        | Body::RecordTestMail(_)
         | Body::ReportTokenUse(_) => Permission::ANONYMOUS,
         // The author's own account.
         Body::CreateSession(_)

@@ -102,7 +102,6 @@ pub(crate) fn addresses(
                 language: row.get(2)?,
                 sent_ms: sent_ms.unsigned_abs(),
                 skips_pause: sent_ms < 0,
-                ..Default::default()
             })
         })?
         .collect::<rusqlite::Result<_>>()?;
