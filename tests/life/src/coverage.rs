@@ -24,7 +24,8 @@ pub(crate) enum Goal {
     TargetIsAuthor,
     Retry,
     OutOfOrder,
-    MailGivenBack,
+    /// A gateway has taken the lease that another one held before.
+    LeaseTakenOver,
     FindingAccepted,
     SkippedStepRefused,
     /// A token that another token has created was seen to work.
@@ -56,7 +57,7 @@ impl Coverage {
     pub fn missed(&self) -> Vec<String> {
         let mut goals = vec![Goal::TargetIsAuthor, Goal::Retry, Goal::OutOfOrder];
         goals.extend([
-            Goal::MailGivenBack,
+            Goal::LeaseTakenOver,
             Goal::FindingAccepted,
             Goal::SkippedStepRefused,
             Goal::ChildWorks,
@@ -107,7 +108,9 @@ impl Coverage {
     /// Counts commands whose fields make them do something else than the others of their kind.
     fn count_variants(&mut self, team: &Team, body: &Body, is_accepted: bool) {
         let goal = match body {
-            Body::ClaimMail(claim) if is_accepted && team.gives_back(claim) => Goal::MailGivenBack,
+            Body::RenewLease(lease) if is_accepted && team.is_leased_to_other(&lease.holder, 0) => {
+                Goal::LeaseTakenOver
+            }
             Body::PostNotice(post) => {
                 match post.notice.as_ref().and_then(|one| one.kind.as_ref()) {
                     Some(notice::Kind::Finding(_)) if is_accepted => Goal::FindingAccepted,

@@ -239,8 +239,8 @@ impl Generator {
                 now_ms,
             };
             let command = draw.command(kind, &self.sent);
-            // No leader proposes a newer command while a voter runs the first release.
-            if self.version > BATCH_VERSION_RELEASED || machine::is_released(&command) {
+            // No leader proposes a newer command while a voter runs a release.
+            if machine::batch_version_needed(&command) <= self.version {
                 return command;
             }
         }

@@ -82,4 +82,6 @@ kinds! {
     CreateBot = 3,
     CreateToken = 5,
     ReportTokenUse = 2,
+    RenewLease = 4,
+    RecordTestMail = 2,
 }

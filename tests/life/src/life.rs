@@ -63,7 +63,10 @@ impl Life {
             Step::CheckForDamage => self.replica.check_for_damage()?,
             Step::Restart => self.replica = self.replica.restart()?,
             Step::InstallSnapshot => self.replica = self.replica.install_snapshot()?,
-            Step::Restore { end_sessions } => self.replica = self.replica.restore(*end_sessions)?,
+            Step::Restore { end_sessions } => {
+                self.replica = self.replica.restore(*end_sessions)?;
+                self.team.lease = Default::default();
+            }
             Step::Replay { seed } => self.replica.replay(*seed)?,
         }
         Ok(self)
@@ -120,7 +123,7 @@ impl Life {
             self.answers.check(outcome)?;
             // Effects do not name their command, so members are known only between two entries.
             if index == 0 {
-                commands::check(&self.team, command, outcome)?;
+                commands::check(&self.team, command, outcome, now_ms)?;
             }
             self.coverage.count(&self.team, command, outcome, now_ms);
             self.team.learn(command, outcome, index, now_ms);

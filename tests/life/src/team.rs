@@ -11,7 +11,7 @@ mod read;
 use std::collections::{BTreeMap, BTreeSet};
 
 use machine::{RoomId, UserId};
-use proto::v1::{ClaimMail, Role, RoomKind};
+use proto::v1::{Role, RoomKind};
 
 use crate::marks::{Place, Places};
 
@@ -44,6 +44,8 @@ pub(crate) struct Team {
     pub(crate) producers: BTreeMap<u64, (u64, u64)>,
     /// The time of the last mail to each account that has an address.
     pub(crate) mails: BTreeMap<u64, u64>,
+    /// The last holder of the lease for jobs, and when its lease ends.
+    pub(crate) lease: (Vec<u8>, u64),
     /// The node and the slot of the latest report of an unreachable voter.
     pub(crate) silence: (u64, u64),
 }
@@ -180,9 +182,10 @@ impl Team {
         self.is(user, |_| true)
     }
 
-    /// Whether the command returns a claim whose mail could not be sent.
-    pub(crate) const fn gives_back(&self, claim: &ClaimMail) -> bool {
-        self.version >= 12 && claim.unsent_since_ms != 0
+    /// Whether another gateway than this one holds the lease for jobs.
+    pub(crate) fn is_leased_to_other(&self, holder: &[u8], now_ms: u64) -> bool {
+        let (known, until_ms) = &self.lease;
+        *until_ms > now_ms && known != holder
     }
 
     pub(crate) fn may_read(&self, user: u64, room: u64) -> bool {

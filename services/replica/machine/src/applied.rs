@@ -45,6 +45,8 @@ pub struct AppliedEntry {
     pub registration: Option<Registration>,
     /// What the entry changes beside the state: the content of files.
     pub file_changes: Vec<FileChange>,
+    /// Whether the entry may have made work for the job runner, or has freed its lease.
+    pub jobs_changed: bool,
 }
 
 /// The state has the hashes of a file's content, and the replica has the content itself.

@@ -12,14 +12,15 @@ use proto::v1::{Batch, Command, Outcome, command, outcome};
 use rusqlite::Connection;
 
 use crate::applied::AppliedEntry;
-use crate::commands::nodes;
 use crate::commands::producers::SequencePosition;
+use crate::commands::{jobs, nodes};
 use crate::context::{Answer, Context, command_outcome};
 use crate::error::{CommandError, StorageError};
 use crate::failure::{self, Part, Steps};
 use crate::ids::{EventId, UserId};
 use crate::permissions::Permission;
 use crate::refusal::CommandRefusal;
+use crate::rules::{Rule, Rules};
 use crate::storage::cache::Cache;
 use crate::storage::dedupe;
 use crate::storage::dedupe::Retention;
@@ -33,12 +34,12 @@ pub fn understands(command: &Command) -> bool {
     command.body.is_some()
 }
 
-/// Whether the programs of the first release understand the command, too. Any other may be proposed
-/// only once [`crate::Machine::rules_version`] has reached [`limits::BATCH_VERSION_ALL_COMMANDS`], or
-/// it would stop a replica of that release.
+/// The batch version of the first programs that understand the command. It may be proposed only once
+/// all voters understand this version, or it would stop the replicas of a release.
 #[must_use]
-pub const fn is_released(command: &Command) -> bool {
+pub const fn batch_version_needed(command: &Command) -> u32 {
     match &command.body {
+        Some(command::Body::RenewLease(_) | command::Body::RecordTestMail(_)) => 12,
         Some(
             command::Body::CreateFile(_)
             | command::Body::AppendFile(_)
@@ -59,11 +60,13 @@ pub const fn is_released(command: &Command) -> bool {
             | command::Body::CreateOutgoingHook(_)
             | command::Body::ClaimDelivery(_)
             | command::Body::ReportTokenUse(_),
-        ) => false,
-        Some(command::Body::PostMessage(message)) => {
-            message.files.is_empty() && message.shown_name.is_empty()
+        ) => 11,
+        Some(command::Body::PostMessage(message))
+            if !message.files.is_empty() || !message.shown_name.is_empty() =>
+        {
+            11
         }
-        _ => true,
+        _ => limits::BATCH_VERSION_RELEASED,
     }
 }
 
@@ -100,10 +103,12 @@ pub(crate) fn apply_entry(
     let does_its_part = || steps.begin(slot, Part::Entry).map(|skipped| skipped == 0);
     match entry.kind {
         EntryKind::Batch => {
-            let batch = decode_batch(entry)?;
+            let batch = decode_batch(entry, rules)?;
             let before = rules;
             rules = rules::advance(connection, before, batch.version)?;
-            if rules.include_version_8() && !before.include_version_8() && does_its_part()? {
+            let starts_folding =
+                rules.has(Rule::UNICODE_FOLDING) && !before.has(Rule::UNICODE_FOLDING);
+            if starts_folding && does_its_part()? {
                 names::fold_stored_names(connection)?;
             }
             cache.set_rules(rules);
@@ -132,6 +137,7 @@ pub(crate) fn apply_entry(
         address: String::new(),
         effects: Vec::new(),
         file_changes: Vec::new(),
+        jobs_changed: false,
     };
     if let (EntryKind::Seal, Some(next)) = (entry.kind, active)
         && does_its_part()?
@@ -144,7 +150,7 @@ pub(crate) fn apply_entry(
         outcomes.push(context.command(index, command, skipped)?);
     }
     if steps.begin(slot, Part::Upkeep)? == 0 && !context.is_upkeep_paused()? {
-        if rules.include_version_8() {
+        if rules.has(Rule::GRADUAL_ERASURE) {
             context.erase_next_texts()?;
         }
         context.delete_expired_uploads()?;
@@ -155,6 +161,7 @@ pub(crate) fn apply_entry(
         }
     }
     failure::end_step();
+    let jobs_changed = context.jobs_changed;
     let (effects, file_changes) = (context.effects, context.file_changes);
     Ok(AppliedEntry {
         slot,
@@ -163,21 +170,25 @@ pub(crate) fn apply_entry(
         effects,
         registration,
         file_changes,
+        jobs_changed,
     })
 }
 
-fn decode_batch(entry: &Entry) -> Result<Batch, Error> {
+/// `rules`: those of the state before the entry.
+fn decode_batch(entry: &Entry, rules: Rules) -> Result<Batch, Error> {
     let slot = entry.slot;
     let batch = Batch::decode(entry.payload.clone())
         .map_err(|source| Error::Unreadable { slot, source })?;
     let known = limits::BATCH_VERSION;
-    // The first release writes versions from 1 on. 0 is what a batch without a version decodes to.
-    if !(1..=known).contains(&batch.version) {
-        return Err(Error::UnknownVersion {
-            slot,
-            found: batch.version,
-            known,
-        });
+    let unknown = |found| Error::UnknownVersion { slot, found, known };
+    // The first release writes versions from 1 on. 0 is what a batch without a version decodes to,
+    // and no release writes 8 to 10.
+    if matches!(batch.version, 0 | 8..=10) || batch.version > known {
+        return Err(unknown(batch.version));
+    }
+    // A later program may have the same format, and its snapshot then brings its rules along.
+    if rules > Rules::CURRENT {
+        return Err(unknown(rules.version()));
     }
     Ok(batch)
 }
@@ -269,10 +280,12 @@ impl Context<'_> {
     ) -> Result<outcome::Result, StorageError> {
         let slot = self.slot;
         let effects_before = self.effects.len();
+        let concerns_jobs = body.as_ref().is_some_and(jobs::concerns_jobs);
         let executed = match body {
             Some(body) => self.execute(index, author, cid, body),
             None => Err(CommandRefusal::Skipped.into()),
         };
+        self.jobs_changed |= concerns_jobs && executed.is_ok();
         let result = match executed {
             Ok(answer) if expected.is_some() => {
                 assert_eq!(answer.event, expected, "a message is the next event");
@@ -404,6 +417,8 @@ impl Context<'_> {
             command::Body::AddReminder(command) => self.add_reminder(author, index, &command),
             command::Body::DeleteReminder(command) => self.delete_reminder(author, command),
             command::Body::SendReminder(command) => self.send_reminder(author, cid, command),
+            command::Body::RenewLease(command) => self.renew_lease(author, command),
+            command::Body::RecordTestMail(_) => self.record_test_mail(author),
             command::Body::StartPush(command) => self.start_push(author, &command),
             command::Body::ClaimNotifications(command) => {
                 self.claim_notifications(author, &command)

@@ -23,6 +23,7 @@ pub(crate) mod rooms;
 pub(crate) mod accounts;
 pub(crate) mod audit;
 pub(crate) mod hooks;
+pub(crate) mod jobs;
 pub(crate) mod outgoing_hooks;
 pub(crate) mod producers;
 

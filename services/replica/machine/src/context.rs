@@ -30,6 +30,8 @@ pub(crate) struct Context<'a> {
     /// The effects of this slot so far. Their number is the ordinal of the next one.
     pub(crate) effects: Vec<Effect>,
     pub(crate) file_changes: Vec<FileChange>,
+    /// As in [`crate::AppliedEntry`].
+    pub(crate) jobs_changed: bool,
 }
 
 /// The successful result of a command.

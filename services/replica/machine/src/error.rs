@@ -56,6 +56,13 @@ pub enum Error {
         /// The oldest format that this program can read.
         needed: i32,
     },
+    /// A build between two releases has written the file. It is not replaced unasked, because the
+    /// other replicas have the same format, and the log may not suffice to rebuild it.
+    #[error(
+        "{path} has format {found}, which no release has written and this program does not migrate: \
+         go on with the build that wrote it, or restore a backup that a release has made"
+    )]
+    UnreleasedFormat { path: PathBuf, found: i32 },
     /// SQLite finds the file malformed, or two rows contradict each other.
     #[error(
         "{path} is damaged ({found}): move state.db, state.db-wal and state.db-shm aside for \
@@ -116,8 +123,8 @@ pub enum Error {
         source: prost::DecodeError,
     },
     #[error(
-        "the entry at slot {slot} has version {found}, this program knows versions 1 to {known}: \
-         start a version that supports it; entries cannot be skipped"
+        "the entry at slot {slot} has version {found}, this program knows versions 1 to {known} \
+         except for 8 to 10: start a version that supports it; entries cannot be skipped"
     )]
     UnknownVersion { slot: Slot, found: u32, known: u32 },
     #[error(

@@ -53,7 +53,7 @@ pub mod snapshot;
 use sqlite as _;
 
 pub use applied::{Applied, AppliedEntry, ChunkHash, FileChange};
-pub use apply::{encode_batch, encode_batch_for, is_released, understands};
+pub use apply::{batch_version_needed, encode_batch, encode_batch_for, understands};
 pub use commands::cluster_events::command as cluster_event_command;
 pub use commands::nodes::{Node, Registered, Registration, encode_register_node};
 pub use error::Error;

@@ -8,24 +8,21 @@
 pub const SQLITE_VERSION_MIN: i32 = 3_051_003;
 /// `PRAGMA application_id` of `state.db`: "CBXS".
 pub const APPLICATION_ID: i32 = 0x4342_5853;
-/// `PRAGMA user_version`: the format that this program writes. It refuses newer formats, and
-/// migrates older ones from [`FORMAT_VERSION_OLDEST`] on (storage/migrate.rs).
-pub const FORMAT_VERSION: i32 = 15;
-/// The format of the first release, and the oldest that is migrated. Snapshots may have it, too.
+/// `PRAGMA user_version`: the format that this program writes.
+pub const FORMAT_VERSION: i32 = 16;
+/// The format of the first release. Snapshots may have it, too.
 pub const FORMAT_VERSION_OLDEST: i32 = 7;
+/// The formats of the releases, which are migrated (storage/migrate.rs). All others are refused.
+pub const FORMAT_VERSIONS_RELEASED: [i32; 2] = [FORMAT_VERSION_OLDEST, 14];
 /// Rows that a migration moves in one transaction: some ten milliseconds, and at most 16 MiB of
 /// texts.
 pub const MIGRATED_ROWS: i64 = 1000;
 /// The highest batch version that this program understands. It writes this version once all voters
-/// understand it. Version 8 introduced the rules of rules.rs, version 9 files, version 10 notifications,
-/// version 11 the audit log and requests to other programs, version 12 rights that end with their origin.
+/// understand it. rules.rs lists what each version has changed.
 pub const BATCH_VERSION: u32 = 12;
 /// The highest batch version that the first release understands.
 pub const BATCH_VERSION_RELEASED: u32 = 7;
-/// The lowest batch version whose programs understand every kind of command.
-pub const BATCH_VERSION_ALL_COMMANDS: u32 = 11;
-/// The lowest batch version whose programs know the cluster events about bugs, and in which rights end
-/// with their origin.
+/// The lowest batch version whose programs know the cluster events about bugs.
 pub const BATCH_VERSION_BUG_EVENTS: u32 = 12;
 /// For how many slots upkeep rests after it was skipped.
 pub const UPKEEP_PAUSE_SLOTS: u64 = 10_000;
@@ -130,7 +127,7 @@ pub const DEVICE_BYTES_MAX: usize = 64;
 /// More devices than anyone uses. One more ends the oldest session.
 pub const SESSIONS_MAX: i64 = 64;
 /// The size of the page's palette.
-pub const COLOUR_MAX: i64 = 12;
+pub const COLOUR_MAX: u32 = 12;
 /// The text of a status: one line of a member list.
 pub const STATUS_CHARS_MAX: usize = 100;
 /// Accounts that one invitation can create.
@@ -261,6 +258,16 @@ pub const TRIGGER_WORDS_MAX: usize = 20;
 pub const TRIGGER_WORD_CHARS_MAX: usize = 32;
 /// How long a gateway may keep a webhook for itself. It claims it again while it waits to retry.
 pub const DELIVERY_CLAIM_MS_MAX: u32 = 60_000;
+/// The random id of a gateway's process.
+pub const LEASE_HOLDER_BYTES: usize = 16;
+/// How long all jobs wait at most for a gateway that has died with the lease.
+pub const LEASE_MS_MAX: u32 = 60_000;
+/// Reports of progress in one renewal of the lease. Each updates one row.
+pub const JOB_PROGRESS_MAX: usize = 1000;
+/// The highest number of a kind of job, and so the number of results in one renewal.
+pub const JOB_KINDS_MAX: usize = 16;
+/// The last error of a job: some lines of a server's response.
+pub const JOB_ERROR_CHARS_MAX: usize = 500;
 /// How long the audit log keeps its entries: a year.
 pub const AUDIT_KEPT_MS: u64 = 365 * 24 * 60 * 60 * 1000;
 /// Old entries that are deleted with each new one.

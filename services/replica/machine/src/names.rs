@@ -10,7 +10,7 @@ use rusqlite::{Connection, params};
 use crate::fold::{composed, fold_for_search, fold_name, is_letter, is_mark};
 use crate::ids::{UserId, to_sql};
 use crate::refusal::CommandRefusal;
-use crate::rules::Rules;
+use crate::rules::{Rule, Rules};
 use crate::{limits, room_kind};
 
 /// `@room` mentions all members, so no account may have this name.
@@ -28,7 +28,7 @@ pub(crate) struct Name {
 impl Name {
     fn new(text: &str, rules: Rules) -> Self {
         let text = text.to_owned();
-        let folded = if rules.include_version_8() {
+        let folded = if rules.has(Rule::UNICODE_FOLDING) {
             fold_name(&text)
         } else {
             released_key(&text)
@@ -39,7 +39,7 @@ impl Name {
 
 pub(crate) fn person(text: &str, rules: Rules) -> Result<Name, CommandRefusal> {
     let text = text.trim();
-    let text = &*if rules.include_version_8() {
+    let text = &*if rules.has(Rule::UNICODE_FOLDING) {
         composed(text)
     } else {
         text.into()
@@ -55,7 +55,7 @@ pub(crate) fn person(text: &str, rules: Rules) -> Result<Name, CommandRefusal> {
         return Err(CommandRefusal::PersonNameCharacters);
     }
     // This account could not be mentioned: `@room` means all members.
-    if rules.include_version_8() && name.folded == ROOM_KEYWORD {
+    if rules.has(Rule::UNICODE_FOLDING) && name.folded == ROOM_KEYWORD {
         return Err(CommandRefusal::PersonNameTaken);
     }
     Ok(name)
@@ -63,7 +63,7 @@ pub(crate) fn person(text: &str, rules: Rules) -> Result<Name, CommandRefusal> {
 
 pub(crate) fn room(text: &str, rules: Rules) -> Result<Name, CommandRefusal> {
     let text = text.trim();
-    let text = &*if rules.include_version_8() {
+    let text = &*if rules.has(Rule::UNICODE_FOLDING) {
         composed(text)
     } else {
         text.into()
@@ -71,7 +71,7 @@ pub(crate) fn room(text: &str, rules: Rules) -> Result<Name, CommandRefusal> {
     if !has_length(text, limits::ROOM_NAME_CHARS_MAX) {
         return Err(CommandRefusal::RoomNameLength);
     }
-    let is_valid = if rules.include_version_8() {
+    let is_valid = if rules.has(Rule::UNICODE_FOLDING) {
         is_readable(text)
     } else {
         text.chars()
@@ -138,7 +138,7 @@ pub(crate) fn store_searched_name(
     name: &Name,
     rules: Rules,
 ) -> rusqlite::Result<()> {
-    if rules.include_version_8() {
+    if rules.has(Rule::UNICODE_FOLDING) {
         insert_searched_name(connection, to_sql(user.0), &name.text)?;
     }
     Ok(())

@@ -27,7 +27,7 @@ use crate::ids::{UserId, to_sql};
 use crate::refusal::ReadRefusal;
 use crate::roles::Role;
 use crate::room_kind;
-use crate::rules::Rules;
+use crate::rules::{Rule, Rules};
 
 /// Which accounts have a permission. Except for [`Self::Anonymous`], they must be active.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -117,6 +117,7 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         | Body::ClaimMail(_)
         | Body::SendReminder(_)
         | Body::ClaimDelivery(_)
+        | Body::RenewLease(_)
         | Body::ReportTokenUse(_) => Permission::ANONYMOUS,
         // The author's own account.
         Body::CreateSession(_)
@@ -144,7 +145,9 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
             Permission::new(Allowed::Admins, MANAGES_ROOM)
         }
         Body::DeleteHook(_) | Body::CreateBot(_) => Permission::new(Allowed::Admins, &[]),
-        Body::RevokeInvitation(_) => Permission::new(Allowed::Admins, &[]),
+        Body::RevokeInvitation(_) | Body::RecordTestMail(_) => {
+            Permission::new(Allowed::Admins, &[])
+        }
         // Joining and leaving.
         Body::CreateRoom(_) => Permission::new(Allowed::Insiders, &[]),
         Body::OpenDirectRoom(_) | Body::JoinRoom(_) => Permission::new(Allowed::AnyAccount, &[]),
@@ -168,7 +171,7 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         }
         Body::ArchiveRoom(_) => Permission::new(Allowed::Managers, IN_GROUP),
     };
-    if rules.include_version_8() {
+    if rules.has(Rule::STRICT_PERMISSIONS) {
         permission
     } else {
         released_permission(body, permission)
@@ -177,8 +180,8 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
 
 /// The permissions of the first release where they differ. Together with
 /// `Context::may_still_invite`, `Context::only_shared_rooms`, `Context::reopens_direct_rooms` and
-/// [`limit_per_person`], these are all permissions that batch version 8 changed. Older batches must
-/// keep the effects that they have on a replica of that release.
+/// [`limit_per_person`], these are all permissions that [`Rule::STRICT_PERMISSIONS`] changed.
+/// Older batches must keep the effects that they have on a replica of that release.
 const fn released_permission(body: &Body, permission: Permission) -> Permission {
     match body {
         // The role is compared only after the account was found.
@@ -209,12 +212,13 @@ pub(crate) enum Read {
     Invitations,
     Audit,
     Storage,
+    Jobs,
 }
 
 const fn allowed_to(read: Read) -> Allowed {
     match read {
         Read::Own | Read::People | Read::Search | Read::Room => Allowed::AnyAccount,
-        Read::Invitations | Read::Audit | Read::Storage => Allowed::Admins,
+        Read::Invitations | Read::Audit | Read::Storage | Read::Jobs => Allowed::Admins,
     }
 }
 
@@ -259,7 +263,7 @@ pub(crate) fn share_a_room(
 
 /// One person's share of a limit that all members of a room have together.
 pub(crate) const fn limit_per_person(limit: u64, rules: Rules) -> u64 {
-    if rules.include_version_8() {
+    if rules.has(Rule::STRICT_PERMISSIONS) {
         limit
     } else {
         u64::MAX

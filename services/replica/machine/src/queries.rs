@@ -8,6 +8,8 @@ pub(crate) mod reader;
 pub(crate) mod audit;
 pub(crate) mod directory;
 pub(crate) mod history;
+pub(crate) mod jobs;
+pub(crate) mod mail;
 pub(crate) mod mentions;
 pub(crate) mod message_states;
 pub(crate) mod newest;

@@ -171,6 +171,12 @@ command_refusals! {
         "the access token of this request has ended: sign in, or use another one";
     PasswordOfBot = 79, Forbidden,
         "the password of this bot cannot be changed: an administrator has to give the account another role first";
+    LeaseHeld = 80, Forbidden, "another gateway holds the lease for jobs";
+    LeaseInvalid = 81, BadRequest,
+        "lease: needs a holder of {} bytes, and at most {} ms, {} reports of progress, and {} results \
+         with a kind and an error of at most {} characters",
+        limits::LEASE_HOLDER_BYTES, limits::LEASE_MS_MAX, limits::JOB_PROGRESS_MAX,
+        limits::JOB_KINDS_MAX, limits::JOB_ERROR_CHARS_MAX;
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -231,7 +237,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=79).collect();
+        let expected: Vec<u64> = (1..=81).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -240,7 +246,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 80] {
+        for unknown in [0, 82] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

@@ -5,11 +5,60 @@
 //! introduced it. A leader writes such a batch once all voters understand it
 //! ([`crate::encode_batch_for`]). From that slot on the new rules apply to every batch, even if a
 //! new leader does not yet know the versions of all voters and writes an older one again.
+//!
+//! To add a rule, declare a constant of [`Rule`] with the version that no release has yet, and ask
+//! [`Rules::has`] in the command. A new field of a command needs one, too: replicas of a release skip
+//! the field, so all must ignore it until its rule applies.
 
 use rusqlite::{Connection, OptionalExtension as _};
 
 use crate::limits;
 
+/// A change of behaviour, with the batch version that introduced it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Rule(u32);
+
+impl Rule {
+    /// Names, mentions and emoji are compared as people see them.
+    pub(crate) const UNICODE_FOLDING: Self = Self(11);
+    /// The table in permissions.rs applies unchanged, and invitations end with their author's rights.
+    pub(crate) const STRICT_PERMISSIONS: Self = Self(11);
+    /// The texts of a deleted message are erased in portions.
+    pub(crate) const GRADUAL_ERASURE: Self = Self(11);
+    /// Answers and user events that later ones supersede are deleted.
+    pub(crate) const BOUNDED_HISTORY: Self = Self(11);
+    pub(crate) const USER_STATUS: Self = Self(11);
+    pub(crate) const TEAM_NAME: Self = Self(11);
+    pub(crate) const MARK_UNREAD: Self = Self(11);
+    pub(crate) const TIMED_MUTE: Self = Self(11);
+    pub(crate) const PICTURE_PLACEHOLDERS: Self = Self(11);
+    /// A bot chooses its name and picture for each message, and whether its `@room` counts.
+    pub(crate) const BOT_MESSAGES: Self = Self(11);
+    pub(crate) const AUDIT_LOG: Self = Self(11);
+
+    /// The cluster room reports skipped steps and shared findings.
+    pub(crate) const BUG_EVENTS: Self = Self(limits::BATCH_VERSION_BUG_EVENTS);
+    /// The account of a program keeps its role, and gets no password or session.
+    pub(crate) const PROGRAM_ACCOUNTS: Self = Self(12);
+    /// A token ends with the token that created it.
+    pub(crate) const TOKEN_PARENTS: Self = Self(12);
+    /// A suspended webhook misses messages, and a deactivated bot frees its slash command.
+    pub(crate) const SUSPENDED_HOOKS: Self = Self(12);
+    /// A webhook whose bot cannot be deactivated is not deleted.
+    pub(crate) const ATOMIC_HOOK_DELETION: Self = Self(12);
+    /// An edit does not let a bot notify the whole room.
+    pub(crate) const NO_ROOM_CALL_BY_EDIT: Self = Self(12);
+    /// An operator can reset the password of an owner.
+    pub(crate) const OPERATOR_RESET: Self = Self(12);
+    /// A new mail address ends the confirmation links, and a password reset removes the address.
+    pub(crate) const MAIL_ADDRESS_REVOCATION: Self = Self(12);
+    /// The time of the last mail is stored apart from the time of its newest message.
+    pub(crate) const MAIL_TIMES: Self = Self(12);
+    /// A reminder for a time beyond `i64::MAX` is never due.
+    pub(crate) const FAR_REMINDERS: Self = Self(12);
+}
+
+/// All rules up to a batch version.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Rules(u32);
 
@@ -19,28 +68,8 @@ impl Rules {
 
     pub(crate) const CURRENT: Self = Self(limits::BATCH_VERSION);
 
-    /// Whether the rules of batch version 8 apply: the permissions of today, invitations that end
-    /// with the rights of their author, limits on the work per command, and names, mentions and
-    /// emoji that are compared as people see them.
-    pub(crate) const fn include_version_8(self) -> bool {
-        self.0 >= 8
-    }
-
-    /// Whether the rules of batch version 10 apply: rooms can be muted for some time, and pictures have a
-    /// placeholder.
-    pub(crate) const fn include_version_10(self) -> bool {
-        self.0 >= 10
-    }
-
-    /// Whether the rules of batch version 11 apply: changes to rights are recorded, and bots have pictures.
-    pub(crate) const fn include_version_11(self) -> bool {
-        self.0 >= 11
-    }
-
-    /// Whether the rules of batch version 12 apply: rights end with what they were made from, nobody
-    /// signs in as a bot, and the cluster room reports bugs.
-    pub(crate) const fn include_version_12(self) -> bool {
-        self.0 >= limits::BATCH_VERSION_BUG_EVENTS
+    pub(crate) const fn has(self, rule: Rule) -> bool {
+        self.0 >= rule.0
     }
 
     pub(crate) const fn version(self) -> u32 {

@@ -3,6 +3,7 @@
 //! `schema.sql` describes every table and column. The modules here know rows and files, but no
 //! command.
 
+pub(crate) mod encoded;
 pub(crate) mod event_kind;
 pub(crate) mod event_rows;
 pub(crate) mod lookup;

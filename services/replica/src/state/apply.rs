@@ -438,6 +438,7 @@ impl Listeners {
         let Some(slot) = applied.last().map(|entry| entry.slot) else {
             return;
         };
+        let jobs_changed = applied.iter().any(|entry| entry.jobs_changed);
         let mut outcomes = Vec::new();
         let mut effects = Vec::with_capacity(applied.len());
         for entry in applied {
@@ -446,7 +447,7 @@ impl Listeners {
             effects.push((entry.slot, entry.effects));
         }
         self.signals.note_acknowledged(slot);
-        self.tail_hub.publish(effects, traced);
+        self.tail_hub.publish(effects, jobs_changed, traced);
         if has_commands {
             failpoints::pass(failpoints::AFTER_APPLY_BEFORE_ACK);
         }

@@ -86,7 +86,13 @@ impl TailHub {
 
     /// Sends the effects of applied slots, in order, to all followers. A slow follower is dropped
     /// and never delays the others. `traces` belong to commands in these slots.
-    pub(crate) fn publish(&self, effects: Vec<(Slot, Vec<Effect>)>, traces: &[(Slot, Context)]) {
+    /// `jobs_changed`: as in [`TailResponse`], for any of the slots.
+    pub(crate) fn publish(
+        &self,
+        effects: Vec<(Slot, Vec<Effect>)>,
+        jobs_changed: bool,
+        traces: &[(Slot, Context)],
+    ) {
         let Some(last) = effects.last().map(|(slot, _)| *slot) else {
             return;
         };
@@ -96,6 +102,10 @@ impl TailHub {
             return;
         }
         let mut responses = responses(effects, last);
+        // The last response is the one that reaches a gateway which has some of the slots already.
+        if let Some(response) = responses.last_mut() {
+            response.jobs_changed = jobs_changed;
+        }
         for traced in traces::to_wire(traces) {
             let of_slot = responses
                 .iter_mut()
@@ -176,16 +186,18 @@ mod tests {
     #[tokio::test]
     async fn sends_followers_what_is_applied_after_they_subscribed() {
         let tail_hub = TailHub::new(Slot(1030));
-        tail_hub.publish(vec![(Slot(1031), effects(1))], &[]);
+        tail_hub.publish(vec![(Slot(1031), effects(1))], false, &[]);
         let mut subscription = tail_hub.subscribe().expect("below the limit");
         assert_eq!(subscription.from, Slot(1031));
         tail_hub.publish(
             vec![(Slot(1032), effects(2)), (Slot(1033), Vec::new())],
+            true,
             &[],
         );
         let responses = subscription.next().await.expect("in time").expect("live");
         assert_eq!(responses.len(), 1);
         assert_eq!((responses[0].slot, responses[0].effects.len()), (1033, 2));
+        assert!(responses[0].jobs_changed);
         drop(tail_hub);
         assert_eq!(subscription.next().await, Ok(None));
     }
@@ -195,7 +207,7 @@ mod tests {
         let tail_hub = TailHub::new(Slot(1023));
         let mut subscription = tail_hub.subscribe().expect("below the limit");
         for slot in 0..=TAIL_QUEUE_MAX as u64 {
-            tail_hub.publish(vec![(Slot(1024 + slot), effects(1))], &[]);
+            tail_hub.publish(vec![(Slot(1024 + slot), effects(1))], false, &[]);
         }
         for _ in 0..TAIL_QUEUE_MAX {
             assert!(subscription.next().await.expect("queued").is_some());

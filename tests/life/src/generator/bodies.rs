@@ -2,7 +2,7 @@
 
 use machine::{UserId, limits};
 use proto::v1::command::Body;
-use proto::v1::{self, Role, notice};
+use proto::v1::{self, Role, job_progress, notice};
 
 use crate::generator::COMMON_WORD;
 use crate::generator::draw::Draw;
@@ -412,15 +412,7 @@ impl Draw<'_> {
                 let users: Vec<u64> = team.mails.keys().copied().collect();
                 let user = self.id(&users);
                 let sent_ms = self.near(team.mails.get(&user).copied().unwrap_or(0));
-                let unsent_since_ms = if self.chance(400) { self.time() } else { 0 };
-                (
-                    self.or_anybody(GATEWAY),
-                    body!(ClaimMail {
-                        user,
-                        sent_ms,
-                        unsent_since_ms
-                    }),
-                )
+                (self.or_anybody(GATEWAY), body!(ClaimMail { user, sent_ms }))
             }
             Kind::AddReminder => {
                 let (at_ms, text) = (self.time(), self.text());
@@ -539,6 +531,49 @@ impl Draw<'_> {
                     body!(ReportTokenUse { token_hashes }),
                 )
             }
+
+            // Jobs.
+            Kind::RenewLease => {
+                let for_ms = self.random.pick(&[0, 5000, limits::LEASE_MS_MAX]);
+                let (reports, results) = (self.random.index(4), self.random.index(3));
+                let body = body!(RenewLease {
+                    holder: self.sender(),
+                    for_ms: self.near_u32(for_ms),
+                    progress: (0..reports).map(|_| self.job_progress()).collect(),
+                    results: (0..results).map(|_| self.job_result()).collect()
+                });
+                (self.or_anybody(GATEWAY), body)
+            }
+            Kind::RecordTestMail => (
+                self.account(Account::is_admin),
+                Body::RecordTestMail(v1::RecordTestMail::default()),
+            ),
+        }
+    }
+
+    fn job_progress(&mut self) -> v1::JobProgress {
+        let kind = match self.random.index(3) {
+            0 => job_progress::Kind::PushedThrough(self.near(self.slot << 16)),
+            1 => {
+                let (hook, seq) = (self.account(is_webhook), self.message().seq);
+                let done = self.near(seq);
+                job_progress::Kind::Webhook(v1::WebhookProgress { hook, done })
+            }
+            _ => {
+                let users: Vec<u64> = self.team.mails.keys().copied().collect();
+                let (user, through_ms) = (self.id(&users), self.time());
+                job_progress::Kind::Mail(v1::MailProgress { user, through_ms })
+            }
+        };
+        v1::JobProgress {
+            kind: (!self.odd()).then_some(kind),
+        }
+    }
+
+    fn job_result(&mut self) -> v1::JobResult {
+        v1::JobResult {
+            kind: self.variant(&[1, 2, 3, 4]),
+            error: self.word(&["", "connection refused"]),
         }
     }
 

@@ -11,12 +11,14 @@ use crate::team::{Account, GATEWAY, Purpose, Team};
 use crate::violation::{Checked, brief, require};
 
 /// `team`: as it was before the command.
-pub(crate) fn check(team: &Team, command: &Command, outcome: &Outcome) -> Checked {
+pub(crate) fn check(team: &Team, command: &Command, outcome: &Outcome, now_ms: u64) -> Checked {
     let (Some(body), Some(_)) = (&command.body, accepted(outcome)) else {
         return Ok(());
     };
     let author = command.author;
-    let holds = has_permission(team, author, body) && !takes_over_a_program(team, author, body);
+    let holds = has_permission(team, author, body)
+        && !takes_over_a_program(team, author, body)
+        && !ignores_the_lease(team, body, now_ms);
     require(holds, "permitted", || {
         let standing = team.standing(author);
         format!("accepted from {standing:?}: {}", brief(command))
@@ -34,6 +36,7 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         | Body::ClaimNotifications(_)
         | Body::ClaimMail(_)
         | Body::ClaimDelivery(_)
+        | Body::RenewLease(_)
         | Body::SendReminder(_)
         | Body::ReportTokenUse(_) => author == GATEWAY,
         Body::SetSignUpMode(_) => team.is(author, Account::is_owner),
@@ -46,6 +49,7 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         | Body::ResetPassword(_)
         | Body::RevokeInvitation(_)
         | Body::DeleteHook(_)
+        | Body::RecordTestMail(_)
         | Body::CreateBot(_) => is_admin,
         Body::CreateInvitation(new) => is_admin && (new.room == 0 || is_in(new.room)),
         Body::CreateHook(new) => is_admin && is_in(new.room),
@@ -70,6 +74,16 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         Body::SetRoomWishes(change) => is_in(change.room),
         _ => team.is_active(author),
     }
+}
+
+/// While a lease runs, no other gateway gets it, and none gets a claim.
+fn ignores_the_lease(team: &Team, body: &Body, now_ms: u64) -> bool {
+    let holder: &[u8] = match body {
+        Body::RenewLease(lease) => &lease.holder,
+        Body::ClaimNotifications(_) | Body::ClaimMail(_) | Body::ClaimDelivery(_) => &[],
+        _ => return false,
+    };
+    team.is_leased_to_other(holder, now_ms)
 }
 
 /// From batch version 12 on, the account of a program gets no session, password or other role.

@@ -8,6 +8,7 @@ use std::fmt::Debug;
 
 use machine::search::{Index, Search};
 use machine::{Caller, FileId, HistoryRange, ReadRefusal, Reader, Related, RoomId, Seq, UserId};
+use proto::v1::ListMailAddressesRequest;
 use simulator::environment::random::Random;
 
 use crate::coverage::{Coverage, Goal};
@@ -191,6 +192,8 @@ impl Inspection<'_> {
         self.shows_admins(user, "audit", audit.as_ref())?;
         let storage = self.reader.storage(id)?.value;
         self.shows_admins(user, "storage", storage.as_ref())?;
+        let jobs = self.reader.jobs(Caller::User(id))?.value;
+        self.shows_admins(user, "jobs", jobs.as_ref())?;
         let invitations = self.reader.invitations(id)?.value;
         self.shows_admins(user, "invitations", invitations.as_ref())?;
         let incoming = self.reader.hooks(id)?.value;
@@ -245,7 +248,11 @@ impl Inspection<'_> {
             allow(may, one.user, "notifications", &one.room)?;
             self.shows(one.user, "notifications", one)?;
         }
-        for one in self.reader.mail_addresses()?.value {
+        let request = ListMailAddressesRequest {
+            only_unread: self.random.per_mille(500),
+            ..Default::default()
+        };
+        for one in self.reader.mail_addresses(&request)?.value {
             allow(team.is_active(one.user), one.user, "mail", &one)?;
         }
         let now_ms = self.random.pick(&EDGES);

@@ -3,8 +3,8 @@
 use proto::v1::command::Body;
 use proto::v1::outcome::Result as Answer;
 use proto::v1::{
-    AccountCreated, Command, Effect, Outcome, Role, RoomEvent, UserEvent, effect, notice,
-    room_event, user_event,
+    AccountCreated, Command, Effect, Outcome, RenewLease, Role, RoomEvent, UserEvent, effect,
+    job_progress, notice, room_event, user_event,
 };
 
 use crate::marks::Place;
@@ -91,12 +91,9 @@ impl Team {
                 self.places.add(&mail.address, own);
             }
             (Body::ClaimMail(claim), _) => {
-                let sent_ms = match self.gives_back(claim) {
-                    true => claim.unsent_since_ms.min(claim.sent_ms),
-                    false => now_ms,
-                };
-                self.mails.insert(claim.user, sent_ms);
+                self.mails.insert(claim.user, now_ms);
             }
+            (Body::RenewLease(lease), _) => self.learn_lease(lease, now_ms),
             _ => {}
         }
     }
@@ -107,6 +104,17 @@ impl Team {
                 Some(effect::Kind::Room(event)) => self.learn_room_event(event),
                 Some(effect::Kind::User(event)) => self.learn_user_event(event),
                 None => {}
+            }
+        }
+    }
+
+    fn learn_lease(&mut self, lease: &RenewLease, now_ms: u64) {
+        self.lease = (lease.holder.clone(), now_ms + u64::from(lease.for_ms));
+        for progress in &lease.progress {
+            if let Some(job_progress::Kind::Mail(mail)) = &progress.kind
+                && let Some(sent_ms) = self.mails.get_mut(&mail.user)
+            {
+                *sent_ms = mail.through_ms.min(now_ms).max(*sent_ms);
             }
         }
     }

@@ -40,15 +40,8 @@ fixtures! {
     restores_the_backup_of_2925fb2b: restores("state14-log2"),
     revives_the_condemned_cluster_of_2925fb2b: revives("state14-log2-condemned"),
     revives_the_quarantined_cluster_of_2925fb2b: revives("state14-log2-quarantined"),
-    // No release has these formats. Each takes steps of the migration that format 7 does not take.
-    migrates_state_8: migrates("state8-log2"),
-    migrates_state_9: migrates("state9-log2"),
-    migrates_state_10: migrates("state10-log2"),
-    migrates_state_11: migrates("state11-log2"),
-    migrates_state_12: migrates("state12-log2"),
-    migrates_state_13: migrates("state13-log2"),
     // No release has the present format yet.
-    opens_state_15: migrates("state15-log2"),
+    opens_state_16: migrates("state16-log2"),
 }
 
 #[test]

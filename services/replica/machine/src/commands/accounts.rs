@@ -101,9 +101,8 @@ impl Context<'_> {
         self.connection
             .prepare_cached(
                 "INSERT INTO accounts (id, name, name_folded, role, user_seq, password, password_slot,
-                                       colour, status_emoji, status_text, status_until_ms,
-                                       deactivated_slot, created_slot, created_ms)
-                 VALUES (?1, ?2, ?3, ?4, 0, '', 0, 0, '', '', 0, 0, ?5, ?6)",
+                                       profile, deactivated_slot, created_slot, created_ms)
+                 VALUES (?1, ?2, ?3, ?4, 0, '', 0, x'', 0, ?5, ?6)",
             )?
             .execute(params![
                 to_sql(user.0),

@@ -10,6 +10,7 @@ use rusqlite::params;
 use crate::context::Context;
 use crate::error::StorageError;
 use crate::ids::{EventId, RoomId, UserId, to_sql};
+use crate::rules::Rule;
 use crate::{Error, limits};
 
 impl Context<'_> {
@@ -32,7 +33,7 @@ impl Context<'_> {
         action: AuditAction,
         about: AuditRecord,
     ) -> Result<(), StorageError> {
-        if !self.rules.include_version_11() {
+        if !self.rules.has(Rule::AUDIT_LOG) {
             return Ok(());
         }
         let record = AuditRecord {

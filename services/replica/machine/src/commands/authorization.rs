@@ -7,6 +7,7 @@ use crate::permissions::programs::is_program;
 use crate::permissions::{Allowed, Exclusion, can_see_room, share_a_room};
 use crate::refusal::CommandRefusal;
 use crate::room_kind;
+use crate::rules::Rule;
 
 impl Context<'_> {
     /// Refuses an author without an active account, if the command needs one.
@@ -38,7 +39,7 @@ impl Context<'_> {
 
     /// Refuses an account that was made for a program.
     pub(crate) fn require_no_program(&self, user: UserId) -> Result<(), CommandError> {
-        if self.rules.include_version_12() && is_program(self.connection, user)? {
+        if self.rules.has(Rule::PROGRAM_ACCOUNTS) && is_program(self.connection, user)? {
             return Err(CommandRefusal::ProgramAccount.into());
         }
         Ok(())
@@ -117,7 +118,7 @@ impl Context<'_> {
         inviter: UserId,
         room: Option<RoomId>,
     ) -> Result<bool, CommandError> {
-        if !self.rules.include_version_8() {
+        if !self.rules.has(Rule::STRICT_PERMISSIONS) {
             return Ok(true);
         }
         let account = self.known_account(inviter)?;
@@ -132,7 +133,7 @@ impl Context<'_> {
 
     /// Whether members can open their direct room again after one of them was deactivated.
     pub(crate) const fn reopens_direct_rooms(&self) -> bool {
-        self.rules.include_version_8()
+        self.rules.has(Rule::STRICT_PERMISSIONS)
     }
 
     /// The author, if only accounts that share a room with it exist for it. Otherwise a guest could
@@ -142,7 +143,7 @@ impl Context<'_> {
         author: UserId,
     ) -> Result<Option<UserId>, StorageError> {
         let is_insider = self.known_account(author)?.role.is_insider();
-        Ok((self.rules.include_version_8() && !is_insider).then_some(author))
+        Ok((self.rules.has(Rule::STRICT_PERMISSIONS) && !is_insider).then_some(author))
     }
 
     /// Whether the account is active and exists for `caller`.

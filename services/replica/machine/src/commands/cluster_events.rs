@@ -34,6 +34,7 @@ use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
 use crate::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::refusal::CommandRefusal;
+use crate::rules::Rule;
 use crate::{limits, room_kind};
 
 /// The folded name is one that no other room can have.
@@ -98,7 +99,7 @@ impl Context<'_> {
             }
             Some(Kind::Silent(silent)) => self.record_unreachable(silent)?,
             Some(Kind::Heard(heard)) => self.record_reachable(heard)?,
-            Some(Kind::Skipped(_) | Kind::Finding(_)) if !self.rules.include_version_12() => {
+            Some(Kind::Skipped(_) | Kind::Finding(_)) if !self.rules.has(Rule::BUG_EVENTS) => {
                 return Err(invalid);
             }
             Some(Kind::Skipped(step)) => {

@@ -16,6 +16,7 @@ use crate::context::Context;
 use crate::error::StorageError;
 use crate::ids::{RoomId, Seq, to_sql};
 use crate::limits;
+use crate::rules::Rule;
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::event_rows;
 
@@ -27,7 +28,7 @@ impl Context<'_> {
             .prepare_cached("SELECT eid FROM events WHERE room = ?1 AND seq = ?2")?
             .query_row(params![to_sql(room.0), to_sql(seq.0)], |row| row.get(0))?;
         self.erase_text(message)?;
-        if !self.rules.include_version_8() {
+        if !self.rules.has(Rule::GRADUAL_ERASURE) {
             // The first release erases all of them at once.
             for (edit, _) in self.edits_after(room, seq, 0, -1)? {
                 self.erase_text(edit)?;

@@ -12,6 +12,7 @@ use crate::Error;
 use crate::context::Context;
 use crate::error::StorageError;
 use crate::ids::{EventId, RoomId, Seq, UserId, next, to_sql};
+use crate::rules::Rule;
 use crate::storage::event_kind;
 use crate::storage::event_rows;
 
@@ -72,7 +73,7 @@ impl Context<'_> {
             .prepare_cached(event_rows::INSERT_USER_EVENT)?;
         event_rows::write_user_event(&mut insert, event, &emitted)?;
         if let Some((kind, room)) = latest_only
-            && self.rules.include_version_8()
+            && self.rules.has(Rule::BOUNDED_HISTORY)
         {
             self.replace_user_event(user, kind, room, event)?;
         }

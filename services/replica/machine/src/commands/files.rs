@@ -16,6 +16,7 @@ use crate::error::{CommandError, StorageError};
 use crate::ids::{EventId, FileId, RoomId, Seq, UserId, from_sql, to_sql};
 use crate::queries::files::from_row;
 use crate::refusal::CommandRefusal;
+use crate::rules::Rule;
 use crate::{Error, limits};
 
 /// The type of a file that a browser must only save.
@@ -87,7 +88,7 @@ impl Context<'_> {
         // An invalid one is only a missing placeholder.
         let is_valid = |hash: &str| hash.len() <= limits::BLURHASH_BYTES_MAX && hash.is_ascii();
         let blurhash = Some(command.blurhash.as_str())
-            .filter(|hash| self.rules.include_version_10() && is_valid(hash));
+            .filter(|hash| self.rules.has(Rule::PICTURE_PLACEHOLDERS) && is_valid(hash));
         self.connection
             .prepare_cached(
                 "INSERT INTO files (id, owner, name, size, received, chunks, media_type, width,

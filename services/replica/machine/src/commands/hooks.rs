@@ -16,6 +16,7 @@ use crate::limits;
 use crate::names;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::rules::Rule;
 
 impl Context<'_> {
     pub(crate) fn create_hook(
@@ -90,7 +91,7 @@ impl Context<'_> {
         }
         // The deactivation is refused if older rules let the bot become an admin or an owner, and
         // a refused command must not have deleted anything.
-        let deactivates_first = self.rules.include_version_12();
+        let deactivates_first = self.rules.has(Rule::ATOMIC_HOOK_DELETION);
         if deactivates_first {
             self.set_active(author, &SetActive { user, active })?;
         }

@@ -15,7 +15,7 @@ use crate::fold::{fold_for_search, fold_name, is_letter, is_mark, is_unspaced};
 use crate::ids::{EventId, RoomId, Seq, UserId, from_sql, to_sql};
 use crate::names::ROOM_KEYWORD;
 use crate::permissions::share_a_room;
-use crate::rules::Rules;
+use crate::rules::{Rule, Rules};
 use crate::{limits, names};
 
 /// Stands for all members of the room.
@@ -38,7 +38,7 @@ impl Mentionable<'_> {
         if !text.contains('@') {
             return Ok(found);
         }
-        if self.rules.include_version_8() {
+        if self.rules.has(Rule::UNICODE_FOLDING) {
             for start in starts(text).take(limits::MENTION_CANDIDATES_MAX) {
                 found.extend(self.longest_name(text.get(start..).unwrap_or_default())?);
             }

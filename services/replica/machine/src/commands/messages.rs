@@ -23,6 +23,7 @@ use crate::ids::{EventId, RoomId, Seq, UserId, from_sql, next, to_sql};
 use crate::permissions::limit_per_person;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::rules::Rule;
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::lookup;
 use crate::{limits, names};
@@ -65,7 +66,7 @@ impl Context<'_> {
         let event = self.next_event_id()?;
         let mut mentioned = self.mentionable(author, event)?.find(&body, author)?;
         let is_bot =
-            self.rules.include_version_10() && self.known_account(author)?.role == Role::Bot;
+            self.rules.has(Rule::BOT_MESSAGES) && self.known_account(author)?.role == Role::Bot;
         if is_bot && !calls_room {
             mentioned.retain(|user| *user != WHOLE_ROOM);
         }
@@ -75,9 +76,7 @@ impl Context<'_> {
             true => shown_name,
             false => self.author_name(author)?,
         };
-        let has_emoji = is_bot
-            && self.rules.include_version_11()
-            && (shown_emoji.is_empty() || require_emoji(&shown_emoji).is_ok());
+        let has_emoji = is_bot && (shown_emoji.is_empty() || require_emoji(&shown_emoji).is_ok());
         let message = MessageEvent {
             msg_no,
             cid: cid.to_vec(),
@@ -162,7 +161,7 @@ impl Context<'_> {
     /// A bot's `@room` counts in an edit only if it counts in the text before.
     fn may_call_room_in_edit(&mut self, target: &Target) -> Result<bool, CommandError> {
         let is_bot = self.known_account(target.author)?.role == Role::Bot;
-        if !is_bot || !self.rules.include_version_12() {
+        if !is_bot || !self.rules.has(Rule::NO_ROOM_CALL_BY_EDIT) {
             return Ok(true);
         }
         let key = [WHOLE_ROOM, target.room.0, target.seq.0].map(to_sql);
@@ -466,7 +465,7 @@ impl Context<'_> {
         target: &Target,
         emoji: &str,
     ) -> rusqlite::Result<Vec<(String, UserId)>> {
-        let is_same = if self.rules.include_version_8() {
+        let is_same = if self.rules.has(Rule::UNICODE_FOLDING) {
             same_emoji
         } else {
             str::eq

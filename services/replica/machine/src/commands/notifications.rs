@@ -1,9 +1,9 @@
 //! Preferences for notifications, the browsers that receive them, and which gateway sends them.
 //!
-//! Gateways send, because only they reach the internet. Each message notifies once: a gateway claims a
-//! range of events before it sends, and reports when it is done. If it dies in between, another one
-//! claims the range again after [`limits::NOTIFICATIONS_CLAIM_MS`]. Nothing is written while no message
-//! notifies anyone. Tests: tests/suite/commands/notifications.rs.
+//! Gateways send, because only they reach the internet: the holder of the lease (jobs.rs) reports how far
+//! it is. A gateway of the second release instead claims a range of events before it sends. If it dies
+//! in between, another one claims the range again after [`limits::NOTIFICATIONS_CLAIM_MS`]. Nothing is
+//! written while no message notifies anyone. Tests: tests/suite/commands/notifications.rs.
 
 pub(crate) mod mail;
 pub(crate) mod reminders;
@@ -18,7 +18,7 @@ use rusqlite::{OptionalExtension as _, params};
 use crate::commands::accounts::sessions::require_token_hash;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
-use crate::ids::{UserId, from_sql, to_sql};
+use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::queries::notifications::words_of;
 use crate::refusal::CommandRefusal;
 use crate::{limits, names};
@@ -105,17 +105,32 @@ impl Context<'_> {
             return Err(CommandRefusal::PushInvalid.into());
         }
         // Earlier messages notify no one.
-        let newest: Option<i64> = self
-            .connection
-            .prepare_cached("SELECT max(eid) FROM events")?
-            .query_row([], |row| row.get(0))?;
         self.connection
             .prepare_cached(
                 "INSERT OR IGNORE INTO push (id, private_key, done, claimed, sender, claimed_ms)
                  VALUES (1, ?1, ?2, ?2, x'', 0)",
             )?
-            .execute(params![key, newest.unwrap_or_default()])?;
+            .execute(params![key, self.newest_room_event()?])?;
         Ok(Answer::done())
+    }
+
+    /// The notifications up to this event are sent.
+    pub(crate) fn advance_push(&self, event: u64) -> rusqlite::Result<()> {
+        self.connection
+            .prepare_cached(
+                "UPDATE push SET done = ?1, claimed = max(claimed, ?1) WHERE id = 1 AND done < ?1",
+            )?
+            .execute([to_sql_saturating(event).min(self.newest_room_event()?)])?;
+        Ok(())
+    }
+
+    /// Its `eid`; 0 if there is none.
+    fn newest_room_event(&self) -> rusqlite::Result<i64> {
+        let newest: Option<i64> = self
+            .connection
+            .prepare_cached("SELECT max(eid) FROM events")?
+            .query_row([], |row| row.get(0))?;
+        Ok(newest.unwrap_or_default())
     }
 
     pub(crate) fn claim_notifications(
@@ -124,6 +139,7 @@ impl Context<'_> {
         command: &ClaimNotifications,
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
+        self.require_no_lease()?;
         let row: Option<(i64, i64, Vec<u8>, i64)> = self
             .connection
             .prepare_cached("SELECT done, claimed, sender, claimed_ms FROM push WHERE id = 1")?

@@ -3,7 +3,7 @@
 
 use proto::v1::{
     AccountCreated, AddedEvent, AuditAction, AuditRecord, ClaimDelivery, CreateOutgoingHook,
-    outcome, room_event,
+    WebhookProgress, outcome, room_event,
 };
 use rusqlite::{OptionalExtension as _, params};
 
@@ -15,6 +15,7 @@ use crate::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED};
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::rules::Rule;
 use crate::{limits, names};
 
 impl Context<'_> {
@@ -83,7 +84,7 @@ impl Context<'_> {
 
     /// Frees the name of a slash command that cannot be used. Returns whether there was one.
     fn delete_command_of_deactivated_bot(&self, command: &str) -> rusqlite::Result<bool> {
-        if !self.rules.include_version_12() {
+        if !self.rules.has(Rule::SUSPENDED_HOOKS) {
             return Ok(false);
         }
         let deleted = self
@@ -100,7 +101,7 @@ impl Context<'_> {
     /// grants a right that may end a suspension, or the program would then receive all that was
     /// written while it was not in the room.
     pub(crate) fn skip_messages_of_suspended_hooks(&mut self) -> Result<(), StorageError> {
-        if !self.rules.include_version_12() {
+        if !self.rules.has(Rule::SUSPENDED_HOOKS) {
             return Ok(());
         }
         let suspended: Vec<(i64, i64)> = self
@@ -127,38 +128,49 @@ impl Context<'_> {
         command: &ClaimDelivery,
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
-        let hook = to_sql(command.hook);
-        let found: Option<(Vec<u8>, i64, i64)> = self
+        self.require_no_lease()?;
+        let now_ms = self.timestamp.0;
+        let until_ms = now_ms + u64::from(command.for_ms.min(limits::DELIVERY_CLAIM_MS_MAX));
+        let (hook, done) = (command.hook, command.done);
+        let claimed = self
             .connection
             .prepare_cached(
-                "SELECT sender, claimed_until_ms, room FROM outgoing_hooks WHERE user = ?1",
-            )?
-            .query_row([hook], |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)))
-            .optional()?;
-        let now = self.timestamp.0;
-        let is_free = |sender: &[u8], until| sender == command.sender || from_sql(until) <= now;
-        let room = match found {
-            Some((sender, until, room)) if is_free(&sender, until) => RoomId(from_sql(room)),
-            _ => return Err(CommandRefusal::DeliveryClaimed.into()),
-        };
-        // A later message must not be skipped, whatever a gateway reports.
-        let head = match room.0 {
-            0 => 0,
-            _ => self.cache.room_mut(self.connection, room)?.head,
-        };
-        let for_ms = command.for_ms.min(limits::DELIVERY_CLAIM_MS_MAX);
-        self.connection
-            .prepare_cached(
-                "UPDATE outgoing_hooks SET done = max(done, ?2), sender = ?3, claimed_until_ms = ?4
-                 WHERE user = ?1",
+                "UPDATE outgoing_hooks SET sender = ?2, claimed_until_ms = ?4
+                 WHERE user = ?1 AND (sender = ?2 OR claimed_until_ms <= ?3)",
             )?
             .execute(params![
-                hook,
-                to_sql(command.done.min(head)),
+                to_sql(hook),
                 command.sender,
-                to_sql(now + u64::from(for_ms))
+                to_sql(now_ms),
+                to_sql(until_ms)
             ])?;
+        if claimed == 0 {
+            return Err(CommandRefusal::DeliveryClaimed.into());
+        }
+        self.advance_webhook(WebhookProgress { hook, done })?;
         Ok(Answer::done())
+    }
+
+    pub(crate) fn advance_webhook(
+        &mut self,
+        progress: WebhookProgress,
+    ) -> Result<(), StorageError> {
+        let hook = to_sql(progress.hook);
+        let room: Option<i64> = self
+            .connection
+            .prepare_cached("SELECT room FROM outgoing_hooks WHERE user = ?1 AND room <> 0")?
+            .query_row([hook], |row| row.get(0))
+            .optional()?;
+        let Some(room) = room else { return Ok(()) };
+        // A later message must not be skipped, whatever a gateway reports.
+        let head = self
+            .cache
+            .room_mut(self.connection, RoomId(from_sql(room)))?
+            .head;
+        self.connection
+            .prepare_cached("UPDATE outgoing_hooks SET done = max(done, ?2) WHERE user = ?1")?
+            .execute([hook, to_sql(progress.done.min(head))])?;
+        Ok(())
     }
 }
 

@@ -12,6 +12,7 @@ use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::limits;
+use crate::rules::Rule;
 
 impl Context<'_> {
     pub(crate) fn mark_read(
@@ -23,7 +24,7 @@ impl Context<'_> {
         let head = self.cache.head(self.connection, room)?;
         let before = marker(self.connection, author, room)?.0;
         // The first release does not know the field.
-        let unread = command.unread && self.rules.include_version_8();
+        let unread = command.unread && self.rules.has(Rule::MARK_UNREAD);
         let seq = if unread {
             command.seq.max(self.joined_seq(author, room)?).min(before)
         } else {

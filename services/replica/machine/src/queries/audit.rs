@@ -1,13 +1,12 @@
 //! The audit log, as admins read it.
 
-use prost::Message as _;
 use proto::v1::{AuditEntry, AuditRecord};
 use rusqlite::{Connection, params};
 
-use crate::error::StorageError;
 use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::{Read, reader_role};
 use crate::queries::reader::{Reader, View};
+use crate::storage::encoded;
 use crate::{Error, limits};
 
 impl Reader {
@@ -37,9 +36,7 @@ impl Reader {
             let mut rows = statement.query([before, limit])?;
             let mut entries = Vec::new();
             while let Some(row) = rows.next()? {
-                let record: Vec<u8> = row.get(4)?;
-                let record = AuditRecord::decode(record.as_slice())
-                    .map_err(|error| StorageError::Damaged(format!("an audit record: {error}")))?;
+                let record: AuditRecord = encoded::decode(row.get_ref(4)?)?;
                 let mut entry = AuditEntry {
                     id: from_sql(row.get(0)?),
                     timestamp_ms: from_sql(row.get(1)?),

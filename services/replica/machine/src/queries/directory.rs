@@ -1,6 +1,6 @@
 //! Accounts: their profiles, credentials and sessions, and the invitations of the workspace.
 
-use proto::v1::{InvitationInfo, PersonInfo, Profile, SignUpMode, Status};
+use proto::v1::{InvitationInfo, PersonInfo, Profile, ProfileDetails, SignUpMode, TeamSettings};
 use rusqlite::{Connection, OptionalExtension as _, Row, params};
 
 use crate::commands::accounts::settings;
@@ -10,6 +10,7 @@ use crate::permissions::programs::is_program;
 use crate::permissions::{Read, known_accounts, reader_role};
 use crate::queries::reader::{Reader, View};
 use crate::roles::Role;
+use crate::storage::encoded;
 use crate::{Error, limits, names};
 
 /// How a sign-in names an account.
@@ -64,6 +65,8 @@ pub struct Settings {
     pub sign_up: SignUpMode,
     /// The name of the team; empty for none.
     pub team: String,
+    /// All settings, including the two above.
+    pub stored: TeamSettings,
     /// The first account becomes the owner.
     pub has_accounts: bool,
 }
@@ -72,24 +75,20 @@ pub struct Settings {
 const LISTED_MAX: i64 = limits::SESSIONS_MAX + limits::TOKENS_PER_PERSON_MAX;
 
 /// The columns that [`profile_of`] reads, from the table `accounts a`.
-pub(crate) const PROFILE_COLUMNS: &str =
-    "a.role, a.colour, a.password <> '', a.status_emoji, a.status_text, a.status_until_ms";
+pub(crate) const PROFILE_COLUMNS: &str = "a.role, a.password <> '', a.profile";
 
 /// `first`: the position of [`PROFILE_COLUMNS`] in the row.
 pub(crate) fn profile_of(row: &Row<'_>, first: usize) -> Result<Profile, StorageError> {
     let number = row.get(first)?;
     let role = Role::from_number(number)
         .ok_or_else(|| StorageError::Damaged(format!("unknown role {number} of an account")))?;
-    let status = Status {
-        emoji: row.get(first + 3)?,
-        text: row.get(first + 4)?,
-        until_ms: from_sql(row.get(first + 5)?),
-    };
+    let details: ProfileDetails = encoded::decode(row.get_ref(first + 2)?)?;
     Ok(Profile {
         role: role.to_wire().into(),
-        colour: row.get(first + 1)?,
-        has_password: row.get(first + 2)?,
-        status: (status != Status::default()).then_some(status),
+        has_password: row.get(first + 1)?,
+        colour: details.colour,
+        status: details.status.clone(),
+        details: Some(details),
     })
 }
 
@@ -133,8 +132,8 @@ impl Reader {
                 user,
                 name: row.get(1)?,
                 profile: profile_of(row, 2)?,
-                scope: row.get(8)?,
-                until_ms: from_sql(row.get(9)?),
+                scope: row.get(5)?,
+                until_ms: from_sql(row.get(6)?),
             }))
         })
     }
@@ -229,6 +228,7 @@ impl Reader {
                     role: profile.role,
                     colour: profile.colour,
                     status: profile.status,
+                    details: profile.details,
                 });
             }
             Ok(people)
@@ -237,10 +237,11 @@ impl Reader {
 
     pub fn settings(&mut self) -> Result<View<Settings>, Error> {
         self.read(|connection| {
-            let settings::Stored { sign_up, team } = settings::read(connection)?;
+            let stored = settings::read(connection)?;
             Ok(Settings {
-                sign_up,
-                team,
+                sign_up: stored.sign_up(),
+                team: stored.team.clone(),
+                stored,
                 has_accounts: connection
                     .prepare_cached("SELECT 1 FROM accounts LIMIT 1")?
                     .exists([])?,

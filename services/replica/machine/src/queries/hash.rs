@@ -7,20 +7,52 @@
 //! Replicas of both formats can then be compared during a rolling upgrade.
 
 use std::fmt;
+use std::mem::take;
 
+use prost::Message as _;
+use proto::v1::{ProfileDetails, TeamSettings};
 use rusqlite::Connection;
-use rusqlite::types::ValueRef;
+use rusqlite::types::{Value, ValueRef};
 use sha2::{Digest as _, Sha256};
 
 use crate::error::StorageError;
-use crate::storage::checksum;
+use crate::ids::to_sql;
 use crate::storage::tables::TABLES;
+use crate::storage::{checksum, encoded};
 
 /// The last format that has changed the hash of every state.
 const HASHED_FORMAT: i32 = 14;
 /// Tables of later formats, which count only if they have rows. They stay empty until all voters
 /// know them.
-const LATER_TABLES: [&str; 1] = ["token_parents"];
+const LATER_TABLES: [&str; 2] = ["token_parents", "jobs"];
+
+/// Splits a column into the values that format 14 has in its place, and the bytes that this format
+/// cannot hold. Those are empty until all voters know them.
+type Split = fn(ValueRef<'_>) -> Result<(Vec<Value>, Vec<u8>), StorageError>;
+
+/// Columns of later formats in tables of format 14: table, column, and how it is hashed.
+const LATER_COLUMNS: [(&str, &str, Split); 3] = [
+    ("accounts", "profile", |column| {
+        let mut rest: ProfileDetails = encoded::decode(column)?;
+        let (colour, status) = (take(&mut rest.colour), take(&mut rest.status));
+        let status = status.unwrap_or_default();
+        let (emoji, text, until_ms) = (status.emoji, status.text, to_sql(status.until_ms));
+        let values = vec![colour.into(), emoji.into(), text.into(), until_ms.into()];
+        Ok((values, rest.encode_to_vec()))
+    }),
+    ("settings", "settings", |column| {
+        let mut rest: TeamSettings = encoded::decode(column)?;
+        let values = vec![take(&mut rest.sign_up).into(), take(&mut rest.team).into()];
+        Ok((values, rest.encode_to_vec()))
+    }),
+    ("mail_addresses", "mailed_ms", |column| {
+        let mut rest = Vec::new();
+        if column != ValueRef::Integer(0) {
+            checksum::feed(column, |bytes| rest.extend_from_slice(bytes))?;
+        }
+        Ok((Vec::new(), rest))
+    }),
+];
 
 /// SHA-256 over the content of all tables.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -49,13 +81,26 @@ pub(crate) fn state_hash(connection: &Connection) -> Result<StateHash, StorageEr
         checksum::feed(ValueRef::Text(table.name.as_bytes()), |bytes| {
             hash.update(bytes)
         })?;
-        let columns = statement.column_count();
+        let split_of = |column: &str| {
+            let mut later = LATER_COLUMNS.into_iter();
+            later
+                .find_map(|(of, name, split)| (of == table.name && name == column).then_some(split))
+        };
+        let columns: Vec<_> = statement.column_names().into_iter().map(split_of).collect();
         let mut rows = statement.query([])?;
         let mut rows_count: u64 = 0;
         while let Some(row) = rows.next()? {
             rows_count += 1;
-            for column in 0..columns {
-                checksum::feed(row.get_ref(column)?, |bytes| hash.update(bytes))?;
+            for (column, split) in columns.iter().enumerate() {
+                let Some(split) = split else {
+                    checksum::feed(row.get_ref(column)?, |bytes| hash.update(bytes))?;
+                    continue;
+                };
+                let (mut values, rest) = split(row.get_ref(column)?)?;
+                values.extend((!rest.is_empty()).then_some(Value::Blob(rest)));
+                for value in &values {
+                    checksum::feed(value.into(), |bytes| hash.update(bytes))?;
+                }
             }
         }
         // The count marks where one table ends and the next one begins.
@@ -81,6 +126,22 @@ mod tests {
         let insert = "INSERT INTO token_parents VALUES (zeroblob(32), zeroblob(32))";
         connection.execute(insert, []).unwrap();
         assert_ne!(hash(), EMPTY_TABLES_OF_FORMAT_14);
+    }
+
+    #[test]
+    fn covers_what_format_14_cannot_hold_in_its_tables() {
+        let connection = Connection::open_in_memory().unwrap();
+        connection
+            .execute_batch(crate::storage::schema::SCHEMA)
+            .unwrap();
+        let hash_after = |statement| {
+            connection.execute(statement, []).unwrap();
+            state_hash(&connection).unwrap()
+        };
+        assert_ne!(
+            hash_after("INSERT INTO mail_addresses VALUES (1, '', '', 5, 0)"),
+            hash_after("UPDATE mail_addresses SET mailed_ms = 5"),
+        );
     }
 
     /// Property: the hash covers every column of every table.

@@ -15,24 +15,23 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use prost::Message as _;
 use proto::v1::notification::Reason;
 use proto::v1::{
-    MailAddress, Notification, NotificationLevel, NotificationPreferences, PushSubscription,
-    RoomEvent, room_event,
+    Notification, NotificationLevel, NotificationPreferences, PushSubscription, RoomEvent,
+    room_event,
 };
 use rusqlite::{Connection, OptionalExtension as _, params};
 
 use crate::commands::mentions::WHOLE_ROOM;
-use crate::commands::notifications::mail;
 use crate::commands::notifications::room_settings;
 use crate::error::StorageError;
 use crate::fold::fold_for_search;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::programs::is_program;
+use crate::queries::mail;
 use crate::queries::reader::{Reader, View};
 use crate::storage::event_kind::user_event_kind;
-use crate::storage::lookup;
+use crate::storage::{encoded, lookup};
 use crate::{Error, limits, room_kind};
 
 /// The next notifications, and who sends them: see `ClaimNotifications`.
@@ -115,11 +114,6 @@ impl Reader {
             }
             Ok(Some(page))
         })
-    }
-
-    /// Everyone who gets mails about unread messages.
-    pub fn mail_addresses(&mut self) -> Result<View<Vec<MailAddress>>, Error> {
-        self.read(|connection| Ok(mail::addresses(connection, None)?))
     }
 
     pub fn notification_preferences(&mut self, user: UserId) -> Result<View<PreferencesOf>, Error> {
@@ -340,13 +334,8 @@ fn preferences(
     connection: &Connection,
     user: UserId,
 ) -> Result<NotificationPreferences, StorageError> {
-    let stored: Option<Vec<u8>> = connection
-        .prepare_cached("SELECT preferences FROM notification_preferences WHERE user = ?1")?
-        .query_row([to_sql(user.0)], |row| row.get(0))
-        .optional()?;
-    let stored = stored.unwrap_or_default();
-    NotificationPreferences::decode(stored.as_slice())
-        .map_err(|error| StorageError::Damaged(format!("notification preferences: {error}")))
+    let query = "SELECT preferences FROM notification_preferences WHERE user = ?1";
+    Ok(encoded::read(connection, query, [to_sql(user.0)])?.unwrap_or_default())
 }
 
 /// The subscriptions of sessions that have not ended, and of access tokens that had not expired at the

@@ -140,6 +140,11 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "at most UNREAD_MESSAGES_MAX rows of an index",
     ),
     (
+        "SELECT author, ts FROM events",
+        "messages_by_room",
+        "at most UNREAD_MESSAGES_MAX rows",
+    ),
+    (
         "FROM sessions",
         "TEMP B-TREE",
         "an account has at most SESSIONS_MAX",
@@ -207,12 +212,12 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
     (
         "SELECT id, name FROM accounts",
         "SCAN accounts",
-        "once, when batch version 8 takes effect",
+        "once, when Rule::UNICODE_FOLDING takes effect",
     ),
     (
         "SELECT id, name FROM rooms",
         "SCAN rooms",
-        "once, when batch version 8 takes effect",
+        "once, when Rule::UNICODE_FOLDING takes effect",
     ),
 ];
 

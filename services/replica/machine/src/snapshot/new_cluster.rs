@@ -1,9 +1,11 @@
 //! Turns the state of one cluster into the first state of a new one.
 //!
 //! Accounts, rooms and messages stay. What identifies the old cluster is removed: its registered
-//! nodes, whose disks must not be known in the new cluster, and its configuration, which the new
-//! genesis replaces. Node ids stay unique, because they are slots, and the new log continues after
-//! the old one. Sessions and invitations stay valid, unless the caller ends them. Integrations
+//! nodes, whose disks must not be known in the new cluster, its configuration, which the new genesis
+//! replaces, and the lease of its gateway. Node ids stay unique, because they are slots, and the new log
+//! continues after the old one.
+//!
+//! Sessions and invitations stay valid, unless the caller ends them. Integrations
 //! stay in any case, because no program can sign in again, and the name of its bot would stay taken.
 //! Only a token that another token has created ends with its parent.
 //!
@@ -13,14 +15,15 @@ use std::path::Path;
 
 use rusqlite::{Connection, OpenFlags};
 
-use crate::Error;
 use crate::applied::Applied;
+use crate::commands::jobs;
 use crate::error::StorageError;
 use crate::ids::from_sql;
 use crate::snapshot::make::describe;
 use crate::snapshot::manifest::Manifest;
 use crate::snapshot::verify::{Verified, verify};
 use crate::storage::{damage, durable, migrate, open, schema};
+use crate::{Error, limits};
 
 /// The sessions that are tokens of bots (role 6).
 const BOT_TOKENS: &str = "SELECT s.token_hash FROM sessions s
@@ -61,7 +64,7 @@ impl Access {
         };
         // Reading does not migrate a file, so it may have the format of the first release.
         let table = match schema::format(&connection, state)? {
-            ..=8 => "accounts LEFT JOIN profiles ON user = id",
+            limits::FORMAT_VERSION_OLDEST => "accounts LEFT JOIN profiles ON user = id",
             _ => "accounts",
         };
         let accounts = |condition: &str| {
@@ -136,6 +139,7 @@ fn remove_cluster(connection: &mut Connection, end_sessions: bool) -> Result<(),
     };
     schema::write_applied(&transaction, &applied)?;
     transaction.execute("DELETE FROM nodes", [])?;
+    jobs::free_lease(&transaction)?;
     if end_sessions {
         transaction.execute_batch(&format!(
             "DELETE FROM sessions WHERE token_hash NOT IN ({BOT_TOKENS} AND {HAS_NO_PARENT});

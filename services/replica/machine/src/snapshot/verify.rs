@@ -72,6 +72,7 @@ fn inside(error: Error, bad: &impl Fn(String) -> Error) -> Error {
         Error::Damaged { .. }
         | Error::NotOurs { .. }
         | Error::NewerFormat { .. }
+        | Error::UnreleasedFormat { .. }
         | Error::OlderFormat { .. } => bad(error.to_string()),
         other => other,
     }

@@ -48,7 +48,7 @@ use crate::storage::tables::TABLES;
 use crate::storage::{checksum, schema};
 
 /// Tables whose size does not depend on the number of messages.
-const SMALL_TABLES: [&str; 5] = ["applied", "nodes", "rooms", "watched", "settings"];
+const SMALL_TABLES: [&str; 6] = ["applied", "nodes", "rooms", "watched", "settings", "jobs"];
 
 /// Tables whose keys are event ids, and whose rows end with a checksum.
 const EVENT_TABLES: [&str; 2] = ["events", "user_events"];

@@ -33,7 +33,7 @@ use crate::error::StorageError;
 use crate::ids::{EventId, UserId, from_sql, to_sql};
 use crate::limits;
 use crate::refusal::CommandRefusal;
-use crate::rules::Rules;
+use crate::rules::{Rule, Rules};
 use crate::storage::event_rows;
 use crate::storage::statements::HotStatements;
 
@@ -62,7 +62,7 @@ pub(crate) enum Retention {
 impl Retention {
     pub(crate) const fn of(body: &command::Body, rules: Rules) -> Self {
         use command::Body;
-        if !rules.include_version_8() {
+        if !rules.has(Rule::BOUNDED_HISTORY) {
             return Self::Forever;
         }
         match body {
@@ -74,6 +74,7 @@ impl Retention {
             | Body::ClaimNotifications(_)
             | Body::ClaimMail(_)
             | Body::ClaimDelivery(_)
+            | Body::RenewLease(_)
             | Body::ReportTokenUse(_) => Self::None,
             Body::MarkRead(_)
             | Body::SetRoomWishes(_)

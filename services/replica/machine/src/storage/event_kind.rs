@@ -64,7 +64,7 @@ pub(crate) mod room_event_kind {
     pub(crate) const UNPINNED: i64 = 75;
 }
 
-/// Values of `latest_user_events.kind`, and of `user_events.kind` up to format 10.
+/// Values of `latest_user_events.kind`, and of `user_events.kind` in format 7.
 pub(crate) mod user_event_kind {
     pub(crate) const JOINED: i64 = 1;
     pub(crate) const LEFT: i64 = 2;

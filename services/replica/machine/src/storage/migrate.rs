@@ -12,32 +12,53 @@ mod old_events;
 
 use std::path::Path;
 
-use rusqlite::{Connection, TransactionBehavior};
+use prost::Message as _;
+use proto::v1::{ProfileDetails, Status, TeamSettings};
+use rusqlite::{Connection, TransactionBehavior, params};
 
 use crate::error::StorageError;
+use crate::ids::from_sql;
 use crate::storage::schema;
-use crate::{Error, limits, names, rules};
+use crate::{Error, limits};
 
-/// Renames the tables of formats 7 and 8 that format 9 changed.
-const SET_ASIDE_8: &str = "
-    DROP INDEX IF EXISTS owners;
+/// Removes the indexes of the event tables of format 7.
+const DROP_EVENT_INDEXES_7: &str = "
+    DROP INDEX events_by_room;
+    DROP INDEX events_by_target;
+    DROP INDEX user_events_by_user;";
+
+/// Renames the tables of format 7 that have other columns today. Those that [`SET_ASIDE_14`] renames
+/// get the columns of format 14 instead.
+const SET_ASIDE_7: &str = "
     DROP INDEX sessions_by_user;
     DROP INDEX sender_sessions_by_author;
+    DROP INDEX pins_by_room;
+    DROP INDEX mentions_by_message;
     ALTER TABLE applied RENAME TO old_applied;
-    ALTER TABLE accounts RENAME TO old_accounts;
     ALTER TABLE sessions RENAME TO old_sessions;
-    ALTER TABLE user_events RENAME COLUMN useq TO user_seq;";
+    ALTER TABLE message_states RENAME TO old_message_states;
+    ALTER TABLE mentions RENAME TO old_mentions;
+    ALTER TABLE events RENAME TO old_events;
+    ALTER TABLE user_events RENAME COLUMN useq TO user_seq;
+    ALTER TABLE user_events RENAME TO old_user_events;
+    CREATE TABLE old_free_pages (filler BLOB NOT NULL) STRICT;
+
+    ALTER TABLE accounts RENAME TO accounts_7;
+    CREATE TABLE accounts AS
+      SELECT id, name, name_folded, role, useq AS user_seq, coalesce(password, '') AS password,
+             coalesce(password_slot, 0) AS password_slot, coalesce(colour, 0) AS colour,
+             '' AS status_emoji, '' AS status_text, 0 AS status_until_ms,
+             coalesce(deactivated_slot, 0) AS deactivated_slot, created_slot, created_ms
+      FROM accounts_7 LEFT JOIN profiles ON user = id;
+    DROP TABLE accounts_7;
+    DROP TABLE profiles;
+    ALTER TABLE settings ADD COLUMN team TEXT NOT NULL DEFAULT '';
+    CREATE TABLE mail_addresses (user, address, language, sent_ms);";
 
 /// Fills the new tables. Tables of accounts are small compared to those of events.
-const COPY_8: &str = "
+const COPY_7: &str = "
     INSERT INTO applied (id, slot, chain, timestamp, configuration, crc)
       SELECT id, slot, chain, timestamp, configuration, crc FROM old_applied;
-    INSERT INTO accounts (id, name, name_folded, role, user_seq, password, password_slot, colour,
-                          status_emoji, status_text, status_until_ms, deactivated_slot,
-                          created_slot, created_ms)
-      SELECT id, name, name_folded, role, useq, coalesce(password, ''), coalesce(password_slot, 0),
-             coalesce(colour, 0), '', '', 0, coalesce(deactivated_slot, 0), created_slot, created_ms
-      FROM old_accounts LEFT JOIN profiles ON user = id;
     INSERT INTO sessions (token_hash, user, device, created_slot, created_ms)
       SELECT s.token_hash, s.user, coalesce(d.device, ''), s.created_slot, s.created_ms
       FROM old_sessions s LEFT JOIN session_devices d ON d.token_hash = s.token_hash;
@@ -47,63 +68,29 @@ const COPY_8: &str = "
       SELECT user, room, level, favourite, 0 FROM room_wishes;
     INSERT INTO removed_messages (room, seq, user) SELECT room, seq, user FROM taken_away;
     DROP TABLE old_applied;
-    DROP TABLE old_accounts;
-    DROP TABLE profiles;
     DROP TABLE old_sessions;
     DROP TABLE session_devices;
     DROP TABLE sender_sessions;
     DROP TABLE room_wishes;
     DROP TABLE taken_away;";
 
-/// Renames the tables of formats 7 to 9 that format 10 changed.
-const SET_ASIDE_9: &str = "
-    DROP INDEX pins_by_room;
-    DROP INDEX mentions_by_message;
+/// Renames the tables of format 14 that have other columns today. Format 7 lacks the index.
+const SET_ASIDE_14: &str = "
+    DROP INDEX IF EXISTS owners;
+    ALTER TABLE accounts RENAME TO old_accounts;
     ALTER TABLE settings RENAME TO old_settings;
-    ALTER TABLE message_states RENAME TO old_message_states;
-    ALTER TABLE mentions RENAME TO old_mentions;";
+    ALTER TABLE mail_addresses RENAME TO old_mail_addresses;";
 
-/// Renames the tables of formats 9 to 12 that format 13 changed. Format 9 has them under this name first.
-const SET_ASIDE_SETTINGS: &str = "
-    ALTER TABLE notification_settings RENAME TO old_notification_settings;";
-
-const COPY_SETTINGS: &str = "
-    INSERT INTO notification_settings (user, room, level, favourite, muted_until_ms)
-      SELECT user, room, level, favourite, 0 FROM old_notification_settings;
-    DROP TABLE old_notification_settings;";
-
-/// Format 12 is the only one with files before 13.
-const SET_ASIDE_FILES: &str = "
-    DROP INDEX files_by_message;
-    DROP INDEX uploads_by_owner;
-    DROP INDEX uploads_by_time;
-    ALTER TABLE files RENAME TO old_files;";
-
-const COPY_FILES: &str = "
-    INSERT INTO files (id, owner, name, size, received, chunks, media_type, width, height, blurhash,
-                       created_ms, room, seq)
-      SELECT id, owner, name, size, received, chunks, media_type, width, height, '', created_ms, room,
-             seq
-      FROM old_files;
-    DROP TABLE old_files;";
-
-const COPY_9: &str = "
-    INSERT INTO settings (id, sign_up, team) SELECT id, sign_up, '' FROM old_settings;
-    DROP TABLE old_settings;";
-
-/// Removes the indexes of the event tables. Some formats lack some of them.
-const DROP_EVENT_INDEXES: &str = "
-    DROP INDEX events_by_room;
-    DROP INDEX events_by_target;
-    DROP INDEX IF EXISTS messages_by_room;
-    DROP INDEX IF EXISTS replies_by_author;
-    DROP INDEX user_events_by_user;";
-
-/// Renames the tables that all older formats have with other columns.
-const SET_ASIDE: &str = "
-    ALTER TABLE events RENAME TO old_events;
-    ALTER TABLE user_events RENAME TO old_user_events;
-    CREATE TABLE old_free_pages (filler BLOB NOT NULL) STRICT;";
+/// Fills the new tables, except for the messages that [`encode_columns`] adds.
+const COPY_14: &str = "
+    INSERT INTO accounts (id, name, name_folded, role, user_seq, password, password_slot, profile,
+                          deactivated_slot, created_slot, created_ms)
+      SELECT id, name, name_folded, role, user_seq, password, password_slot, x'', deactivated_slot,
+             created_slot, created_ms
+      FROM old_accounts;
+    INSERT INTO mail_addresses (user, address, language, sent_ms, mailed_ms)
+      SELECT user, address, language, sent_ms, 0 FROM old_mail_addresses;
+    DROP TABLE old_mail_addresses;";
 
 /// Moves the first rows of a table, about `limit`, and returns their number.
 type Portion = fn(&Connection, limit: i64) -> Result<usize, StorageError>;
@@ -175,56 +162,61 @@ pub(crate) fn migrate(connection: &mut Connection, path: &Path) -> Result<(), Er
 
 fn change_tables(connection: &mut Connection, from: i32) -> Result<(), StorageError> {
     let transaction = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
-    if from >= 13 {
-        // These formats only lack tables, which belong to rules that none of their logs uses.
-        schema::create_missing(&transaction)?;
-        transaction.pragma_update(None, "user_version", limits::FORMAT_VERSION)?;
-        return Ok(transaction.commit()?);
+    let is_first_release = from == limits::FORMAT_VERSION_OLDEST;
+    if is_first_release {
+        // Indexes contain no texts. Overwriting their pages would write all of them to the WAL.
+        transaction.pragma_update(None, "secure_delete", false)?;
+        transaction.execute_batch(DROP_EVENT_INDEXES_7)?;
+        transaction.pragma_update(None, "secure_delete", true)?;
+        transaction.execute_batch(SET_ASIDE_7)?;
     }
-    if from >= 9 {
-        transaction.execute_batch(SET_ASIDE_SETTINGS)?;
-    }
-    if from == 12 {
-        transaction.execute_batch(SET_ASIDE_FILES)?;
-    }
-    if from >= 11 {
-        // These formats have the event tables of today.
-        schema::create_missing(&transaction)?;
-        transaction.execute_batch(COPY_SETTINGS)?;
-        if from == 12 {
-            transaction.execute_batch(COPY_FILES)?;
-        }
-        transaction.pragma_update(None, "user_version", limits::FORMAT_VERSION)?;
-        return Ok(transaction.commit()?);
-    }
-    // Indexes contain no texts. Overwriting their pages would write all of them to the WAL.
-    transaction.pragma_update(None, "secure_delete", false)?;
-    transaction.execute_batch(DROP_EVENT_INDEXES)?;
-    transaction.pragma_update(None, "secure_delete", true)?;
-    if from < 9 {
-        transaction.execute_batch(SET_ASIDE_8)?;
-    }
-    if from < 10 {
-        transaction.execute_batch(SET_ASIDE_9)?;
-    }
-    transaction.execute_batch(SET_ASIDE)?;
-    // The other tables and indexes that format 7 lacks start empty: they belong to rules that no
-    // log of that release uses.
+    transaction.execute_batch(SET_ASIDE_14)?;
+    // The other tables that a release lacks start empty: they belong to rules that none of its logs
+    // uses.
     schema::create_missing(&transaction)?;
-    if from < 9 {
-        transaction.execute_batch(COPY_8)?;
-    } else {
-        transaction.execute_batch(COPY_SETTINGS)?;
+    if is_first_release {
+        transaction.execute_batch(COPY_7)?;
     }
-    if from < 10 {
-        transaction.execute_batch(COPY_9)?;
-        // A log that has them already was applied with other keys.
-        if rules::stored(&transaction)?.include_version_8() {
-            names::fold_stored_names(&transaction)?;
-        }
-    }
+    transaction.execute_batch(COPY_14)?;
+    encode_columns(&transaction)?;
+    transaction.execute_batch("DROP TABLE old_accounts; DROP TABLE old_settings;")?;
     transaction.pragma_update(None, "user_version", limits::FORMAT_VERSION)?;
     Ok(transaction.commit()?)
+}
+
+/// Stores the profiles and the settings, which had a column for each field, as their messages.
+#[allow(clippy::needless_update, reason = "later fields keep their defaults")]
+fn encode_columns(connection: &Connection) -> rusqlite::Result<()> {
+    let mut accounts = connection.prepare(
+        "SELECT id, colour, status_emoji, status_text, status_until_ms FROM old_accounts",
+    )?;
+    let mut found = accounts.query([])?;
+    while let Some(row) = found.next()? {
+        let status = Status {
+            emoji: row.get(2)?,
+            text: row.get(3)?,
+            until_ms: from_sql(row.get(4)?),
+        };
+        let details = ProfileDetails {
+            colour: row.get(1)?,
+            status: (status != Status::default()).then_some(status),
+            ..ProfileDetails::default()
+        };
+        connection
+            .prepare_cached("UPDATE accounts SET profile = ?2 WHERE id = ?1")?
+            .execute(params![row.get::<_, i64>(0)?, details.encode_to_vec()])?;
+    }
+    let mut settings = connection.prepare("SELECT sign_up, team FROM old_settings")?;
+    if let Some(row) = settings.query([])?.next()? {
+        let settings = TeamSettings {
+            sign_up: row.get(0)?,
+            team: row.get(1)?,
+            ..TeamSettings::default()
+        };
+        let insert = "INSERT INTO settings (id, settings) VALUES (1, ?1)";
+        connection.execute(insert, [settings.encode_to_vec()])?;
+    }
+    Ok(())
 }
 
 /// Moves all rows of a table, and drops it.
@@ -270,6 +262,6 @@ fn has_table(connection: &Connection, name: &str) -> rusqlite::Result<bool> {
 }
 
 const _: () = assert!(
-    limits::FORMAT_VERSION_OLDEST == 7 && limits::FORMAT_VERSION == 15,
+    matches!(limits::FORMAT_VERSIONS_RELEASED, [7, 14]) && limits::FORMAT_VERSION == 16,
     "the steps between them are written here"
 );

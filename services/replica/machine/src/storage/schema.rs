@@ -191,6 +191,10 @@ pub(crate) fn require_format(connection: &Connection, path: &Path) -> Result<(),
             needed: limits::FORMAT_VERSION_OLDEST,
         });
     }
+    if found != limits::FORMAT_VERSION && !limits::FORMAT_VERSIONS_RELEASED.contains(&found) {
+        let path = path.to_path_buf();
+        return Err(Error::UnreleasedFormat { path, found });
+    }
     Ok(())
 }
 

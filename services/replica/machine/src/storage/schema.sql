@@ -28,7 +28,7 @@ CREATE TABLE applied (
 -- release.
 CREATE TABLE rules (
     id      INTEGER PRIMARY KEY CHECK (id = 1),
-    version INTEGER NOT NULL -- the highest version of a batch in the log, from 8 on
+    version INTEGER NOT NULL -- the highest version of a batch in the log, from 11 on
 ) STRICT;
 
 -- Replicas that registered through the log, with one permanent id per disk. The first voters are
@@ -58,17 +58,14 @@ CREATE TABLE accounts (
     user_seq         INTEGER NOT NULL,    -- the highest `user_seq` of the person's own events
     password         TEXT    NOT NULL,    -- PHC string of argon2id, made by a gateway; '' for none
     password_slot    INTEGER NOT NULL,    -- where it was set; 0 for none
-    colour           INTEGER NOT NULL,    -- 1 to 12; 0: follows from the account's number
-    status_emoji     TEXT    NOT NULL,    -- '' for none
-    status_text      TEXT    NOT NULL,    -- '' for none
-    status_until_ms  INTEGER NOT NULL,    -- when the status ends, milliseconds since 1970; 0: never
+    profile          BLOB    NOT NULL,    -- `ProfileDetails`, encoded
     deactivated_slot INTEGER NOT NULL,    -- 0: active
     created_slot     INTEGER NOT NULL,
     created_ms       INTEGER NOT NULL
 ) STRICT;
 
 -- The names of all accounts as mentions find them: without accents (fold.rs). Filled from batch
--- version 8 on.
+-- version 11 on.
 CREATE TABLE searched_names (
     user   INTEGER PRIMARY KEY,
     folded TEXT    NOT NULL
@@ -123,9 +120,8 @@ CREATE INDEX tokens_by_parent ON token_parents (parent);
 
 -- At most one row; without it, the defaults.
 CREATE TABLE settings (
-    id      INTEGER PRIMARY KEY CHECK (id = 1),
-    sign_up INTEGER NOT NULL, -- 1 open (the default), 2 by invitation, 3 closed
-    team    TEXT    NOT NULL  -- the team's name; '' for none
+    id       INTEGER PRIMARY KEY CHECK (id = 1),
+    settings BLOB    NOT NULL -- `TeamSettings`, encoded
 ) STRICT;
 
 -- Invitations to sign up. Never deleted: `max(id) + 1` is the next id.
@@ -286,11 +282,17 @@ CREATE TABLE service_accounts (
 
 -- Who gets mails about unread messages.
 CREATE TABLE mail_addresses (
-    user     INTEGER PRIMARY KEY,
-    address  TEXT    NOT NULL,
-    language TEXT    NOT NULL,
-    sent_ms  INTEGER NOT NULL -- the last mail, by the leader's clock, milliseconds since 1970;
-                              -- negated if no mail went out at that time (mail.rs)
+    user      INTEGER PRIMARY KEY,
+    address   TEXT    NOT NULL,
+    language  TEXT    NOT NULL,
+    sent_ms   INTEGER NOT NULL, -- the next mail is about later messages; milliseconds since 1970
+    mailed_ms INTEGER NOT NULL  -- the last mail, by the leader's clock; 0: none is known
+) STRICT;
+
+-- The lease for jobs, and their results (jobs.rs). One row after the first lease.
+CREATE TABLE jobs (
+    id   INTEGER PRIMARY KEY CHECK (id = 1),
+    jobs BLOB    NOT NULL -- `Jobs`, encoded
 ) STRICT;
 
 -- Which gateway sends which notifications (notifications.rs). One row after the first subscription.

@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 41] = [
+pub(crate) const TABLES: [Table; 42] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -59,8 +59,8 @@ pub(crate) const TABLES: [Table; 41] = [
     },
     Table {
         name: "accounts",
-        columns: "id, name, name_folded, role, user_seq, password, password_slot, colour, status_emoji, \
-                  status_text, status_until_ms, deactivated_slot, created_slot, created_ms",
+        columns: "id, name, name_folded, role, user_seq, password, password_slot, profile, \
+                  deactivated_slot, created_slot, created_ms",
         key: &["id"],
     },
     Table {
@@ -95,7 +95,7 @@ pub(crate) const TABLES: [Table; 41] = [
     },
     Table {
         name: "settings",
-        columns: "id, sign_up, team",
+        columns: "id, settings",
         key: &["id"],
     },
     Table {
@@ -172,8 +172,13 @@ pub(crate) const TABLES: [Table; 41] = [
     },
     Table {
         name: "mail_addresses",
-        columns: "user, address, language, sent_ms",
+        columns: "user, address, language, sent_ms, mailed_ms",
         key: &["user"],
+    },
+    Table {
+        name: "jobs",
+        columns: "id, jobs",
+        key: &["id"],
     },
     Table {
         name: "push",

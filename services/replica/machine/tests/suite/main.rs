@@ -25,6 +25,7 @@ mod commands {
     mod epochs;
     mod files;
     mod invitations;
+    mod jobs;
     mod limits;
     mod messages;
     mod names;
@@ -65,8 +66,8 @@ mod storage {
     mod damage;
     mod erasure;
     mod flusher;
-    mod format_10;
     mod migrate;
+    mod old_events;
     mod open;
     mod reinstate;
     mod sqlite;

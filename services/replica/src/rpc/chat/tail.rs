@@ -105,7 +105,9 @@ async fn replay(
             })
             .await?
             .value;
-        for response in responses(page.slots, page.up_to) {
+        for mut response in responses(page.slots, page.up_to) {
+            // The state does not record which slots have concerned jobs.
+            response.jobs_changed = true;
             send(sender, response).await?;
         }
         if page.up_to <= sent {
@@ -119,11 +121,13 @@ async fn replay(
 /// Sends live events above the slot `sent`. A gateway may be ahead of this replica, if it followed
 /// another one before. Then it receives only what it does not have.
 async fn go_live(mut live: Subscription, sent: Slot, sender: &Responses) -> Result<End, End> {
-    // Report the position first, because the next event may be hours away.
+    // Report the position first, because the next event may be hours away. Jobs may have changed
+    // since the gateway has read them, in slots that it does not ask for.
     send(
         sender,
         TailResponse {
             slot: sent.0,
+            jobs_changed: true,
             ..TailResponse::default()
         },
     )

@@ -99,7 +99,7 @@ impl Context<'_> {
         &mut self,
         secret_hash: &[u8],
     ) -> Result<Option<Invitation>, CommandError> {
-        let mode = settings::read(self.connection)?.sign_up;
+        let mode = settings::read(self.connection)?.sign_up();
         if mode == SignUpMode::Closed {
             return Err(CommandRefusal::SignUpClosed.into());
         }

@@ -11,13 +11,14 @@ use crate::error::CommandError;
 use crate::ids::UserId;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::rules::Rule;
 
 /// No account has this id.
 const OPERATOR: UserId = UserId(0);
 
 impl Context<'_> {
     pub(crate) fn is_operator(&self, author: UserId) -> bool {
-        author == OPERATOR && self.rules.include_version_12()
+        author == OPERATOR && self.rules.has(Rule::OPERATOR_RESET)
     }
 
     /// Sets the password of an active owner, and ends the owner's sessions and mails.

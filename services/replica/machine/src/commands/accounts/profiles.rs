@@ -5,9 +5,10 @@
 //! the verified password was set (`password_slot`), and takes effect only if that password is still
 //! the current one. Tests: tests/suite/commands/accounts.rs.
 
+use prost::Message as _;
 use proto::v1::{
-    AuditAction, AuditRecord, ChangeProfile, ProfileChanged, ResetPassword, SetActive, SetPassword,
-    SetRole, Status, user_event,
+    AuditAction, AuditRecord, ChangeProfile, ProfileChanged, ProfileDetails, ResetPassword,
+    SetActive, SetPassword, SetRole, Status, user_event,
 };
 use rusqlite::params;
 
@@ -20,6 +21,8 @@ use crate::ids::{UserId, to_sql};
 use crate::permissions::programs::{is_program, joined_at_sign_up};
 use crate::refusal::CommandRefusal;
 use crate::roles::{Role, active_owners};
+use crate::rules::{Rule, Rules};
+use crate::storage::encoded;
 use crate::{limits, names};
 
 impl Context<'_> {
@@ -67,7 +70,7 @@ impl Context<'_> {
         password: &str,
     ) -> Result<Answer, CommandError> {
         self.require_changeable_password(user)?;
-        if self.rules.include_version_12() {
+        if self.rules.has(Rule::MAIL_ADDRESS_REVOCATION) {
             // The address may be that of an intruder who knew the old password.
             self.delete_mail_address(user)?;
         }
@@ -83,35 +86,15 @@ impl Context<'_> {
         author: UserId,
         command: &ChangeProfile,
     ) -> Result<Answer, CommandError> {
-        let colour = command.colour.map(i64::from);
-        if colour.is_some_and(|colour| colour > limits::COLOUR_MAX) {
-            return Err(CommandRefusal::ColourUnknown.into());
-        }
-        // The first release does not know the field.
-        let status = command.status.as_ref();
-        let status = status.filter(|_| self.rules.include_version_8());
-        status.map_or(Ok(()), require_status)?;
+        let query = "SELECT profile FROM accounts WHERE id = ?1";
+        let stored = encoded::read(self.connection, query, [to_sql(author.0)])?;
+        let details = changed_details(stored.unwrap_or_default(), command, self.rules)?;
         if !command.name.is_empty() {
             self.rename_account(author, &command.name)?;
         }
-        if let Some(colour) = colour {
-            self.connection
-                .prepare_cached("UPDATE accounts SET colour = ?2 WHERE id = ?1")?
-                .execute(params![to_sql(author.0), colour])?;
-        }
-        if let Some(Status {
-            emoji,
-            text,
-            until_ms,
-        }) = status
-        {
-            self.connection
-                .prepare_cached(
-                    "UPDATE accounts SET status_emoji = ?2, status_text = ?3, status_until_ms = ?4
-                     WHERE id = ?1",
-                )?
-                .execute(params![to_sql(author.0), emoji, text, to_sql(*until_ms)])?;
-        }
+        self.connection
+            .prepare_cached("UPDATE accounts SET profile = ?2 WHERE id = ?1")?
+            .execute(params![to_sql(author.0), details.encode_to_vec()])?;
         self.profile_changed(author)?;
         Ok(Answer::done())
     }
@@ -230,7 +213,7 @@ impl Context<'_> {
         self.require_no_program(user)?;
         // Older rules could make a bot of a guest who signed up without a room. Only its first password
         // tells that account from a program, so it would never sign in with a second one.
-        let locks_out = self.rules.include_version_12()
+        let locks_out = self.rules.has(Rule::PROGRAM_ACCOUNTS)
             && self.known_account(user)?.role == Role::Bot
             && !joined_at_sign_up(self.connection, user)?;
         match locks_out {
@@ -246,7 +229,7 @@ impl Context<'_> {
         }
         // As a bot, a guest who signed up without a room could not be told from a program, and
         // would never sign in again. The bot of a webhook can get its role back.
-        let locks_out = self.rules.include_version_12()
+        let locks_out = self.rules.has(Rule::PROGRAM_ACCOUNTS)
             && !joined_at_sign_up(self.connection, user)?
             && !is_program(self.connection, user)?;
         match locks_out {
@@ -284,6 +267,27 @@ pub(super) fn require_new_password(password: &str) -> Result<(), CommandError> {
         return Err(CommandRefusal::PasswordInvalid.into());
     }
     require_password(password)
+}
+
+/// Checks each field that the command has, and puts it into the profile.
+fn changed_details(
+    mut details: ProfileDetails,
+    command: &ChangeProfile,
+    rules: Rules,
+) -> Result<ProfileDetails, CommandError> {
+    if let Some(colour) = command.colour {
+        if colour > limits::COLOUR_MAX {
+            return Err(CommandRefusal::ColourUnknown.into());
+        }
+        details.colour = colour;
+    }
+    if let Some(status) = &command.status
+        && rules.has(Rule::USER_STATUS)
+    {
+        require_status(status)?;
+        details.status = (*status != Status::default()).then(|| status.clone());
+    }
+    Ok(details)
 }
 
 fn require_status(status: &Status) -> Result<(), CommandError> {

@@ -12,6 +12,7 @@ use crate::error::{CommandError, StorageError};
 use crate::ids::{UserId, from_sql, to_sql};
 use crate::limits;
 use crate::refusal::CommandRefusal;
+use crate::rules::Rule;
 
 impl Context<'_> {
     /// Creates a session. A gateway has verified the author's password.
@@ -49,7 +50,7 @@ impl Context<'_> {
             Some(_) => {}
         }
         let is_token = self.end_of_token(author, &command.token_hash)?.is_some();
-        if is_token && self.rules.include_version_12() {
+        if is_token && self.rules.has(Rule::TOKEN_PARENTS) {
             self.revoke_token(author, &command.token_hash)?;
         } else {
             self.end_session(author, &command.token_hash)?;

@@ -1,42 +1,36 @@
 //! The settings of the workspace: who can sign up, and the name of the team. Tests:
 //! tests/suite/commands/settings.rs.
 
-use proto::v1::{AuditAction, AuditRecord, SetSignUpMode, SignUpMode};
-use rusqlite::{Connection, OptionalExtension as _, params};
+use prost::Message as _;
+use proto::v1::{AuditAction, AuditRecord, SetSignUpMode, SignUpMode, TeamSettings};
+use rusqlite::Connection;
 
 use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
 use crate::ids::UserId;
 use crate::refusal::CommandRefusal;
+use crate::rules::Rule;
+use crate::storage::encoded;
 use crate::{limits, names};
 
-/// Without a row, the defaults apply.
-#[derive(Debug)]
-pub(crate) struct Stored {
-    pub(crate) sign_up: SignUpMode,
-    /// Empty for none.
-    pub(crate) team: String,
+pub(crate) fn read(connection: &Connection) -> Result<TeamSettings, StorageError> {
+    let stored = encoded::read(connection, "SELECT settings FROM settings WHERE id = 1", [])?;
+    let settings = stored.unwrap_or_else(|| TeamSettings {
+        sign_up: SignUpMode::Open.into(),
+        ..TeamSettings::default()
+    });
+    // Damage must not open the sign-up.
+    if !is_known(settings.sign_up) {
+        let number = settings.sign_up;
+        return Err(StorageError::Damaged(format!(
+            "unknown sign-up mode {number}"
+        )));
+    }
+    Ok(settings)
 }
 
-pub(crate) fn read(connection: &Connection) -> Result<Stored, StorageError> {
-    let stored: Option<(i64, String)> = connection
-        .prepare_cached("SELECT sign_up, team FROM settings WHERE id = 1")?
-        .query_row([], |row| Ok((row.get(0)?, row.get(1)?)))
-        .optional()?;
-    let Some((number, team)) = stored else {
-        return Ok(Stored {
-            sign_up: SignUpMode::Open,
-            team: String::new(),
-        });
-    };
-    let sign_up = known_mode(number)
-        .ok_or_else(|| StorageError::Damaged(format!("unknown sign-up mode {number}")))?;
-    Ok(Stored { sign_up, team })
-}
-
-fn known_mode(number: i64) -> Option<SignUpMode> {
-    let mode = SignUpMode::try_from(i32::try_from(number).ok()?).ok()?;
-    (mode != SignUpMode::Unspecified).then_some(mode)
+fn is_known(mode: i32) -> bool {
+    SignUpMode::try_from(mode).is_ok_and(|mode| mode != SignUpMode::Unspecified)
 }
 
 impl Context<'_> {
@@ -45,26 +39,23 @@ impl Context<'_> {
         author: UserId,
         command: &SetSignUpMode,
     ) -> Result<Answer, CommandError> {
-        // The first release does not know the field, and refuses a command without a mode.
-        let team = command.team.as_deref();
-        let team = team.filter(|_| self.rules.include_version_8());
-        let team = team.map(team_name).transpose()?;
-        let mode = match known_mode(i64::from(command.mode)) {
-            None if command.mode != 0 || team.is_none() => {
-                return Err(CommandRefusal::SignUpModeUnknown.into());
-            }
-            mode => mode,
-        };
+        let mut settings = read(self.connection)?;
+        let mut is_empty = true;
+        if let Some(team) = &command.team
+            && self.rules.has(Rule::TEAM_NAME)
+        {
+            settings.team = team_name(team)?.to_owned();
+            is_empty = false;
+        }
+        if is_known(command.mode) {
+            settings.sign_up = command.mode;
+        } else if command.mode != 0 || is_empty {
+            return Err(CommandRefusal::SignUpModeUnknown.into());
+        }
         self.require_role(author, None)?;
-        let before = read(self.connection)?;
         self.connection
-            .prepare_cached(
-                "INSERT OR REPLACE INTO settings (id, sign_up, team) VALUES (1, ?1, ?2)",
-            )?
-            .execute(params![
-                i64::from(mode.unwrap_or(before.sign_up) as i32),
-                team.unwrap_or(&before.team)
-            ])?;
+            .prepare_cached("INSERT OR REPLACE INTO settings (id, settings) VALUES (1, ?1)")?
+            .execute([settings.encode_to_vec()])?;
         self.record(author, AuditAction::SettingsChanged, AuditRecord::default())?;
         Ok(Answer::done())
     }

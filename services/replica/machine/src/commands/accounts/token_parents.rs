@@ -14,6 +14,7 @@ use crate::error::{CommandError, StorageError};
 use crate::ids::{UserId, from_sql, to_sql};
 use crate::limits;
 use crate::refusal::CommandRefusal;
+use crate::rules::Rule;
 
 #[derive(PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Token {
@@ -54,7 +55,7 @@ impl Context<'_> {
         author: UserId,
         hash: &'h [u8],
     ) -> Result<Option<Parent<'h>>, CommandError> {
-        if hash.is_empty() || !self.rules.include_version_12() {
+        if hash.is_empty() || !self.rules.has(Rule::TOKEN_PARENTS) {
             return Ok(None);
         }
         self.require_no_program(author)?;

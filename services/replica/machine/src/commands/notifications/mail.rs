@@ -1,19 +1,18 @@
-//! Mails about unread messages: their addresses, and which gateway sends the next one.
+//! Mails about unread messages: their addresses, and which messages they have covered.
 //!
-//! The next mail is about the messages after `mail_addresses.sent_ms`. That time is stored negated
-//! if no mail went out at it, so that the pause between two mails does not apply: after an address
-//! was confirmed, and after a mail could not be sent. Tests: tests/suite/commands/notifications.rs.
+//! Must hold: a mail is about messages after the confirmation of its address, and that confirmation
+//! does not count as a mail. Tests: tests/suite/commands/notifications.rs and jobs.rs.
 
-use proto::v1::{ClaimMail, MailAddress, SetMailAddress};
-use rusqlite::{Connection, OptionalExtension as _, params};
+use proto::v1::{ClaimMail, MailProgress, SetMailAddress};
+use rusqlite::params;
 
 use crate::commands::notifications::require_gateway;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
-use crate::ids::{UserId, from_sql, to_sql};
+use crate::ids::{UserId, to_sql};
 use crate::limits;
-use crate::permissions::programs::is_program;
 use crate::refusal::CommandRefusal;
+use crate::rules::Rule;
 
 impl Context<'_> {
     pub(crate) fn set_mail_address(
@@ -30,9 +29,7 @@ impl Context<'_> {
         }
         self.require_no_program(author)?;
         self.delete_mail_address(author)?;
-        let mut sent_ms = to_sql(self.timestamp.0);
-        if self.rules.include_version_12() {
-            sent_ms = sent_ms.wrapping_neg();
+        if self.rules.has(Rule::MAIL_ADDRESS_REVOCATION) {
             // This ends the links that were sent to confirm an address: they name the version of
             // the profile.
             self.profile_changed(author)?;
@@ -40,10 +37,15 @@ impl Context<'_> {
         if !address.is_empty() {
             self.connection
                 .prepare_cached(
-                    "INSERT INTO mail_addresses (user, address, language, sent_ms)
-                     VALUES (?1, ?2, ?3, ?4)",
+                    "INSERT INTO mail_addresses (user, address, language, sent_ms, mailed_ms)
+                     VALUES (?1, ?2, ?3, ?4, 0)",
                 )?
-                .execute(params![to_sql(author.0), address, language, sent_ms])?;
+                .execute(params![
+                    to_sql(author.0),
+                    address,
+                    language,
+                    to_sql(self.timestamp.0)
+                ])?;
         }
         Ok(Answer::done())
     }
@@ -61,55 +63,35 @@ impl Context<'_> {
         command: ClaimMail,
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
-        let user = to_sql(command.user);
-        let sent_ms: Option<i64> = self
-            .connection
-            .prepare_cached("SELECT sent_ms FROM mail_addresses WHERE user = ?1")?
-            .query_row([user], |row| row.get(0))
-            .optional()?;
-        if sent_ms.map(i64::unsigned_abs) != Some(command.sent_ms) {
-            return Err(CommandRefusal::NotificationsClaimed.into());
-        }
-        let gives_back = command.unsent_since_ms != 0 && self.rules.include_version_12();
-        let stored = match gives_back {
-            true => to_sql(command.unsent_since_ms.min(command.sent_ms)).wrapping_neg(),
-            false => to_sql(self.timestamp.0),
+        self.require_no_lease()?;
+        let now_ms = self.timestamp.0;
+        let mailed_ms = match self.rules.has(Rule::MAIL_TIMES) {
+            true => now_ms,
+            false => 0,
         };
-        self.connection
-            .prepare_cached("UPDATE mail_addresses SET sent_ms = ?2 WHERE user = ?1")?
-            .execute([user, stored])?;
-        Ok(Answer::done())
-    }
-}
-
-/// All of them, or that of one user.
-pub(crate) fn addresses(
-    connection: &Connection,
-    of: Option<UserId>,
-) -> rusqlite::Result<Vec<MailAddress>> {
-    let (first, last) = of.map_or((0, i64::MAX), |user| (to_sql(user.0), to_sql(user.0)));
-    let stored: Vec<MailAddress> = connection
-        .prepare_cached(
-            "SELECT m.user, m.address, m.language, m.sent_ms
-             FROM mail_addresses m CROSS JOIN accounts a ON a.id = m.user
-             WHERE m.user BETWEEN ?1 AND ?2 AND a.deactivated_slot = 0",
-        )?
-        .query_map([first, last], |row| {
-            let sent_ms: i64 = row.get(3)?;
-            Ok(MailAddress {
-                user: from_sql(row.get(0)?),
-                address: row.get(1)?,
-                language: row.get(2)?,
-                sent_ms: sent_ms.unsigned_abs(),
-                skips_pause: sent_ms < 0,
-            })
-        })?
-        .collect::<rusqlite::Result<_>>()?;
-    let mut addresses = Vec::new();
-    for address in stored {
-        if !is_program(connection, UserId(address.user))? {
-            addresses.push(address);
+        let claimed = self
+            .connection
+            .prepare_cached(
+                "UPDATE mail_addresses SET sent_ms = ?3, mailed_ms = ?4
+                 WHERE user = ?1 AND sent_ms = ?2",
+            )?
+            .execute([command.user, command.sent_ms, now_ms, mailed_ms].map(to_sql))?;
+        match claimed {
+            0 => Err(CommandRefusal::NotificationsClaimed.into()),
+            _ => Ok(Answer::done()),
         }
     }
-    Ok(addresses)
+
+    /// A repetition changes nothing, and neither does a mail that was on its way while the user
+    /// confirmed another address.
+    pub(crate) fn advance_mail(&self, progress: MailProgress) -> rusqlite::Result<()> {
+        let now_ms = self.timestamp.0;
+        self.connection
+            .prepare_cached(
+                "UPDATE mail_addresses SET sent_ms = ?2, mailed_ms = ?3
+                 WHERE user = ?1 AND sent_ms < ?2",
+            )?
+            .execute([progress.user, progress.through_ms.min(now_ms), now_ms].map(to_sql))?;
+        Ok(())
+    }
 }

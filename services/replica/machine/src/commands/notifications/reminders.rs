@@ -13,6 +13,7 @@ use crate::error::CommandError;
 use crate::ids::{EventId, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::rules::Rule;
 use crate::{Error, limits, names, permissions};
 
 /// A value of `service_accounts.purpose`.
@@ -36,7 +37,7 @@ impl Context<'_> {
         }
         let id = EventId::new(self.slot, index as u64);
         let id = id.ok_or(Error::Unnumberable { slot: self.slot })?;
-        let at_ms = match self.rules.include_version_12() {
+        let at_ms = match self.rules.has(Rule::FAR_REMINDERS) {
             true => to_sql_saturating(command.at_ms),
             false => to_sql(command.at_ms),
         };

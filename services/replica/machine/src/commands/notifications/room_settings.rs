@@ -10,6 +10,7 @@ use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::refusal::CommandRefusal;
+use crate::rules::Rule;
 
 impl Context<'_> {
     /// Setting the same values again changes nothing.
@@ -22,7 +23,7 @@ impl Context<'_> {
         let level = NotificationLevel::try_from(command.level);
         let level = level.map_err(|_| CommandRefusal::LevelUnknown)?;
         self.require_not_excluded(author, room)?;
-        let muted_until_ms = match self.rules.include_version_10() {
+        let muted_until_ms = match self.rules.has(Rule::TIMED_MUTE) {
             true => command.muted_until_ms,
             false => 0,
         };

@@ -1,4 +1,4 @@
-//! Reads events as formats 7 to 10 stored them: with a column for each field.
+//! Reads events as format 7 stored them: with a column for each field.
 
 use proto::v1::notice::Kind;
 use proto::v1::{

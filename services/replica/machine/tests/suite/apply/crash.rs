@@ -96,6 +96,7 @@ fn bad_entries(log: &Log) -> Vec<(&'static str, Entry)> {
         ("unreadable", bad(vec![0xff; 9])),
         ("version", bad(version(0))),
         ("version", bad(version(machine::limits::BATCH_VERSION + 1))),
+        ("version", bad(version(9))),
         ("unknown", bad(unknown.encode_to_vec())),
     ]
 }

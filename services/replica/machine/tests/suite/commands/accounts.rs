@@ -428,6 +428,7 @@ fn deactivates_accounts() {
 
 fn status_of_ann(f: &Fixture) -> Option<Status> {
     let people = f.machine.reader().unwrap().people(UserId(1)).unwrap().value;
+    assert_eq!(people[0].details.as_ref().unwrap().status, people[0].status);
     people[0].status.clone()
 }
 

@@ -327,16 +327,12 @@ fn set_address(fixture: &mut Fixture, address: &str) {
 
 fn addresses(fixture: &Fixture) -> Vec<MailAddress> {
     let mut reader = fixture.machine.reader().unwrap();
-    reader.mail_addresses().unwrap().value
+    reader.mail_addresses(&Default::default()).unwrap().value
 }
 
 /// Returns whether the claim for Ben's next mail was accepted.
-fn claim_mail(fixture: &mut Fixture, sent_ms: u64, unsent_since_ms: u64) -> bool {
-    let claim = ClaimMail {
-        user: BEN,
-        sent_ms,
-        unsent_since_ms,
-    };
+fn claim_mail(fixture: &mut Fixture, sent_ms: u64) -> bool {
+    let claim = ClaimMail { user: BEN, sent_ms };
     is_done(&do_as(fixture, 0, Body::ClaimMail(claim)))
 }
 
@@ -350,28 +346,26 @@ fn gives_each_mail_to_one_gateway() {
         (found.user, found.address.as_str()),
         (BEN, "ben@example.org")
     );
-    assert!(claim_mail(&mut fixture, found.sent_ms, 0));
-    assert!(!claim_mail(&mut fixture, found.sent_ms, 0));
+    assert!(claim_mail(&mut fixture, found.sent_ms));
+    assert!(!claim_mail(&mut fixture, found.sent_ms));
     assert!(addresses(&fixture)[0].sent_ms > found.sent_ms);
     set_address(&mut fixture, "");
     assert!(addresses(&fixture).is_empty());
 }
 
 #[test]
-fn counts_neither_a_confirmation_nor_a_failed_mail_as_sent() {
+fn does_not_count_a_confirmation_as_a_mail() {
     let mut fixture = people();
     set_address(&mut fixture, "ben@example.org");
     let confirmed_ms = fixture.log.entries.last().unwrap().timestamp.0;
     let confirmed = addresses(&fixture).remove(0);
     assert_eq!(confirmed.sent_ms, confirmed_ms);
-    assert!(confirmed.skips_pause);
-    assert!(claim_mail(&mut fixture, confirmed_ms, 0));
-    let claimed = addresses(&fixture).remove(0);
-    assert!(!claimed.skips_pause);
-    assert!(claim_mail(&mut fixture, claimed.sent_ms, confirmed_ms));
-    assert_eq!(addresses(&fixture), [confirmed]);
-    let repeated = claim_mail(&mut fixture, claimed.sent_ms, confirmed_ms);
-    assert!(!repeated);
+    assert_eq!(confirmed.mailed_ms, 0);
+    assert!(claim_mail(&mut fixture, confirmed_ms));
+    let claimed_ms = fixture.log.entries.last().unwrap().timestamp.0;
+    assert_eq!(addresses(&fixture)[0].mailed_ms, claimed_ms);
+    set_address(&mut fixture, "ben@example.com");
+    assert_eq!(addresses(&fixture)[0].mailed_ms, 0);
 }
 
 /// A link that confirms an address is valid for one version of the profile.

@@ -51,9 +51,22 @@ fn removes_the_mail_address_of_the_owner() {
     };
     fixture.one(command(1, OWNER, Body::SetMailAddress(address)));
     let mut reader = fixture.machine.reader().unwrap();
-    assert_eq!(reader.mail_addresses().unwrap().value.len(), 1);
+    assert_eq!(
+        reader
+            .mail_addresses(&Default::default())
+            .unwrap()
+            .value
+            .len(),
+        1
+    );
     fixture.one(reset(2, OWNER, PHC));
-    assert!(reader.mail_addresses().unwrap().value.is_empty());
+    assert!(
+        reader
+            .mail_addresses(&Default::default())
+            .unwrap()
+            .value
+            .is_empty()
+    );
 }
 
 #[test]

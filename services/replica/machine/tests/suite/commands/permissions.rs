@@ -87,6 +87,7 @@ create_invitation       OA
 revoke_invitation       OA
 delete_hook             OA
 create_bot              OA
+record_test_mail        OA
 create_account          -
 post_cluster_event      -
 start_push              -
@@ -95,6 +96,7 @@ claim_mail              -
 claim_delivery          -
 report_token_use        -
 send_reminder           -
+renew_lease             -
 ";
 
 fn rows(table: &'static str) -> BTreeSet<&'static str> {
@@ -333,6 +335,7 @@ fn denies_everything_to_deactivated_accounts() {
                             | Body::ClaimDelivery(_)
                             | Body::ReportTokenUse(_)
                             | Body::SendReminder(_)
+                            | Body::RenewLease(_)
                     );
                     let answer = workspace.answer(SUBJECT, body.clone());
                     if needs_account {

@@ -31,7 +31,24 @@ fn never_returns_to_older_rules() {
     assert_eq!(version(&fixture), Some(12));
 }
 
-/// Commands whose permission batch version 8 changed, with their results before and after. User 1
+/// Property: a program stops at rules that it does not know, even if only its state has them.
+#[test]
+fn stops_in_a_state_with_later_rules() {
+    let mut fixture = Fixture::with_people(&["Ann"]);
+    let connection = rusqlite::Connection::open(fixture.path()).unwrap();
+    connection
+        .execute("UPDATE rules SET version = version + 1", [])
+        .unwrap();
+    fixture.machine = Machine::open(fixture.path()).unwrap();
+    let entry = fixture.log.released_batch(vec![post(2, 1, 1, "old")]);
+    let error = fixture.machine.apply(&[entry]).unwrap_err();
+    assert!(
+        matches!(error, machine::Error::UnknownVersion { .. }),
+        "{error}"
+    );
+}
+
+/// Commands whose permission the second release changed, with their results before and after. User 1
 /// is the owner, 2 is Ann, 3 is Bob. Room 2 belongs to Ann, and Bob is a member.
 fn changed_rights() -> Vec<(u64, Body, &'static str, &'static str)> {
     const DONE: &str = "done";

@@ -130,6 +130,7 @@ fn is_expected(error: &Error) -> bool {
             | Error::NotOurs { .. }
             | Error::NewerFormat { .. }
             | Error::OlderFormat { .. }
+            | Error::UnreleasedFormat { .. }
             | Error::Sqlite { .. }
             | Error::Failed(_)
     )

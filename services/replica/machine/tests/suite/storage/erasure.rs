@@ -37,7 +37,7 @@ fn removes_texts_that_earlier_releases_left() {
     fixture.one(post(1, 1, 1, "kept"));
     let path = fixture.path();
     close(&mut fixture);
-    migrate::downgrade(&path, 10);
+    migrate::downgrade(&path, 7);
     let connection = rusqlite::Connection::open(&path).unwrap();
     let texts = "CREATE TABLE texts (text TEXT);
                  INSERT INTO texts SELECT replace(hex(zeroblob(1000000)), '00', 'classified ');

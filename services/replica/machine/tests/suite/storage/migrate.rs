@@ -1,19 +1,23 @@
-//! State files of the first release, and of the formats after it.
+//! State files of the releases.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use machine::{Machine, StateHash, snapshot};
+use machine::limits::{FORMAT_VERSION, FORMAT_VERSIONS_RELEASED};
+use machine::{Error, Machine, StateHash, snapshot};
 use paxos::entry::EntryKind;
 use paxos::ids::Slot;
+use prost::Message;
 use proto::v1::command::Body;
 use proto::v1::{
-    AddMember, ArchiveRoom, ChangeProfile, CreateFile, OpenDirectRoom, RemoveMember, RenameRoom,
-    SetActive, SetRoomWishes, SetTopic, effect,
+    AddMember, ArchiveRoom, Batch, ChangeProfile, ClaimMail, OpenDirectRoom, ProfileDetails,
+    RemoveMember, RenameRoom, SetActive, SetMailAddress, SetRoomWishes, SetSignUpMode, SetTopic,
+    SignUpMode, Status, TeamSettings, effect,
 };
+use rusqlite::{Connection, params};
 use sha2::{Digest as _, Sha256};
 
-use crate::storage::format_10;
+use crate::storage::old_events;
 use crate::support::{
     Fixture, Log, command, create_room, delete, edit, elected, join, leave, mark_read,
     node_reachable, node_unreachable, pin, post, react, reply, revoke, seal, sign_up, unpin,
@@ -88,6 +92,14 @@ fn released_log() -> Log {
         delete(60, 1, room, 16),
         mark_read(61, 2, room, 12),
         revoke(62, 2, 2),
+        command(
+            63,
+            1,
+            Body::SetSignUpMode(SetSignUpMode {
+                mode: SignUpMode::Closed.into(),
+                ..SetSignUpMode::default()
+            }),
+        ),
     ]);
     log.released_batch(commands);
     log
@@ -112,25 +124,35 @@ fn migrates_each_kind_of_event() {
     assert_eq!(kinds.len(), 16 + 7, "{kinds:?}");
 }
 
-/// Turns a file of format 10 into one of format 9.
-const FORMAT_9: &str = "
-    DROP TABLE searched_names;
-    DROP INDEX replies_by_author; DROP INDEX threads_by_room; DROP INDEX mentions_by_thread;
-    ALTER TABLE settings RENAME TO new_settings;
-    CREATE TABLE settings (id INTEGER PRIMARY KEY CHECK (id = 1), sign_up INTEGER NOT NULL) STRICT;
-    INSERT INTO settings SELECT id, sign_up FROM new_settings;
-    DROP TABLE new_settings;
+/// Turns a file of this format into one of format 14, except for the values in the messages.
+const FORMAT_14: &str = "
+    DROP TABLE token_parents; DROP TABLE jobs;
+    ALTER TABLE mail_addresses DROP COLUMN mailed_ms;
+    ALTER TABLE accounts ADD COLUMN colour INTEGER NOT NULL DEFAULT 0;
+    ALTER TABLE accounts ADD COLUMN status_emoji TEXT NOT NULL DEFAULT '';
+    ALTER TABLE accounts ADD COLUMN status_text TEXT NOT NULL DEFAULT '';
+    ALTER TABLE accounts ADD COLUMN status_until_ms INTEGER NOT NULL DEFAULT 0;
+    ALTER TABLE settings ADD COLUMN sign_up INTEGER NOT NULL DEFAULT 0;
+    ALTER TABLE settings ADD COLUMN team TEXT NOT NULL DEFAULT '';
+    PRAGMA user_version = 14;";
+
+/// Turns a file of format 14 into one of format 7, except for its event tables.
+const FORMAT_7: &str = "
+    DROP TABLE outgoing_hooks; DROP TABLE audit; DROP TABLE token_uses; DROP TABLE tokens;
+    DROP TABLE notification_preferences; DROP TABLE notification_keywords; DROP TABLE mail_addresses;
+    DROP TABLE hooks; DROP TABLE reminders; DROP TABLE service_accounts; DROP TABLE push;
+    DROP TABLE push_subscriptions; DROP TABLE files; DROP TABLE file_chunks; DROP TABLE file_usage;
+    DROP TABLE searched_names; DROP TABLE rules; DROP TABLE texts_to_forget;
+    DROP TABLE latest_user_events; DROP TABLE recent_answers;
+    DROP INDEX people_notified_of_all; DROP INDEX threads_by_room; DROP INDEX mentions_by_thread;
+    DROP INDEX owners; DROP INDEX sessions_by_user; DROP INDEX producer_sessions_by_author;
+    ALTER TABLE notification_settings DROP COLUMN muted_until_ms;
+    ALTER TABLE settings DROP COLUMN team;
     ALTER TABLE message_states DROP COLUMN last_reply;
     ALTER TABLE mentions DROP COLUMN thread;
-    PRAGMA user_version = 9;";
-
-/// Turns a file of format 9 into one of format 8.
-const FORMAT_8: &str = "
-    DROP INDEX owners; DROP INDEX sessions_by_user; DROP INDEX producer_sessions_by_author;
     ALTER TABLE applied RENAME TO new_applied;
     ALTER TABLE accounts RENAME TO new_accounts;
     ALTER TABLE sessions RENAME TO new_sessions;
-    ALTER TABLE user_events RENAME COLUMN user_seq TO useq;
     CREATE TABLE applied (id INTEGER PRIMARY KEY CHECK (id = 1), slot INTEGER NOT NULL,
       chain BLOB NOT NULL CHECK (length(chain) = 32), timestamp INTEGER NOT NULL,
       configuration BLOB, crc INTEGER NOT NULL, flushes INTEGER NOT NULL) STRICT;
@@ -157,64 +179,78 @@ const FORMAT_8: &str = "
     ALTER TABLE notification_settings RENAME TO room_wishes;
     ALTER TABLE removed_messages RENAME TO taken_away;
     DROP TABLE new_applied; DROP TABLE new_accounts; DROP TABLE new_sessions;
-    CREATE INDEX owners ON accounts (role) WHERE role = 1;
-    PRAGMA user_version = 8;";
-
-/// Removes what format 7 lacks.
-const FORMAT_7: &str = "
-    DROP TABLE rules; DROP TABLE texts_to_forget; DROP TABLE latest_user_events;
-    DROP TABLE recent_answers; DROP INDEX messages_by_room; DROP INDEX owners;
     PRAGMA user_version = 7;";
 
-/// Turns a file of this format into one of format 14.
-const FORMAT_14: &str = "DROP TABLE token_parents; PRAGMA user_version = 14;";
-
-/// Turns a file of format 14 into one of format 13.
-const FORMAT_13: &str = "
-    DROP TABLE outgoing_hooks; DROP TABLE audit; DROP TABLE token_uses;
-    PRAGMA user_version = 13;";
-
-/// Turns a file of format 13 into one of format 12.
-const FORMAT_12: &str = "
-    DROP TABLE notification_preferences; DROP TABLE notification_keywords; DROP TABLE mail_addresses; DROP TABLE hooks; DROP TABLE tokens; DROP TABLE reminders; DROP TABLE service_accounts; DROP TABLE push_subscriptions; DROP TABLE push;
-    DROP INDEX people_notified_of_all;
-    ALTER TABLE notification_settings DROP COLUMN muted_until_ms;
-    ALTER TABLE files DROP COLUMN blurhash;
-    PRAGMA user_version = 12;";
-
-/// Turns a file of format 12 into one of format 11.
-const FORMAT_11: &str = "
-    DROP TABLE files; DROP TABLE file_chunks; DROP TABLE file_usage;
-    PRAGMA user_version = 11;";
-
+/// `format`: that of a release.
 pub(super) fn downgrade(path: &Path, format: i32) {
-    let connection = rusqlite::Connection::open(path).unwrap();
+    let connection = Connection::open(path).unwrap();
     connection.execute_batch(FORMAT_14).unwrap();
-    if format == 14 {
-        return;
+    for (id, details) in messages::<ProfileDetails>(&connection, "id, profile FROM accounts") {
+        let status = details.status.unwrap_or_default();
+        let update = "UPDATE accounts SET colour = ?2, status_emoji = ?3, status_text = ?4,
+                      status_until_ms = ?5 WHERE id = ?1";
+        let until_ms = status.until_ms.cast_signed();
+        let values = params![id, details.colour, status.emoji, status.text, until_ms];
+        connection.execute(update, values).unwrap();
     }
-    connection.execute_batch(FORMAT_13).unwrap();
-    if format == 13 {
-        return;
+    for (_, settings) in messages::<TeamSettings>(&connection, "id, settings FROM settings") {
+        let update = "UPDATE settings SET sign_up = ?1, team = ?2";
+        let values = params![settings.sign_up, settings.team];
+        connection.execute(update, values).unwrap();
     }
-    connection.execute_batch(FORMAT_12).unwrap();
-    if format == 12 {
-        return;
-    }
-    connection.execute_batch(FORMAT_11).unwrap();
-    if format == 11 {
-        return;
-    }
-    format_10::downgrade(&connection);
-    if format < 10 {
-        connection.execute_batch(FORMAT_9).unwrap();
-    }
-    if format < 9 {
-        connection.execute_batch(FORMAT_8).unwrap();
-    }
+    let end =
+        "ALTER TABLE accounts DROP COLUMN profile; ALTER TABLE settings DROP COLUMN settings;";
+    connection.execute_batch(end).unwrap();
     if format == 7 {
+        old_events::downgrade(&connection);
         connection.execute_batch(FORMAT_7).unwrap();
     }
+}
+
+fn messages<M: Message + Default>(connection: &Connection, columns: &str) -> Vec<(i64, M)> {
+    let mut select = connection.prepare(&format!("SELECT {columns}")).unwrap();
+    let rows = select.query_map([], |row| {
+        let bytes: Vec<u8> = row.get(1)?;
+        Ok((row.get(0)?, M::decode(&*bytes).unwrap()))
+    });
+    rows.unwrap().map(Result::unwrap).collect()
+}
+
+/// A log that the release with this format has written.
+fn log_of(format: i32) -> Log {
+    let mut log = released_log();
+    if format == 7 {
+        return log;
+    }
+    let status = Status {
+        emoji: "🌴".to_owned(),
+        text: "On holiday".to_owned(),
+        until_ms: u64::MAX,
+    };
+    let bodies = [
+        Body::ChangeProfile(ChangeProfile {
+            status: Some(status),
+            ..ChangeProfile::default()
+        }),
+        Body::SetSignUpMode(SetSignUpMode {
+            team: Some("The Müllers".to_owned()),
+            ..SetSignUpMode::default()
+        }),
+        Body::SetMailAddress(SetMailAddress {
+            address: "ann@example.org".to_owned(),
+            language: "de".to_owned(),
+        }),
+    ];
+    let mut push = |commands| {
+        let version = 11;
+        let payload = Batch { version, commands }.encode_to_vec();
+        log.push(EntryKind::Batch, payload.into()).timestamp.0
+    };
+    let commands = bodies.into_iter().zip(70..);
+    let sent_ms = push(commands.map(|(body, cid)| command(cid, 1, body)).collect());
+    let claim = Body::ClaimMail(ClaimMail { user: 1, sent_ms });
+    push(vec![command(79, 0, claim)]);
+    log
 }
 
 fn with_format(log: &Log, format: i32) -> Fixture {
@@ -243,16 +279,8 @@ fn hash_after(mut machine: Machine, log: &Log) -> StateHash {
 /// it.
 #[test]
 fn migrates_older_files() {
-    for format in 7..machine::limits::FORMAT_VERSION {
-        let mut log = released_log();
-        if format == 12 {
-            let file = CreateFile {
-                name: "plan.pdf".to_owned(),
-                size: 20,
-                ..CreateFile::default()
-            };
-            log.batch(vec![command(70, 1, Body::CreateFile(file))]);
-        }
+    for format in FORMAT_VERSIONS_RELEASED {
+        let mut log = log_of(format);
         let fixture = with_format(&log, format);
         let machine = Machine::open(fixture.path()).unwrap();
         drop(machine);
@@ -273,11 +301,30 @@ fn migrates_older_files() {
     }
 }
 
+#[test]
+fn refuses_formats_that_no_release_has_written() {
+    for format in (7..FORMAT_VERSION).filter(|format| !FORMAT_VERSIONS_RELEASED.contains(format)) {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("state.db");
+        drop(Machine::open(&path).unwrap());
+        let connection = Connection::open(&path).unwrap();
+        connection
+            .pragma_update(None, "user_version", format)
+            .unwrap();
+        let error = Machine::open(&path).unwrap_err();
+        assert!(
+            matches!(error, Error::UnreleasedFormat { found, .. } if found == format),
+            "{error}"
+        );
+        assert!(!error.is_replaceable());
+    }
+}
+
 /// During a rolling upgrade, a replica of the old release may offer its snapshot.
 #[test]
 fn installs_older_snapshots() {
-    for format in 7..machine::limits::FORMAT_VERSION {
-        let log = released_log();
+    for format in FORMAT_VERSIONS_RELEASED {
+        let log = log_of(format);
         let mut fixture = Fixture::new();
         fixture.machine.apply(&log.entries).unwrap();
         let whole = fixture.machine.state_hash().unwrap();

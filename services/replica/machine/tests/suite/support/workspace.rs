@@ -103,6 +103,8 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::CreateOutgoingHook(_) => "create_outgoing_hook",
         Body::ClaimDelivery(_) => "claim_delivery",
         Body::ReportTokenUse(_) => "report_token_use",
+        Body::RenewLease(_) => "renew_lease",
+        Body::RecordTestMail(_) => "record_test_mail",
     }
 }
 
@@ -385,6 +387,11 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         Body::SendReminder(SendReminder { reminder: 0 }),
         Body::ClaimDelivery(ClaimDelivery::default()),
         Body::ReportTokenUse(ReportTokenUse::default()),
+        Body::RenewLease(RenewLease {
+            holder: vec![1; 16],
+            ..RenewLease::default()
+        }),
+        Body::RecordTestMail(RecordTestMail {}),
         Body::CloseSenderSession(CloseSenderSession { session: 0 }),
         Body::SetSignUpMode(SetSignUpMode {
             mode: SignUpMode::Open.into(),

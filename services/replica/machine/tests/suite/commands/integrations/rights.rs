@@ -249,7 +249,13 @@ fn ignores_passwords_and_sessions_of_programs_from_older_rules() {
         team.forbids(program, sign_in(800 + program, password_slot));
         let mut reader = team.fixture.machine.reader().unwrap();
         assert!(reader.sessions(UserId(program)).unwrap().value.is_empty());
-        assert!(reader.mail_addresses().unwrap().value.is_empty());
+        assert!(
+            reader
+                .mail_addresses(&Default::default())
+                .unwrap()
+                .value
+                .is_empty()
+        );
     }
     team.remind();
 

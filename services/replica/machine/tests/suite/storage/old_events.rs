@@ -1,5 +1,4 @@
-//! Turns a file of format 11 into one of format 10, whose event tables had a column for each
-//! field.
+//! Gives a file the event tables of format 7, which had a column for each field.
 
 use prost::Message;
 use proto::v1::notice::Kind as ClusterEvent;
@@ -18,14 +17,11 @@ const TABLES: &str = "
       kind INTEGER NOT NULL, author INTEGER NOT NULL, ts INTEGER NOT NULL, msg_no INTEGER, cid BLOB,
       body TEXT, reply_to INTEGER, crc INTEGER NOT NULL) STRICT;
     CREATE TABLE user_events (eid INTEGER PRIMARY KEY, user INTEGER NOT NULL,
-      user_seq INTEGER NOT NULL, kind INTEGER NOT NULL, room INTEGER, room_name TEXT, head INTEGER,
+      useq INTEGER NOT NULL, kind INTEGER NOT NULL, room INTEGER, room_name TEXT, head INTEGER,
       members INTEGER, token_hash BLOB, crc INTEGER NOT NULL) STRICT;
     CREATE UNIQUE INDEX events_by_room ON events (room, seq);
     CREATE INDEX events_by_target ON events (room, reply_to, kind, seq) WHERE reply_to IS NOT NULL;
-    CREATE INDEX messages_by_room ON events (room, seq, author) WHERE kind = 1 AND body IS NOT NULL;
-    CREATE INDEX replies_by_author ON events (room, reply_to, author)
-      WHERE kind = 1 AND reply_to IS NOT NULL;
-    CREATE UNIQUE INDEX user_events_by_user ON user_events (user, user_seq);";
+    CREATE UNIQUE INDEX user_events_by_user ON user_events (user, useq);";
 
 pub(super) fn downgrade(connection: &Connection) {
     connection.execute_batch(TABLES).unwrap();
@@ -53,7 +49,7 @@ pub(super) fn downgrade(connection: &Connection) {
             row
         },
     );
-    let end = "DROP TABLE new_events; DROP TABLE new_user_events; PRAGMA user_version = 10;";
+    let end = "DROP TABLE new_events; DROP TABLE new_user_events;";
     connection.execute_batch(end).unwrap();
 }
 
@@ -140,7 +136,7 @@ fn cluster_event(event: Notice) -> String {
             format!("voters {} {voters} {added} {removed}", e.epoch)
         }
         ClusterEvent::Skipped(_) | ClusterEvent::Finding(_) => {
-            panic!("format 10 has no such event")
+            panic!("format 7 has no such event")
         }
     }
 }

@@ -1,0 +1,32 @@
+//! The lease for jobs and their results, as gateways and admins read them. Tests:
+//! tests/suite/commands/jobs.rs.
+
+use proto::v1::GetJobsResponse;
+
+use crate::Error;
+use crate::commands::jobs;
+use crate::ids::from_sql;
+use crate::permissions::{Read, reader_role};
+use crate::queries::reader::{Caller, Reader, View};
+
+impl Reader {
+    /// `None` if a user has no permission to see them.
+    pub fn jobs(&mut self, caller: Caller) -> Result<View<Option<GetJobsResponse>>, Error> {
+        self.read(|connection| {
+            if let Caller::User(user) = caller
+                && reader_role(connection, user, Read::Jobs)?.is_none()
+            {
+                return Ok(None);
+            }
+            // A negative time is never due: see `Reader::due_reminders`.
+            let next_ms: Option<i64> = connection
+                .prepare_cached("SELECT min(at_ms) FROM reminders WHERE at_ms >= 0")?
+                .query_row([], |row| row.get(0))?;
+            Ok(Some(GetJobsResponse {
+                jobs: Some(jobs::read(connection)?),
+                // A reminder for the time 0 must not read as none.
+                next_reminder_ms: next_ms.map_or(0, |at_ms| from_sql(at_ms).max(1)),
+            }))
+        })
+    }
+}

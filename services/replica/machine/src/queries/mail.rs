@@ -1,0 +1,104 @@
+//! Who gets mails about unread messages, and who has something for the next one. Tests:
+//! tests/suite/commands/jobs.rs.
+
+use proto::v1::{ListMailAddressesRequest, MailAddress};
+use rusqlite::Connection;
+
+use crate::commands::mentions::WHOLE_ROOM;
+use crate::ids::{UserId, from_sql, to_sql};
+use crate::permissions::programs::is_program;
+use crate::queries::reader::{Reader, View};
+use crate::{Error, limits, room_kind};
+
+impl Reader {
+    pub fn mail_addresses(
+        &mut self,
+        request: &ListMailAddressesRequest,
+    ) -> Result<View<Vec<MailAddress>>, Error> {
+        self.read(|connection| {
+            let user = (request.user != 0).then_some(UserId(request.user));
+            let mut addresses = addresses(connection, user)?;
+            if request.only_unread {
+                for address in &mut addresses {
+                    address.unread_since_ms = unread_since_ms(connection, address)?.unwrap_or(0);
+                }
+                addresses.retain(|address| address.unread_since_ms != 0);
+            }
+            Ok(addresses)
+        })
+    }
+}
+
+/// All of them, or that of one user.
+pub(super) fn addresses(
+    connection: &Connection,
+    of: Option<UserId>,
+) -> rusqlite::Result<Vec<MailAddress>> {
+    let (first, last) = of.map_or((0, i64::MAX), |user| (to_sql(user.0), to_sql(user.0)));
+    let mut statement = connection.prepare_cached(
+        "SELECT m.user, m.address, m.language, m.sent_ms, m.mailed_ms
+         FROM mail_addresses m CROSS JOIN accounts a ON a.id = m.user
+         WHERE m.user BETWEEN ?1 AND ?2 AND a.deactivated_slot = 0",
+    )?;
+    let (mut found, mut addresses) = (statement.query([first, last])?, Vec::new());
+    while let Some(row) = found.next()? {
+        let user = from_sql(row.get(0)?);
+        if !is_program(connection, UserId(user))? {
+            addresses.push(MailAddress {
+                user,
+                address: row.get(1)?,
+                language: row.get(2)?,
+                sent_ms: from_sql(row.get(3)?),
+                mailed_ms: from_sql(row.get(4)?),
+                unread_since_ms: 0,
+            });
+        }
+    }
+    Ok(addresses)
+}
+
+/// The time of the oldest unread mention or direct message that no mail has covered.
+fn unread_since_ms(connection: &Connection, of: &MailAddress) -> rusqlite::Result<Option<u64>> {
+    const MESSAGES: &str = "SELECT author, ts FROM events INDEXED BY messages_by_room
+         WHERE room = ?1 AND seq > ?2 AND kind = 1 AND deleted = 0 ORDER BY seq DESC";
+    const MENTIONS: &str = "SELECT e.author, e.ts
+         FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+         WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 ORDER BY m.seq DESC";
+    let mut oldest_ms = None;
+    // Each list is read from its newest message back to the last mail. So a user who never reads
+    // does not cost more with each day.
+    let mut examine = |list: &str, values: &[i64]| -> rusqlite::Result<()> {
+        let mut statement = connection.prepare_cached(list)?;
+        let messages = statement.query_map(rusqlite::params_from_iter(values), |row| {
+            Ok((from_sql(row.get(0)?), from_sql(row.get(1)?)))
+        })?;
+        for message in messages.take(limits::UNREAD_MESSAGES_MAX as usize) {
+            let (author, at_ms) = message?;
+            if at_ms <= of.sent_ms {
+                break;
+            }
+            if author != of.user && oldest_ms.is_none_or(|oldest_ms| at_ms < oldest_ms) {
+                oldest_ms = Some(at_ms);
+            }
+        }
+        Ok(())
+    };
+    // Level 2 is `NotificationLevel::Nothing`.
+    let mut statement = connection.prepare_cached(
+        "SELECT r.id, r.kind, ifnull(k.seq, 0) FROM members m CROSS JOIN rooms r ON r.id = m.room
+         LEFT JOIN read_markers k ON k.user = m.user AND k.room = m.room
+         LEFT JOIN notification_settings s ON s.user = m.user AND s.room = m.room
+         WHERE m.user = ?1 AND r.head > ifnull(k.seq, 0) AND s.level IS NOT 2",
+    )?;
+    let mut unread_rooms = statement.query([to_sql(of.user)])?;
+    while let Some(row) = unread_rooms.next()? {
+        let (room, kind, read): (i64, i64, i64) = (row.get(0)?, row.get(1)?, row.get(2)?);
+        if kind == room_kind::DIRECT {
+            examine(MESSAGES, &[room, read])?;
+        } else {
+            examine(MENTIONS, &[room, read, to_sql(of.user)])?;
+            examine(MENTIONS, &[room, read, to_sql(WHOLE_ROOM)])?;
+        }
+    }
+    Ok(oldest_ms)
+}
