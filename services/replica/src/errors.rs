@@ -3,7 +3,7 @@
 use std::io;
 use std::time::Duration;
 
-use machine::ReadRefusal;
+use machine::QueryError;
 use paxos::ids::Slot;
 use tonic::{Code, Status};
 use uuid::Uuid;
@@ -106,10 +106,12 @@ pub(crate) enum RpcError {
     ReaderTooSlow,
     #[error("no such {0}")]
     NotFound(&'static str),
-    #[error("not a member of the room")]
-    NotMember,
-    #[error("your role does not allow this")]
-    RoleTooLow,
+    #[error("{0}")]
+    Forbidden(String),
+    #[error("this replica does not know the kind of this query; upgrade it, or ask another one")]
+    UnknownQuery,
+    #[error("bug: a query got the response of another kind; please report it")]
+    WrongResponse,
     #[error("{0}")]
     InvalidArgument(String),
     #[error("{0}")]
@@ -122,11 +124,13 @@ pub(crate) enum RpcError {
     Log(#[from] wal::Error),
 }
 
-impl From<ReadRefusal> for RpcError {
-    fn from(denied: ReadRefusal) -> Self {
-        match denied {
-            ReadRefusal::NoSuchRoom => Self::NotFound("room"),
-            ReadRefusal::NotMember => Self::NotMember,
+impl From<QueryError> for RpcError {
+    fn from(error: QueryError) -> Self {
+        match error {
+            QueryError::Invalid(why) => Self::InvalidArgument(why),
+            QueryError::NotFound(what) => Self::NotFound(what),
+            QueryError::NotMember | QueryError::RoleTooLow => Self::Forbidden(error.to_string()),
+            QueryError::State(error) => Self::State(error),
         }
     }
 }
@@ -153,7 +157,9 @@ impl From<RpcError> for Status {
                 Code::ResourceExhausted
             }
             RpcError::NotFound(_) => Code::NotFound,
-            RpcError::NotMember | RpcError::RoleTooLow => Code::PermissionDenied,
+            RpcError::Forbidden(_) => Code::PermissionDenied,
+            RpcError::UnknownQuery => Code::Unimplemented,
+            RpcError::WrongResponse => Code::Internal,
             RpcError::InvalidArgument(_) => Code::InvalidArgument,
             RpcError::UnknownPeer(_) => Code::Unauthenticated,
             RpcError::SlotPassed { .. } | RpcError::Log(wal::Error::Compacted { .. }) => {

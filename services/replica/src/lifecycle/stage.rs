@@ -139,19 +139,24 @@ impl Shared {
 
     /// The member, if it may serve clients of this shard.
     pub(crate) fn serving(&self, shard: u32) -> Result<Arc<Member>, RpcError> {
-        if self.stopping.is_cancelled() {
-            return Err(RpcError::Stopping);
-        }
-        if let Some(why) = self.wrong_cluster() {
-            return Err(RpcError::WrongCluster(why));
-        }
-        let member = self.member()?;
+        let member = self.serving_own_shard()?;
         let own = member.cluster.shard;
         if shard == own {
             Ok(member)
         } else {
             Err(RpcError::UnknownShard { found: shard, own })
         }
+    }
+
+    /// As [`Self::serving`], for a request that names no shard.
+    pub(crate) fn serving_own_shard(&self) -> Result<Arc<Member>, RpcError> {
+        if self.stopping.is_cancelled() {
+            return Err(RpcError::Stopping);
+        }
+        if let Some(why) = self.wrong_cluster() {
+            return Err(RpcError::WrongCluster(why));
+        }
+        self.member()
     }
 
     /// Why this replica must not serve clients, as the membership service explains it.

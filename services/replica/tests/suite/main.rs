@@ -9,5 +9,6 @@ mod changes;
 mod cluster;
 mod cluster_events;
 mod health;
+mod queries;
 mod start;
 mod support;

@@ -1,0 +1,193 @@
+//! Answers `Chat.Query`: validates a request, reads the state, and builds the response.
+//!
+//! A new read is one arm of [`Reader::query`]. The replica has waited for `min_slot` and confirmed
+//! `linearizable` before, so the fields of these names inside a request mean nothing here.
+//! Tests: `services/replica/tests/suite/queries.rs`.
+
+mod accounts;
+mod activity;
+mod messages;
+
+use proto::v1 as pb;
+use proto::v1::query_request::Kind as Request;
+use proto::v1::query_response::Kind as Response;
+
+use crate::Error;
+use crate::ids::{FileId, RoomId, UserId};
+use crate::queries::reader::{Caller, Reader};
+use crate::refusal::ReadRefusal;
+use QueryError::{NotFound, RoleTooLow};
+
+/// Why a query has no response.
+#[derive(Debug, thiserror::Error)]
+pub enum QueryError {
+    /// The text names the field and its valid values.
+    #[error("{0}")]
+    Invalid(String),
+    /// Also for something whose existence the caller must not learn.
+    #[error("no such {0}")]
+    NotFound(&'static str),
+    #[error("not a member of the room")]
+    NotMember,
+    #[error("your role does not allow this")]
+    RoleTooLow,
+    /// The only error that the request has not caused. Another replica may be able to answer.
+    #[error(transparent)]
+    State(#[from] Error),
+}
+
+impl From<ReadRefusal> for QueryError {
+    fn from(refusal: ReadRefusal) -> Self {
+        match refusal {
+            ReadRefusal::NoSuchRoom => Self::NotFound("room"),
+            ReadRefusal::NotMember => Self::NotMember,
+        }
+    }
+}
+
+impl Reader {
+    /// Returns the kind of response that has the name of the request's kind.
+    pub fn query(&mut self, request: Request) -> Result<Response, QueryError> {
+        Ok(match request {
+            // Accounts and the team.
+            Request::GetSession(request) => {
+                Response::GetSession(accounts::session(self, &request)?)
+            }
+            Request::GetUserState(request) => {
+                Response::GetUserState(accounts::user_state(self, &request)?)
+            }
+            Request::GetCredentials(request) => {
+                Response::GetCredentials(accounts::credentials(self, request)?)
+            }
+            Request::ListSessions(request) => {
+                Response::ListSessions(accounts::sessions(self, &request)?)
+            }
+            Request::ListPeople(request) => {
+                let people = self.people(UserId(request.user))?.value;
+                Response::ListPeople(pb::ListPeopleResponse { people })
+            }
+            Request::GetSettings(_) => Response::GetSettings(accounts::settings(self)?),
+            Request::ListInvitations(request) => {
+                let invitations = self.invitations(UserId(request.user))?.value;
+                let invitations = invitations.ok_or(RoleTooLow)?;
+                Response::ListInvitations(pb::ListInvitationsResponse { invitations })
+            }
+            Request::ListAudit(request) => {
+                let (user, limit) = (UserId(request.user), request.limit as usize);
+                let entries = self.audit(user, request.before, limit)?.value;
+                let entries = entries.ok_or(RoleTooLow)?;
+                Response::ListAudit(pb::ListAuditResponse { entries })
+            }
+
+            // Rooms and their messages.
+            Request::ListRooms(request) => {
+                let rooms = self.rooms(UserId(request.user))?.value;
+                Response::ListRooms(pb::ListRoomsResponse { rooms })
+            }
+            Request::ListMembers(request) => {
+                let caller = Caller::from_wire(request.user);
+                let members = self.members(caller, RoomId(request.room))?.value?;
+                Response::ListMembers(pb::ListMembersResponse { members })
+            }
+            Request::GetHistory(request) => {
+                Response::GetHistory(messages::history(self, &request)?)
+            }
+            Request::ListMessages(request) => {
+                Response::ListMessages(messages::related(self, &request)?)
+            }
+            Request::Search(request) => Response::Search(activity::search(self, request)?),
+            Request::ListMentions(request) => {
+                Response::ListMentions(activity::mentions(self, &request)?)
+            }
+            Request::ListThreads(request) => {
+                Response::ListThreads(activity::threads(self, &request)?)
+            }
+
+            // Files.
+            Request::GetFile(request) => {
+                let stored = self.file(UserId(request.user), FileId(request.file))?.value;
+                let stored = stored.ok_or(NotFound("file"))?;
+                Response::GetFile(pb::GetFileResponse {
+                    file: Some(stored.file),
+                    chunks: stored.chunks,
+                    sent: stored.sent,
+                    created_ms: stored.created_ms,
+                })
+            }
+            Request::GetStorage(request) => {
+                let storage = self.storage(UserId(request.user))?.value;
+                Response::GetStorage(storage.ok_or(RoleTooLow)?)
+            }
+
+            // Integrations.
+            Request::GetHook(request) => {
+                let hook = self.hook(&request.secret_hash)?.value;
+                Response::GetHook(hook.ok_or(NotFound("webhook"))?)
+            }
+            Request::ListHooks(request) => {
+                let hooks = self.hooks(UserId(request.user))?.value.ok_or(RoleTooLow)?;
+                Response::ListHooks(pb::ListHooksResponse { hooks })
+            }
+            Request::ListOutgoingHooks(request) => {
+                let hooks = self.outgoing_hooks(Caller::from_wire(request.user))?.value;
+                let hooks = hooks.ok_or(RoleTooLow)?;
+                Response::ListOutgoingHooks(pb::ListOutgoingHooksResponse { hooks })
+            }
+
+            // Notifications, and the jobs that send them.
+            Request::GetNotificationPreferences(request) => {
+                let stored = self.notification_preferences(UserId(request.user))?.value;
+                Response::GetNotificationPreferences(pb::GetNotificationPreferencesResponse {
+                    preferences: Some(stored.preferences),
+                    private_key: stored.private_key,
+                    subscribed: stored.subscribed,
+                    mail_address: stored.mail_address,
+                    profile_version: stored.profile_version,
+                })
+            }
+            Request::ListNotifications(request) => {
+                let page = match Caller::from_wire(request.user) {
+                    Caller::Gateway => self.notifications(request.after)?,
+                    Caller::User(user) => self.notification_of(user, request.after)?,
+                };
+                let page = page.value.ok_or(NotFound("subscription"))?;
+                Response::ListNotifications(pb::ListNotificationsResponse {
+                    private_key: page.private_key,
+                    sender: page.sender,
+                    done: page.done,
+                    claimed: page.claimed,
+                    claimed_ms: page.claimed_ms,
+                    through: page.through,
+                    notifications: page.notifications,
+                })
+            }
+            Request::ListMailAddresses(request) => {
+                let addresses = self.mail_addresses(&request)?.value;
+                Response::ListMailAddresses(pb::ListMailAddressesResponse { addresses })
+            }
+            Request::ListReminders(request) => {
+                let reminders = match Caller::from_wire(request.user) {
+                    Caller::Gateway => self.due_reminders(request.until_ms)?.value,
+                    Caller::User(user) => self.reminders_of(user)?.value,
+                };
+                Response::ListReminders(pb::ListRemindersResponse { reminders })
+            }
+            Request::GetJobs(request) => {
+                let jobs = self.jobs(Caller::from_wire(request.user))?.value;
+                Response::GetJobs(jobs.ok_or(RoleTooLow)?)
+            }
+        })
+    }
+}
+
+/// Validates the field `limit` of a request.
+fn page_limit(limit: u32, max: usize) -> Result<usize, QueryError> {
+    let valid = usize::try_from(limit).ok();
+    let valid = valid.filter(|limit| (1..=max).contains(limit));
+    valid.ok_or_else(|| QueryError::Invalid(format!("limit is {limit}, but must be 1 to {max}")))
+}
+
+/// On the wire, 0 stands for an absent number.
+fn optional(number: u64) -> Option<u64> {
+    (number > 0).then_some(number)
+}

@@ -1,0 +1,58 @@
+//! Runs a query under its conditions. [`Reader::query`] answers it, so a new kind of query needs
+//! no change here.
+
+use machine::{QueryError, Reader};
+use paxos::ids::Slot;
+use paxos::output::Rejection;
+use proto::v1::query_request::Kind;
+use proto::v1::{QueryRequest, query_response};
+
+use crate::driver::{CoreRequest, CoreRequestError};
+use crate::errors::RpcError;
+use crate::lifecycle::stage::Member;
+use crate::rpc::admin::changes::not_leader;
+
+pub(super) async fn answer(
+    member: &Member,
+    request: QueryRequest,
+) -> Result<query_response::Kind, RpcError> {
+    // The decoder skips the field of a kind that a later version has added.
+    let kind = request.kind.ok_or(RpcError::UnknownQuery)?;
+    let mut min_slot = request.min_slot;
+    // A changed password must take effect at once, whatever the caller requests.
+    if request.linearizable || matches!(kind, Kind::GetCredentials(_)) {
+        min_slot = min_slot.max(read_index(member).await?.0);
+    }
+    let is_search = matches!(kind, Kind::Search(_));
+    let work = |reader: &mut Reader| match reader.query(kind) {
+        // The pool must see this error, because it may mean that the state is damaged.
+        Err(QueryError::State(error)) => Err(error),
+        response => Ok(response),
+    };
+    let response = if is_search {
+        member.signals.note_search();
+        member.reads.search(min_slot, work).await?
+    } else {
+        member.reads.read(min_slot, work).await?
+    };
+    Ok(response?)
+}
+
+/// The lowest slot that a linearizable read must see. The core first asks a majority whether this
+/// replica still leads (Ongaro's dissertation, section 6.4).
+async fn read_index(member: &Member) -> Result<Slot, RpcError> {
+    let slot = member.driver.request(CoreRequest::Read).await;
+    slot.map_err(|error| match error {
+        CoreRequestError::Rejected(Rejection::NotLeader { leader }) => not_leader(member, leader),
+        CoreRequestError::Rejected(Rejection::NoQuorum) => {
+            RpcError::Unavailable("no majority confirms that this replica leads")
+        }
+        CoreRequestError::Rejected(Rejection::WindowFull) => {
+            RpcError::TooMany("linearizable reads")
+        }
+        CoreRequestError::Rejected(_) => {
+            RpcError::Unavailable("the epoch or the leader is changing")
+        }
+        CoreRequestError::NoAnswer => RpcError::Unavailable("no majority answered in time"),
+    })
+}
