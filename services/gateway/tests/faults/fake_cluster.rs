@@ -63,6 +63,8 @@ pub(crate) struct Faults {
     pub(crate) tail_repeats: u64,
     /// Its log streams stay open, but send nothing.
     pub(crate) tail_stalls: bool,
+    /// Has no method `Query`, like a replica of a release.
+    pub(crate) is_release: bool,
 }
 
 /// The answers that replicas hold back after reading the state.
@@ -99,6 +101,8 @@ pub(crate) struct FakeCluster {
     pub(crate) held_answers: watch::Sender<BTreeSet<u64>>,
     /// The number of commands that [`OnSubmit::Silent`] has left without an answer.
     unanswered: watch::Sender<usize>,
+    /// The calls of released read methods, each as the query that it stands for.
+    pub(crate) released_reads: Mutex<Vec<QueryRequest>>,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -124,6 +128,7 @@ impl FakeCluster {
             held: watch::channel(Held::Nothing).0,
             held_answers: watch::Sender::default(),
             unanswered: watch::Sender::default(),
+            released_reads: Mutex::default(),
         });
         for node in 1..=3 {
             let replica = FakeReplica {
@@ -136,6 +141,7 @@ impl FakeCluster {
                 state: Arc::clone(&cluster.state),
                 tail_repeats: 0,
                 tail_stalls: false,
+                is_release: false,
             };
             lock(&cluster.faults).insert(node, faults);
             let chat = Grpc::builder()
@@ -339,7 +345,7 @@ impl FakeReplica {
     async fn read<T>(
         &self,
         min_slot: u64,
-        query: impl FnOnce(&mut Reader) -> Result<T, machine::Error>,
+        query: impl FnOnce(&mut Reader) -> T,
     ) -> Result<T, Status> {
         self.up()?;
         let mut changed = self.cluster.changed.subscribe();
@@ -350,7 +356,7 @@ impl FakeReplica {
         };
         let reached = tokio::time::timeout(Duration::from_secs(2), reached).await;
         reached.map_err(|_| Status::unavailable("behind: that slot is not applied"))?;
-        Ok(self.state(|state| query(&mut state.reader)).unwrap())
+        Ok(self.state(|state| query(&mut state.reader)))
     }
 
     /// Returns the answers to a command, or the error that breaks the stream.
@@ -435,6 +441,7 @@ impl FakeReplica {
                 let response = TailResponse {
                     slot: sent,
                     effects: entry.effects,
+                    jobs_changed: entry.jobs_changed,
                     ..TailResponse::default()
                 };
                 if answers.send(Ok(response)).await.is_err() {

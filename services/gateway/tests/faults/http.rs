@@ -377,20 +377,34 @@ async fn rejects_numbers_that_json_clients_cannot_represent() {
     assert_eq!(answer.await["code"], "bad_request");
 }
 
-/// The path of every route in the source, with a value for each parameter, and one of the page.
-fn all_paths() -> Vec<String> {
-    let source = include_str!("../../src/transport/server/routes.rs");
-    let path = |call: &str| {
-        let pattern = call.split('"').nth(1).unwrap();
+/// The routes that the description of the API may leave out, and a file of the page.
+const UNDESCRIBED_PATHS: [&str; 9] = [
+    "/api/v1/uploads/",
+    "/health/live",
+    "/health/ready",
+    "/hooks/1",
+    "/hooks/1/",
+    "/hooks/1/1",
+    "/hooks/commands/1",
+    "/index.html",
+    "/ws",
+];
+
+/// The path of every route, with a value for each parameter.
+async fn all_paths(gateway: &Gateway) -> Vec<String> {
+    let (_, description) = gateway.get("/api/v1/openapi.json", None).await;
+    let base = description["servers"][0]["url"].as_str().unwrap();
+    let path = |pattern: &String| {
         let parts = pattern.split('/');
         let parts = parts.map(|part| if part.starts_with('{') { "1" } else { part });
-        parts.collect::<Vec<_>>().join("/")
+        format!("{base}{}", parts.collect::<Vec<_>>().join("/"))
     };
-    let mut paths: Vec<String> = source.split(".route(").skip(1).map(path).collect();
-    for known in ["/api/v1/sign-in", "/hooks/commands/1", "/ws"] {
+    let patterns = description["paths"].as_object().unwrap().keys();
+    let mut paths: Vec<String> = patterns.map(path).collect();
+    for known in ["/api/v1/sign-in", "/api/v1/files/1"] {
         assert!(paths.iter().any(|path| path == known), "{paths:?}");
     }
-    paths.push("/index.html".to_owned());
+    paths.extend(UNDESCRIBED_PATHS.map(str::to_owned));
     paths
 }
 
@@ -417,7 +431,7 @@ async fn limits_the_time_and_size_of_bodies_on_every_route() {
         ..cluster.options()
     });
     let gateway = gateway.await;
-    let paths = all_paths();
+    let paths = all_paths(&gateway).await;
     for method in ["GET", "POST", "PUT", "PATCH", "DELETE"] {
         for (length, expected) in [(100, 408), (2 << 20, 413)] {
             let send = |path| status_of_unfinished(&gateway, format!("{method} {path}"), length, 1);

@@ -27,3 +27,4 @@ mod sessions;
 mod sockets;
 mod tail;
 mod tokens;
+mod upgrade;

@@ -12,7 +12,7 @@ use crate::client::{Client, GENERAL, Gateway, SOON, cid, start};
 use crate::fake_cluster::{FakeCluster, Held};
 
 /// Ends the user's only session through another gateway.
-fn revoke(cluster: &FakeCluster, user: u64) {
+pub(crate) fn revoke(cluster: &FakeCluster, user: u64) {
     let mut sessions = cluster.read(|reader| reader.sessions(UserId(user)));
     let token_hash = sessions.remove(0).token_hash;
     let body = command::Body::RevokeSession(RevokeSession { token_hash });
