@@ -265,10 +265,7 @@ fn body(command: &Command) -> (&'static str, Value) {
             "set_mail_address",
             json!({"has_address": !c.address.is_empty()}),
         ),
-        Body::ClaimMail(c) => (
-            "claim_mail",
-            json!({"user": c.user, "sent_ms": c.sent_ms, "unsent_since_ms": c.unsent_since_ms}),
-        ),
+        Body::ClaimMail(c) => ("claim_mail", json!({"user": c.user, "sent_ms": c.sent_ms})),
         Body::CreateHook(c) => (
             "create_hook",
             json!({"name": c.name, "room": c.room, "calls_room": c.calls_room}),
@@ -291,6 +288,12 @@ fn body(command: &Command) -> (&'static str, Value) {
             json!({"hook": c.hook, "done": c.done, "for_ms": c.for_ms}),
         ),
         Body::ReportTokenUse(c) => ("report_token_use", json!({"tokens": c.token_hashes.len()})),
+        // The error of a result may name the address of a program or a mailbox.
+        Body::RenewLease(c) => (
+            "renew_lease",
+            json!({"for_ms": c.for_ms, "progress": c.progress.len(), "results": c.results.len()}),
+        ),
+        Body::RecordTestMail(_) => ("record_test_mail", json!({})),
     }
 }
 
