@@ -3,14 +3,15 @@
 use std::fmt;
 use std::time::Duration;
 
+use frames::ids::{RoomId, Seq};
+use frames::{Event, EventsAnswer, Me, MeAnswer, MembersAnswer, Person, RoomSummary, RoomsAnswer};
 use reqwest::header::SET_COOKIE;
 use reqwest::{Method, RequestBuilder, Response};
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use super::frames::{Event, Person, RoomSummary};
+use super::decode;
 use crate::http;
 
 const COOKIE: &str = "chatterbox_session";
@@ -60,16 +61,6 @@ impl fmt::Display for Failure {
 
 impl std::error::Error for Failure {}
 
-#[derive(Deserialize)]
-struct Events {
-    events: Vec<Event>,
-}
-
-#[derive(Deserialize)]
-struct User {
-    user: Person,
-}
-
 impl Api {
     pub(super) fn new(url: String) -> Result<Self, reqwest::Error> {
         Ok(Self {
@@ -81,11 +72,7 @@ impl Api {
 
     /// Signs up or in, and stores the token of the session. Can be repeated with the same `cid` and
     /// `secret`.
-    pub(super) async fn begin_session(
-        &mut self,
-        path: &str,
-        body: Value,
-    ) -> Result<Person, Failure> {
+    pub(super) async fn begin_session(&mut self, path: &str, body: Value) -> Result<Me, Failure> {
         let answer = self.request(Method::POST, path, Some(body)).await?;
         let cookies = answer.headers().get_all(SET_COOKIE).iter();
         self.token = cookies
@@ -96,55 +83,51 @@ impl Api {
                 "the gateway returned no session".to_owned(),
             ));
         }
-        Ok(read::<User>(answer).await?.user)
+        Ok(read::<MeAnswer>(answer).await?.user)
     }
 
-    pub(super) async fn me(&self) -> Result<Person, Failure> {
-        Ok(self.get::<User>("/api/v1/me").await?.user)
+    pub(super) async fn me(&self) -> Result<Me, Failure> {
+        Ok(self.get::<MeAnswer>("/api/v1/me").await?.user)
     }
 
     /// The rooms that the user can join.
     pub(super) async fn rooms(&self) -> Result<Vec<RoomSummary>, Failure> {
-        #[derive(Deserialize)]
-        struct Rooms {
-            rooms: Vec<RoomSummary>,
-        }
-        Ok(self.get::<Rooms>("/api/v1/rooms").await?.rooms)
+        Ok(self.get::<RoomsAnswer>("/api/v1/rooms").await?.rooms)
     }
 
-    pub(super) async fn members(&self, room: u64) -> Result<Vec<Person>, Failure> {
-        #[derive(Deserialize)]
-        struct Members {
-            members: Vec<Person>,
-        }
+    pub(super) async fn members(&self, room: RoomId) -> Result<Vec<Person>, Failure> {
         Ok(self
-            .get::<Members>(&format!("/api/v1/rooms/{room}/members"))
+            .get::<MembersAnswer>(&format!("/api/v1/rooms/{room}/members"))
             .await?
             .members)
     }
 
     /// A page of events after `after`.
-    pub(super) async fn events_after(&self, room: u64, after: u64) -> Result<Vec<Event>, Failure> {
+    pub(super) async fn events_after(
+        &self,
+        room: RoomId,
+        after: Seq,
+    ) -> Result<Vec<Event>, Failure> {
         let path = format!("/api/v1/rooms/{room}/events?after={after}&limit=200");
-        Ok(self.get::<Events>(&path).await?.events)
+        Ok(self.get::<EventsAnswer>(&path).await?.events)
     }
 
     /// The latest events up to and including `last`.
     pub(super) async fn events_up_to(
         &self,
-        room: u64,
-        last: u64,
+        room: RoomId,
+        last: Seq,
         limit: u64,
     ) -> Result<Vec<Event>, Failure> {
-        let before = last + 1;
+        let before = last.next();
         let path = format!("/api/v1/rooms/{room}/events?before={before}&limit={limit}");
-        Ok(self.get::<Events>(&path).await?.events)
+        Ok(self.get::<EventsAnswer>(&path).await?.events)
     }
 
     /// Posts a message. Can be repeated with the same `cid`.
     pub(super) async fn post(
         &self,
-        room: u64,
+        room: RoomId,
         cid: Uuid,
         body: &str,
         files: &[String],
@@ -203,10 +186,10 @@ impl Api {
 }
 
 async fn read<T: DeserializeOwned>(answer: Response) -> Result<T, Failure> {
-    let unreadable = |error: reqwest::Error| {
-        Failure::Unreachable(format!("cannot read the response: {}", error.without_url()))
-    };
-    answer.json().await.map_err(unreadable)
+    let unreadable = |why: String| Failure::Unreachable(format!("cannot read the response: {why}"));
+    let json = answer.json().await;
+    let json = json.map_err(|error| unreadable(error.without_url().to_string()))?;
+    decode::body(json).map_err(|error| unreadable(error.to_string()))
 }
 
 fn unreachable(url: &str, error: reqwest::Error) -> Failure {

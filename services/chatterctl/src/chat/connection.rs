@@ -4,6 +4,8 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail};
+use frames::ids::{RoomId, Seq};
+use frames::{ClientFrame, RoomSummary, ServerFrame};
 use futures_util::{SinkExt, StreamExt};
 use rand::Rng;
 use tokio::net::TcpStream;
@@ -17,7 +19,7 @@ use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
 
 use super::api::{Api, Failure};
 use super::command::{Command, HELP, parse};
-use super::frames::{ClientFrame, ServerFrame};
+use super::decode;
 use super::room::{Client, Step, format_event};
 use crate::output::Output;
 
@@ -182,12 +184,12 @@ impl Chat<'_> {
                 message = socket.next() => match message {
                     Some(Ok(Message::Text(text))) => {
                         last_received = Instant::now();
-                        let frame = serde_json::from_str(&text)
+                        let frame = decode::frame(&text)
                             .with_context(|| format!("the gateway sent {text}"))?;
-                        if let ServerFrame::Hello { heartbeat_ms, .. } = &frame {
-                            heartbeat = Duration::from_millis(*heartbeat_ms);
+                        if let Some(ServerFrame::Hello { heartbeat_ms, .. }) = frame {
+                            heartbeat = Duration::from_millis(heartbeat_ms.into());
                         }
-                        steps = self.client.on(frame);
+                        steps.extend(frame.into_iter().flat_map(|frame| self.client.on(frame)));
                     }
                     Some(Ok(Message::Close(close))) => {
                         let code = close.as_ref().map_or(1005, |close| u16::from(close.code));
@@ -247,9 +249,11 @@ impl Chat<'_> {
             Command::Help => show(HELP.to_owned()),
             Command::Invalid(text) => show(format!("! {text}")),
             Command::Quit => Ok(None),
-            Command::Create(name) => Ok(Some(
-                self.client.request(|cid| ClientFrame::Create { cid, name }),
-            )),
+            Command::Create(name) => Ok(Some(self.client.request(|cid| ClientFrame::Create {
+                cid,
+                name,
+                private: false,
+            }))),
             Command::Leave => match self.client.current().map(|(room, _)| room) {
                 Some(room) => Ok(Some(
                     self.client.request(|cid| ClientFrame::Leave { cid, room }),
@@ -296,7 +300,7 @@ impl Chat<'_> {
     }
 
     /// Loads missing events page by page.
-    async fn fetch(&mut self, heads: Vec<(u64, u64)>) -> anyhow::Result<()> {
+    async fn fetch(&mut self, heads: Vec<(RoomId, Seq)>) -> anyhow::Result<()> {
         for (room, head) in heads {
             while let Some(last) = self.client.last(room).filter(|last| *last < head) {
                 let events = match self.api.events_after(room, last).await {
@@ -314,7 +318,7 @@ impl Chat<'_> {
         Ok(())
     }
 
-    async fn history(&mut self, room: u64, last: u64) -> anyhow::Result<()> {
+    async fn history(&mut self, room: RoomId, last: Seq) -> anyhow::Result<()> {
         match self.api.events_up_to(room, last, HISTORY).await {
             Ok(events) => {
                 for text in events.iter().filter_map(format_event) {
@@ -327,7 +331,7 @@ impl Chat<'_> {
     }
 }
 
-fn room_list(rooms: &[super::frames::RoomSummary]) -> String {
+fn room_list(rooms: &[RoomSummary]) -> String {
     let lines: Vec<String> = rooms
         .iter()
         .map(|room| {

@@ -2,13 +2,13 @@
 //! `chatterbox send`, in [`send`].
 //!
 //! [`room`] is the client without I/O, [`connection`] transports its frames, [`api`] is the HTTP
-//! part, [`tokens`] stores sessions. A typed message survives reconnects: it stays in the outbox
-//! with its first cid until it is acknowledged.
+//! part, [`decode`] reads the JSON of both, [`tokens`] stores sessions. A typed message survives
+//! reconnects: it stays in the outbox with its first cid until it is acknowledged.
 
 mod api;
 mod command;
 mod connection;
-mod frames;
+mod decode;
 mod room;
 pub(crate) mod send;
 mod tokens;
@@ -19,6 +19,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context, bail};
+use frames::Me;
 use serde_json::json;
 use tokio::sync::mpsc;
 use uuid::Uuid;
@@ -27,7 +28,6 @@ use crate::cli::{ChatArgs, UserArgs};
 use crate::output::Output;
 use crate::remote;
 use api::{Api, Failure};
-use frames::Person;
 use tokens::Tokens;
 
 /// Typed lines that are not processed yet.
@@ -51,7 +51,7 @@ pub(crate) async fn run(args: ChatArgs, output: &mut Output) -> anyhow::Result<E
     let mut api = Api::new(url.clone())?;
     let me = sign_in(&mut api, &mut tokens, &name, &user, output).await?;
     let room = args.room.trim_start_matches('#').to_owned();
-    connection::run(&api, room::Client::new(me, room), lines, output).await?;
+    connection::run(&api, room::Client::new(me.name, room), lines, output).await?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -63,7 +63,7 @@ async fn sign_in(
     name: &str,
     user: &UserArgs,
     output: &mut Output,
-) -> anyhow::Result<Person> {
+) -> anyhow::Result<Me> {
     let url = api.url.clone();
     let url = url.as_str();
     // Not an option, because everyone on the machine can read those.

@@ -6,9 +6,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use frames::ids::{Cid, RoomId, Seq, Slot, UserSeq};
+use frames::{ClientFrame, Cluster, Event, EventKind, Joined, RoomSeqs, ServerFrame};
 use uuid::Uuid;
-
-use super::frames::{ClientFrame, Event, Joined, Person, ServerFrame};
 
 /// Waiting requests. A user types too slowly to reach this during an outage.
 const OUTBOX_MAX: usize = 1000;
@@ -18,11 +18,11 @@ pub(super) enum Step {
     Show(String),
     Send(ClientFrame),
     /// Load the missing events of these rooms, up to the given `seq`.
-    Fetch(Vec<(u64, u64)>),
+    Fetch(Vec<(RoomId, Seq)>),
     /// Notify the gateway that the client has caught up.
     Resume,
     /// Show the latest events of a room, up to this `seq`.
-    History(u64, u64),
+    History(RoomId, Seq),
     /// Send the first request again after this many milliseconds.
     RetryIn(u64),
     /// The gateway is stopping: reconnect after this many milliseconds.
@@ -33,24 +33,24 @@ pub(super) enum Step {
 struct Room {
     name: String,
     /// The last `seq` that was shown or skipped.
-    last: u64,
+    last: Seq,
     /// Whether its initial history is complete. Events replayed after a reconnect count as new.
     live: bool,
 }
 
 #[derive(Debug)]
 pub(super) struct Client {
-    pub(super) me: Person,
+    user_name: String,
     /// Name of the room to open first.
     initial_room: String,
     /// Whether the gateway has sent the user's rooms.
     knows_rooms: bool,
-    user_seq: u64,
-    min_slot: u64,
-    rooms: BTreeMap<u64, Room>,
-    current: Option<u64>,
+    user_seq: UserSeq,
+    min_slot: Slot,
+    rooms: BTreeMap<RoomId, Room>,
+    current: Option<RoomId>,
     /// The room to open as soon as it is known.
-    destination: Option<u64>,
+    destination: Option<RoomId>,
     outbox: VecDeque<ClientFrame>,
     in_flight: bool,
     /// Whether there was a quorum, so that only changes are shown.
@@ -61,13 +61,13 @@ pub(super) struct Client {
 }
 
 impl Client {
-    pub(super) fn new(me: Person, initial_room: String) -> Self {
+    pub(super) fn new(user_name: String, initial_room: String) -> Self {
         Self {
-            me,
+            user_name,
             initial_room,
             knows_rooms: false,
-            user_seq: 0,
-            min_slot: 0,
+            user_seq: UserSeq(0),
+            min_slot: Slot(0),
             rooms: BTreeMap::new(),
             current: None,
             destination: None,
@@ -94,11 +94,9 @@ impl Client {
         ClientFrame::Resume { rooms: self.seen() }
     }
 
-    fn seen(&self) -> BTreeMap<String, u64> {
-        let known = self.rooms.iter().filter(|(_, room)| room.last > 0);
-        known
-            .map(|(id, room)| (id.to_string(), room.last))
-            .collect()
+    fn seen(&self) -> RoomSeqs {
+        let known = self.rooms.iter().filter(|(_, room)| room.last > Seq(0));
+        RoomSeqs(known.map(|(id, room)| (*id, room.last)).collect())
     }
 
     /// Number of unanswered requests.
@@ -107,13 +105,13 @@ impl Client {
     }
 
     /// Id and name of the open room.
-    pub(super) fn current(&self) -> Option<(u64, &str)> {
+    pub(super) fn current(&self) -> Option<(RoomId, &str)> {
         let id = self.current?;
         self.rooms.get(&id).map(|room| (id, room.name.as_str()))
     }
 
     /// Finds a room of the user by name.
-    pub(super) fn joined(&self, name: &str) -> Option<u64> {
+    pub(super) fn joined(&self, name: &str) -> Option<RoomId> {
         let name = name.to_lowercase();
         let found = self
             .rooms
@@ -123,7 +121,7 @@ impl Client {
     }
 
     /// The last `seq` seen in a room.
-    pub(super) fn last(&self, room: u64) -> Option<u64> {
+    pub(super) fn last(&self, room: RoomId) -> Option<Seq> {
         self.rooms.get(&room).map(|room| room.last)
     }
 
@@ -148,17 +146,24 @@ impl Client {
             );
             return vec![Step::Show(text)];
         }
-        self.request(|cid| ClientFrame::Send { cid, room, body })
+        self.request(|cid| ClientFrame::Send {
+            cid,
+            room,
+            body,
+            reply_to: None,
+            traceparent: None,
+            files: Vec::new(),
+        })
     }
 
     /// Adds a request with a new cid to the outbox.
-    pub(super) fn request(&mut self, make: impl FnOnce(Uuid) -> ClientFrame) -> Vec<Step> {
+    pub(super) fn request(&mut self, make: impl FnOnce(Cid) -> ClientFrame) -> Vec<Step> {
         if self.outbox.len() >= OUTBOX_MAX {
             return vec![Step::Show(
                 "Too many messages are waiting to be sent".to_owned(),
             )];
         }
-        self.outbox.push_back(make(Uuid::now_v7()));
+        self.outbox.push_back(make(Cid(Uuid::now_v7())));
         self.push()
     }
 
@@ -174,7 +179,7 @@ impl Client {
     }
 
     /// Opens a room.
-    pub(super) fn open(&mut self, room: u64) -> Vec<Step> {
+    pub(super) fn open(&mut self, room: RoomId) -> Vec<Step> {
         self.destination = None;
         let Some(found) = self.rooms.get(&room) else {
             self.destination = Some(room);
@@ -194,13 +199,15 @@ impl Client {
     pub(super) fn on(&mut self, frame: ServerFrame) -> Vec<Step> {
         match frame {
             ServerFrame::Hello { max_message, .. } => {
-                self.message_bytes_max = max_message;
+                self.message_bytes_max = max_message as usize;
                 Vec::new()
             }
-            ServerFrame::Ready { user_seq, rooms } => self.ready(user_seq, rooms),
-            ServerFrame::Ev { room, ev } => self.event(room, ev),
+            ServerFrame::Ready {
+                user_seq, rooms, ..
+            } => self.ready(user_seq, rooms),
+            ServerFrame::RoomEvent { room, event } => self.event(room, event),
             ServerFrame::Gap { room, from, to } => self.gap(room, from, to),
-            ServerFrame::Live { room } => {
+            ServerFrame::Live { room, .. } => {
                 if let Some(room) = self.rooms.get_mut(&room) {
                     room.live = true;
                 }
@@ -210,15 +217,18 @@ impl Client {
                 user_seq,
                 joined,
                 left,
+                ..
             } => {
                 self.user_seq = self.user_seq.max(user_seq);
                 self.own(joined, left)
             }
-            ServerFrame::Ack { cid, slot } => {
+            ServerFrame::Ack { cid, slot, .. } => {
                 self.min_slot = self.min_slot.max(slot);
                 self.answered(cid)
             }
-            ServerFrame::Done { cid, room, slot } => {
+            ServerFrame::Done {
+                cid, room, slot, ..
+            } => {
                 self.min_slot = self.min_slot.max(slot);
                 let leaving = matches!(self.outbox.front(), Some(ClientFrame::Leave { .. }));
                 let mut steps = self.answered(cid);
@@ -228,40 +238,40 @@ impl Client {
                 steps
             }
             ServerFrame::Err {
-                r#ref,
+                reference,
                 message,
                 temporary,
                 retry_ms,
-            } => self.failed(r#ref, message, temporary, retry_ms),
+                ..
+            } => self.failed(reference, message, temporary, retry_ms),
             ServerFrame::Lag { rooms } => {
-                let heads = rooms
-                    .iter()
-                    .filter_map(|(room, head)| Some((room.parse().ok()?, *head)));
-                vec![Step::Fetch(heads.collect()), Step::Resume]
+                vec![Step::Fetch(rooms.0.into_iter().collect()), Step::Resume]
             }
-            ServerFrame::Cluster { quorum, up, voters } => self.cluster(quorum, up, voters),
-            ServerFrame::Bye { after_ms } => vec![Step::Reconnect(after_ms)],
-            ServerFrame::Other => Vec::new(),
+            ServerFrame::Cluster(Cluster {
+                quorum, up, voters, ..
+            }) => self.cluster(quorum, up, voters),
+            ServerFrame::Bye { after_ms, .. } => vec![Step::Reconnect(after_ms.into())],
+            _ => Vec::new(),
         }
     }
 
     /// Handles a page of loaded events.
-    pub(super) fn page(&mut self, room: u64, events: Vec<Event>) -> Vec<Step> {
+    pub(super) fn page(&mut self, room: RoomId, events: Vec<Event>) -> Vec<Step> {
         events
             .into_iter()
             .flat_map(|event| self.event(room, event))
             .collect()
     }
 
-    fn ready(&mut self, user_seq: u64, joined: Vec<Joined>) -> Vec<Step> {
+    fn ready(&mut self, user_seq: UserSeq, joined: Vec<Joined>) -> Vec<Step> {
         self.user_seq = self.user_seq.max(user_seq);
         self.knows_rooms = true;
         self.rooms
             .retain(|id, _| joined.iter().any(|room| room.id == *id));
-        for Joined { id, name } in joined {
+        for Joined { id, name, .. } in joined {
             self.rooms.entry(id).or_insert(Room {
                 name,
-                last: 0,
+                last: Seq(0),
                 live: false,
             });
         }
@@ -280,7 +290,7 @@ impl Client {
                 .joined(&self.initial_room)
                 .or_else(|| self.rooms.keys().next().copied());
             self.current = found;
-            let name = &self.me.name;
+            let name = &self.user_name;
             steps.push(Step::Show(match self.current() {
                 Some((_, room)) => format!("— #{room} · you are {name} · /help —"),
                 None => format!("— you are {name}, in no room yet · /rooms · /join ROOM —"),
@@ -290,7 +300,7 @@ impl Client {
         steps
     }
 
-    fn event(&mut self, id: u64, event: Event) -> Vec<Step> {
+    fn event(&mut self, id: RoomId, event: Event) -> Vec<Step> {
         let shown = self.current == Some(id);
         let Some(room) = self.rooms.get_mut(&id) else {
             return Vec::new();
@@ -298,7 +308,7 @@ impl Client {
         if event.seq <= room.last {
             return Vec::new();
         }
-        if event.seq > room.last + 1 && room.last > 0 {
+        if event.seq > room.last.next() && room.last > Seq(0) {
             return vec![Step::Fetch(vec![(id, event.seq)])];
         }
         room.last = event.seq;
@@ -306,7 +316,7 @@ impl Client {
         // Shows old events only in the open room, new messages of all rooms.
         match (shown, room.live) {
             (true, _) => format_event(&event).map(Step::Show).into_iter().collect(),
-            (false, true) if event.kind == "message" => {
+            (false, true) if matches!(event.kind, EventKind::Message { .. }) => {
                 let text = format_event(&event).unwrap_or_default();
                 vec![Step::Show(format!("#{} {text}", room.name))]
             }
@@ -314,7 +324,7 @@ impl Client {
         }
     }
 
-    fn gap(&mut self, id: u64, from: u64, to: u64) -> Vec<Step> {
+    fn gap(&mut self, id: RoomId, from: Seq, to: Seq) -> Vec<Step> {
         let shown = self.current == Some(id);
         let Some(room) = self.rooms.get_mut(&id) else {
             return Vec::new();
@@ -325,16 +335,16 @@ impl Client {
         }
         vec![Step::Show(format!(
             "… {} older events are not shown …",
-            to + 1 - from.min(to + 1)
+            to.next().0.saturating_sub(from.0)
         ))]
     }
 
-    fn own(&mut self, joined: Option<Joined>, left: Option<u64>) -> Vec<Step> {
+    fn own(&mut self, joined: Option<Joined>, left: Option<RoomId>) -> Vec<Step> {
         let mut steps = Vec::new();
-        if let Some(Joined { id, name }) = joined {
+        if let Some(Joined { id, name, .. }) = joined {
             self.rooms.entry(id).or_insert(Room {
                 name,
-                last: 0,
+                last: Seq(0),
                 live: false,
             });
             if self.destination == Some(id) || self.current.is_none() {
@@ -354,7 +364,7 @@ impl Client {
         steps
     }
 
-    fn answered(&mut self, cid: Uuid) -> Vec<Step> {
+    fn answered(&mut self, cid: Cid) -> Vec<Step> {
         if self.outbox.front().and_then(cid_of) != Some(cid) {
             return Vec::new();
         }
@@ -366,10 +376,10 @@ impl Client {
 
     fn failed(
         &mut self,
-        about: Option<Uuid>,
+        about: Option<Cid>,
         message: String,
         temporary: bool,
-        retry_ms: Option<u64>,
+        retry_ms: Option<u32>,
     ) -> Vec<Step> {
         if about.is_none() || self.outbox.front().and_then(cid_of) != about {
             return vec![Step::Show(format!("! {message}"))];
@@ -382,7 +392,7 @@ impl Client {
             return steps;
         }
         self.in_flight = false;
-        let mut steps = vec![Step::RetryIn(retry_ms.unwrap_or(1000))];
+        let mut steps = vec![Step::RetryIn(retry_ms.map_or(1000, u64::from))];
         if self.waiting != message {
             steps.push(Step::Show(format!("… waiting: {message}")));
             self.waiting = message;
@@ -390,7 +400,7 @@ impl Client {
         steps
     }
 
-    fn cluster(&mut self, quorum: bool, up: u64, voters: u64) -> Vec<Step> {
+    fn cluster(&mut self, quorum: bool, up: u32, voters: u32) -> Vec<Step> {
         if self.quorum == quorum {
             return Vec::new();
         }
@@ -399,7 +409,7 @@ impl Client {
         let text = match quorum {
             true => format!("— the cluster has a leader again: {up} of {voters} replicas are up —"),
             // A majority is up, so the election will succeed.
-            false if up * 2 > voters => "— the leader is lost; electing a new one —".to_owned(),
+            false if up > voters / 2 => "— the leader is lost; electing a new one —".to_owned(),
             false => format!(
                 "— no quorum: {up} of {voters} replicas are up; {waiting} unsent messages —"
             ),
@@ -408,13 +418,13 @@ impl Client {
     }
 }
 
-fn cid_of(frame: &ClientFrame) -> Option<Uuid> {
+fn cid_of(frame: &ClientFrame) -> Option<Cid> {
     match frame {
         ClientFrame::Send { cid, .. }
         | ClientFrame::Create { cid, .. }
         | ClientFrame::Join { cid, .. }
         | ClientFrame::Leave { cid, .. } => Some(*cid),
-        ClientFrame::Start { .. } | ClientFrame::Resume { .. } | ClientFrame::Ping { .. } => None,
+        _ => None,
     }
 }
 
@@ -432,14 +442,13 @@ pub(super) fn format_event(event: &Event) -> Option<String> {
         text.chars().map(keep).collect()
     };
     let name = clean(&event.author.name);
-    match event.kind.as_str() {
-        "message" => Some(format!(
-            "{name}: {}",
-            clean(&event.body).replace('\n', "\n    ")
-        )),
-        "created" => Some(format!("— {name} created this room —")),
-        "joined" => Some(format!("— {name} joined —")),
-        "left" => Some(format!("— {name} left —")),
+    match &event.kind {
+        EventKind::Message { body, .. } => {
+            Some(format!("{name}: {}", clean(body).replace('\n', "\n    ")))
+        }
+        EventKind::Created => Some(format!("— {name} created this room —")),
+        EventKind::Joined => Some(format!("— {name} joined —")),
+        EventKind::Left => Some(format!("— {name} left —")),
         _ => None,
     }
 }

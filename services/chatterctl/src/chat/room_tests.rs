@@ -1,52 +1,50 @@
 //! Goal: no typed message is lost or sent with two cids, and events are shown once and in order.
 
-use super::*;
+use serde_json::{Value, json};
 
-fn person(name: &str) -> Person {
-    Person {
-        id: 1,
-        name: name.to_owned(),
-    }
+use super::*;
+use crate::chat::decode;
+
+fn frame(json: Value) -> ServerFrame {
+    decode::body(json).expect("a frame")
 }
 
 fn message(seq: u64, body: &str) -> Event {
-    Event {
-        seq,
-        slot: 1024 + seq,
-        author: person("bob"),
-        kind: "message".to_owned(),
-        body: body.to_owned(),
-    }
+    let event = json!({
+        "seq": seq, "slot": 1024 + seq, "ts": 0, "author": {"id": 2, "name": "bob"},
+        "kind": "message", "msg_no": seq, "cid": Uuid::now_v7(), "body": body,
+    });
+    decode::body(event).expect("an event")
 }
 
 fn ev(room: u64, seq: u64, body: &str) -> ServerFrame {
-    ServerFrame::Ev {
-        room,
-        ev: message(seq, body),
-    }
+    frame(json!({"t": "ev", "room": room, "ev": message(seq, body)}))
 }
 
-fn joined(id: u64, name: &str) -> Joined {
-    Joined {
-        id,
-        name: name.to_owned(),
-    }
+fn joined(id: u64, name: &str) -> Value {
+    json!({"id": id, "name": name, "head": 0, "members": 2})
 }
 
 fn ready(rooms: &[(u64, &str)]) -> ServerFrame {
-    let rooms = rooms.iter().map(|(id, name)| joined(*id, name)).collect();
-    ServerFrame::Ready { user_seq: 1, rooms }
+    let rooms: Vec<Value> = rooms.iter().map(|(id, name)| joined(*id, name)).collect();
+    let user =
+        json!({"id": 1, "name": "alice", "role": "member", "colour": 0, "has_password": false});
+    frame(json!({"t": "ready", "user": user, "useq": 1, "rooms": rooms}))
+}
+
+fn done(cid: Cid, room: u64) -> ServerFrame {
+    frame(json!({"t": "done", "cid": cid, "room": room, "slot": 2000, "dup": false}))
 }
 
 /// A client in #general that has seen two events and is up to date.
 fn client() -> Client {
-    let mut client = Client::new(person("alice"), "general".to_owned());
+    let mut client = Client::new("alice".to_owned(), "general".to_owned());
     client.start();
     client.on(ready(&[(1, "general"), (2, "tea")]));
     client.on(ev(1, 1, "one"));
     client.on(ev(1, 2, "two"));
-    client.on(ServerFrame::Live { room: 1 });
-    client.on(ServerFrame::Live { room: 2 });
+    client.on(frame(json!({"t": "live", "room": 1, "head": 2})));
+    client.on(frame(json!({"t": "live", "room": 2, "head": 0})));
     client
 }
 
@@ -67,9 +65,12 @@ fn shows_each_event_once_and_loads_missing_ones() {
     let mut client = client();
     assert_eq!(client.on(ev(1, 3, "three")), show("bob: three"));
     assert_eq!(client.on(ev(1, 3, "three")), []);
-    assert_eq!(client.on(ev(1, 6, "six")), [Step::Fetch(vec![(1, 6)])]);
+    assert_eq!(
+        client.on(ev(1, 6, "six")),
+        [Step::Fetch(vec![(RoomId(1), Seq(6))])]
+    );
     let page = client.page(
-        1,
+        RoomId(1),
         vec![message(4, "four"), message(5, "five"), message(6, "six")],
     );
     assert_eq!(page.len(), 3);
@@ -80,11 +81,7 @@ fn shows_each_event_once_and_loads_missing_ones() {
 #[test]
 fn reports_gaps() {
     let mut client = client();
-    let gap = ServerFrame::Gap {
-        room: 1,
-        from: 3,
-        to: 600,
-    };
+    let gap = frame(json!({"t": "gap", "room": 1, "from": 3, "to": 600}));
     assert_eq!(client.on(gap), show("… 598 older events are not shown …"));
     assert_eq!(client.on(ev(1, 601, "new")), show("bob: new"));
 }
@@ -105,7 +102,7 @@ fn keeps_the_cid_of_a_message_until_the_ack() {
     else {
         panic!("start")
     };
-    assert_eq!((rooms.get("1"), min_slot), (Some(&2), 1026));
+    assert_eq!((rooms.0[&RoomId(1)], min_slot), (Seq(2), Slot(1026)));
     let after = client.on(ready(&[(1, "general"), (2, "tea")]));
     assert_eq!(
         sent(&after),
@@ -113,13 +110,12 @@ fn keeps_the_cid_of_a_message_until_the_ack() {
         "the same frame with the same cid"
     );
     let cid = cid_of(sent(&first)[0]).expect("cid");
-    let next = client.on(ServerFrame::Ack { cid, slot: 1030 });
+    let ack = frame(json!({
+        "t": "ack", "cid": cid, "room": 1, "seq": 3, "msg_no": 3, "slot": 1030, "ts": 0, "dup": false,
+    }));
+    let next = client.on(ack.clone());
     assert!(matches!(sent(&next)[..], [ClientFrame::Send { body, .. }] if body == "again"));
-    assert_eq!(
-        client.on(ServerFrame::Ack { cid, slot: 1030 }),
-        [],
-        "a second ack has no effect"
-    );
+    assert_eq!(client.on(ack), [], "a second ack has no effect");
     assert_eq!(client.unsent(), 1);
 }
 
@@ -129,7 +125,8 @@ fn retries_only_temporary_errors() {
     let steps = client.send_message("hello".to_owned());
     let cid = cid_of(sent(&steps)[0]);
     let err = |temporary: bool| ServerFrame::Err {
-        r#ref: cid,
+        reference: cid,
+        code: frames::ErrorCode::NoQuorum,
         message: "no quorum".to_owned(),
         temporary,
         retry_ms: Some(7),
@@ -151,18 +148,11 @@ fn opens_a_created_room() {
         let steps = client.request(|cid| ClientFrame::Create {
             cid,
             name: "new".to_owned(),
+            private: false,
         });
         let cid = cid_of(sent(&steps)[0]).expect("cid");
-        let done = ServerFrame::Done {
-            cid,
-            room: 9,
-            slot: 2000,
-        };
-        let user_event = ServerFrame::UserEvent {
-            user_seq: 2,
-            joined: Some(joined(9, "new")),
-            left: None,
-        };
+        let done = done(cid, 9);
+        let user_event = frame(json!({"t": "uev", "useq": 2, "joined": joined(9, "new")}));
         let (first, second) = if done_first {
             (done, user_event)
         } else {
@@ -170,37 +160,32 @@ fn opens_a_created_room() {
         };
         client.on(first);
         client.on(second);
-        assert_eq!(client.current(), Some((9, "new")));
-        client.on(ServerFrame::UserEvent {
-            user_seq: 3,
-            joined: None,
-            left: Some(9),
-        });
-        assert_eq!(client.current(), Some((1, "general")));
+        assert_eq!(client.current(), Some((RoomId(9), "new")));
+        client.on(frame(json!({"t": "uev", "useq": 3, "left": 9})));
+        assert_eq!(client.current(), Some((RoomId(1), "general")));
     }
 }
 
 /// A script writes faster than the gateway responds. Its messages must not go to the wrong room.
 #[test]
 fn holds_messages_until_their_room_is_known() {
-    let mut client = Client::new(person("alice"), "general".to_owned());
+    let mut client = Client::new("alice".to_owned(), "general".to_owned());
     client.start();
     assert!(!client.is_settled(), "no room is known");
     client.on(ready(&[(1, "general")]));
     assert!(client.is_settled());
-    let steps = client.request(|cid| ClientFrame::Join { cid, room: 3 });
+    let steps = client.request(|cid| ClientFrame::Join {
+        cid,
+        room: RoomId(3),
+    });
     let cid = sent(&steps).first().and_then(|frame| cid_of(frame));
     assert!(!client.is_settled(), "on the way to another room");
-    client.on(ServerFrame::Done {
-        cid: cid.expect("sent"),
-        room: 3,
-        slot: 1030,
-    });
+    client.on(done(cid.expect("sent"), 3));
     assert!(!client.is_settled(), "the room is still to come");
     client.start();
     client.on(ready(&[(1, "general"), (3, "plans")]));
     assert!(client.is_settled(), "it came with the next connection");
-    assert_eq!(client.current(), Some((3, "plans")));
+    assert_eq!(client.current(), Some((RoomId(3), "plans")));
 }
 
 #[test]
@@ -215,10 +200,9 @@ fn shows_messages_of_other_rooms_after_an_outage() {
 #[test]
 fn loads_missed_events_after_a_lag() {
     let mut client = client();
-    let rooms = BTreeMap::from([("1".to_owned(), 9)]);
     assert_eq!(
-        client.on(ServerFrame::Lag { rooms }),
-        [Step::Fetch(vec![(1, 9)]), Step::Resume]
+        client.on(frame(json!({"t": "lag", "rooms": {"1": 9}}))),
+        [Step::Fetch(vec![(RoomId(1), Seq(9))]), Step::Resume]
     );
 }
 
@@ -231,10 +215,11 @@ fn removes_control_characters() {
 #[test]
 fn reports_the_loss_of_the_quorum_once() {
     let mut client = client();
-    let cluster = |quorum| ServerFrame::Cluster {
-        quorum,
-        up: 1,
-        voters: 3,
+    let cluster = |quorum: bool| {
+        frame(json!({
+            "t": "cluster", "cluster": "c", "shard": 0, "quorum": quorum, "up": 1, "voters": 3,
+            "epoch": 1, "replicas": [], "membership": true, "gateway": "g",
+        }))
     };
     assert_eq!(client.on(cluster(true)), []);
     assert_eq!(client.on(cluster(false)).len(), 1);

@@ -6,6 +6,7 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
+use frames::ids::RoomId;
 use uuid::Uuid;
 
 use super::api::{Api, Failure};
@@ -110,7 +111,7 @@ fn text(given: Option<String>, has_files: bool) -> anyhow::Result<String> {
     Ok(text)
 }
 
-async fn room(api: &Api, name: &str) -> anyhow::Result<u64> {
+async fn room(api: &Api, name: &str) -> anyhow::Result<RoomId> {
     let rooms = repeat(async || api.rooms().await).await?;
     let wanted = name.to_lowercase();
     let found = rooms
