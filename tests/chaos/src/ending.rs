@@ -95,7 +95,7 @@ async fn restore_backup<G: Environment>(
         let place = ["--data", data.as_str(), "--replicas", "1", "--port", &port];
         succeed(&[&["restore", backup.as_str()][..], &place[..]].concat()).await?;
         let restored = block_in_place(|| Tables::read(&state))?;
-        // Gateways write to the log without clients, too, for example to claim a job.
+        // Gateways write to the log without clients, too, for example to renew the lease for jobs.
         if restored.slot != expected.slot {
             continue;
         }

@@ -39,9 +39,7 @@ async fn main() -> Result<ExitCode> {
         () = signals.received() => bail!("the run was interrupted and has no verdict"),
     };
     std::fs::write(folder.join("run.json"), serde_json::to_vec(&record)?)?;
-    std::fs::write(folder.join("report.html"), report::html(&record))?;
-    std::fs::write(folder.join("report.svg"), report::svg(&record))?;
-    std::fs::write(folder.join("report.md"), report::markdown(&record))?;
+    report::write(&record, &folder)?;
     println!("{}", table::table(&record));
     println!(
         "All results are in {}; open report.html there.",

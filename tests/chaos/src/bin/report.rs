@@ -22,16 +22,7 @@ fn main() -> Result<()> {
             path.display()
         )
     })?;
-    let files = [
-        ("report.html", report::html(&record)),
-        ("report.svg", report::svg(&record)),
-        ("report.md", report::markdown(&record)),
-    ];
-    for (name, text) in files {
-        let to = path.with_file_name(name);
-        fs::write(&to, text)
-            .with_context(|| format!("write {}: is the folder writable?", to.display()))?;
-        eprintln!("wrote {}", to.display());
-    }
+    report::write(&record, &path.with_file_name(""))?;
+    eprintln!("wrote {}", path.with_file_name("report.html").display());
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! The content of the report without its format: the verdict, the key figures, the faults by kind.
 //! The page and the Markdown tables share it.
 
-use super::words::{counted, date, length, number};
+use super::words::{counted, date, length, moment, number};
 use crate::record::{Fault, Outcome, Record};
 
 /// The verdict of a run.
@@ -31,15 +31,6 @@ impl Conclusion {
             Self::Passed => "passed",
             Self::Inconclusive => "inconclusive",
             Self::Violated => "violated",
-        }
-    }
-
-    /// A symbol, so that the verdict does not depend on colour alone.
-    pub(super) const fn symbol(self) -> &'static str {
-        match self {
-            Self::Passed => "✓",
-            Self::Inconclusive => "–",
-            Self::Violated => "✗",
         }
     }
 }
@@ -88,7 +79,7 @@ fn replacements(record: &Record) -> usize {
 }
 
 /// The nearest-rank percentile; `None` if there are no values.
-pub(super) fn percentile(values: &[u64], percent: usize) -> Option<u64> {
+fn percentile(values: &[u64], percent: usize) -> Option<u64> {
     let mut sorted = values.to_vec();
     sorted.sort_unstable();
     (!sorted.is_empty()).then(|| crate::figures::percentile(&sorted, percent))
@@ -102,12 +93,12 @@ pub(crate) struct Tally {
     pub(crate) indeterminate: usize,
 }
 
-/// The kinds in the order of their first appearance, like the lanes of the chart.
-pub(super) fn kinds(faults: &[Fault]) -> Vec<&str> {
-    let mut kinds: Vec<&str> = Vec::new();
-    for fault in faults {
-        if !kinds.contains(&fault.kind.as_str()) {
-            kinds.push(&fault.kind);
+/// The distinct kinds in the order of their first appearance.
+pub(super) fn kinds<'a>(all: impl Iterator<Item = &'a String>) -> Vec<&'a str> {
+    let mut kinds = Vec::new();
+    for kind in all.map(String::as_str) {
+        if !kinds.contains(&kind) {
+            kinds.push(kind);
         }
     }
     kinds
@@ -124,11 +115,68 @@ pub(crate) fn tallies(faults: &[Fault]) -> Vec<Tally> {
         skipped: count(kind, Outcome::Skipped),
         indeterminate: count(kind, Outcome::Indeterminate),
     };
-    kinds(faults).into_iter().map(row).collect()
+    let kinds = kinds(faults.iter().map(|fault| &fault.kind));
+    kinds.into_iter().map(row).collect()
 }
 
-/// Names and values as plain text.
-pub(super) fn key_figures(record: &Record) -> Vec<(&'static str, String)> {
+/// A table of plain text, which each format escapes.
+pub(super) struct Table {
+    pub(super) title: &'static str,
+    pub(super) heads: Vec<&'static str>,
+    pub(super) rows: Vec<Vec<String>>,
+}
+
+fn table<const COLUMNS: usize>(
+    title: &'static str,
+    heads: [&'static str; COLUMNS],
+    rows: impl Iterator<Item = [String; COLUMNS]>,
+) -> Table {
+    Table {
+        title,
+        heads: heads.into(),
+        rows: rows.map(Vec::from).collect(),
+    }
+}
+
+pub(super) fn violations(record: &Record) -> Table {
+    let violations = record.verdict.violations.iter();
+    let rows = violations.map(|one| [one.kind.clone(), one.words.clone()]);
+    table("Violations", ["Kind", "Evidence"], rows)
+}
+
+/// The tables that follow the violations.
+pub(super) fn tables(record: &Record) -> [Table; 4] {
+    let figures = key_figures(record).into_iter();
+    let figures = figures.map(|(name, value)| [name.to_owned(), value]);
+    let tallies = tallies(&record.faults).into_iter().map(|row| {
+        let counts = [row.installed, row.skipped, row.indeterminate];
+        let [installed, skipped, indeterminate] = counts.map(|count| count.to_string());
+        [row.kind, installed, skipped, indeterminate]
+    });
+    let faults = record.faults.iter().enumerate().map(|(index, fault)| {
+        [
+            (index + 1).to_string(),
+            moment(fault.from_ms),
+            moment(fault.to_ms),
+            fault.kind.clone(),
+            fault.target.clone(),
+            outcome_word(fault.outcome).to_owned(),
+            fault.words.clone(),
+        ]
+    });
+    let marks = record.marks.iter();
+    let marks = marks.map(|mark| [moment(mark.at_ms), mark.kind.clone(), mark.words.clone()]);
+    let tally_heads = ["Kind", "Installed", "Skipped", "Indeterminate"];
+    let fault_heads = ["#", "From", "To", "Kind", "Target", "Outcome", "Details"];
+    [
+        table("Key figures", ["Figure", "Value"], figures),
+        table("Faults by kind", tally_heads, tallies),
+        table("Faults", fault_heads, faults),
+        table("Cluster events", ["At", "Kind", "Details"], marks),
+    ]
+}
+
+fn key_figures(record: &Record) -> Vec<(&'static str, String)> {
     let verdict = &record.verdict;
     let gaps: Vec<u64> = record.failovers.iter().map(|f| f.gap_ms).collect();
     let of_gaps = |percent| match percentile(&gaps, percent) {

@@ -24,27 +24,6 @@ pub(super) fn length(ms: u64) -> String {
     }
 }
 
-/// A latency as the label of an axis.
-pub(super) fn latency(us: u64) -> String {
-    match us {
-        0..1_000 => format!("{us} µs"),
-        1_000..1_000_000 => format!("{} ms", us / 1_000),
-        1_000_000..10_000_000_000 => format!("{} s", us / 1_000_000),
-        _ => format!("{:.0e} s", us as f64 / 1e6),
-    }
-}
-
-/// A count as the label of an axis, in at most six characters.
-pub(super) fn count(value: u64) -> String {
-    let parts = value as f64;
-    match value {
-        0..10_000 => number(value),
-        10_000..1_000_000 => format!("{}k", parts / 1e3),
-        1_000_000..1_000_000_000 => format!("{}M", parts / 1e6),
-        _ => format!("{parts:.0e}"),
-    }
-}
-
 /// A time of the run as minutes, seconds and tenths.
 pub(super) fn moment(ms: u64) -> String {
     format!("{}:{:02}.{}", ms / 60_000, ms / 1_000 % 60, ms / 100 % 10)
@@ -105,13 +84,4 @@ pub(super) fn markdown(text: &str) -> String {
         }
     }
     out
-}
-
-/// Shortens text to at most `chars_max` characters, with an ellipsis.
-pub(super) fn cut(text: &str, chars_max: usize) -> String {
-    if text.chars().count() <= chars_max {
-        return text.to_owned();
-    }
-    let kept: String = text.chars().take(chars_max.saturating_sub(1)).collect();
-    format!("{kept}…")
 }

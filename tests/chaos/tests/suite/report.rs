@@ -1,13 +1,13 @@
-//! Whatever a record contains, the report shows it completely, inside the chart, and escaped.
+//! Whatever a record contains, the report shows it completely, to scale, and escaped.
 
 use std::path::Path;
 use std::process::Command;
 
 use chaos::record::{Fault, Mark, Outcome, Record, Sample};
 use chaos::report;
-use roxmltree::{Document, Node};
+use roxmltree::Document;
 
-use crate::fixture::{self, charts, has_class};
+use crate::fixture;
 
 /// The records for all tests, from an empty one to one with impossible values.
 fn records() -> Vec<(&'static str, Record)> {
@@ -59,152 +59,82 @@ fn hostile() -> Record {
     record
 }
 
-/// The tooltips of all elements with this class. The symbols of the legend have none.
-fn explained(document: &Document<'_>, class: &str) -> Vec<String> {
-    let titles = document.descendants().filter(|n| n.has_tag_name("title"));
-    let of_class = titles.filter(|t| t.parent().is_some_and(|n| has_class(&n, class)));
-    of_class
-        .filter_map(|t| t.text().map(str::to_owned))
-        .collect()
+#[derive(Debug)]
+struct Bar {
+    left: f64,
+    width: f64,
+    height: f64,
+    tooltip: String,
+}
+
+/// The bars of the timeline with this class. Fails if one is outside the picture.
+fn bars(record: &Record, class: &str) -> Vec<Bar> {
+    let svg = report::svg(record);
+    let document = Document::parse(&svg).unwrap();
+    let view = document.root_element().attribute("viewBox").unwrap();
+    let view: Vec<f64> = view.split(' ').map(|n| n.parse().unwrap()).collect();
+    let nodes = document.descendants();
+    let nodes = nodes.filter(|node| node.attribute("class") == Some(class));
+    let bars = nodes.map(|node| {
+        let [left, top, width, height] = ["x", "y", "width", "height"]
+            .map(|name| node.attribute(name).unwrap().parse::<f64>().unwrap());
+        assert!(left >= 0.0 && left + width <= view[2], "{node:?}");
+        assert!(top >= 0.0 && top + height <= view[3], "{node:?}");
+        let tooltip = node.first_element_child().unwrap().text().unwrap();
+        Bar {
+            left,
+            width,
+            height,
+            tooltip: tooltip.to_owned(),
+        }
+    });
+    bars.collect()
 }
 
 /// A missing fault or event would hide what the run went through.
 #[test]
 fn draws_every_fault_and_event() {
     for (name, record) in records() {
-        for chart in charts(&record) {
-            let document = Document::parse(&chart).unwrap();
-            let of = |outcome| {
-                record
-                    .faults
-                    .iter()
-                    .filter(|f| f.outcome == outcome)
-                    .count()
-            };
-            for (class, outcome) in [
-                ("installed", Outcome::Installed),
-                ("skipped", Outcome::Skipped),
-                ("indeterminate", Outcome::Indeterminate),
-            ] {
-                let drawn = explained(&document, class);
-                assert_eq!(drawn.len(), of(outcome), "{name}: {class}");
+        for (class, outcome) in [
+            ("installed", Outcome::Installed),
+            ("skipped", Outcome::Skipped),
+            ("indeterminate", Outcome::Indeterminate),
+        ] {
+            let drawn = bars(&record, class);
+            let faults = (1..).zip(&record.faults);
+            let faults: Vec<_> = faults.filter(|(_, f)| f.outcome == outcome).collect();
+            assert_eq!(drawn.len(), faults.len(), "{name}: {class}");
+            for (number, _) in faults {
+                let label = format!("fault {number} ");
+                let is_visible = |bar: &Bar| bar.tooltip.contains(&label) && bar.width > 0.0;
+                assert!(drawn.iter().any(is_visible), "{name}: {label}");
             }
-            let bands = explained(&document, "band");
-            for (index, fault) in record.faults.iter().enumerate() {
-                let number = format!("{}. ", index + 1);
-                let band = bands.iter().find(|words| words.starts_with(&number));
-                let plain = fault.target.len() < 20;
-                assert!(
-                    band.is_some_and(|b| !plain || b.contains(&fault.words)),
-                    "{name}"
-                );
-            }
-            assert_eq!(
-                explained(&document, "mark").len(),
-                record.marks.len(),
-                "{name}"
-            );
-            let failovers = explained(&document, "failover").len();
-            assert_eq!(failovers, record.failovers.len(), "{name}");
+        }
+        for (class, count) in [
+            ("acknowledged", record.samples.len()),
+            ("mark", record.marks.len()),
+            // The longest pause and the longest wait follow the failovers.
+            ("waiting", record.failovers.len() + 2),
+        ] {
+            assert_eq!(bars(&record, class).len(), count, "{name}: {class}");
         }
     }
 }
 
 #[test]
-fn outcomes_differ_without_colour() {
-    let record = fixture::run(600, 200);
-    for chart in charts(&record) {
-        let document = Document::parse(&chart).unwrap();
-        let ids: Vec<&str> = document
-            .descendants()
-            .filter_map(|n| n.attribute("id"))
-            .collect();
-        for (class, ending) in [("skipped", "-hatch"), ("indeterminate", "-dots")] {
-            for node in document.descendants().filter(|n| has_class(n, class)) {
-                let fill = node.attribute("fill").unwrap_or_default();
-                let id = fill.trim_start_matches("url(#").trim_end_matches(')');
-                assert!(id.ends_with(ending) && ids.contains(&id), "{class}: {fill}");
-            }
-        }
-        let mut installed = document.descendants().filter(|n| has_class(n, "installed"));
-        assert!(installed.all(|n| n.attribute("fill").is_none()));
+fn draws_throughput_and_faults_on_one_scale() {
+    let mut record = fixture::run(4, 1);
+    for (sample, acked) in record.samples.iter_mut().zip([100, 200, 0, 400]) {
+        sample.acked = acked;
     }
-}
-
-/// Text outside the viewBox would be cut off. Its width is estimated generously.
-#[test]
-fn everything_is_inside_the_chart() {
-    for (name, record) in records() {
-        for chart in charts(&record) {
-            let document = Document::parse(&chart).unwrap();
-            let view = document.root_element().attribute("viewBox").unwrap();
-            let view: Vec<f64> = view.split(' ').map(|n| n.parse().unwrap()).collect();
-            let inside = |x: f64, y: f64, description: &str| {
-                let fits = (-0.01..=view[2] + 0.01).contains(&x) && (0.0..=view[3]).contains(&y);
-                assert!(fits, "{name}: {x} {y} of {description} is outside {view:?}");
-            };
-            for node in document.descendants().filter(Node::is_element) {
-                let number = |key| {
-                    node.attribute(key)
-                        .map_or(0.0, |n| n.parse::<f64>().unwrap())
-                };
-                if node.ancestors().any(|n| n.has_tag_name("defs")) {
-                    continue;
-                }
-                match node.tag_name().name() {
-                    "rect" => {
-                        inside(number("x"), number("y"), "rect");
-                        let (right, low) = (number("width"), number("height"));
-                        inside(number("x") + right, number("y") + low, "rect");
-                    }
-                    "text" => text_inside(&node, number("x"), number("y"), &inside),
-                    "path" => path_inside(node.attribute("d").unwrap(), &inside),
-                    _ => {}
-                }
-            }
-        }
-    }
-}
-
-fn text_inside(node: &Node<'_, '_>, x: f64, y: f64, inside: &impl Fn(f64, f64, &str)) {
-    let words = node.text().unwrap_or_default();
-    let width = words.chars().count() as f64 * 6.2;
-    let from = if has_class(node, "end") {
-        x - width
-    } else if has_class(node, "middle") {
-        x - width / 2.0
-    } else {
-        x
-    };
-    inside(from, y - 11.0, words);
-    inside(from + width, y + 3.0, words);
-}
-
-/// Follows a path with the commands that the chart uses.
-fn path_inside(path: &str, inside: &impl Fn(f64, f64, &str)) {
-    let (mut x, mut y) = (0.0, 0.0);
-    let starts: Vec<usize> = path
-        .char_indices()
-        .filter(|(_, c)| c.is_ascii_alphabetic())
-        .map(|(at, _)| at)
-        .collect();
-    for (index, start) in starts.iter().enumerate() {
-        let end = starts.get(index + 1).copied().unwrap_or(path.len());
-        let numbers: Vec<f64> = path[start + 1..end]
-            .split_whitespace()
-            .map(|n| n.parse().unwrap())
-            .collect();
-        match &path[*start..=*start] {
-            "M" | "L" => (x, y) = (numbers[0], numbers[1]),
-            "m" | "l" => (x, y) = (x + numbers[0], y + numbers[1]),
-            "h" => x += numbers[0],
-            "v" => y += numbers[0],
-            "V" => y = numbers[0],
-            "z" => {}
-            other => panic!("unknown path command {other} in {path}"),
-        }
-        inside(x, y, path);
-    }
+    (record.faults[0].from_ms, record.faults[0].to_ms) = (1_000, 3_000);
+    let seconds = bars(&record, "acknowledged");
+    let heights = seconds.iter().map(|bar| bar.height / seconds[0].height);
+    assert_eq!(heights.collect::<Vec<_>>(), [1.0, 2.0, 0.0, 4.0]);
+    let fault = &bars(&record, "installed")[0];
+    assert_eq!(fault.left, seconds[1].left);
+    assert!((fault.left + fault.width - seconds[3].left).abs() < 0.05);
+    assert_eq!(bars(&record, "waiting")[2].tooltip, "0:21.0: 2.14 s");
 }
 
 #[test]
@@ -222,8 +152,8 @@ fn escapes_text_in_all_formats() {
     }
     assert_eq!(
         page.matches("</svg>").count(),
-        2,
-        "only the ends of the charts"
+        1,
+        "only the end of the timeline"
     );
     let markdown = report::markdown(&record);
     let (before, after) = markdown.split_once("\n```text\n").unwrap();
@@ -307,35 +237,12 @@ fn key_figures_match_the_record() {
 
 /// The page is kept as evidence, so it must not depend on other files.
 #[test]
-fn the_page_is_self_contained_and_accessible() {
+fn loads_no_other_files_into_the_page() {
     let page = report::html(&fixture::run(600, 200));
     for foreign in ["<script", "<link", "src=", "@import", "url(http", "href="] {
         assert!(!page.contains(foreign), "{foreign}");
     }
-    for chart in charts(&fixture::run(600, 200)) {
-        let document = Document::parse(&chart).unwrap();
-        let root = document.root_element();
-        assert_eq!(root.attribute("role"), Some("img"));
-        let ids = root.attribute("aria-labelledby").unwrap();
-        for id in ids.split(' ') {
-            let named = document
-                .descendants()
-                .find(|n| n.attribute("id") == Some(id));
-            assert!(
-                named.and_then(|n| n.text()).is_some_and(|t| t.len() > 20),
-                "{id}"
-            );
-        }
-    }
-    let mut ids: Vec<&str> = page
-        .split(" id=\"")
-        .skip(1)
-        .filter_map(|rest| rest.split('"').next())
-        .collect();
-    let count = ids.len();
-    ids.sort_unstable();
-    ids.dedup();
-    assert_eq!(ids.len(), count, "duplicate id");
+    assert!(page.contains(&report::svg(&fixture::run(600, 200))));
 }
 
 /// The output stays in `target/tmp/report`, so that developers can view it.
