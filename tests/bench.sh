@@ -7,7 +7,7 @@
 # ROUNDS=5             number of rounds in which each system is measured
 # OUT=folder           where the results go
 # KEEP=1               keeps the results of other series in OUT
-# PUBLISH=1            writes the tables and charts into docs/benchmarks.md
+# PUBLISH=1            writes the tables into docs/benchmarks.md
 set -eu
 
 cd "$(dirname "$0")/.."

@@ -1,8 +1,7 @@
 //! Measures the paths that every message takes, each on its own and without a network.
 //!
-//! `cargo bench -p hotpaths` measures the time of a step with criterion. The program `hotpaths`
-//! counts its instructions with callgrind, and compares them with `baseline.json`. Unlike times,
-//! these counts do not depend on what else the machine does.
+//! The program `hotpaths` counts the instructions of a step with callgrind, and compares them with
+//! `baseline.json`. Unlike times, these counts do not depend on what else the machine does.
 
 mod core;
 mod count;

@@ -1,8 +1,8 @@
 //! Compares Chatterbox with etcd, RabbitMQ, NATS and mosquitto: in one run, with one generator, and
 //! with all data on one disk.
 //!
-//! In: the series to run, and their size. Out: all measurements as JSON, tables with ratios, and
-//! charts. docs/benchmarks.md contains the last published run and explains the method.
+//! In: the series to run, and their size. Out: all measurements as JSON, and tables with ratios.
+//! docs/benchmarks.md contains the last published run and explains the method.
 //!
 //! Must hold: a message counts when the system has acknowledged it at its safest documented
 //! setting; latencies of the open loop begin when a message was due; the CPU time of the generator
@@ -21,7 +21,6 @@ pub mod proc;
 pub mod series;
 
 // The run and its report.
-pub mod chart;
 pub mod limits;
 pub mod machine;
 pub mod plan;

@@ -22,7 +22,7 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Measure, and write results.json, tables.md and the charts into a folder.
+    /// Measure, and write results.json and tables.md into a folder.
     Run {
         /// Take a few minutes instead of an hour or two.
         #[arg(long)]
@@ -43,7 +43,7 @@ enum Command {
         #[arg(long)]
         rounds: Option<usize>,
     },
-    /// Write a summary between the markers of a document, and its charts beside it.
+    /// Write a summary between the markers of a document, and the results beside it.
     Report {
         /// Folder of a run.
         #[arg(long, default_value = "target/bench")]
@@ -134,10 +134,7 @@ async fn run(plan: Plan, series: &[Series], wanted: &[System]) -> Result<Results
 fn write_out(results: &Results, out: &Path) -> Result<()> {
     std::fs::create_dir_all(out)?;
     results.write(&out.join("results.json"))?;
-    std::fs::write(out.join("tables.md"), report::markdown(results, "."))?;
-    for (name, svg) in report::charts(results) {
-        std::fs::write(out.join(name), svg)?;
-    }
+    std::fs::write(out.join("tables.md"), report::markdown(results))?;
     println!("written: {}", out.join("tables.md").display());
     Ok(())
 }
@@ -149,7 +146,7 @@ fn print_record(record: &Record) {
         cell.series, cell.system, cell.replicas, cell.bytes, cell.level, record.round
     );
     for (name, value) in &record.figures {
-        line.push_str(&format!(" {name} {}", load::chart::short(*value)));
+        line.push_str(&format!(" {name} {}", report::rounded(*value)));
     }
     println!("{line}");
 }
@@ -161,12 +158,7 @@ fn write_into(from: &Path, document: &Path) -> Result<()> {
     let folder = document.parent().unwrap_or_else(|| Path::new("."));
     let images = folder.join("images/benchmarks");
     std::fs::create_dir_all(&images)?;
-    let summary = report::summary(&results, "images/benchmarks");
-    for (name, svg) in report::charts(&results) {
-        if summary.contains(name) {
-            std::fs::write(images.join(name), svg)?;
-        }
-    }
+    let summary = report::summary(&results);
     std::fs::write(document, report::replace(&text, &summary)?)?;
     results.write(&images.join("results.json"))?;
     println!("written: {}", document.display());

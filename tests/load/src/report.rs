@@ -1,8 +1,7 @@
-//! Renders the results as Markdown tables with ratios, and as charts.
+//! Renders the results as Markdown tables with ratios.
 
 use std::fmt::Write as _;
 
-use crate::chart::short;
 use crate::record::Results;
 use crate::series::memory::STAGES;
 
@@ -11,70 +10,17 @@ mod goals;
 mod sizes;
 mod table;
 
-use table::{CHATTERBOX, Table, count, grouped, ms, rounded};
+pub use table::rounded;
+use table::{CHATTERBOX, Table, count, grouped, ms};
 
 /// The marker before the generated part of a document.
 pub const BEGIN: &str = "<!-- begin: written by `load report`, do not edit -->";
 /// The marker after the generated part.
 pub const END: &str = "<!-- end -->";
 
-/// The charts by file name.
+/// The summary for a document: the comparison, the deliveries and the costs.
 #[must_use]
-pub fn charts(results: &Results) -> Vec<(&'static str, String)> {
-    let table = |series, replicas, bytes| Table {
-        results,
-        series,
-        replicas,
-        bytes,
-    };
-    let commit = table("commit", 3, 128);
-    let fanout = table("fanout", 1, 128);
-    let all = [
-        (
-            "commits.svg",
-            commit.chart(
-                "Committed messages per second, three voters, 128 bytes",
-                "messages in flight",
-                "per_s",
-                1.0,
-            ),
-        ),
-        (
-            "latency.svg",
-            commit.chart(
-                "Milliseconds to the acknowledgement (median), three voters, 128 bytes",
-                "messages in flight",
-                "p50_us",
-                1e-3,
-            ),
-        ),
-        (
-            "cpu.svg",
-            commit.chart(
-                "Microseconds of CPU per message, all servers together",
-                "messages in flight",
-                "server_us_per_message",
-                1.0,
-            ),
-        ),
-        (
-            "fanout.svg",
-            fanout.chart(
-                "Deliveries per second, one room",
-                "readers",
-                "deliveries_per_s",
-                1.0,
-            ),
-        ),
-    ];
-    let drawn = all.into_iter();
-    drawn.filter_map(|(name, svg)| Some((name, svg?))).collect()
-}
-
-/// The summary for a document: the comparison and the costs. `images` is the path to the charts,
-/// relative to the document.
-#[must_use]
-pub fn summary(results: &Results, images: &str) -> String {
+pub fn summary(results: &Results) -> String {
     let systems = results.subjects.iter().map(|subject| {
         let number = subject.version.rsplit(' ').next().unwrap_or_default();
         format!("{} {}", subject.system, number.trim_start_matches('v'))
@@ -83,11 +29,16 @@ pub fn summary(results: &Results, images: &str) -> String {
     let machine = results.machine.first().map_or("?", String::as_str);
     let mut out = format!("On {machine}: {}.\n\n", systems.join(", "));
     comparison(&mut out, results);
-    let _ = write!(
-        out,
-        "\n![Committed messages per second]({images}/commits.svg)\n\n\
-         ![Deliveries per second in one room]({images}/fanout.svg)\n\n"
-    );
+    let fanout = Table {
+        results,
+        series: "fanout",
+        replicas: 1,
+        bytes: 128,
+    };
+    out.push_str("\nDeliveries per second in one room:\n\n");
+    out.push_str(&fanout.rows("readers", |system, level| {
+        fanout.figure(system, level, "deliveries_per_s").map(count)
+    }));
     costs::table(&mut out, results);
     out
 }
@@ -135,17 +86,17 @@ fn comparison(out: &mut String, results: &Results) {
     row("memory of an idle cluster, MiB", &idle, 0, "rss_mib", 1.0);
 }
 
-/// All tables. `images` is the path to the charts, relative to the document.
+/// All tables.
 #[must_use]
-pub fn markdown(results: &Results, images: &str) -> String {
+pub fn markdown(results: &Results) -> String {
     let mut out = String::new();
     machine(&mut out, results);
     goals::table(&mut out, results);
     costs::table(&mut out, results);
-    commits(&mut out, results, images);
+    commits(&mut out, results);
     open(&mut out, results);
     web(&mut out, results);
-    fanout(&mut out, results, images);
+    fanout(&mut out, results);
     idle(&mut out, results);
     sizes::tables(&mut out, results);
     memory(&mut out, results);
@@ -176,13 +127,8 @@ fn machine(out: &mut String, results: &Results) {
     }
 }
 
-fn commits(out: &mut String, results: &Results, images: &str) {
-    let _ = write!(
-        out,
-        "## Committed messages\n\n\
-         ![Committed messages per second]({images}/commits.svg)\n\n\
-         ![Median latency]({images}/latency.svg)\n\n"
-    );
+fn commits(out: &mut String, results: &Results) {
+    out.push_str("## Committed messages\n\n");
     for (replicas, bytes) in [(3, 128), (3, 1024), (5, 128)] {
         let table = Table {
             results,
@@ -205,14 +151,13 @@ fn commits(out: &mut String, results: &Results, images: &str) {
             table.latencies("", system, level)
         }));
         if (replicas, bytes) == (3, 128) {
-            let _ = write!(out, "![CPU per message]({images}/cpu.svg)\n\n");
             out.push_str(
                 "Microseconds of CPU per message, all servers together + the generator:\n\n",
             );
             out.push_str(&table.rows("in flight", |system, level| {
                 let servers = table.figure(system, level, "server_us_per_message")?;
                 let own = table.figure(system, level, "generator_us_per_message")?;
-                Some(format!("{} + {}", short(servers), short(own)))
+                Some(format!("{} + {}", rounded(servers), rounded(own)))
             }));
         }
         out.push_str("Cores that servers and generator keep busy:\n\n");
@@ -290,16 +235,15 @@ fn web(out: &mut String, results: &Results) {
     }));
 }
 
-fn fanout(out: &mut String, results: &Results, images: &str) {
+fn fanout(out: &mut String, results: &Results) {
     let table = Table {
         results,
         series: "fanout",
         replicas: 1,
         bytes: 128,
     };
-    let _ = write!(
-        out,
-        "## One room, many readers\n\n![Deliveries per second]({images}/fanout.svg)\n\n\
+    out.push_str(
+        "## One room, many readers\n\n\
           128 bytes, messages without pause, at most 100 undelivered. Deliveries per second, and in \
           brackets the microseconds of CPU time per delivery of the delivering process (for \
           Chatterbox, the gateway) + the generator:\n\n"
@@ -311,8 +255,8 @@ fn fanout(out: &mut String, results: &Results, images: &str) {
         Some(format!(
             "{} ({} + {})",
             count(rate),
-            short(server),
-            short(own)
+            rounded(server),
+            rounded(own)
         ))
     }));
     out.push_str("Chatterbox divided by the other system, in deliveries per second:\n\n");

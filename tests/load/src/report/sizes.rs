@@ -2,8 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::table::{CHATTERBOX, Table, grouped};
-use crate::chart::short;
+use super::table::{CHATTERBOX, Table, grouped, rounded};
 use crate::limits::SMALL_FILE_BYTES;
 use crate::record::Results;
 
@@ -93,7 +92,7 @@ pub(super) fn tables(out: &mut String, results: &Results) {
             let _ = write!(out, "| {label} |");
             for level in &levels {
                 let value = table.figure(CHATTERBOX, *level, figure);
-                let field = value.map_or_else(|| "–".to_owned(), |value| short(value * unit));
+                let field = value.map_or_else(|| "–".to_owned(), |value| rounded(value * unit));
                 let _ = write!(out, " {field} |");
             }
             out.push('\n');

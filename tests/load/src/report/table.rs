@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 
-use crate::chart::{Chart, Line};
 use crate::record::{Cell, Results};
 
 /// The name of our system in the tables.
@@ -94,32 +93,6 @@ impl Table<'_> {
         let (p50, p99, p999) = (at("p50")?, at("p99")?, at("p99.9")?);
         Some(format!("{} / {} / {}", ms(p50), ms(p99), ms(p999)))
     }
-
-    pub(super) fn chart(
-        &self,
-        title: &str,
-        levels: &str,
-        figure: &str,
-        scale: f64,
-    ) -> Option<String> {
-        let line = |system: String| Line {
-            points: self
-                .levels()
-                .into_iter()
-                .filter_map(|level| {
-                    let value = self.figure(&system, level, figure)?;
-                    Some((level as f64, value * scale))
-                })
-                .collect(),
-            name: system,
-        };
-        let chart = Chart {
-            title: title.to_owned(),
-            levels: levels.to_owned(),
-            lines: self.systems().into_iter().map(line).collect(),
-        };
-        chart.svg()
-    }
 }
 
 pub(super) fn ms(us: f64) -> String {
@@ -147,7 +120,9 @@ pub(super) fn count(value: f64) -> String {
     grouped(value.round().max(0.0) as u64)
 }
 
-pub(super) fn rounded(value: f64) -> String {
+/// Formats a figure with fewer decimals the larger it is.
+#[must_use]
+pub fn rounded(value: f64) -> String {
     match value {
         _ if value >= 100.0 => count(value),
         _ if value >= 10.0 => format!("{value:.0}"),

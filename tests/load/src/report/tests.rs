@@ -44,7 +44,7 @@ fn results() -> Results {
 /// A missing measurement must not look like a zero.
 #[test]
 fn tables_contain_figures_and_ratios() {
-    let text = markdown(&results(), "images");
+    let text = markdown(&results());
     assert!(text.contains("| Chatterbox | – | 30,000 |"), "{text}");
     assert!(text.contains("| etcd | 840 | 10,000 |"), "{text}");
     assert!(text.contains("| etcd | – | 3.00 |"), "{text}");
@@ -70,7 +70,7 @@ fn compares_ratios_of_the_same_round_with_their_goals() {
             results.records.push(Record { round, ..record });
         }
     }
-    let text = markdown(&results, "images");
+    let text = markdown(&results);
     for row in [
         "etcd, 128 bytes, 1,000 in flight | 4.50 | 3.00 – 5.00 | ≥ 4.00 | yes | 9.00 |",
         "etcd, 128 bytes, 1 in flight | – | – | – | not measured |",
@@ -80,8 +80,13 @@ fn compares_ratios_of_the_same_round_with_their_goals() {
 }
 
 #[test]
-fn summarises_a_run_in_one_table() {
-    let text = summary(&results(), "images");
+fn summarises_commits_and_deliveries() {
+    let mut results = results();
+    let mut fanout = record("fanout", "NATS", 100, &[("deliveries_per_s", 5_000.0)]);
+    fanout.cell.replicas = 1;
+    results.records.push(fanout);
+    let text = summary(&results);
+    assert!(text.contains("| NATS | 5,000 |"), "{text}");
     assert!(
         text.contains("| Three voters, 128 bytes | Chatterbox | etcd |"),
         "{text}"
@@ -91,12 +96,6 @@ fn summarises_a_run_in_one_table() {
         "{text}"
     );
     assert!(text.contains("p99, ms | – | 15 |"), "{text}");
-}
-
-#[test]
-fn omits_charts_without_data() {
-    let names: Vec<&str> = charts(&results()).iter().map(|(name, _)| *name).collect();
-    assert_eq!(names, ["commits.svg"]);
 }
 
 #[test]
