@@ -25,6 +25,7 @@ import type { Activity } from "./activity.ts";
 import { ConnectionReport } from "./connection-report.ts";
 import { DeviceStorage } from "./device-storage.ts";
 import { addKnownPeople, clearKnownPeople } from "./known-people.ts";
+import { ObservedRoom } from "./observed-room.ts";
 import { cacheActivity, cachedActivity, cachedRooms, cacheRooms } from "./offline-cache.ts";
 import { type Overview, overviewOf } from "./overview.ts";
 import { accountName } from "./stored-name.ts";
@@ -63,13 +64,15 @@ export class Workspace {
   readonly user: Me;
   /** The user with the current name, colour and role. */
   readonly me: Signal<Me>;
-  readonly engine: Engine;
+  /** Views get their rooms from `rooms`, because those of the engine notify no reader. */
+  readonly engine: Omit<Engine, "rooms">;
   readonly storage: DeviceStorage;
   /** The directory; empty until it is loaded. */
   readonly people = signal<readonly PersonEntry[]>([]);
   private readonly people_by_id = computed(
     () => new Map(this.people.value.map((person) => [person.id, person])),
   );
+  /** A component that reads a property of one of these rooms is rendered again when it changes. */
   readonly rooms = signal<readonly RoomSync[]>([]);
   /** The user's files that are being uploaded, and what `attachments` shows of them. */
   readonly files: Attachments;
@@ -92,7 +95,7 @@ export class Workspace {
   /** Typing notifications and presence; loaded after the first connection. */
   readonly activity = signal<Activity | undefined>(undefined);
 
-  private readonly revisions = new Map<RoomId, Signal<number>>();
+  private readonly observed = new WeakMap<RoomSync, ObservedRoom>();
   private readonly unread_counts = new WeakMap<RoomSync, { revision: number; unread: Unread }>();
   private readonly latest: Map<RoomId, number>;
   private readonly lacks_quorum = signal(false);
@@ -140,7 +143,7 @@ export class Workspace {
         this.engine.outbox.pump();
       },
     });
-    this.engine = new Engine({
+    const engine: Engine = new Engine({
       user,
       clock: browserClock,
       random: Math.random,
@@ -155,8 +158,8 @@ export class Workspace {
       files: this.files,
       events: {
         connection: (status) => this.connectionChanged(status, events),
-        rooms: () => this.roomsChanged(),
-        room: (room) => this.roomChanged(room.id),
+        rooms: () => this.roomsChanged([...engine.rooms.values()]),
+        room: (room) => this.roomChanged(room),
         outbox: () => {
           this.outbox.value = [...this.engine.outbox.entries].map((entry) => ({ ...entry }));
         },
@@ -181,7 +184,7 @@ export class Workspace {
           if (!room.is_system && people.size > 0 && !people.has(event.author.id))
             void this.loadPeople();
           this.activity.peek()?.typing.messageReceived(room.id, event.author.id);
-          events.newEvent(room, event);
+          events.newEvent(this.observe(room).room, event);
         },
         caughtUp: (missed) => this.report.caughtUp(missed),
         accountChanged: () => events.ended(),
@@ -194,6 +197,7 @@ export class Workspace {
         },
       },
     });
+    this.engine = engine;
   }
 
   start(): void {
@@ -258,6 +262,11 @@ export class Workspace {
     } catch {
       // The old list stays; the dialogs load it again.
     }
+  }
+
+  /** Undefined if the user is not in the room. */
+  room(id: RoomId | undefined): RoomSync | undefined {
+    return this.rooms.value.find((room) => room.id === id);
   }
 
   /** The name of a direct room consists of the current names of its other members. */
@@ -358,14 +367,9 @@ export class Workspace {
     return id;
   }
 
-  /** A component that calls this is rendered again when the room changes. */
-  revision(room: RoomId): number {
-    return this.revisionSignal(room).value;
-  }
-
   /** The unread count, subject to the notification settings. */
   unread(room: RoomSync): Unread {
-    const revision = this.revision(room.id);
+    const revision = this.observe(room).revision.value;
     const known = this.unread_counts.get(room);
     if (known?.revision === revision) return known.unread;
     const unread = forNotificationLevel(this.engine.reads.unread(room), room.level);
@@ -384,6 +388,7 @@ export class Workspace {
 
   /** The last event that the user has read on any device. */
   readSeq(room: RoomSync): Seq {
+    void this.observe(room).revision.value;
     return this.engine.reads.of(room.id);
   }
 
@@ -428,11 +433,10 @@ export class Workspace {
       this.activity.value = new file.Activity((frame) => this.engine.sendIfConnected(frame), until);
   }
 
-  private roomsChanged(): void {
-    const rooms = [...this.engine.rooms.values()].sort(inOrder);
+  private roomsChanged(rooms: RoomSync[]): void {
     batch(() => {
-      for (const room of rooms) this.roomChanged(room.id);
-      this.rooms.value = rooms;
+      for (const room of rooms) this.roomChanged(room);
+      this.rooms.value = rooms.sort(inOrder).map((room) => this.observe(room).room);
     });
     this.cacheRooms();
     const known = this.people_by_id.value;
@@ -460,21 +464,22 @@ export class Workspace {
     );
   }
 
-  private roomChanged(room: RoomId): void {
-    this.revisionSignal(room).value += 1;
+  private roomChanged(room: RoomSync): void {
+    this.observe(room).changed();
     this.cancelChanges ??= browserClock.after(changesDelay(this.rooms.peek().length), () => {
       this.cancelChanges = undefined;
       this.changes.value += 1;
     });
   }
 
-  private revisionSignal(room: RoomId): Signal<number> {
-    let found = this.revisions.get(room);
-    if (found === undefined) {
-      found = signal(0);
-      this.revisions.set(room, found);
+  /** `room` is a room of the engine, or the proxy that views have of it. */
+  private observe(room: RoomSync): ObservedRoom {
+    let observed = this.observed.get(room);
+    if (observed === undefined) {
+      observed = new ObservedRoom(room);
+      this.observed.set(room, observed).set(observed.room, observed);
     }
-    return found;
+    return observed;
   }
 }
 

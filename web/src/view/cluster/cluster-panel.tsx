@@ -4,7 +4,6 @@
 import { signal } from "@preact/signals";
 
 import { words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { onDemand } from "../elements/on-demand.ts";
 import { Popover } from "../elements/popover.tsx";
 import { CLUSTER_PANEL_ID } from "./cluster-chip.tsx";
@@ -19,7 +18,7 @@ export function toggleClusterPanel(): void {
   document.getElementById(CLUSTER_PANEL_ID)?.togglePopover();
 }
 
-export function ClusterPanel({ workspace }: { workspace: Workspace }) {
+export function ClusterPanel() {
   return (
     <Popover
       id={CLUSTER_PANEL_ID}
@@ -29,7 +28,7 @@ export function ClusterPanel({ workspace }: { workspace: Workspace }) {
         is_detailed.value = false;
       }}
     >
-      {() => <PanelContents workspace={workspace} is_detailed={is_detailed} />}
+      {() => <PanelContents is_detailed={is_detailed} />}
     </Popover>
   );
 }

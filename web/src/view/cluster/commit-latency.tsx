@@ -1,14 +1,15 @@
 // The commit latency of the messages that this page has sent.
 
 import { language, words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { percentile } from "../../sync/latency.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { sparkline } from "./sparkline.ts";
 
 const WIDTH = 240;
 const HEIGHT = 40;
 
-export function CommitLatency({ workspace }: { workspace: Workspace }) {
+export function CommitLatency() {
+  const workspace = useWorkspace();
   const text = words.value.cluster.latency;
   // Renders again when the outbox changes, because a new latency comes with an ack.
   workspace.outbox.value;

@@ -11,11 +11,9 @@ export function clusterRoom(workspace: Workspace): RoomSync | undefined {
   return workspace.rooms.value.find((room) => room.is_system);
 }
 
-/** A component that calls this is rendered again when there is a new one. */
 export function clusterEvents(workspace: Workspace): NoticeEvent[] {
   const room = clusterRoom(workspace);
   if (room === undefined) return [];
-  workspace.revision(room.id);
   return room.log.pieces
     .flatMap((piece) => (piece.kind === "loaded" ? piece.events : []))
     .filter((event) => event.kind === "notice");

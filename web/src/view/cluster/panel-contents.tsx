@@ -6,8 +6,8 @@ import { useEffect } from "preact/hooks";
 import type { Cluster, Replica } from "../../generated/frames.ts";
 import * as api from "../../http/api.ts";
 import { language, words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { CloseIcon } from "../elements/icons.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { CLUSTER_PANEL_ID } from "./cluster-chip.tsx";
 import { CommitLatency } from "./commit-latency.tsx";
 import { duration } from "./event-text.ts";
@@ -20,11 +20,11 @@ import { meaning, summary } from "./summary.ts";
 const POLL_INTERVAL_MS = 500;
 
 interface PanelContentsProps {
-  workspace: Workspace;
   is_detailed: Signal<boolean>;
 }
 
-export function PanelContents({ workspace, is_detailed }: PanelContentsProps) {
+export function PanelContents({ is_detailed }: PanelContentsProps) {
+  const workspace = useWorkspace();
   const polled = useSignal<Cluster | undefined>(undefined);
   useEffect(() => {
     let in_flight = false;
@@ -49,7 +49,6 @@ export function PanelContents({ workspace, is_detailed }: PanelContentsProps) {
   if (!is_detailed.value)
     return (
       <Safety
-        workspace={workspace}
         cluster={cluster}
         showDetails={() => {
           is_detailed.value = true;
@@ -75,8 +74,8 @@ export function PanelContents({ workspace, is_detailed }: PanelContentsProps) {
       </p>
       {cluster !== undefined && <Replicas cluster={cluster} />}
       {cluster?.demo === true && workspace.may_administer && <FaultButtons cluster={cluster} />}
-      <CommitLatency workspace={workspace} />
-      <RecentEvents workspace={workspace} />
+      <CommitLatency />
+      <RecentEvents />
     </>
   );
 }

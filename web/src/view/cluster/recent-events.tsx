@@ -2,16 +2,17 @@
 
 import { language, words } from "../../i18n/language.ts";
 import { showFromSidebar } from "../../store/open-list.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
 import { NextIcon } from "../elements/icons.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { CLUSTER_PANEL_ID } from "./cluster-chip.tsx";
 import { clusterEventText } from "./event-text.ts";
 import { clusterEvents, clusterRoom } from "./events.ts";
 
 const SHOWN_MAX = 8;
 
-export function RecentEvents({ workspace }: { workspace: Workspace }) {
+export function RecentEvents() {
+  const workspace = useWorkspace();
   const text = words.value.cluster;
   const room = clusterRoom(workspace);
   if (room === undefined) return null;

@@ -4,21 +4,21 @@ import type { ComponentChildren } from "preact";
 
 import type { Cluster, Replica } from "../../generated/frames.ts";
 import { language, words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { dayName } from "../elements/dates.ts";
 import { CheckIcon, CloseIcon, NextIcon } from "../elements/icons.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { stateOf } from "./cluster-chip.tsx";
 import { clusterEvents } from "./events.ts";
 import { duration } from "./event-text.ts";
 import { meaning } from "./summary.ts";
 
 interface SafetyProps {
-  workspace: Workspace;
   cluster: Cluster | undefined;
   showDetails(): void;
 }
 
-export function Safety({ workspace, cluster, showDetails }: SafetyProps) {
+export function Safety({ cluster, showDetails }: SafetyProps) {
+  const workspace = useWorkspace();
   const text = words.value.safety;
   const locale = language.value;
   // Renders again when the outbox changes, because a new latency comes with an ack.

@@ -4,29 +4,30 @@ import { useEffect, useMemo } from "preact/hooks";
 
 import type { Attachment } from "../../files/attachments.ts";
 import { words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { CloseIcon, FileIcon } from "../elements/icons.tsx";
 import { sizeText } from "../files/size.ts";
 import "../styles/on-demand/files.css";
+import { useWorkspace } from "../use-workspace.ts";
 
-export function AttachmentList({ workspace, place }: { workspace: Workspace; place: string }) {
+export function AttachmentList({ place }: { place: string }) {
+  const workspace = useWorkspace();
   const attachments = workspace.attachments.value.filter((one) => one.place === place);
   if (attachments.length === 0) return null;
   return (
     <ul class="attachments" data-testid="attachments">
       {attachments.map((attachment) => (
-        <AttachmentItem key={attachment.cid} workspace={workspace} attachment={attachment} />
+        <AttachmentItem key={attachment.cid} attachment={attachment} />
       ))}
     </ul>
   );
 }
 
 interface AttachmentItemProps {
-  workspace: Workspace;
   attachment: Attachment;
 }
 
-function AttachmentItem({ workspace, attachment }: AttachmentItemProps) {
+function AttachmentItem({ attachment }: AttachmentItemProps) {
+  const workspace = useWorkspace();
   const { cid, file, content, original, sent, is_complete, failure } = attachment;
   const { files } = workspace;
   const text = words.value;

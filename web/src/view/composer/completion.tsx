@@ -20,10 +20,10 @@ import { words } from "../../i18n/language.ts";
 import { ROOM_MENTION } from "../../markdown/mentions.ts";
 import { addKnownPeople } from "../../store/known-people.ts";
 import { known_commands, loadCommands } from "../../store/program-commands.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { RoomEvent } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { announce } from "../elements/announcer.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { insertText } from "./insert-text.ts";
 
 /** Two letters after a colon may be a smiley: Enter sends them, unless an emoji is selected. */
@@ -31,7 +31,6 @@ const EMOJI_SELECTED_FROM = 3;
 
 interface CompletionOptions {
   field: RefObject<HTMLTextAreaElement | null>;
-  workspace: Workspace;
   room: RoomSync;
   /** The slash commands of the field, if it has any. */
   commands: readonly CommandName[];
@@ -55,7 +54,8 @@ export interface Completion {
   onKeyDown(event: KeyboardEvent): boolean;
 }
 
-export function useCompletion({ field, workspace, room, commands }: CompletionOptions): Completion {
+export function useCompletion({ field, room, commands }: CompletionOptions): Completion {
+  const workspace = useWorkspace();
   const shown = useSignal<Suggestions | undefined>(undefined);
   const members = useSignal<readonly Person[]>([]);
   /** The number of members when their list was requested: it is loaded again when another user joins. */

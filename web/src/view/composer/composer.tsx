@@ -10,18 +10,17 @@ import { words } from "../../i18n/language.ts";
 import type { SentFile } from "../../outbox/storage.ts";
 import { private_notes } from "../../store/private-notes.ts";
 import { editing, panel } from "../../store/view-state.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { SendIcon } from "../elements/icons.tsx";
 import { onDemand } from "../elements/on-demand.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { MessageField, useField } from "./message-field.tsx";
 
 const TypingLine = onDemand(() => import("./typing-line.tsx"), "TypingLine");
 const PrivateNotes = onDemand(() => import("./private-notes.tsx"), "PrivateNotes");
 
 interface ComposerProps {
-  workspace: Workspace;
   room: RoomSync;
   /** The message that started the thread. */
   thread?: Seq;
@@ -29,12 +28,13 @@ interface ComposerProps {
   toLatest(): void;
 }
 
-export function Composer({ workspace, room, thread, toLatest }: ComposerProps) {
+export function Composer({ room, thread, toLatest }: ComposerProps) {
+  const workspace = useWorkspace();
   const { engine } = workspace;
   const text = words.value.composer;
   const is_thread = thread !== undefined;
   const place = is_thread ? `${room.id}.${thread}.reply` : `${room.id}`;
-  const state = useField(workspace, place);
+  const state = useField(place);
   const { field, draft, fail } = state;
   /** Keeps the order of the messages. */
   const last = useRef(Promise.resolve());
@@ -77,7 +77,7 @@ export function Composer({ workspace, room, thread, toLatest }: ComposerProps) {
     <div class="composer" data-region={is_thread ? undefined : "composer"}>
       {!is_thread && (
         <Suspense fallback={null}>
-          <TypingLine workspace={workspace} room={room} />
+          <TypingLine room={room} />
         </Suspense>
       )}
       {private_notes.value.some((note) => note.place === place) && (
@@ -86,7 +86,6 @@ export function Composer({ workspace, room, thread, toLatest }: ComposerProps) {
         </Suspense>
       )}
       <MessageField
-        workspace={workspace}
         room={room}
         state={state}
         place={place}

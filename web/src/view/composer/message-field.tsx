@@ -8,10 +8,10 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import type { Draft, Place } from "../../composer/drafts.ts";
 import { words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { announce } from "../elements/announcer.tsx";
 import { onDemand } from "../elements/on-demand.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import type { Typing } from "./tools.tsx";
 
 const AttachmentList = onDemand(() => import("./attachments.tsx"), "AttachmentList");
@@ -28,7 +28,8 @@ export interface FieldState {
   fail(reason: string): void;
 }
 
-export function useField(workspace: Workspace, place: Place, original?: string): FieldState {
+export function useField(place: Place, original?: string): FieldState {
+  const workspace = useWorkspace();
   const field = useRef<HTMLTextAreaElement>(null);
   const [draft] = useState(() => workspace.storage.drafts.open(place, original));
   const failure = useSignal<string | undefined>(undefined);
@@ -40,7 +41,6 @@ export function useField(workspace: Workspace, place: Place, original?: string):
 }
 
 interface MessageFieldProps {
-  workspace: Workspace;
   room: RoomSync;
   state: FieldState;
   testid: string;
@@ -59,7 +59,8 @@ interface MessageFieldProps {
 }
 
 export function MessageField(props: MessageFieldProps) {
-  const { workspace, room, state, testid, label, placeholder, submit, children } = props;
+  const workspace = useWorkspace();
+  const { room, state, testid, label, placeholder, submit, children } = props;
   const { field, draft, failure, fail } = state;
   const typing = useRef<Typing | undefined>(undefined);
   const value = draft.text.value;
@@ -116,7 +117,7 @@ export function MessageField(props: MessageFieldProps) {
       )}
       {props.place !== undefined && (
         <Suspense fallback={null}>
-          <AttachmentList workspace={workspace} place={props.place} />
+          <AttachmentList place={props.place} />
         </Suspense>
       )}
       <div class="message-field-box">
@@ -142,7 +143,7 @@ export function MessageField(props: MessageFieldProps) {
         />
         <div class="message-field-tools">
           <Suspense fallback={null}>
-            <Tools workspace={workspace} room={room} field={field} typing={typing} place={props.place} />
+            <Tools room={room} field={field} typing={typing} place={props.place} />
           </Suspense>
         </div>
         <div class="message-field-buttons">{children}</div>

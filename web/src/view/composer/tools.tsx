@@ -9,10 +9,10 @@ import { type CommandName, COMMANDS } from "../../composer/commands.ts";
 import { continued, type Format, formatted, type Replacement } from "../../composer/formatting.ts";
 import { withEmoji } from "../../composer/with-emoji.ts";
 import { words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { AttachIcon, SmileIcon } from "../elements/icons.tsx";
 import { EmojiPicker } from "../messages/actions/emoji-picker.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { CompletionList, useCompletion } from "./completion.tsx";
 import { addFiles, filesIn } from "./add-files.ts";
 import { insertText } from "./insert-text.ts";
@@ -43,7 +43,6 @@ const FORMATS: readonly { format: Format; sign: string; code: string; shift?: bo
 ];
 
 interface ToolsProps {
-  workspace: Workspace;
   room: RoomSync;
   field: RefObject<HTMLTextAreaElement | null>;
   typing: RefObject<Typing | undefined>;
@@ -51,10 +50,11 @@ interface ToolsProps {
   place: string | undefined;
 }
 
-export function Tools({ workspace, room, field, typing, place }: ToolsProps) {
+export function Tools({ room, field, typing, place }: ToolsProps) {
+  const workspace = useWorkspace();
   const open = useSignal<"formats" | "emoji" | undefined>(undefined);
   const adding = useRef<Promise<void> | undefined>(undefined);
-  const completion = useCompletion({ field, workspace, room, commands: commandsAt(place, room) });
+  const completion = useCompletion({ field, room, commands: commandsAt(place, room) });
   const text = words.value;
 
   const change = (by: (text: string, from: number, to: number) => Replacement | undefined) => {

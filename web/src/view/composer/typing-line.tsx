@@ -3,13 +3,14 @@
 import { useEffect, useRef } from "preact/hooks";
 
 import { words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { announce } from "../elements/announcer.tsx";
 import "../styles/on-demand/typing.css";
+import { useWorkspace } from "../use-workspace.ts";
 
 /** Covers free space at the end of the history, so that no message moves when it appears. */
-export function TypingLine({ workspace, room }: { workspace: Workspace; room: RoomSync }) {
+export function TypingLine({ room }: { room: RoomSync }) {
+  const workspace = useWorkspace();
   const people = workspace.activity.value?.typingIn(room.id) ?? [];
   const text = words.value.people.typing(people.map((person) => person.name));
   const is_empty = people.length === 0;

@@ -8,30 +8,32 @@ import type { UserStatus } from "../../generated/frames.ts";
 import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { newCid } from "../../store/session.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { COLOURS, hueOf } from "../elements/avatar.tsx";
 import { isLongEnough, PasswordField } from "../elements/password-field.tsx";
 import { tell } from "../elements/toast.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
 import { Sessions } from "./programs/sessions.tsx";
 import { useRequest } from "./use-request.ts";
 
-export function Account({ workspace, close }: { workspace: Workspace; close(): void }) {
+export function Account({ close }: { close(): void }) {
+  const workspace = useWorkspace();
   const text = words.value.people.account;
   const me = workspace.me.value;
   return (
     <Dialog title={text.title} close={close}>
       <p class="hint">{text.roles[me.role]}</p>
-      <Profile workspace={workspace} />
-      <Password workspace={workspace} />
+      <Profile />
+      <Password />
       <Sessions title={text.sessions} />
       <Deactivate has_password={me.has_password} />
     </Dialog>
   );
 }
 
-function Profile({ workspace }: { workspace: Workspace }) {
+function Profile() {
+  const workspace = useWorkspace();
   const { people, signUp } = words.value;
   const text = people.account;
   const me = workspace.me.value;
@@ -170,7 +172,8 @@ function localTime(ms: number): string {
   return new Date(ms - offset_ms).toISOString().slice(0, 16);
 }
 
-function Password({ workspace }: { workspace: Workspace }) {
+function Password() {
+  const workspace = useWorkspace();
   const { account: text, signIn } = words.value.people;
   const { has_password } = workspace.me.value;
   const current = useRef<HTMLInputElement>(null);

@@ -7,19 +7,19 @@ import { useEffect } from "preact/hooks";
 import type { CopyState, SlotCopy } from "../../generated/frames.ts";
 import * as api from "../../http/api.ts";
 import { language, words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { MessageEvent } from "../../sync/event.ts";
 import type { SendTimes } from "../../sync/latency.ts";
 import { exactDate } from "../elements/dates.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { Dialog } from "./dialog.tsx";
 
 interface MessageDetailsProps {
-  workspace: Workspace;
   event: MessageEvent;
   close(): void;
 }
 
-export function MessageDetails({ workspace, event, close }: MessageDetailsProps) {
+export function MessageDetails({ event, close }: MessageDetailsProps) {
+  const workspace = useWorkspace();
   const text = words.value.messageDetails;
   const copies = useSignal<SlotCopy[]>([]);
   useEffect(() => {

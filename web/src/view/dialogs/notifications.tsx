@@ -15,19 +15,18 @@ import { type Ability, ability, turnOff, turnOn } from "../../notifications/devi
 import { preferencesChanged } from "../../notifications/show.ts";
 import { playSound } from "../../notifications/sound.ts";
 import { newCid } from "../../store/session.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { tell } from "../elements/toast.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
 import { PauseButtons } from "./pause-buttons.tsx";
 import { useRequest } from "./use-request.ts";
 
 interface NotificationsProps {
-  workspace: Workspace;
   close(): void;
 }
 
-export function Notifications({ workspace, close }: NotificationsProps) {
+export function Notifications({ close }: NotificationsProps) {
   const text = words.value.notifications;
   const found = useSignal<NotificationPreferences | undefined>(undefined);
   const mail = useSignal<Pick<NotificationsAnswer, "email" | "can_mail">>({ can_mail: false });
@@ -50,7 +49,7 @@ export function Notifications({ workspace, close }: NotificationsProps) {
   return (
     <Dialog title={text.title} close={close}>
       <p class="hint">{text.what}</p>
-      <Device workspace={workspace} />
+      <Device />
       {found.value !== undefined && <Preferences preferences={found.value} save={save} />}
       {mail.value.can_mail && <Email address={mail.value.email} />}
       <Failure of={failure} />
@@ -58,7 +57,8 @@ export function Notifications({ workspace, close }: NotificationsProps) {
   );
 }
 
-function Device({ workspace }: { workspace: Workspace }) {
+function Device() {
+  const workspace = useWorkspace();
   const text = words.value.notifications;
   const { storage } = workspace;
   const state = useSignal<Ability>(ability());

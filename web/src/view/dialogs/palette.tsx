@@ -15,11 +15,11 @@ import { CLUSTER_PANEL_ID } from "../cluster/cluster-chip.tsx";
 import { changeLanguage } from "../elements/language-switch.tsx";
 import { attempt } from "../messages/message-requests.ts";
 import { roomSymbol } from "../sidebar/room-item.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import type { DialogName } from "./dialog-name.ts";
 import { Dialog } from "./dialog.tsx";
 
 interface PaletteProps {
-  workspace: Workspace;
   close(): void;
   openDialog(name: DialogName): void;
 }
@@ -35,7 +35,8 @@ interface Entry {
 
 const SHOWN_MAX = 12;
 
-export function Palette({ workspace, close, openDialog }: PaletteProps) {
+export function Palette({ close, openDialog }: PaletteProps) {
+  const workspace = useWorkspace();
   const text = words.value.palette;
   const typed = useSignal("");
   const selected = useSignal(0);

@@ -6,9 +6,9 @@ import { useEffect, useRef } from "preact/hooks";
 import type { PersonEntry, UserId } from "../../generated/frames.ts";
 import { words } from "../../i18n/language.ts";
 import { showRoom } from "../../store/route.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { PresenceDot } from "../sidebar/presence-dot.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import type { DialogName } from "./dialog-name.ts";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
@@ -19,7 +19,6 @@ import { useRequest } from "./use-request.ts";
 const DIRECT_PEOPLE_MAX = 8;
 
 interface ChoosePersonProps {
-  workspace: Workspace;
   /** People who are not in the list. */
   without: readonly UserId[];
   /** Also lists deactivated people. */
@@ -29,7 +28,8 @@ interface ChoosePersonProps {
   finish?: () => void;
 }
 
-export function ChoosePerson({ workspace, without, everyone = false, choose, finish }: ChoosePersonProps) {
+export function ChoosePerson({ without, everyone = false, choose, finish }: ChoosePersonProps) {
+  const workspace = useWorkspace();
   const text = words.value.people.room;
   useEffect(() => void workspace.loadPeople(), []);
   const hidden = new Set(without);
@@ -65,7 +65,7 @@ export function ChoosePerson({ workspace, without, everyone = false, choose, fin
             >
               <Avatar id={person.id} name={person.name} colour={person.colour} />
               <span class="people-name">{person.name}</span>
-              <PresenceDot workspace={workspace} id={person.id} />
+              <PresenceDot id={person.id} />
             </button>
           </li>
         ))}
@@ -77,12 +77,12 @@ export function ChoosePerson({ workspace, without, everyone = false, choose, fin
 }
 
 interface NewDirectProps {
-  workspace: Workspace;
   close(): void;
   openDialog(name: DialogName): void;
 }
 
-export function NewDirect({ workspace, close, openDialog }: NewDirectProps) {
+export function NewDirect({ close, openDialog }: NewDirectProps) {
+  const workspace = useWorkspace();
   const text = words.value.people.direct;
   const chosen = useSignal<readonly PersonEntry[]>([]);
   const { busy, failure, send } = useRequest();
@@ -157,7 +157,6 @@ export function NewDirect({ workspace, close, openDialog }: NewDirectProps) {
       <Failure of={failure} />
       {chosen.value.length < Math.min(DIRECT_PEOPLE_MAX, people.length) - 1 && (
         <ChoosePerson
-          workspace={workspace}
           without={[workspace.user.id, ...chosen.value.map((one) => one.id)]}
           choose={(person) => {
             chosen.value = [...chosen.value, person];

@@ -3,13 +3,14 @@
 
 import { words } from "../../i18n/language.ts";
 import { signOut } from "../../store/session.ts";
-import type { Workspace } from "../../store/workspace.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { ConfirmButtons } from "./confirm.tsx";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
 import { useRequest } from "./use-request.ts";
 
-export function SignOut({ workspace, close }: { workspace: Workspace; close(): void }) {
+export function SignOut({ close }: { close(): void }) {
+  const workspace = useWorkspace();
   const text = words.value.signOut;
   const { busy, failure, send } = useRequest();
   const unsent = workspace.outbox.value.length;

@@ -8,9 +8,9 @@ import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { createInvitation, type OwnInvitation, ownInvitation } from "../../store/own-invitation.ts";
 import { settings } from "../../store/session.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { copyToClipboard } from "../elements/clipboard.ts";
 import { tell } from "../elements/toast.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import type { DialogName } from "./dialog-name.ts";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
@@ -20,12 +20,12 @@ import { useRequest } from "./use-request.ts";
 const USES_MAX = 1000;
 
 interface SignUpsProps {
-  workspace: Workspace;
   close(): void;
   openDialog(name: DialogName): void;
 }
 
-export function SignUps({ workspace, close, openDialog }: SignUpsProps) {
+export function SignUps({ close, openDialog }: SignUpsProps) {
+  const workspace = useWorkspace();
   const text = words.value.people.signUps;
   const link = useSignal<OwnInvitation | undefined>(undefined);
   const is_changing = useSignal(false);
@@ -72,10 +72,10 @@ export function SignUps({ workspace, close, openDialog }: SignUpsProps) {
           {words.value.people.accounts.open}
         </button>
       </p>
-      <LinkNote workspace={workspace} />
+      <LinkNote />
       {is_changing.value && (
         <>
-          <NewLink workspace={workspace} link={link} />
+          <NewLink link={link} />
           {is_owner && (
             <section class="dialog-part">
               <Failure of={settings_failure} />
@@ -129,11 +129,11 @@ export function InvitationLink({ link }: { link: Signal<OwnInvitation | undefine
 }
 
 interface NewLinkProps {
-  workspace: Workspace;
   link: Signal<OwnInvitation | undefined>;
 }
 
-export function NewLink({ workspace, link }: NewLinkProps) {
+export function NewLink({ link }: NewLinkProps) {
+  const workspace = useWorkspace();
   const text = words.value.people.signUps;
   const uses = useRef<HTMLInputElement>(null);
   const { busy, failure, send, refuse } = useRequest();

@@ -6,8 +6,8 @@ import type { SignUpMode } from "../../generated/frames.ts";
 import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { newCid, settings } from "../../store/session.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { tell } from "../elements/toast.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { Failure } from "./failure.tsx";
 import { useRequest } from "./use-request.ts";
 
@@ -68,7 +68,7 @@ export function TeamName() {
 }
 
 /** Beside an invitation link: what would surprise the person who sends it. */
-export function LinkNote({ workspace }: { workspace: Workspace }) {
+export function LinkNote() {
   const is_local = /^((.+\.)?localhost|127[.\d]+|\[::1\])$/.test(location.hostname);
   return (
     <>
@@ -77,13 +77,14 @@ export function LinkNote({ workspace }: { workspace: Workspace }) {
           <p>{words.value.people.signUps.linkLocal}</p>
         </div>
       )}
-      <SignUpModeNote workspace={workspace} />
+      <SignUpModeNote />
     </>
   );
 }
 
 /** Says so if the link does not decide who can join, and lets the owner change that at once. */
-function SignUpModeNote({ workspace }: { workspace: Workspace }) {
+function SignUpModeNote() {
+  const workspace = useWorkspace();
   const text = words.value.people.signUps;
   const { busy, failure, send } = useRequest();
   const mode = settings.value?.sign_up;

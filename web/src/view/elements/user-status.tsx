@@ -5,13 +5,14 @@ import { useEffect } from "preact/hooks";
 
 import type { UserId } from "../../generated/frames.ts";
 import { words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { fullDate } from "./dates.ts";
 
 /** The longest delay of a browser's timer. */
 const TIMER_MAX_MS = 2 ** 31 - 1;
 
-export function UserStatus({ workspace, id }: { workspace: Workspace; id: UserId }) {
+export function UserStatus({ id }: { id: UserId }) {
+  const workspace = useWorkspace();
   const activity = workspace.activity.value;
   useEffect(() => activity?.presence.watch([id]), [activity, id]);
   const status = workspace.statusOf(id);

@@ -8,6 +8,7 @@ import { session } from "../../store/session.ts";
 import { Logo } from "../elements/icons.tsx";
 import { onDemand } from "../elements/on-demand.ts";
 import { Toasts } from "../elements/toasts.tsx";
+import { WorkspaceContext } from "../use-workspace.ts";
 import { ErrorScreen } from "./error-screen.tsx";
 import { Shell } from "./shell.tsx";
 
@@ -63,6 +64,10 @@ function Screen() {
       );
     case "signed-in":
       // The key resets all state of the view when the account changes.
-      return <Shell key={current.workspace.user.id} workspace={current.workspace} />;
+      return (
+        <WorkspaceContext.Provider key={current.workspace.user.id} value={current.workspace}>
+          <Shell />
+        </WorkspaceContext.Provider>
+      );
   }
 }

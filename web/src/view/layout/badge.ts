@@ -2,8 +2,8 @@
 
 import { useEffect } from "preact/hooks";
 
-import type { Workspace } from "../../store/workspace.ts";
 import { UNREAD_MAX } from "../../sync/unread.ts";
+import { useWorkspace } from "../use-workspace.ts";
 
 /** "99+" from 100 on; empty for 0. `more`: there may be more than `count`. */
 export function badge(count: number, more = false): string {
@@ -19,7 +19,8 @@ interface Badging {
 }
 
 /** Shows the number of mentions and direct messages, or a dot for other news. */
-export function useIconBadge(workspace: Workspace): void {
+export function useIconBadge(): void {
+  const workspace = useWorkspace();
   const { calls, unread_rooms } = workspace.overview.value;
   const is_unread = unread_rooms > 0;
   useEffect(() => {

@@ -1,6 +1,7 @@
 // The parts of the page that several views share, and that are loaded after it.
 
 import { onDemand } from "../elements/on-demand.ts";
+import type { Workspace } from "../../store/workspace.ts";
 import type { MessageProps } from "../messages/message-requests.ts";
 
 /** One handles an event of the page, the others the commands of the composer. */
@@ -26,6 +27,6 @@ export const UserStatus = onDemand(() => import("../elements/user-status.tsx"), 
 export const Welcome = onDemand(() => import("./welcome.tsx"), "Welcome");
 
 /** Adds or removes a reaction. */
-export async function react(message: MessageProps, emoji: string): Promise<void> {
-  await (await actions()).react(message, emoji);
+export async function react(workspace: Workspace, message: MessageProps, emoji: string): Promise<void> {
+  await (await actions()).react(workspace, message, emoji);
 }

@@ -10,11 +10,13 @@ import type { Workspace } from "../../store/workspace.ts";
 import { toggleClusterPanel } from "../cluster/cluster-panel.tsx";
 import { composerField } from "../composer/composer-field.ts";
 import type { DialogName } from "../dialogs/dialog-name.ts";
+import { useWorkspace } from "../use-workspace.ts";
 
 const IS_MAC = /^(?:Mac|iP)/.test(navigator.platform);
 const REGIONS = ["rooms", "history", "composer", "panel"];
 
-export function useKeyboard(workspace: Workspace, openDialog: (name: DialogName) => void): void {
+export function useKeyboard(openDialog: (name: DialogName) => void): void {
+  const workspace = useWorkspace();
   useEffect(() => {
     const listener = (event: KeyboardEvent) => {
       // Dialogs handle their own keys.

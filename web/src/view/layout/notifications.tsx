@@ -6,11 +6,12 @@ import { useEffect } from "preact/hooks";
 import { words } from "../../i18n/language.ts";
 import { ability, turnOn } from "../../notifications/device.ts";
 import { showNotifications } from "../../notifications/show.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { tell } from "../elements/toast.tsx";
 import "../styles/on-demand/notifications.css";
+import { useWorkspace } from "../use-workspace.ts";
 
-export function NotificationCentre({ workspace }: { workspace: Workspace }) {
+export function NotificationCentre() {
+  const workspace = useWorkspace();
   const text = words.value.notifications;
   const has_written = useSignal(false);
   const is_decided = useSignal(ability() !== "default" || workspace.storage.notifications !== undefined);

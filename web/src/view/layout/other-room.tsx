@@ -7,12 +7,13 @@ import type { RoomSummary } from "../../generated/frames.ts";
 import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
 import { showFromSidebar } from "../../store/open-list.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { RoomId } from "../../sync/event.ts";
 import { Logo } from "../elements/icons.tsx";
 import { attempt } from "../messages/message-requests.ts";
+import { useWorkspace } from "../use-workspace.ts";
 
-export function OtherRoom({ workspace, id }: { workspace: Workspace; id: RoomId }) {
+export function OtherRoom({ id }: { id: RoomId }) {
+  const workspace = useWorkspace();
   const text = words.value.otherRoom;
   const rooms = useSignal<readonly RoomSummary[] | undefined>(undefined);
   const has_failed = useSignal(false);

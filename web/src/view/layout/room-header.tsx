@@ -4,7 +4,6 @@ import type { Person } from "../../generated/frames.ts";
 import { words } from "../../i18n/language.ts";
 import { leaveRoom } from "../../store/open-list.ts";
 import { panel } from "../../store/view-state.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { summary } from "../cluster/summary.ts";
 import type { DialogName } from "../dialogs/dialog-name.ts";
@@ -13,19 +12,19 @@ import { BackIcon, BellIcon, BellOffIcon, MoreIcon, PinIcon, SearchIcon } from "
 import { onDemand } from "../elements/on-demand.ts";
 import { Popover } from "../elements/popover.tsx";
 import { roomSymbol } from "../sidebar/room-item.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 
 const RoomMenu = onDemand(() => import("./room-menu.tsx"), "RoomMenu");
 
 const FACES_MAX = 3;
 
 interface RoomHeaderProps {
-  workspace: Workspace;
   room: RoomSync;
   openDialog(name: DialogName): void;
 }
 
-export function RoomHeader({ workspace, room, openDialog }: RoomHeaderProps) {
-  workspace.revision(room.id);
+export function RoomHeader({ room, openDialog }: RoomHeaderProps) {
+  const workspace = useWorkspace();
   const text = words.value;
   const about = [
     room.archived ? text.people.room.isArchived : "",

@@ -4,18 +4,18 @@ import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
 import { words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Composer } from "../composer/composer.tsx";
 import { History } from "../messages/history.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 
 interface RoomPaneProps {
-  workspace: Workspace;
   room: RoomSync;
   addPeople(): void;
 }
 
-export function RoomPane({ workspace, room, addPeople }: RoomPaneProps) {
+export function RoomPane({ room, addPeople }: RoomPaneProps) {
+  const workspace = useWorkspace();
   /** Increased to scroll the history to its end: after sending a message, or with Esc. */
   const to_latest = useSignal(0);
   const toLatest = () => {
@@ -34,11 +34,11 @@ export function RoomPane({ workspace, room, addPeople }: RoomPaneProps) {
   }, [workspace, room]);
   return (
     <>
-      <History workspace={workspace} room={room} to_latest={to_latest} addPeople={addPeople} />
+      <History room={room} to_latest={to_latest} addPeople={addPeople} />
       {room.is_system ? (
         <p class="read-only-room">{words.value.timeline.quiet}</p>
       ) : (
-        <Composer workspace={workspace} room={room} toLatest={toLatest} />
+        <Composer room={room} toLatest={toLatest} />
       )}
     </>
   );

@@ -26,6 +26,7 @@ import { Logo } from "../elements/icons.tsx";
 import { loadAll, onDemand } from "../elements/on-demand.ts";
 import { Sidebar } from "../sidebar/sidebar.tsx";
 import { Tabs } from "../sidebar/tabs.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { badge, useIconBadge } from "./badge.ts";
 import { Banner } from "./banner.tsx";
 import { useKeyboard } from "./keyboard.ts";
@@ -63,15 +64,16 @@ const RoomSettings = onDemand(() => import("../dialogs/rooms/room-settings.tsx")
 /** Wide enough for sidebar and room, so a room is always open. The same width as in layout.css. */
 const TWO_PANES = "(min-width: 720px)";
 
-export function Shell({ workspace }: { workspace: Workspace }) {
+export function Shell() {
+  const workspace = useWorkspace();
   const dialog = useSignal<DialogName | undefined>(undefined);
-  const open = useComputed(() => workspace.rooms.value.find((room) => room.id === openRoom.value));
+  const open = useComputed(() => workspace.room(openRoom.value));
   const room = open.value;
   const list = openList.value;
   const other = workspace.is_loaded.value ? otherRoom(workspace) : undefined;
   const shown = panel.value;
   const panel_room_id = shown !== undefined && "room" in shown ? shown.room : undefined;
-  const panel_room = workspace.rooms.value.find((one) => one.id === panel_room_id);
+  const panel_room = workspace.room(panel_room_id);
   const has_panel = shown?.kind === "search" || panel_room !== undefined;
   const openDialog = (name: DialogName) => {
     dialog.value = name;
@@ -86,10 +88,10 @@ export function Shell({ workspace }: { workspace: Workspace }) {
   };
 
   useEffect(() => loadAll(HANDLERS), []);
-  useKeyboard(workspace, openDialog);
-  useDefaultRoom(workspace);
-  useTitle(workspace, room);
-  useIconBadge(workspace);
+  useKeyboard(openDialog);
+  useDefaultRoom();
+  useTitle(room);
+  useIconBadge();
   useEffect(() => {
     newEvents.listener = (event_room, event) => {
       if (event_room.id === openRoom.value) announceEvent(event_room, event, workspace.user.id);
@@ -111,57 +113,39 @@ export function Shell({ workspace }: { workspace: Workspace }) {
       data-view={room !== undefined ? "room" : list !== undefined || other !== undefined ? "list" : "rooms"}
       data-panel={has_panel}
     >
-      <Sidebar
-        workspace={workspace}
-        open_id={room?.id}
-        openDialog={openDialog}
-      />
+      <Sidebar open_id={room?.id} openDialog={openDialog} />
       <div class="sheet">
         <main class="pane" data-region="room" aria-label={room?.name ?? words.value.regions.room}>
-          {room !== undefined && (
-            <RoomHeader workspace={workspace} room={room} openDialog={openDialog} />
-          )}
+          {room !== undefined && <RoomHeader room={room} openDialog={openDialog} />}
           <Banner banner={workspace.report.banner.value} />
           <Suspense fallback={null}>
-            <PendingRequests workspace={workspace} />
-            <NotificationCentre workspace={workspace} />
+            <PendingRequests />
+            <NotificationCentre />
           </Suspense>
           {room !== undefined && (
-            <RoomPane
-              key={room.id}
-              workspace={workspace}
-              room={room}
-              addPeople={() => openDialog("room-members")}
-            />
+            <RoomPane key={room.id} room={room} addPeople={() => openDialog("room-members")} />
           )}
           <Suspense fallback={null}>
-            {list !== undefined && (
-              <ListPane key={list} workspace={workspace} name={list} openDialog={openDialog} />
-            )}
-            {other !== undefined && <OtherRoom key={other} workspace={workspace} id={other} />}
+            {list !== undefined && <ListPane key={list} name={list} openDialog={openDialog} />}
+            {other !== undefined && <OtherRoom key={other} id={other} />}
           </Suspense>
           {(room ?? list ?? other) === undefined && workspace.is_loaded.value && (
-            <NoRoom workspace={workspace} openDialog={openDialog} />
+            <NoRoom openDialog={openDialog} />
           )}
         </main>
         <Suspense fallback={null}>
-          {shown !== undefined && has_panel && (
-            <SidePanel workspace={workspace} shown={shown} room={panel_room} />
-          )}
+          {shown !== undefined && has_panel && <SidePanel shown={shown} room={panel_room} />}
         </Suspense>
       </div>
-      <Tabs workspace={workspace} />
-      <ClusterPanel workspace={workspace} />
+      <Tabs />
+      <ClusterPanel />
       {/* Takes the focus: what is typed while a dialog is loading must not become a message. */}
       <Suspense fallback={<Dialog title={words.value.loading} close={closeAll}>{null}</Dialog>}>
-        {dialog.value === "palette" && (
-          <Palette workspace={workspace} close={close} openDialog={openDialog} />
-        )}
-        {dialog.value === "new-room" && <NewRoom workspace={workspace} close={close} />}
-        {dialog.value === "browse-rooms" && <BrowseRooms workspace={workspace} close={close} />}
+        {dialog.value === "palette" && <Palette close={close} openDialog={openDialog} />}
+        {dialog.value === "new-room" && <NewRoom close={close} />}
+        {dialog.value === "browse-rooms" && <BrowseRooms close={close} />}
         {inspecting.value !== undefined && (
           <MessageDetails
-            workspace={workspace}
             event={inspecting.value}
             close={() => {
               inspecting.value = undefined;
@@ -170,27 +154,21 @@ export function Shell({ workspace }: { workspace: Workspace }) {
         )}
         {shown_image.value !== undefined && <ImageViewer />}
         {dialog.value === "help" && <Help close={close} />}
-        {dialog.value === "account" && <Account workspace={workspace} close={close} />}
-        {dialog.value === "notifications" && <Notifications workspace={workspace} close={close} />}
-        {dialog.value === "sign-ups" && (
-          <SignUps workspace={workspace} close={close} openDialog={openDialog} />
-        )}
-        {dialog.value === "administration" && (
-          <Administration workspace={workspace} open_id={room?.id} close={close} />
-        )}
-        {dialog.value === "new-direct" && (
-          <NewDirect workspace={workspace} close={close} openDialog={openDialog} />
-        )}
+        {dialog.value === "account" && <Account close={close} />}
+        {dialog.value === "notifications" && <Notifications close={close} />}
+        {dialog.value === "sign-ups" && <SignUps close={close} openDialog={openDialog} />}
+        {dialog.value === "administration" && <Administration open_id={room?.id} close={close} />}
+        {dialog.value === "new-direct" && <NewDirect close={close} openDialog={openDialog} />}
         {dialog.value === "room-members" && room !== undefined && (
-          <RoomMembers key={room.id} workspace={workspace} room={room} close={close} />
+          <RoomMembers key={room.id} room={room} close={close} />
         )}
         {dialog.value === "room-notifications" && room !== undefined && (
-          <RoomNotifications key={room.id} workspace={workspace} room={room} close={close} />
+          <RoomNotifications key={room.id} room={room} close={close} />
         )}
         {dialog.value === "room-settings" && room !== undefined && (
-          <RoomSettings key={room.id} workspace={workspace} room={room} close={close} />
+          <RoomSettings key={room.id} room={room} close={close} />
         )}
-        {dialog.value === "sign-out" && <SignOut workspace={workspace} close={close} />}
+        {dialog.value === "sign-out" && <SignOut close={close} />}
       </Suspense>
     </div>
   );
@@ -221,12 +199,12 @@ function announceCall(workspace: Workspace, room: RoomSync, event: RoomEvent): v
 }
 
 interface NoRoomProps {
-  workspace: Workspace;
   openDialog(name: DialogName): void;
 }
 
 /** Shown while no room is open. */
-function NoRoom({ workspace, openDialog }: NoRoomProps) {
+function NoRoom({ openDialog }: NoRoomProps) {
+  const workspace = useWorkspace();
   const text = words.value.rooms;
   const has_rooms = workspace.rooms.value.length > 0;
   return (
@@ -261,7 +239,8 @@ function otherRoom(workspace: Workspace): RoomId | undefined {
  * Opens the room of the last visit, or the first one: on a wide screen whenever none is open, on a
  * phone only at the first visit, so that a new user lands among messages.
  */
-function useDefaultRoom(workspace: Workspace): void {
+function useDefaultRoom(): void {
+  const workspace = useWorkspace();
   const { lastRoom } = workspace.storage;
   const has_place =
     openList.value !== undefined ||
@@ -276,7 +255,8 @@ function useDefaultRoom(workspace: Workspace): void {
 }
 
 /** Counts what wants the user: mentions and direct messages. */
-function useTitle(workspace: Workspace, room: RoomSync | undefined): void {
+function useTitle(room: RoomSync | undefined): void {
+  const workspace = useWorkspace();
   const calls = badge(workspace.overview.value.calls);
   const name = room === undefined ? "" : `${workspace.nameOf(room)} · `;
   useEffect(() => {

@@ -1,7 +1,7 @@
 // The first steps of an owner, at the beginning of the first room. Each is ticked when it is done; the
 // card is gone when all are, or when the owner hides it.
 
-import { useSignal } from "@preact/signals";
+import { untracked, useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 
 import { words } from "../../i18n/language.ts";
@@ -16,12 +16,12 @@ import { copyToClipboard } from "../elements/clipboard.ts";
 import { CheckIcon, CloseIcon, InviteIcon, PlusIcon, SendIcon } from "../elements/icons.tsx";
 import { tell } from "../elements/toast.tsx";
 import "../styles/on-demand/welcome.css";
+import { useWorkspace } from "../use-workspace.ts";
 
 /** The room that the first account creates (ids.rs). */
 const FIRST_ROOM = 1;
 
 interface WelcomeProps {
-  workspace: Workspace;
   room: RoomSync;
 }
 
@@ -30,8 +30,8 @@ export function Welcome(props: WelcomeProps) {
   return props.room.id === FIRST_ROOM ? <FirstSteps {...props} /> : null;
 }
 
-function FirstSteps({ workspace, room }: WelcomeProps) {
-  workspace.revision(room.id);
+function FirstSteps({ room }: WelcomeProps) {
+  const workspace = useWorkspace();
   const { storage } = workspace;
   const done = stepsDone(workspace, room);
   // Stays while the page is open, so that the last tick is seen.
@@ -41,7 +41,6 @@ function FirstSteps({ workspace, room }: WelcomeProps) {
   if (!is_shown.value) return null;
   return (
     <Card
-      workspace={workspace}
       done={done}
       hide={() => {
         storage.has_hidden_welcome = true;
@@ -52,12 +51,12 @@ function FirstSteps({ workspace, room }: WelcomeProps) {
 }
 
 interface CardProps {
-  workspace: Workspace;
   done: ReturnType<typeof stepsDone>;
   hide(): void;
 }
 
-function Card({ workspace, done, hide }: CardProps) {
+function Card({ done, hide }: CardProps) {
+  const workspace = useWorkspace();
   const { welcome: text, people } = words.value;
   const is_creating = useSignal(false);
   const has_copied = useSignal(false);
@@ -94,7 +93,7 @@ function Card({ workspace, done, hide }: CardProps) {
           title={text.invite}
           hint={text.inviteHint}
           is_done={done.invite || has_copied.value}
-          note={<LinkNote workspace={workspace} />}
+          note={<LinkNote />}
         >
           <button
             type="button"
@@ -139,7 +138,6 @@ function Card({ workspace, done, hide }: CardProps) {
       <Failure of={settings_failure} />
       {is_creating.value && (
         <NewRoom
-          workspace={workspace}
           close={() => {
             is_creating.value = false;
           }}
@@ -176,17 +174,19 @@ function Step({ name, icon, title, hint, is_done, note, children }: StepProps) {
 
 function stepsDone(workspace: Workspace, room: RoomSync) {
   const own = workspace.user.id;
+  const hasOwnMessage = ({ log }: RoomSync) =>
+    log.pieces.some(
+      (piece) =>
+        piece.kind === "loaded" &&
+        piece.events.some((event) => event.kind === "message" && event.author.id === own),
+    );
+  // As in the overview, one subscription stands for those to the logs of thousands of rooms.
+  void workspace.changes.value;
   return {
     invite: workspace.people.value.length > 1 || hasInvited(own),
     room: workspace.rooms.value.some(
       ({ id, kind, is_system }) => id !== room.id && kind !== "direct" && !is_system,
     ),
-    hello: workspace.rooms.value.some(({ log }) =>
-      log.pieces.some(
-        (piece) =>
-          piece.kind === "loaded" &&
-          piece.events.some((event) => event.kind === "message" && event.author.id === own),
-      ),
-    ),
+    hello: untracked(() => workspace.rooms.value.some(hasOwnMessage)),
   };
 }

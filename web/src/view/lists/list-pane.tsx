@@ -2,46 +2,46 @@
 
 import { words } from "../../i18n/language.ts";
 import type { ListName } from "../../store/open-list.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { DialogName } from "../dialogs/dialog-name.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { InviteIcon } from "../elements/icons.tsx";
 import { MenuItem } from "../elements/menu.tsx";
 import { AccountMenu } from "../sidebar/account-menu.tsx";
 import "../styles/on-demand/lists.css";
+import { useWorkspace } from "../use-workspace.ts";
 import { List } from "./list.tsx";
 import { Mentions } from "./mentions.tsx";
 import { Threads } from "./threads.tsx";
 import { UnreadRooms } from "./unread-rooms.tsx";
 
 interface ListPaneProps {
-  workspace: Workspace;
   name: ListName;
   openDialog(name: DialogName): void;
 }
 
-export function ListPane({ workspace, name, openDialog }: ListPaneProps) {
+export function ListPane({ name, openDialog }: ListPaneProps) {
   switch (name) {
     case "unread":
-      return <UnreadRooms workspace={workspace} />;
+      return <UnreadRooms />;
     case "mentions":
       return (
         <List title={words.value.sidebar.mentions}>
-          <Mentions workspace={workspace} />
+          <Mentions />
         </List>
       );
     case "threads":
       return (
         <List title={words.value.sidebar.threads}>
-          <Threads workspace={workspace} />
+          <Threads />
         </List>
       );
     case "you":
-      return <You workspace={workspace} openDialog={openDialog} />;
+      return <You openDialog={openDialog} />;
   }
 }
 
-function You({ workspace, openDialog }: Omit<ListPaneProps, "name">) {
+function You({ openDialog }: Omit<ListPaneProps, "name">) {
+  const workspace = useWorkspace();
   const me = workspace.me.value;
   const text = words.value;
   return (
@@ -55,7 +55,7 @@ function You({ workspace, openDialog }: Omit<ListPaneProps, "name">) {
           {text.people.signUps.open}
         </MenuItem>
       )}
-      <AccountMenu workspace={workspace} openDialog={openDialog} />
+      <AccountMenu openDialog={openDialog} />
     </div>
   );
 }

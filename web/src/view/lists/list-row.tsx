@@ -6,12 +6,12 @@ import type { Person } from "../../generated/frames.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { dayName, fullDate, timeOfDay } from "../elements/dates.ts";
+import { useWorkspace } from "../use-workspace.ts";
 
 /** Of the text of a message, in characters. */
 export const LINE_LENGTH_MAX = 200;
 
 interface ListRowProps {
-  workspace: Workspace;
   author: Person;
   /** The name of the room, as in a sentence; empty if the author says enough. */
   room: string;
@@ -21,7 +21,8 @@ interface ListRowProps {
   open(): void;
 }
 
-export function ListRow({ workspace, room, ts, testid, children, open, ...props }: ListRowProps) {
+export function ListRow({ room, ts, testid, children, open, ...props }: ListRowProps) {
+  const workspace = useWorkspace();
   const author = workspace.named(props.author);
   return (
     <li>
@@ -44,6 +45,6 @@ export function ListRow({ workspace, room, ts, testid, children, open, ...props 
 
 /** The room as the sidebar calls it: the answers of the gateway have no names for direct rooms. */
 export function roomTitle(workspace: Workspace, id: number, name: string): string {
-  const room = workspace.rooms.value.find((one) => one.id === id);
+  const room = workspace.room(id);
   return room === undefined ? `#${name}` : workspace.titleOf(room);
 }

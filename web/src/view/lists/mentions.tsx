@@ -3,11 +3,12 @@
 import { words } from "../../i18n/language.ts";
 import { mentions } from "../../http/lists.ts";
 import { showMessage } from "../../store/route.ts";
-import type { Workspace } from "../../store/workspace.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { ListRow, roomTitle } from "./list-row.tsx";
 import { Pages } from "./pages.tsx";
 
-export function Mentions({ workspace }: { workspace: Workspace }) {
+export function Mentions() {
+  const workspace = useWorkspace();
   return (
     <Pages
       load={async (cursor) => {
@@ -18,7 +19,6 @@ export function Mentions({ workspace }: { workspace: Workspace }) {
       row={({ room, room_name, seq, ts, author, snippet }) => (
         <ListRow
           key={`${room}/${seq}`}
-          workspace={workspace}
           author={author}
           room={roomTitle(workspace, room, room_name)}
           ts={ts}

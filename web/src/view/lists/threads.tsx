@@ -7,11 +7,12 @@ import { threads } from "../../http/lists.ts";
 import { plainText } from "../../markdown/plain-text.ts";
 import { showRoom } from "../../store/route.ts";
 import { panel } from "../../store/view-state.ts";
-import type { Workspace } from "../../store/workspace.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { LINE_LENGTH_MAX, ListRow, roomTitle } from "./list-row.tsx";
 import { Pages } from "./pages.tsx";
 
-export function Threads({ workspace }: { workspace: Workspace }) {
+export function Threads() {
+  const workspace = useWorkspace();
   const text = words.value.lists;
   return (
     <Pages
@@ -23,7 +24,6 @@ export function Threads({ workspace }: { workspace: Workspace }) {
       row={({ room, room_name, message, replies, last }) => (
         <ListRow
           key={`${room}/${message.seq}`}
-          workspace={workspace}
           author={message.author}
           room={roomTitle(workspace, room, room_name)}
           ts={last.ts}

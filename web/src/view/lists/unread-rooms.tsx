@@ -4,14 +4,15 @@ import { words } from "../../i18n/language.ts";
 import { plainText } from "../../markdown/plain-text.ts";
 import { unreadRooms } from "../../store/overview.ts";
 import { showRoom } from "../../store/route.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { CheckIcon } from "../elements/icons.tsx";
 import { badge } from "../layout/badge.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { LINE_LENGTH_MAX, ListRow } from "./list-row.tsx";
 import { List } from "./list.tsx";
 
-export function UnreadRooms({ workspace }: { workspace: Workspace }) {
+export function UnreadRooms() {
+  const workspace = useWorkspace();
   const text = words.value;
   const rooms = unreadRooms(workspace.overview.value);
   const markAllRead = () => rooms.forEach((room) => workspace.markRead(room));
@@ -37,14 +38,15 @@ export function UnreadRooms({ workspace }: { workspace: Workspace }) {
       {rooms.length === 0 && <p class="list-empty">{text.lists.noUnread}</p>}
       <ul>
         {rooms.map((room) => (
-          <UnreadRoom key={room.id} workspace={workspace} room={room} />
+          <UnreadRoom key={room.id} room={room} />
         ))}
       </ul>
     </List>
   );
 }
 
-function UnreadRoom({ workspace, room }: { workspace: Workspace; room: RoomSync }) {
+function UnreadRoom({ room }: { room: RoomSync }) {
+  const workspace = useWorkspace();
   const { count, more, mentions } = workspace.unread(room);
   const message = latestMessage(room);
   const note = (
@@ -65,7 +67,6 @@ function UnreadRoom({ workspace, room }: { workspace: Workspace; room: RoomSync 
     );
   return (
     <ListRow
-      workspace={workspace}
       author={message.author}
       room={room.kind === "direct" ? "" : workspace.titleOf(room)}
       ts={message.ts}

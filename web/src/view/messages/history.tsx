@@ -30,6 +30,7 @@ import { dayOf } from "../elements/dates.ts";
 import { DownIcon } from "../elements/icons.tsx";
 import { tell } from "../elements/toast.tsx";
 import { DeleteMessage, MessageMenu, ProfileCard, Welcome } from "../layout/deferred-parts.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { useReading } from "./reading.ts";
 import { useRowFocus } from "./row-focus.ts";
 import { RowView } from "./row-view.tsx";
@@ -50,14 +51,13 @@ interface ScrollPosition {
 const places = new WeakMap<RoomSync, ScrollPosition>();
 
 interface HistoryProps {
-  workspace: Workspace;
   room: RoomSync;
   to_latest: Signal<number>;
   addPeople(): void;
 }
 
-export function History({ workspace, room, to_latest, addPeople }: HistoryProps) {
-  workspace.revision(room.id);
+export function History({ room, to_latest, addPeople }: HistoryProps) {
+  const workspace = useWorkspace();
   const scroller = useRef<HTMLDivElement>(null);
   const place = useRef(places.get(room));
   const is_following = useRef(place.current === undefined);
@@ -88,7 +88,6 @@ export function History({ workspace, room, to_latest, addPeople }: HistoryProps)
   rendered.current = { all, view: shown };
   const at_end = shown?.to === undefined;
   const reading = useReading({
-    workspace,
     room,
     isAtEnd: () => !is_opening.current && is_following.current && view.current?.to === undefined,
     returned: () => showNews(),
@@ -276,7 +275,6 @@ export function History({ workspace, room, to_latest, addPeople }: HistoryProps)
   const in_menu = messageIn(room, menu.value);
   const to_delete = messageIn(room, deleting.value);
   const propsOf = (event: MessageEvent) => ({
-    workspace,
     room: room.id,
     event,
     current: currentMessage(event, changes),
@@ -320,7 +318,7 @@ export function History({ workspace, room, to_latest, addPeople }: HistoryProps)
                   )}
                 </p>
                 <Suspense fallback={null}>
-                  {workspace.me.value.role === "owner" && <Welcome workspace={workspace} room={room} />}
+                  {workspace.me.value.role === "owner" && <Welcome room={room} />}
                 </Suspense>
               </>
             )}
@@ -328,7 +326,6 @@ export function History({ workspace, room, to_latest, addPeople }: HistoryProps)
             <RowView
               key={row.key}
               row={row}
-              workspace={workspace}
               room={room}
               scroller={scroller}
               current={row.kind === "message" ? currentMessage(row.event, changes) : undefined}
@@ -345,7 +342,7 @@ export function History({ workspace, room, to_latest, addPeople }: HistoryProps)
       <Suspense fallback={null}>
         {in_menu !== undefined && <MessageMenu key={in_menu.seq} {...propsOf(in_menu)} />}
         {to_delete !== undefined && <DeleteMessage key={to_delete.seq} {...propsOf(to_delete)} />}
-        {profile.value !== undefined && <ProfileCard workspace={workspace} {...profile.value} />}
+        {profile.value !== undefined && <ProfileCard {...profile.value} />}
       </Suspense>
       {(!at_end || !is_following.current) && (
         <button type="button" class="jump-latest" data-testid="jump-latest" onClick={toLatest}>

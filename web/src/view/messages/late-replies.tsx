@@ -3,7 +3,6 @@
 import { words } from "../../i18n/language.ts";
 import { plainText } from "../../markdown/plain-text.ts";
 import type { Row } from "../../store/timeline.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { changesOf, currentMessage } from "../../sync/current-message.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
@@ -12,20 +11,16 @@ import { ThreadStrip } from "./thread-strip.tsx";
 const QUOTE_CHARS_MAX = 120;
 
 interface LateRepliesProps {
-  workspace: Workspace;
   room: RoomSync;
   row: Extract<Row, { kind: "replies" }>;
   read: Seq;
 }
 
-export function LateReplies({ workspace, room, row, read }: LateRepliesProps) {
-  // The message may be loaded or changed later.
-  workspace.revision(room.id);
+export function LateReplies({ room, row, read }: LateRepliesProps) {
   const { of, events } = row;
   return (
     <div class="late-replies" data-anchor data-testid="late-replies" data-seq={events[0]?.seq}>
       <ThreadStrip
-        workspace={workspace}
         room={room.id}
         seq={of}
         count={events.length}

@@ -7,6 +7,7 @@ import type { Seq } from "../../sync/event.ts";
 import { fullDate } from "../elements/dates.ts";
 import { SmileIcon } from "../elements/icons.tsx";
 import { react } from "../layout/deferred-parts.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import type { MessageProps } from "./message-requests.ts";
 import { ThreadStrip } from "./thread-strip.tsx";
 
@@ -20,7 +21,8 @@ export function Edited({ current }: { current: CurrentMessage }) {
 }
 
 /** Marks a message with an unsent reply, and opens it. */
-export function ReplyDraft({ workspace, room, event: { seq } }: MessageProps) {
+export function ReplyDraft({ room, event: { seq } }: MessageProps) {
+  const workspace = useWorkspace();
   const has_draft = workspace.storage.drafts.replies.value.has(`${room}.${seq}`);
   if (!has_draft || isThreadOpen(room, seq)) return null;
   return (
@@ -43,7 +45,8 @@ interface ExtrasProps extends MessageProps {
 }
 
 export function Extras({ read = Infinity, ...props }: ExtrasProps) {
-  const { workspace, room, event, current } = props;
+  const workspace = useWorkspace();
+  const { room, event, current } = props;
   const { seq } = event;
   const text = words.value.actions;
   if (current.reactions.length === 0 && current.replies === 0 && !current.pinned) return null;
@@ -63,7 +66,7 @@ export function Extras({ read = Infinity, ...props }: ExtrasProps) {
             aria-pressed={is_own}
             aria-label={text.reactionOf(`${emoji} ${people.length}`, names)}
             title={names}
-            onClick={() => void react(props, emoji)}
+            onClick={() => void react(workspace, props, emoji)}
           >
             {emoji} <span>{people.length}</span>
           </button>
@@ -84,7 +87,6 @@ export function Extras({ read = Infinity, ...props }: ExtrasProps) {
       )}
       {current.replies > 0 && (
         <ThreadStrip
-          workspace={workspace}
           room={room}
           seq={seq}
           count={current.replies}

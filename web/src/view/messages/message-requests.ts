@@ -10,7 +10,6 @@ import { isSameEmoji } from "../../text/fold.ts";
 import { tell } from "../elements/toast.tsx";
 
 export interface MessageProps {
-  workspace: Workspace;
   room: RoomId;
   event: MessageEvent;
   current: CurrentMessage;
@@ -36,13 +35,13 @@ export function threadOf(event: MessageEvent): number {
   return event.reply_to ?? event.seq;
 }
 
-export function hasReacted({ workspace, current }: MessageProps, emoji: string): boolean {
+export function hasReacted(workspace: Workspace, { current }: MessageProps, emoji: string): boolean {
   const reaction = current.reactions.find((one) => isSameEmoji(one.emoji, emoji));
   return reaction?.people.some((person) => person.id === workspace.user.id) === true;
 }
 
-export function react(props: MessageProps, emoji: string): Promise<boolean> {
-  const { workspace, room, event } = props;
+export function react(workspace: Workspace, props: MessageProps, emoji: string): Promise<boolean> {
+  const { room, event } = props;
   return toggle(
     workspace,
     (frame) =>
@@ -50,7 +49,7 @@ export function react(props: MessageProps, emoji: string): Promise<boolean> {
       frame.room === room &&
       frame.seq === event.seq &&
       isSameEmoji(frame.emoji, emoji),
-    () => workspace.engine.react(room, event.seq, emoji, !hasReacted(props, emoji)),
+    () => workspace.engine.react(room, event.seq, emoji, !hasReacted(workspace, props, emoji)),
   );
 }
 

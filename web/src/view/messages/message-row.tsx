@@ -15,6 +15,7 @@ import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
 import { ActionBar, EditBox, FailedMessage, MessageFiles, UserStatus } from "../layout/deferred-parts.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { Body } from "./message-body.tsx";
 import { Edited, Extras, ReplyDraft } from "./message-extras.tsx";
 import { type DeliveryState, StateMark } from "./state-mark.tsx";
@@ -23,7 +24,6 @@ import { type DeliveryState, StateMark } from "./state-mark.tsx";
 const FADING_MS_MAX = 60_000;
 
 interface RowProps {
-  workspace: Workspace;
   room: RoomSync;
   row: { key: string };
   grouped: boolean;
@@ -46,13 +46,13 @@ interface StoredMessageProps extends RowProps {
  * A committed message. Like `pendingMessage`, this is a function and not a component: so a message
  * keeps its element, and with it the focus, when it is committed.
  */
-export function storedMessage(props: StoredMessageProps) {
-  const { workspace, room, event, current, is_last_own, is_active, read } = props;
+export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
+  const { room, event, current, is_last_own, is_active, read } = props;
   const { seq, ts, cid } = event;
   const author = workspace.authorOf(event);
   const is_own = author.id === workspace.user.id;
   const is_new = Date.now() - ts < FADING_MS_MAX;
-  const of_message = { workspace, room: room.id, event, current };
+  const of_message = { room: room.id, event, current };
   return (
     <Message
       {...props}
@@ -74,7 +74,7 @@ export function storedMessage(props: StoredMessageProps) {
       author_status={
         event.shown_name === undefined ? (
           <Suspense fallback={null}>
-            <UserStatus workspace={workspace} id={author.id} />
+            <UserStatus id={author.id} />
           </Suspense>
         ) : (
           <span class="message-bot">{words.value.people.account.roles.bot}</span>
@@ -141,8 +141,8 @@ interface PendingMessageProps extends RowProps {
 }
 
 /** A message of the outbox; see `storedMessage`. */
-export function pendingMessage(props: PendingMessageProps) {
-  const { workspace, entry } = props;
+export function pendingMessage(workspace: Workspace, props: PendingMessageProps) {
+  const { entry } = props;
   const { stored, progress } = entry;
   const banner = workspace.report.banner.value?.kind ?? "back";
   const is_waiting = entry.is_stored && progress === "queued" && banner !== "back";
@@ -197,7 +197,6 @@ interface MessageProps extends RowProps {
 }
 
 function Message({
-  workspace,
   row,
   grouped,
   is_tab_stop,
@@ -218,6 +217,7 @@ function Message({
   after,
   children,
 }: MessageProps) {
+  const workspace = useWorkspace();
   const { actions, states, profile } = words.value;
   const is_deleted = deleted?.deleted === true;
   const read = useMemo(() => plainText(body), [body]);

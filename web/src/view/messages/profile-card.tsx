@@ -7,23 +7,23 @@ import { words } from "../../i18n/language.ts";
 import { knownPeople } from "../../store/known-people.ts";
 import { showRoom } from "../../store/route.ts";
 import { profile } from "../../store/view-state.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { composerField } from "../composer/composer-field.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { UserStatus } from "../elements/user-status.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { attempt } from "./message-requests.ts";
 
 /** Free space around the card. */
 const MARGIN_PX = 8;
 
 interface ProfileCardProps {
-  workspace: Workspace;
   id: UserId;
   /** Where it was opened. */
   at: DOMRect;
 }
 
-export function ProfileCard({ workspace, id, at }: ProfileCardProps) {
+export function ProfileCard({ id, at }: ProfileCardProps) {
+  const workspace = useWorkspace();
   const card = useRef<HTMLDivElement>(null);
   const text = words.value.profile;
   const { presence, account } = words.value.people;
@@ -101,7 +101,7 @@ export function ProfileCard({ workspace, id, at }: ProfileCardProps) {
         <div>
           <h2 dir="auto">{name}</h2>
           <p>{facts.filter((fact) => fact !== undefined).join(" · ")}</p>
-          <UserStatus workspace={workspace} id={id} />
+          <UserStatus id={id} />
         </div>
       </div>
       {id !== workspace.user.id && (

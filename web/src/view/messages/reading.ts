@@ -2,12 +2,11 @@
 
 import { useEffect, useRef } from "preact/hooks";
 
-import type { Workspace } from "../../store/workspace.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
+import { useWorkspace } from "../use-workspace.ts";
 
 interface ReadingOptions {
-  workspace: Workspace;
   room: RoomSync;
   /** Whether the end of the room is on the screen. */
   isAtEnd(): boolean;
@@ -24,7 +23,8 @@ export interface Reading {
   finish(): void;
 }
 
-export function useReading({ workspace, room, isAtEnd, returned }: ReadingOptions): Reading {
+export function useReading({ room, isAtEnd, returned }: ReadingOptions): Reading {
+  const workspace = useWorkspace();
   const read = workspace.readSeq(room);
   /** The highest position of the read marker. */
   const highest = useRef(read);

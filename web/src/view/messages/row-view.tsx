@@ -11,11 +11,11 @@ import type { MessageEvent, RoomEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { dayName, timeOfDay } from "../elements/dates.ts";
 import { EventLine, GapRow, LateReplies } from "../layout/deferred-parts.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { pendingMessage, storedMessage } from "./message-row.tsx";
 
 interface RowViewProps {
   row: Row;
-  workspace: Workspace;
   room: RoomSync;
   scroller: RefObject<HTMLDivElement | null>;
   /** Of a committed message. */
@@ -34,7 +34,8 @@ interface RowViewProps {
 }
 
 export function RowView(props: RowViewProps) {
-  const { row, workspace, room, scroller, current, read } = props;
+  const workspace = useWorkspace();
+  const { row, room, scroller, current, read } = props;
   const text = words.value.timeline;
   switch (row.kind) {
     case "day":
@@ -82,13 +83,13 @@ export function RowView(props: RowViewProps) {
     case "replies":
       return (
         <Suspense fallback={null}>
-          <LateReplies workspace={workspace} room={room} row={row} read={read} />
+          <LateReplies room={room} row={row} read={read} />
         </Suspense>
       );
     case "message":
-      return current && storedMessage({ ...props, event: row.event, grouped: row.grouped, current });
+      return current && storedMessage(workspace, { ...props, event: row.event, grouped: row.grouped, current });
     case "pending":
-      return pendingMessage({ ...props, entry: row.entry, grouped: row.grouped });
+      return pendingMessage(workspace, { ...props, entry: row.entry, grouped: row.grouped });
   }
 }
 

@@ -5,10 +5,10 @@ import { useEffect } from "preact/hooks";
 
 import { words } from "../../i18n/language.ts";
 import { isThreadOpen, panel } from "../../store/view-state.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { MessageEvent, RoomId, Seq } from "../../sync/event.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { dayName, dayOf, timeOfDay } from "../elements/dates.ts";
+import { useWorkspace } from "../use-workspace.ts";
 
 const FACES_MAX = 3;
 
@@ -16,7 +16,6 @@ const FACES_MAX = 3;
 const seen = new Map<string, Seq>();
 
 interface ThreadStripProps {
-  workspace: Workspace;
   room: RoomId;
   /** The message that started the thread. */
   seq: Seq;
@@ -29,7 +28,6 @@ interface ThreadStripProps {
 }
 
 export function ThreadStrip({
-  workspace,
   room,
   seq,
   count,
@@ -37,6 +35,7 @@ export function ThreadStrip({
   read,
   children,
 }: ThreadStripProps) {
+  const workspace = useWorkspace();
   const text = words.value.actions;
   const key = `${room}/${seq}`;
   const last = replies.at(-1);

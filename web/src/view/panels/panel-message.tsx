@@ -3,7 +3,6 @@
 import { words } from "../../i18n/language.ts";
 import { showMessage } from "../../store/route.ts";
 import { panel } from "../../store/view-state.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { changesOf, currentMessage } from "../../sync/current-message.ts";
 import type { MessageEvent } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
@@ -13,16 +12,7 @@ import { MessageFiles } from "../layout/deferred-parts.ts";
 import { Body } from "../messages/message-body.tsx";
 import { Edited, Extras } from "../messages/message-extras.tsx";
 
-export function PanelMessage({
-  workspace,
-  room,
-  event,
-}: {
-  workspace: Workspace;
-  room: RoomSync;
-  event: MessageEvent;
-}) {
-  workspace.revision(room.id);
+export function PanelMessage({ room, event }: { room: RoomSync; event: MessageEvent }) {
   // Without replies, the message has no link to its thread.
   const current = { ...currentMessage(event, changesOf(room.log.pieces)), replies: 0 };
   const text = words.value;
@@ -51,7 +41,7 @@ export function PanelMessage({
         <Edited current={current} />
       </div>
       {current.files.length > 0 && <MessageFiles files={current.files} />}
-      <Extras workspace={workspace} room={room.id} event={event} current={current} />
+      <Extras room={room.id} event={event} current={current} />
     </section>
   );
 }

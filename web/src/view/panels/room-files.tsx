@@ -5,12 +5,13 @@ import { useEffect } from "preact/hooks";
 
 import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { PanelMessage } from "./panel-message.tsx";
 
-export function RoomFiles({ workspace, room }: { workspace: Workspace; room: RoomSync }) {
+export function RoomFiles({ room }: { room: RoomSync }) {
+  const workspace = useWorkspace();
   const text = words.value;
   const messages = useSignal<readonly MessageEvent[]>([]);
   const state = useSignal<"loading" | "more" | "complete" | "failed">("loading");
@@ -29,7 +30,7 @@ export function RoomFiles({ workspace, room }: { workspace: Workspace; room: Roo
   return (
     <div class="panel-list" tabIndex={0} data-testid="room-files">
       {messages.value.map((event) => (
-        <PanelMessage key={event.seq} workspace={workspace} room={room} event={event} />
+        <PanelMessage key={event.seq} room={room} event={event} />
       ))}
       {state.value === "complete" && messages.value.length === 0 && (
         <p class="panel-note">{text.panel.noFiles}</p>

@@ -10,11 +10,11 @@ import { words } from "../../i18n/language.ts";
 import { plainSnippet } from "../../markdown/snippet.ts";
 import { showMessage } from "../../store/route.ts";
 import { panel } from "../../store/view-state.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { RequestFailed } from "../../sync/history.ts";
 import { announce } from "../elements/announcer.tsx";
 import { Avatar } from "../elements/avatar.tsx";
 import { dayName, dayOf, fullDate, timeOfDay } from "../elements/dates.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { NO_FILTERS, type SearchFilters, searchQuery } from "./search-query.ts";
 import "../styles/on-demand/search.css";
 
@@ -25,12 +25,12 @@ const LAG_RETRIES = 4;
 const LAG_RETRY_MS = 300;
 
 interface SearchPanelProps {
-  workspace: Workspace;
   /** Searched for at once; empty for a new search. */
   text: string;
 }
 
-export function SearchPanel({ workspace, text: first }: SearchPanelProps) {
+export function SearchPanel({ text: first }: SearchPanelProps) {
+  const workspace = useWorkspace();
   const text = words.value.search;
   const field = useRef<HTMLInputElement>(null);
   const typed = useSignal(first);
@@ -165,7 +165,7 @@ export function SearchPanel({ workspace, text: first }: SearchPanelProps) {
           </p>
         )}
         {hits.value.map((hit) => (
-          <Hit key={`${hit.room}/${hit.seq}`} workspace={workspace} hit={hit} />
+          <Hit key={`${hit.room}/${hit.seq}`} hit={hit} />
         ))}
         {next !== undefined && (
           <button
@@ -221,9 +221,10 @@ function NameFilter({ testid, label, value, names, choose }: NameFilterProps) {
   );
 }
 
-function Hit({ workspace, hit }: { workspace: Workspace; hit: SearchHit }) {
+function Hit({ hit }: { hit: SearchHit }) {
+  const workspace = useWorkspace();
   const author = workspace.named(hit.author);
-  const room = workspace.rooms.value.find((one) => one.id === hit.room);
+  const room = workspace.room(hit.room);
   const is_today = dayOf(hit.ts) === dayOf(Date.now());
   return (
     <button

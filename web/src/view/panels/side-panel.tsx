@@ -5,13 +5,13 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
 import { type Panel, panel } from "../../store/view-state.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { changesOf } from "../../sync/current-message.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { fullDate } from "../elements/dates.ts";
 import { CloseIcon } from "../elements/icons.tsx";
 import { Body } from "../messages/message-body.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { PanelMessage } from "./panel-message.tsx";
 import { RoomFiles } from "./room-files.tsx";
 import { SearchPanel } from "./search-panel.tsx";
@@ -19,13 +19,12 @@ import { Thread } from "./thread.tsx";
 import { useEvents } from "../layout/use-events.ts";
 
 interface PanelProps {
-  workspace: Workspace;
   shown: Panel;
   /** Undefined for search. */
   room: RoomSync | undefined;
 }
 
-export function SidePanel({ workspace, shown, room }: PanelProps) {
+export function SidePanel({ shown, room }: PanelProps) {
   const text = words.value.panel;
   const close = () => {
     panel.value = undefined;
@@ -67,23 +66,21 @@ export function SidePanel({ workspace, shown, room }: PanelProps) {
           <CloseIcon />
         </button>
       </header>
-      {shown.kind === "search" && <SearchPanel key={shown.text} workspace={workspace} text={shown.text ?? ""} />}
+      {shown.kind === "search" && <SearchPanel key={shown.text} text={shown.text ?? ""} />}
       {shown.kind === "thread" && room !== undefined && (
-        <Thread key={shown.seq} workspace={workspace} room={room} root={shown.seq} />
+        <Thread key={shown.seq} room={room} root={shown.seq} />
       )}
-      {shown.kind === "pins" && room !== undefined && <Pins workspace={workspace} room={room} />}
-      {shown.kind === "files" && room !== undefined && (
-        <RoomFiles key={room.id} workspace={workspace} room={room} />
-      )}
+      {shown.kind === "pins" && room !== undefined && <Pins room={room} />}
+      {shown.kind === "files" && room !== undefined && <RoomFiles key={room.id} room={room} />}
       {shown.kind === "versions" && room !== undefined && (
-        <Versions key={shown.seq} workspace={workspace} room={room} seq={shown.seq} />
+        <Versions key={shown.seq} room={room} seq={shown.seq} />
       )}
     </aside>
   );
 }
 
-function Pins({ workspace, room }: { workspace: Workspace; room: RoomSync }) {
-  workspace.revision(room.id);
+function Pins({ room }: { room: RoomSync }) {
+  const workspace = useWorkspace();
   const { engine } = workspace;
   // Loaded again after each event, which may pin, unpin, edit or delete a message.
   const { events, has_failed } = useEvents(
@@ -97,15 +94,15 @@ function Pins({ workspace, room }: { workspace: Workspace; room: RoomSync }) {
       {events?.map(
         (event) =>
           event.kind === "message" && (
-            <PanelMessage key={event.seq} workspace={workspace} room={room} event={event} />
+            <PanelMessage key={event.seq} room={room} event={event} />
           ),
       )}
     </div>
   );
 }
 
-function Versions({ workspace, room, seq }: { workspace: Workspace; room: RoomSync; seq: Seq }) {
-  workspace.revision(room.id);
+function Versions({ room, seq }: { room: RoomSync; seq: Seq }) {
+  const workspace = useWorkspace();
   const { engine } = workspace;
   const edits = (changesOf(room.log.pieces).get(seq) ?? []).length;
   const { events, has_failed } = useEvents(

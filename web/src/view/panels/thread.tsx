@@ -7,7 +7,6 @@ import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
 import { type Row, timeline } from "../../store/timeline.ts";
 import { deleting, menu } from "../../store/view-state.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { changesOf, currentMessage } from "../../sync/current-message.ts";
 import type { MessageEvent, RoomEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
@@ -18,16 +17,16 @@ import { RowView } from "../messages/row-view.tsx";
 import { DeleteMessage, MessageMenu } from "../layout/deferred-parts.ts";
 import { useEvents } from "../layout/use-events.ts";
 import "../styles/on-demand/thread.css";
+import { useWorkspace } from "../use-workspace.ts";
 
 interface ThreadProps {
-  workspace: Workspace;
   room: RoomSync;
   /** The message that started the thread. */
   root: Seq;
 }
 
-export function Thread({ workspace, room, root }: ThreadProps) {
-  workspace.revision(room.id);
+export function Thread({ room, root }: ThreadProps) {
+  const workspace = useWorkspace();
   const { engine } = workspace;
   const { events, has_failed } = useEvents(async () => {
     // The log is needed for the message that started the thread.
@@ -91,7 +90,6 @@ export function Thread({ workspace, room, root }: ThreadProps) {
       <RowView
         key={row.key}
         row={row}
-        workspace={workspace}
         room={room}
         scroller={list}
         // The panel is the thread: its first message needs no link to it.
@@ -110,7 +108,7 @@ export function Thread({ workspace, room, root }: ThreadProps) {
   const onlyHere = (message: { room: number; seq: Seq } | undefined) => {
     const event = message?.room === room.id ? known.get(message.seq) : undefined;
     if (event === undefined || room.log.find(event.seq) !== undefined) return undefined;
-    return { workspace, room: room.id, event, current: currentMessage(event, changes) };
+    return { room: room.id, event, current: currentMessage(event, changes) };
   };
   const in_menu = onlyHere(menu.value);
   const to_delete = onlyHere(deleting.value);
@@ -137,9 +135,7 @@ export function Thread({ workspace, room, root }: ThreadProps) {
         {in_menu !== undefined && <MessageMenu key={in_menu.event.seq} {...in_menu} />}
         {to_delete !== undefined && <DeleteMessage key={to_delete.event.seq} {...to_delete} />}
       </Suspense>
-      {!room.is_system && (
-        <Composer workspace={workspace} room={room} thread={root} toLatest={toLatest} />
-      )}
+      {!room.is_system && <Composer room={room} thread={root} toLatest={toLatest} />}
     </>
   );
 }

@@ -2,18 +2,18 @@
 
 import { words } from "../../i18n/language.ts";
 import { appearance, APPEARANCES, chooseAppearance } from "../../store/appearance.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { DialogName } from "../dialogs/dialog-name.ts";
 import { BellIcon, HelpIcon, LeaveIcon, PeopleIcon, PersonIcon } from "../elements/icons.tsx";
 import { LanguageSwitch } from "../elements/language-switch.tsx";
 import { Menu, MenuItem } from "../elements/menu.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 
 interface AccountMenuProps {
-  workspace: Workspace;
   openDialog(name: DialogName): void;
 }
 
-export function AccountMenu({ workspace, openDialog }: AccountMenuProps) {
+export function AccountMenu({ openDialog }: AccountMenuProps) {
+  const workspace = useWorkspace();
   const text = words.value;
   return (
     <Menu>

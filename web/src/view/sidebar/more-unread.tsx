@@ -5,15 +5,15 @@ import type { RefObject } from "preact";
 import { useEffect } from "preact/hooks";
 
 import { words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { DownIcon } from "../elements/icons.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 
 interface MoreUnreadProps {
-  workspace: Workspace;
   list: RefObject<HTMLElement | null>;
 }
 
-export function MoreUnread({ workspace, list }: MoreUnreadProps) {
+export function MoreUnread({ list }: MoreUnreadProps) {
+  const workspace = useWorkspace();
   const count = useSignal(0);
   const update = () => {
     count.value = below(list.current).reduce((sum, place) => sum + roomsIn(place), 0);

@@ -4,19 +4,20 @@ import { useEffect } from "preact/hooks";
 
 import type { UserId } from "../../generated/frames.ts";
 import { words } from "../../i18n/language.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { UserStatus } from "../elements/user-status.tsx";
 import "../styles/on-demand/presence.css";
+import { useWorkspace } from "../use-workspace.ts";
 
 /** Each state also has a shape and a text, for users who cannot tell the colours apart. */
-export function PresenceDot({ workspace, id }: { workspace: Workspace; id: UserId }) {
+export function PresenceDot({ id }: { id: UserId }) {
+  const workspace = useWorkspace();
   const activity = workspace.activity.value;
   useEffect(() => activity?.presence.watch([id]), [activity, id]);
   const presence = activity?.presenceOf(id);
   const text = presence && words.value.people.presence[presence];
   return (
     <>
-      <UserStatus workspace={workspace} id={id} />
+      <UserStatus id={id} />
       {presence !== undefined && (
         <span class="presence" data-testid="presence" data-presence={presence} title={text}>
           <span class="hidden-visually">, {text}</span>

@@ -4,23 +4,23 @@ import { Suspense } from "preact/compat";
 
 import { words } from "../../i18n/language.ts";
 import { showFromSidebar } from "../../store/open-list.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { isUnread } from "../../sync/unread.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { BellOffIcon } from "../elements/icons.tsx";
 import { onDemand } from "../elements/on-demand.ts";
 import { badge } from "../layout/badge.ts";
+import { useWorkspace } from "../use-workspace.ts";
 
 const PresenceDot = onDemand(() => import("./presence-dot.tsx"), "PresenceDot");
 
 interface RoomItemProps {
-  workspace: Workspace;
   room: RoomSync;
   is_open: boolean;
 }
 
-export function RoomItem({ workspace, room, is_open }: RoomItemProps) {
+export function RoomItem({ room, is_open }: RoomItemProps) {
+  const workspace = useWorkspace();
   const text = words.value;
   const unread = workspace.unread(room);
   const is_unread = isUnread(unread);
@@ -55,7 +55,7 @@ export function RoomItem({ workspace, room, is_open }: RoomItemProps) {
         <span class="room-item-name">{name}</span>
         {partner !== undefined && (
           <Suspense fallback={null}>
-            <PresenceDot workspace={workspace} id={partner} />
+            <PresenceDot id={partner} />
           </Suspense>
         )}
         {has_failed && (

@@ -6,7 +6,6 @@ import { useEffect, useId, useRef } from "preact/hooks";
 
 import type { Entry } from "../../store/overview.ts";
 import type { Section } from "../../store/sections.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { RoomId } from "../../sync/event.ts";
 import { RoomItem } from "./room-item.tsx";
 
@@ -17,7 +16,6 @@ const WHOLE_ROOMS_MAX = 100;
 const NEAR = "400px";
 
 interface RoomsProps {
-  workspace: Workspace;
   open_id: RoomId | undefined;
 }
 
@@ -74,11 +72,11 @@ function Rooms({ entries, ...rest }: RoomsProps & { entries: readonly Entry[] })
   ));
 }
 
-function Block({ workspace, open_id, entries }: RoomsProps & { entries: readonly Entry[] }) {
+function Block({ open_id, entries }: RoomsProps & { entries: readonly Entry[] }) {
   return (
     <ul>
       {entries.map(({ room }) => (
-        <RoomItem key={room.id} workspace={workspace} room={room} is_open={room.id === open_id} />
+        <RoomItem key={room.id} room={room} is_open={room.id === open_id} />
       ))}
     </ul>
   );

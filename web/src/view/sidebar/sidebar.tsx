@@ -7,7 +7,6 @@ import { useRef } from "preact/hooks";
 import { words } from "../../i18n/language.ts";
 import { type ListName, openList, showList } from "../../store/open-list.ts";
 import { team } from "../../store/session.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import type { RoomId } from "../../sync/event.ts";
 import { ClusterChip } from "../cluster/cluster-chip.tsx";
 import type { DialogName } from "../dialogs/dialog-name.ts";
@@ -24,23 +23,23 @@ import {
 import { onDemand } from "../elements/on-demand.ts";
 import { Popover } from "../elements/popover.tsx";
 import { badge } from "../layout/badge.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { RoomSection } from "./room-section.tsx";
 
 const MoreUnread = onDemand(() => import("./more-unread.tsx"), "MoreUnread");
 const AccountMenu = onDemand(() => import("./account-menu.tsx"), "AccountMenu");
 
 interface SidebarProps {
-  workspace: Workspace;
   open_id: RoomId | undefined;
   openDialog(name: DialogName): void;
 }
 
-export function Sidebar({ workspace, open_id, openDialog }: SidebarProps) {
+export function Sidebar({ open_id, openDialog }: SidebarProps) {
+  const workspace = useWorkspace();
   const text = words.value;
   const me = workspace.me.value;
   const list = useRef<HTMLDivElement>(null);
   const { favourites, rooms, direct, mentions, unread_rooms } = workspace.overview.value;
-  const sections = { workspace, open_id };
   return (
     <nav class="sidebar" data-region="rooms" aria-label={text.regions.rooms}>
       <div class="team">
@@ -80,8 +79,8 @@ export function Sidebar({ workspace, open_id, openDialog }: SidebarProps) {
           </ListItem>
           <ListItem name="threads" icon={ThreadIcon} />
         </ul>
-        <RoomSection {...sections} title={text.sidebar.favourites} section={favourites} />
-        <RoomSection {...sections} title={text.rooms.title} section={rooms} fold={text.sidebar.quiet}>
+        <RoomSection open_id={open_id} title={text.sidebar.favourites} section={favourites} />
+        <RoomSection open_id={open_id} title={text.rooms.title} section={rooms} fold={text.sidebar.quiet}>
           <SectionButton
             icon={PlusIcon}
             label={text.rooms.create}
@@ -98,7 +97,7 @@ export function Sidebar({ workspace, open_id, openDialog }: SidebarProps) {
           {text.rooms.browse}
         </button>
         <RoomSection
-          {...sections}
+          open_id={open_id}
           title={text.sidebar.direct}
           section={direct}
           fold={text.sidebar.quietDirect}
@@ -111,7 +110,7 @@ export function Sidebar({ workspace, open_id, openDialog }: SidebarProps) {
           />
         </RoomSection>
         <Suspense fallback={null}>
-          <MoreUnread workspace={workspace} list={list} />
+          <MoreUnread list={list} />
         </Suspense>
       </div>
       <footer class="account" aria-label={text.regions.account}>
@@ -138,7 +137,7 @@ export function Sidebar({ workspace, open_id, openDialog }: SidebarProps) {
         )}
       </footer>
       <Popover id="account-menu" label={text.sidebar.menu}>
-        {() => <AccountMenu workspace={workspace} openDialog={openDialog} />}
+        {() => <AccountMenu openDialog={openDialog} />}
       </Popover>
     </nav>
   );

@@ -4,9 +4,9 @@ import type { ComponentType } from "preact";
 
 import { words } from "../../i18n/language.ts";
 import { type ListName, openList, showFromSidebar, showList } from "../../store/open-list.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { AtIcon, HomeIcon, PersonIcon, UnreadIcon } from "../elements/icons.tsx";
 import { badge } from "../layout/badge.ts";
+import { useWorkspace } from "../use-workspace.ts";
 
 const TABS: readonly [ListName | "home", ComponentType][] = [
   ["home", HomeIcon],
@@ -15,7 +15,8 @@ const TABS: readonly [ListName | "home", ComponentType][] = [
   ["you", PersonIcon],
 ];
 
-export function Tabs({ workspace }: { workspace: Workspace }) {
+export function Tabs() {
+  const workspace = useWorkspace();
   const { calls, mentions } = workspace.overview.value;
   const counts = { home: calls, mentions, unread: 0, threads: 0, you: 0 };
   const open = openList.value ?? "home";

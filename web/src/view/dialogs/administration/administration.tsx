@@ -6,11 +6,11 @@ import { useEffect } from "preact/hooks";
 
 import { administration } from "../../../i18n/administration/words.ts";
 import { words } from "../../../i18n/language.ts";
-import type { Workspace } from "../../../store/workspace.ts";
 import type { RoomId } from "../../../sync/event.ts";
 import { tell } from "../../elements/toast.tsx";
 import "../../styles/on-demand/administration.css";
 import "../../styles/on-demand/lists.css";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Dialog } from "../dialog.tsx";
 import { Hooks } from "../programs/hooks.tsx";
 import { RoomList } from "../rooms/browse-rooms.tsx";
@@ -22,7 +22,6 @@ import { Settings } from "./settings.tsx";
 import { Storage } from "./storage.tsx";
 
 interface AdministrationProps {
-  workspace: Workspace;
   open_id: RoomId | undefined;
   close(): void;
 }
@@ -42,7 +41,8 @@ type SectionName = keyof typeof SECTIONS;
 const NAMES = Object.keys(SECTIONS) as SectionName[];
 
 export function Administration(props: AdministrationProps) {
-  const { workspace, close } = props;
+  const workspace = useWorkspace();
+  const { close } = props;
   const text = administration.value;
   const open = useSignal<SectionName>("people");
   const { may_administer } = workspace;

@@ -7,14 +7,13 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import type { AuditAction, AuditEntry, PersonEntry } from "../../../generated/frames.ts";
 import { type AuditFilter, auditFile, auditLog } from "../../../http/administration.ts";
 import { administration } from "../../../i18n/administration/words.ts";
-import type { Workspace } from "../../../store/workspace.ts";
 import { dayName, dayOf, exactDate, timeOfDay } from "../../elements/dates.ts";
 import { CloseIcon } from "../../elements/icons.tsx";
 import { Pages } from "../../lists/pages.tsx";
 import { ChoosePerson } from "../people.tsx";
 import { sentenceOf } from "./audit-sentence.ts";
 
-export function AuditLog({ workspace }: { workspace: Workspace }) {
+export function AuditLog() {
   const text = administration.value.audit;
   const action = useSignal<AuditAction | undefined>(undefined);
   const person = useSignal<PersonEntry | undefined>(undefined);
@@ -39,7 +38,6 @@ export function AuditLog({ workspace }: { workspace: Workspace }) {
           ))}
         </select>
         <PersonFilter
-          workspace={workspace}
           person={person.value}
           choose={(chosen) => {
             person.value = chosen;
@@ -92,12 +90,11 @@ function Entry({ entry }: { entry: AuditEntry }) {
 }
 
 interface PersonFilterProps {
-  workspace: Workspace;
   person: PersonEntry | undefined;
   choose(person: PersonEntry | undefined): void;
 }
 
-function PersonFilter({ workspace, person, choose }: PersonFilterProps) {
+function PersonFilter({ person, choose }: PersonFilterProps) {
   const text = administration.value.audit;
   const is_choosing = useSignal(false);
   const button = useRef<HTMLButtonElement>(null);
@@ -136,9 +133,7 @@ function PersonFilter({ workspace, person, choose }: PersonFilterProps) {
           </button>
         )}
       </div>
-      {is_choosing.value && (
-        <ChoosePerson workspace={workspace} without={[]} everyone choose={finish} />
-      )}
+      {is_choosing.value && <ChoosePerson without={[]} everyone choose={finish} />}
     </>
   );
 }

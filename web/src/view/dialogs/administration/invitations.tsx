@@ -3,17 +3,16 @@
 import { useSignal } from "@preact/signals";
 
 import type { OwnInvitation } from "../../../store/own-invitation.ts";
-import type { Workspace } from "../../../store/workspace.ts";
 import { ActiveInvitations, InvitationLink, NewLink } from "../sign-ups.tsx";
 import { LinkNote, useSettings } from "../team-settings.tsx";
 
-export function Invitations({ workspace }: { workspace: Workspace }) {
+export function Invitations() {
   const link = useSignal<OwnInvitation | undefined>(undefined);
   useSettings();
   return (
     <>
-      <LinkNote workspace={workspace} />
-      <NewLink workspace={workspace} link={link} />
+      <LinkNote />
+      <NewLink link={link} />
       {link.value !== undefined && <InvitationLink link={link} />}
       <ActiveInvitations link={link} />
     </>

@@ -6,7 +6,7 @@ import { useEffect, useMemo } from "preact/hooks";
 import type { PersonEntry } from "../../../generated/frames.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 import { language, words } from "../../../i18n/language.ts";
-import type { Workspace } from "../../../store/workspace.ts";
+import { useWorkspace } from "../../use-workspace.ts";
 import { FindField, HiddenCount, useFind } from "../find.tsx";
 import { Secret } from "../secret.tsx";
 import { PersonRow } from "./person-row.tsx";
@@ -19,7 +19,8 @@ function isShown({ active, role }: PersonEntry, filter: Filter): boolean {
   return filter === "deactivated" ? !active : active && role === filter;
 }
 
-export function People({ workspace }: { workspace: Workspace }) {
+export function People() {
+  const workspace = useWorkspace();
   const text = words.value.people.accounts;
   const { people: own } = administration.value;
   const reset = useSignal<{ name: string; password: string } | undefined>(undefined);
@@ -68,7 +69,6 @@ export function People({ workspace }: { workspace: Workspace }) {
         {shown.map((person) => (
           <PersonRow
             key={person.id}
-            workspace={workspace}
             person={person}
             is_only_owner={owners.length === 1 && owners[0]?.id === person.id}
             onReset={(password) => {

@@ -8,9 +8,9 @@ import { administration } from "../../../i18n/administration/words.ts";
 import { words } from "../../../i18n/language.ts";
 import { browserRandomBytes } from "../../../outbox/cid.ts";
 import { newCid } from "../../../store/session.ts";
-import type { Workspace } from "../../../store/workspace.ts";
 import { Avatar } from "../../elements/avatar.tsx";
 import { tell } from "../../elements/toast.tsx";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Confirm } from "../confirm.tsx";
 import { Failure } from "../failure.tsx";
 import { useRequest } from "../use-request.ts";
@@ -32,7 +32,6 @@ function makePassword(): string {
 }
 
 interface PersonRowProps {
-  workspace: Workspace;
   person: PersonEntry;
   /** The only owner keeps the role. */
   is_only_owner: boolean;
@@ -48,7 +47,8 @@ interface Question {
   run(): Promise<void>;
 }
 
-export function PersonRow({ workspace, person, is_only_owner, onReset }: PersonRowProps) {
+export function PersonRow({ person, is_only_owner, onReset }: PersonRowProps) {
+  const workspace = useWorkspace();
   const { accounts: text, account } = words.value.people;
   const { people: own } = administration.value;
   const { busy, failure, send } = useRequest();

@@ -3,11 +3,12 @@
 import { administration } from "../../../i18n/administration/words.ts";
 import { words } from "../../../i18n/language.ts";
 import { settings } from "../../../store/session.ts";
-import type { Workspace } from "../../../store/workspace.ts";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Failure } from "../failure.tsx";
 import { SignUpModes, TeamName, useSettings } from "../team-settings.tsx";
 
-export function Settings({ workspace }: { workspace: Workspace }) {
+export function Settings() {
+  const workspace = useWorkspace();
   const failure = useSettings();
   const loaded = settings.value;
   if (loaded === undefined) return <Failure of={failure} />;

@@ -6,16 +6,17 @@ import { useEffect } from "preact/hooks";
 import type { StorageAnswer } from "../../../generated/frames.ts";
 import { storage } from "../../../http/administration.ts";
 import { administration } from "../../../i18n/administration/words.ts";
-import type { Workspace } from "../../../store/workspace.ts";
 import { Avatar } from "../../elements/avatar.tsx";
 import { sizeText } from "../../files/size.ts";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Failure } from "../failure.tsx";
 import { useRequest } from "../use-request.ts";
 
 /** As many as the gateway returns. */
 const LISTED_MAX = 100;
 
-export function Storage({ workspace }: { workspace: Workspace }) {
+export function Storage() {
+  const workspace = useWorkspace();
   const text = administration.value.storage;
   const found = useSignal<StorageAnswer | undefined>(undefined);
   const { failure, send } = useRequest();

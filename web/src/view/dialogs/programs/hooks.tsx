@@ -7,8 +7,8 @@ import type { HookEntry } from "../../../generated/http.ts";
 import { createHook, hooks } from "../../../http/hooks.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
-import type { Workspace } from "../../../store/workspace.ts";
 import type { RoomId } from "../../../sync/event.ts";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Failure } from "../failure.tsx";
 import { Secret } from "../secret.tsx";
 import { useRequest } from "../use-request.ts";
@@ -16,7 +16,6 @@ import { DeleteHook } from "./delete-hook.tsx";
 import { OutgoingHooks } from "./outgoing-hooks.tsx";
 
 interface HooksProps {
-  workspace: Workspace;
   open_id: RoomId | undefined;
 }
 
@@ -25,7 +24,7 @@ interface Created {
   address: string;
 }
 
-export function Hooks({ workspace, open_id }: HooksProps) {
+export function Hooks({ open_id }: HooksProps) {
   const text = words.value.hooks;
   const found = useSignal<readonly HookEntry[]>([]);
   const created = useSignal<Created | undefined>(undefined);
@@ -47,7 +46,6 @@ export function Hooks({ workspace, open_id }: HooksProps) {
         />
       )}
       <NewHook
-        workspace={workspace}
         open_id={open_id}
         onCreated={(hook) => {
           created.value = hook;
@@ -60,18 +58,18 @@ export function Hooks({ workspace, open_id }: HooksProps) {
           <Entry key={hook.id} hook={hook} reload={() => void load()} />
         ))}
       </ul>
-      <OutgoingHooks workspace={workspace} open_id={open_id} />
+      <OutgoingHooks open_id={open_id} />
     </>
   );
 }
 
 interface NewHookProps {
-  workspace: Workspace;
   open_id: RoomId | undefined;
   onCreated(hook: Created): void;
 }
 
-function NewHook({ workspace, open_id, onCreated }: NewHookProps) {
+function NewHook({ open_id, onCreated }: NewHookProps) {
+  const workspace = useWorkspace();
   const { hooks: text, signUp } = words.value;
   const field = useRef<HTMLInputElement>(null);
   const room = useRef<HTMLSelectElement>(null);

@@ -7,21 +7,20 @@ import type { CreateOutgoingHook, OutgoingHookEntry } from "../../../generated/h
 import { createOutgoingHook, outgoingHooks } from "../../../http/programs.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
-import type { Workspace } from "../../../store/workspace.ts";
 import type { RoomId } from "../../../sync/event.ts";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Failure } from "../failure.tsx";
 import { Secret } from "../secret.tsx";
 import { useRequest } from "../use-request.ts";
 import { DeleteHook } from "./delete-hook.tsx";
 
 interface OutgoingHooksProps {
-  workspace: Workspace;
   open_id: RoomId | undefined;
 }
 
 type Trigger = "command" | "room";
 
-export function OutgoingHooks({ workspace, open_id }: OutgoingHooksProps) {
+export function OutgoingHooks({ open_id }: OutgoingHooksProps) {
   const text = words.value.programs;
   const found = useSignal<readonly OutgoingHookEntry[]>([]);
   const created = useSignal<{ name: string; secret: string } | undefined>(undefined);
@@ -64,7 +63,6 @@ export function OutgoingHooks({ workspace, open_id }: OutgoingHooksProps) {
       {trigger.value !== undefined && (
         <NewOutgoingHook
           key={trigger.value}
-          workspace={workspace}
           open_id={open_id}
           trigger={trigger.value}
           onCreated={(name, secret) => {
@@ -104,7 +102,8 @@ interface NewOutgoingHookProps extends OutgoingHooksProps {
   onCreated(name: string, secret: string): void;
 }
 
-function NewOutgoingHook({ workspace, open_id, trigger, onCreated }: NewOutgoingHookProps) {
+function NewOutgoingHook({ open_id, trigger, onCreated }: NewOutgoingHookProps) {
+  const workspace = useWorkspace();
   const text = words.value.programs;
   const form = useRef<HTMLFormElement>(null);
   const is_command = trigger === "command";

@@ -7,27 +7,27 @@ import type { RoomSummary } from "../../../generated/frames.ts";
 import * as api from "../../../http/api.ts";
 import { words } from "../../../i18n/language.ts";
 import { showRoom } from "../../../store/route.ts";
-import type { Workspace } from "../../../store/workspace.ts";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Dialog } from "../dialog.tsx";
 import { Failure } from "../failure.tsx";
 import { FindField, HiddenCount, useFind } from "../find.tsx";
 import { useRequest } from "../use-request.ts";
 
 interface RoomsProps {
-  workspace: Workspace;
   /** Called when a room opens. */
   close(): void;
 }
 
-export function BrowseRooms({ workspace, close }: RoomsProps) {
+export function BrowseRooms({ close }: RoomsProps) {
   return (
     <Dialog title={words.value.browse.title} close={close}>
-      <RoomList workspace={workspace} close={close} />
+      <RoomList close={close} />
     </Dialog>
   );
 }
 
-export function RoomList({ workspace, close }: RoomsProps) {
+export function RoomList({ close }: RoomsProps) {
+  const workspace = useWorkspace();
   const text = words.value.browse;
   const rooms = useSignal<readonly RoomSummary[]>([]);
   const { typed, shown, hidden_count, showMore } = useFind(rooms.value, (room) => room.name);

@@ -4,12 +4,13 @@ import { useEffect, useRef } from "preact/hooks";
 
 import { words } from "../../../i18n/language.ts";
 import { showRoom } from "../../../store/route.ts";
-import type { Workspace } from "../../../store/workspace.ts";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Dialog } from "../dialog.tsx";
 import { RoomName } from "./room-name.tsx";
 import { useRequest } from "../use-request.ts";
 
-export function NewRoom({ workspace, close }: { workspace: Workspace; close(): void }) {
+export function NewRoom({ close }: { close(): void }) {
+  const workspace = useWorkspace();
   const text = words.value.newRoom;
   const field = useRef<HTMLInputElement>(null);
   const is_private = useRef<HTMLInputElement>(null);

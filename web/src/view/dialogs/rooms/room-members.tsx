@@ -9,6 +9,7 @@ import { words } from "../../../i18n/language.ts";
 import { Avatar } from "../../elements/avatar.tsx";
 import { tell } from "../../elements/toast.tsx";
 import { PresenceDot } from "../../sidebar/presence-dot.tsx";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Confirm } from "../confirm.tsx";
 import { Dialog } from "../dialog.tsx";
 import { Failure } from "../failure.tsx";
@@ -21,8 +22,8 @@ import { useRequest } from "../use-request.ts";
 /** Fewer are found at a glance. */
 const FIND_MEMBERS_MIN = 10;
 
-export function RoomMembers({ workspace, room, close }: RoomDialogProps) {
-  workspace.revision(room.id);
+export function RoomMembers({ room, close }: RoomDialogProps) {
+  const workspace = useWorkspace();
   useCloseWithRoom(close);
   const text = words.value.people.room;
   const people = useSignal<readonly Person[]>([]);
@@ -81,7 +82,6 @@ export function RoomMembers({ workspace, room, close }: RoomDialogProps) {
       )}
       {is_adding.value ? (
         <ChoosePerson
-          workspace={workspace}
           without={people.value.map(({ id }) => id)}
           choose={(chosen) => void add(chosen)}
         />
@@ -95,7 +95,7 @@ export function RoomMembers({ workspace, room, close }: RoomDialogProps) {
           <li key={one.id} data-person={one.name}>
             <Avatar id={one.id} name={one.name} colour={workspace.colourOf(one.id)} />
             <span class="people-name">{one.name}</span>
-            <PresenceDot workspace={workspace} id={one.id} />
+            <PresenceDot id={one.id} />
             {may_remove && one.id !== workspace.user.id && (
               <button
                 type="button"

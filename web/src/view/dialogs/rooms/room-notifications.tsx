@@ -2,9 +2,9 @@
 
 import type { NotificationLevel } from "../../../generated/frames.ts";
 import { words } from "../../../i18n/language.ts";
-import type { Workspace } from "../../../store/workspace.ts";
 import type { RoomSync } from "../../../sync/room-sync.ts";
 import { tell } from "../../elements/toast.tsx";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Dialog } from "../dialog.tsx";
 import { Failure } from "../failure.tsx";
 import { useCloseWithRoom } from "./use-close-with-room.ts";
@@ -14,13 +14,12 @@ import { useRequest } from "../use-request.ts";
 const LEVELS: readonly NotificationLevel[] = ["all", "mentions", "nothing"];
 
 export interface RoomDialogProps {
-  workspace: Workspace;
   room: RoomSync;
   close(): void;
 }
 
-export function RoomNotifications({ workspace, room, close }: RoomDialogProps) {
-  workspace.revision(room.id);
+export function RoomNotifications({ room, close }: RoomDialogProps) {
+  const workspace = useWorkspace();
   useCloseWithRoom(close);
   const text = words.value.people.notifications;
   const { failure, send } = useRequest();

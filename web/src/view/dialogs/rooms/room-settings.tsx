@@ -5,9 +5,9 @@ import { useRef } from "preact/hooks";
 
 import { words } from "../../../i18n/language.ts";
 import { openRoom, showRoom } from "../../../store/route.ts";
-import type { Workspace } from "../../../store/workspace.ts";
 import type { RoomSync } from "../../../sync/room-sync.ts";
 import { tell } from "../../elements/toast.tsx";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Confirm } from "../confirm.tsx";
 import { Dialog } from "../dialog.tsx";
 import { Failure } from "../failure.tsx";
@@ -16,8 +16,8 @@ import type { RoomDialogProps } from "./room-notifications.tsx";
 import { useCloseWithRoom } from "./use-close-with-room.ts";
 import { useRequest } from "../use-request.ts";
 
-export function RoomSettings({ workspace, room, close }: RoomDialogProps) {
-  workspace.revision(room.id);
+export function RoomSettings({ room, close }: RoomDialogProps) {
+  const workspace = useWorkspace();
   const text = words.value.people.room;
   useCloseWithRoom(close);
   const is_shared = room.kind !== "direct" && !room.is_system;
@@ -26,16 +26,15 @@ export function RoomSettings({ workspace, room, close }: RoomDialogProps) {
       {room.archived && <p class="warning">{text.archiveHint}</p>}
       {room.kind === "direct" && <p class="hint">{text.directHint}</p>}
       {room.kind === "private" && <p class="hint">{text.privateHint}</p>}
-      {is_shared && !room.archived && <Details workspace={workspace} room={room} />}
-      {is_shared && <Archive workspace={workspace} room={room} />}
-      {is_shared && <Leave workspace={workspace} room={room} close={close} />}
+      {is_shared && !room.archived && <Details room={room} />}
+      {is_shared && <Archive room={room} />}
+      {is_shared && <Leave room={room} close={close} />}
     </Dialog>
   );
 }
 
-function Details({ workspace, room }: { workspace: Workspace; room: RoomSync }) {
-  // A component with signals of its own is not rendered again together with its parent.
-  workspace.revision(room.id);
+function Details({ room }: { room: RoomSync }) {
+  const workspace = useWorkspace();
   const text = words.value.people;
   const name = useRef<HTMLInputElement>(null);
   const topic = useRef<HTMLInputElement>(null);
@@ -86,8 +85,8 @@ function Details({ workspace, room }: { workspace: Workspace; room: RoomSync }) 
   );
 }
 
-function Archive({ workspace, room }: { workspace: Workspace; room: RoomSync }) {
-  workspace.revision(room.id);
+function Archive({ room }: { room: RoomSync }) {
+  const workspace = useWorkspace();
   const text = words.value.people;
   const { busy, failure, send } = useRequest();
   const is_confirming = useSignal(false);
@@ -128,7 +127,8 @@ function Archive({ workspace, room }: { workspace: Workspace; room: RoomSync }) 
   );
 }
 
-function Leave({ workspace, room, close }: RoomDialogProps) {
+function Leave({ room, close }: RoomDialogProps) {
+  const workspace = useWorkspace();
   const text = words.value.people.room;
   const title = workspace.titleOf(room);
   const { busy, failure, send } = useRequest();

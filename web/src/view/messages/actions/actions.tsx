@@ -5,6 +5,7 @@ import type { VNode } from "preact";
 import { words } from "../../../i18n/language.ts";
 import { permalink } from "../../../store/route.ts";
 import { deleting, editing, inspecting, panel } from "../../../store/view-state.ts";
+import type { Workspace } from "../../../store/workspace.ts";
 import { copy } from "../../elements/clipboard.ts";
 import {
   CopyIcon,
@@ -28,7 +29,7 @@ export interface Action {
 }
 
 /** Without reactions, which need an emoji first. */
-export function actionsOf({ workspace, room, event, current }: MessageProps): Action[] {
+export function actionsOf(workspace: Workspace, { room, event, current }: MessageProps): Action[] {
   const text = words.value.actions;
   const { seq } = event;
   const is_own = event.author.id === workspace.user.id;

@@ -5,11 +5,13 @@
 import { words } from "../../../i18n/language.ts";
 import { menu, panel } from "../../../store/view-state.ts";
 import { MoreIcon, ReplyIcon, SmileIcon } from "../../elements/icons.tsx";
+import { useWorkspace } from "../../use-workspace.ts";
 import { hasReacted, type MessageProps, react, threadOf } from "../message-requests.ts";
 
 const QUICK = ["👍", "✅"];
 
 export function ActionBar(props: MessageProps) {
+  const workspace = useWorkspace();
   const { room, event, current } = props;
   const { seq } = event;
   const text = words.value.actions;
@@ -36,8 +38,8 @@ export function ActionBar(props: MessageProps) {
             data-testid="quick-reaction"
             data-emoji={emoji}
             aria-label={`${text.react}: ${emoji}`}
-            aria-pressed={hasReacted(props, emoji)}
-            onClick={() => void react(props, emoji)}
+            aria-pressed={hasReacted(workspace, props, emoji)}
+            onClick={() => void react(workspace, props, emoji)}
           >
             {emoji}
           </button>

@@ -7,9 +7,11 @@ import { plainText } from "../../../markdown/plain-text.ts";
 import { deleting } from "../../../store/view-state.ts";
 import { Confirm } from "../../dialogs/confirm.tsx";
 import { tell } from "../../elements/toast.tsx";
+import { useWorkspace } from "../../use-workspace.ts";
 import { attempt, type MessageProps } from "../message-requests.ts";
 
-export function DeleteMessage({ workspace, room, event, current }: MessageProps) {
+export function DeleteMessage({ room, event, current }: MessageProps) {
+  const workspace = useWorkspace();
   const text = words.value.actions;
   const { engine } = workspace;
   const is_own = event.author.id === workspace.user.id;

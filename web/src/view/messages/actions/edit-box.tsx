@@ -8,14 +8,16 @@ import { words } from "../../../i18n/language.ts";
 import { editing } from "../../../store/view-state.ts";
 import { RequestCancelled, type RequestFrame } from "../../../sync/requests.ts";
 import { MessageField, useField } from "../../composer/message-field.tsx";
+import { useWorkspace } from "../../use-workspace.ts";
 import { type MessageProps, reasonOf } from "../message-requests.ts";
 
-export function EditBox({ workspace, room, event, current }: MessageProps) {
+export function EditBox({ room, event, current }: MessageProps) {
+  const workspace = useWorkspace();
   const { engine } = workspace;
-  const state = useField(workspace, `${room}.${event.seq}.edit`, current.body);
+  const state = useField(`${room}.${event.seq}.edit`, current.body);
   const { field, draft, fail } = state;
   const text = words.value.actions;
-  const room_sync = engine.rooms.get(room);
+  const room_sync = workspace.room(room);
   const isThisEdit = (frame: RequestFrame) =>
     frame.t === "edit" && frame.room === room && frame.seq === event.seq;
 
@@ -69,7 +71,6 @@ export function EditBox({ workspace, room, event, current }: MessageProps) {
       }}
     >
       <MessageField
-        workspace={workspace}
         room={room_sync}
         state={state}
         testid="edit-field"

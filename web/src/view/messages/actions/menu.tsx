@@ -8,6 +8,7 @@ import { words } from "../../../i18n/language.ts";
 import { plainText } from "../../../markdown/plain-text.ts";
 import { menu } from "../../../store/view-state.ts";
 import { SmileIcon } from "../../elements/icons.tsx";
+import { useWorkspace } from "../../use-workspace.ts";
 import { hasReacted, type MessageProps, react } from "../message-requests.ts";
 import { actionsOf } from "./actions.tsx";
 import { EmojiPicker } from "./emoji-picker.tsx";
@@ -16,6 +17,7 @@ import { Sheet } from "./sheet.tsx";
 const QUICK = ["👍", "❤️", "😂", "🎉", "✅"];
 
 export function MessageMenu(props: MessageProps) {
+  const workspace = useWorkspace();
   const { event, current } = props;
   const text = words.value.actions;
   const is_picking = useSignal(menu.value?.is_picking === true);
@@ -31,7 +33,7 @@ export function MessageMenu(props: MessageProps) {
     close();
     setTimeout(run);
   };
-  const pick = (emoji: string) => choose(() => void react(props, emoji));
+  const pick = (emoji: string) => choose(() => void react(workspace, props, emoji));
 
   const step = (key: KeyboardEvent) => {
     if (key.key !== "ArrowDown" && key.key !== "ArrowUp") return;
@@ -66,7 +68,7 @@ export function MessageMenu(props: MessageProps) {
                     key={emoji}
                     type="button"
                     data-emoji={emoji}
-                    aria-pressed={hasReacted(props, emoji)}
+                    aria-pressed={hasReacted(workspace, props, emoji)}
                     onClick={() => pick(emoji)}
                   >
                     {emoji}
@@ -85,7 +87,7 @@ export function MessageMenu(props: MessageProps) {
               </div>
             )}
             <ul ref={list} onKeyDown={step}>
-              {actionsOf(props).map(({ name, label, icon, run }, index) => (
+              {actionsOf(workspace, props).map(({ name, label, icon, run }, index) => (
                 <li key={name}>
                   <button
                     type="button"

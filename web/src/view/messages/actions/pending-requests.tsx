@@ -11,10 +11,12 @@ import type { Workspace } from "../../../store/workspace.ts";
 import { changesOf, currentMessage } from "../../../sync/current-message.ts";
 import type { RequestFrame } from "../../../sync/requests.ts";
 import { tell } from "../../elements/toast.tsx";
+import { useWorkspace } from "../../use-workspace.ts";
 
 const TEXT_CHARS_MAX = 120;
 
-export function PendingRequests({ workspace }: { workspace: Workspace }) {
+export function PendingRequests() {
+  const workspace = useWorkspace();
   useSignalEffect(() => {
     const { value: restored } = workspace.restored_requests;
     if (restored.length === 0) return;
@@ -82,7 +84,7 @@ function isShownByEditBox(frame: RequestFrame): boolean {
 function describe(workspace: Workspace, frame: RequestFrame): string {
   const { actions, people, rooms, newRoom, browse } = words.value;
   const message = (what: string, seq: number, room: number) => {
-    const room_sync = workspace.rooms.value.find((one) => one.id === room);
+    const room_sync = workspace.room(room);
     const log = room_sync?.log;
     const event = log?.find(seq);
     const body =
