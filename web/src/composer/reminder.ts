@@ -6,6 +6,7 @@
 // the more exact one counts. Tests: test/composer/reminder.test.ts
 
 import { type Phrase, type TimeOfDay, phraseAt } from "./time-phrase.ts";
+import { instantOf } from "./time-zone.ts";
 
 export interface Reminder {
   at_ms: number;
@@ -27,7 +28,7 @@ const LINKED = /(?<!\S)(?:about|after|before|by|for|from|of|since|until|till|ab|
 const REPEATED =
   /(?<!\S)(?:(?:every|each|jede[nrs]?)\s+(?:other\s+|second\s+|zweiten?\s+)?(?:hour|day|week|month|year|morning|evening|(?:mon|tues|wednes|thurs|fri|satur|sun)day|stunde|tag|woche|monat|jahr|morgen|abend|(?:mon|diens|donners|frei|sams|sonn)tag|mittwoch)|(?:mon|tues|wednes|thurs|fri|satur|sun)days|(?:mon|diens|donners|frei|sams|sonn)tags|mittwochs|(?:daily|weekly|täglich|wöchentlich)(?=\s+(?:at|on|um|am)\s))(?![\p{L}\p{N}])/iu;
 
-/** `now` also has the time zone: times are those of the user's clock. */
+/** `now` also has the time zone: times are those of the user's clock, unless they name a zone. */
 export function reminderIn(typed: string, now: Date): Reminder | NoReminder {
   const trimmed = typed.trim();
   const text = trimmed.replace(WHOM, "");
@@ -78,14 +79,19 @@ function combined(first: Phrase, last: Phrase): Phrase | undefined {
 }
 
 /** Undefined if there is no such time. */
-function timeOf({ delay_ms, day, time, part }: Partial<Phrase>, now: Date): Date | undefined {
+function timeOf({ delay_ms, day, time, part, zone }: Partial<Phrase>, now: Date): Date | undefined {
   if (delay_ms !== undefined) return new Date(now.getTime() + delay_ms);
   const exact = time === undefined ? part : inPart(time, part);
   if (exact !== undefined && !isTime(exact)) return undefined;
-  const [year, month, date] = [now.getFullYear(), now.getMonth(), now.getDate()];
+  const offsetMs = zone === undefined ? -now.getTimezoneOffset() * 60_000 : zone(now.getTime());
+  /** Its fields in UTC are what the clock of the zone shows now. */
+  const clock = new Date(now.getTime() + offsetMs);
+  const [year, month, date] = [clock.getUTCFullYear(), clock.getUTCMonth(), clock.getUTCDate()];
+  const at = (...fields: [year: number, month: number, date: number, hour: number, minute: number]) =>
+    zone === undefined ? new Date(...fields) : new Date(instantOf(Date.UTC(...fields), zone));
   const { hour, minute } = exact ?? MORNING;
-  // The constructor knows when the clocks change: a day may have 23 or 25 hours.
-  const inDays = (days: number) => new Date(year, month, date + days, hour, minute);
+  // `at` knows when the clocks change: a day may have 23 or 25 hours.
+  const inDays = (days: number) => at(year, month, date + days, hour, minute);
   const has_passed = inDays(0).getTime() <= now.getTime();
   switch (day?.kind) {
     case undefined:
@@ -98,22 +104,19 @@ function timeOf({ delay_ms, day, time, part }: Partial<Phrase>, now: Date): Date
     case "in_months": {
       const last = new Date(year, month + day.months + 1, 0).getDate();
       const { hour, minute } = exact ?? { hour: now.getHours(), minute: now.getMinutes() };
-      return new Date(year, month + day.months, Math.min(date, last), hour, minute);
+      return at(year, month + day.months, Math.min(date, last), hour, minute);
     }
     case "weekday": {
-      const days = (day.weekday - now.getDay() + 7) % 7;
+      const days = (day.weekday - clock.getUTCDay() + 7) % 7;
       const is_today = days === 0 && exact !== undefined && !day.is_next && !has_passed;
       return inDays(days === 0 && !is_today ? 7 : days);
     }
     case "date": {
-      const on = (in_year: number) => new Date(in_year, day.month - 1, day.date, hour, minute);
-      const has_date = (found: Date) =>
-        new Date(found.getFullYear(), day.month - 1, day.date).getMonth() === day.month - 1;
       if (day.month < 1 || day.month > 12 || day.date < 1 || day.date > 31) return undefined;
-      const this_year = on(day.year ?? year);
-      const found =
-        day.year === undefined && this_year.getTime() <= now.getTime() ? on(year + 1) : this_year;
-      return has_date(found) ? found : undefined;
+      const on = (in_year: number) => at(in_year, day.month - 1, day.date, hour, minute);
+      const in_year = day.year ?? (on(year).getTime() <= now.getTime() ? year + 1 : year);
+      const has_date = new Date(in_year, day.month - 1, day.date).getMonth() === day.month - 1;
+      return has_date ? on(in_year) : undefined;
     }
   }
 }

@@ -1,6 +1,8 @@
 // Reads a phrase such as `in 2 hours`, `tomorrow at 9` or `am 24.12. um 15:30`.
 // Tests: test/composer/reminder.test.ts
 
+import { type Zone, zoneAtStart } from "./time-zone.ts";
+
 export interface TimeOfDay {
   hour: number;
   minute: number;
@@ -28,6 +30,8 @@ export interface Phrase {
   time?: TimeOfDay;
   /** A part of the day, by its usual time: `tomorrow evening`. */
   part?: TimeOfDay;
+  /** Only behind a time. Without it, the day and the time are those of the user's clock. */
+  zone?: Zone;
 }
 
 type Found = Partial<Phrase> & { precision: number };
@@ -169,7 +173,9 @@ function next(text: string, from: number, phrase: Phrase | undefined): Phrase | 
     const match = matchAt(pattern, text, from);
     if (match !== null) return { ...read(match.slice(1)), end: from + match[0].length };
   }
-  return undefined;
+  if (phrase?.time === undefined || phrase.zone !== undefined) return undefined;
+  const named = zoneAtStart(text.slice(from));
+  return named && { precision: 0, zone: named.zone, end: from + named.length };
 }
 
 function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {

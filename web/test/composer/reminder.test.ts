@@ -128,6 +128,41 @@ test("finds a date", () => {
   });
 });
 
+test("reads a time in the zone that it names", () => {
+  check({
+    "at 15:00 UTC deploy": "2026-12-16 16:00 deploy",
+    "deploy at 15:00 utc": "2026-12-16 16:00 deploy",
+    "at 13:30 GMT: deploy": "2026-12-16 14:30 deploy",
+    "at 15:00 (UTC) deploy": "2026-12-16 16:00 deploy",
+    "at 15:00 UTC+2 deploy": "2026-12-17 14:00 deploy",
+    "at 20:00 UTC+05:30 deploy": "2026-12-16 15:30 deploy",
+    "at 9am GMT-8 deploy": "2026-12-16 18:00 deploy",
+    "deploy at 9am PST.": "2026-12-16 18:00 deploy",
+    "deploy at 9am ET tomorrow": "2026-12-17 15:00 deploy",
+    "tomorrow deploy at 9:00 America/New_York": "2026-12-17 15:00 deploy",
+    "um 15 Uhr MEZ Tee": "2026-12-16 15:00 Tee",
+    // It is already Thursday in Auckland.
+    "tomorrow at 9:00 Pacific/Auckland call": "2026-12-17 21:00 call",
+    "on Thursday at 9:00 Pacific/Auckland call": "2026-12-16 21:00 call",
+    // New York changes its clocks on 14 March, two weeks before Berlin.
+    "on 2027-03-14 at 3:30 EST call": "2027-03-14 08:30 call",
+    "on 2027-03-13 at 3:30 EST call": "2027-03-13 09:30 call",
+    "at 15:00 UTC+15 deploy": "no_time",
+    "at 15:00 UTC": "no_text",
+    [`in ${"9".repeat(20)} days at 9:00 CET tea`]: "no_time",
+  });
+});
+
+test("leaves words alone that only look like a zone", () => {
+  check({
+    "at 15:00 CI/CD review": "2026-12-16 15:00 CI/CD review",
+    "at 15:00 Japan call": "2026-12-16 15:00 Japan call",
+    "at 15:00 est. costs": "2026-12-16 15:00 est. costs",
+    "at 15:00 UTC-based logs": "2026-12-16 15:00 UTC-based logs",
+    "tomorrow UTC migration": "2026-12-17 09:00 UTC migration",
+  });
+});
+
 test("leaves numbers and days of the text alone", () => {
   check({
     "buy 3 apples in 10 minutes": "2026-12-16 14:10 buy 3 apples",
