@@ -168,6 +168,18 @@ test("lists the keyboard shortcuts in the help, and no single letters", async ()
   }
 });
 
+test("opens the user guide from the help, in a new tab", async () => {
+  await press("Control+/");
+  const opening = alice.context.waitForEvent("page");
+  await alice.id("user-guide").click();
+  const guide = await opening;
+  await guide.getByRole("heading", { level: 1 }).waitFor();
+  assert.equal(new URL(guide.url()).pathname, "/help/index.html");
+  await expect(guide.locator("#page"), "not the chat from the service worker").toHaveCount(0);
+  await guide.close();
+  await press("Escape");
+});
+
 test("deletes a message only after an explicit confirmation", async () => {
   await alice.send("to be kept, or not");
   await alice.committed(3);

@@ -646,6 +646,7 @@ export const de: Words = {
   },
   help: {
     title: "Tastenkürzel und Formatierung",
+    guide: "Handbuch öffnen (auf Englisch)",
     keysTitle: "Tastenkürzel",
     writing: "Formatierung",
     keys: {

@@ -636,6 +636,7 @@ export const en = {
   },
   help: {
     title: "Keyboard shortcuts and formatting",
+    guide: "Open the user guide",
     keysTitle: "Keyboard shortcuts",
     writing: "Formatting",
     keys: {

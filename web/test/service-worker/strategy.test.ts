@@ -27,6 +27,11 @@ test("never answers requests for messages, or requests that change something", (
   assert.equal(strategy("https://other.example/chat/assets/x.js"), "network");
 });
 
+test("leaves the pages of the user guide to the gateway", () => {
+  for (const path of ["help/", "help/index.html", "help/reminders.html"])
+    assert.equal(strategy(path, "navigate"), "network", path);
+});
+
 test("leaves other chats of the same host alone", () => {
   for (const path of ["/", "/other/", "/chat/support/"])
     assert.equal(strategy(path, "navigate"), "network", path);

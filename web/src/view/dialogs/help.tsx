@@ -1,4 +1,4 @@
-// The help (Ctrl+/): keyboard shortcuts and formatting.
+// The help (Ctrl+/): keyboard shortcuts, formatting, and the link to the user guide.
 
 import { words } from "../../i18n/language.ts";
 import { Dialog } from "./dialog.tsx";
@@ -22,6 +22,9 @@ export function Help({ close }: { close(): void }) {
   return (
     <Dialog title={text.title} close={close}>
       <div class="help" data-testid="help">
+        <a href="help/index.html" hreflang="en" target="_blank" rel="noopener" data-testid="user-guide">
+          {text.guide}
+        </a>
         <h3>{text.keysTitle}</h3>
         <dl>
           {(Object.keys(text.keys) as (keyof typeof text.keys)[]).map((key) => (
