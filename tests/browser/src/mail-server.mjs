@@ -6,6 +6,8 @@ import { createServer } from "node:net";
 export class MailServer {
   #mails = [];
   #waiting = [];
+  /** While it is set, this is the reply to every recipient, such as `550 no such user`. */
+  refusal;
 
   static async start() {
     const server = new MailServer();
@@ -49,6 +51,8 @@ export class MailServer {
         } else if (part === "DATA") {
           is_mail = true;
           say("354 go on");
+        } else if (part.startsWith("RCPT") && this.refusal !== undefined) {
+          say(this.refusal);
         } else {
           say(part === "QUIT" ? "221 bye" : "250 fine");
         }

@@ -46,6 +46,7 @@ const IN_MENU = {
   "open-hooks": "administration",
   "open-bots": "administration",
   "open-audit": "administration",
+  "open-delivery": "administration",
   "open-storage": "administration",
   "open-help": "open-account-menu",
   "sign-out": "open-account-menu",

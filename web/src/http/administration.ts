@@ -1,4 +1,4 @@
-// What admins read about the whole team, over HTTP (docs/protocol.md, section 1).
+// What admins read and test about the whole team, over HTTP (docs/protocol.md, section 1).
 
 import type {
   AuditAction,
@@ -8,7 +8,8 @@ import type {
   StorageAnswer,
   UserId,
 } from "../generated/frames.ts";
-import { get } from "./api.ts";
+import type { JobEntry, JobsAnswer, SendTestMail, TestMailAnswer } from "../generated/http.ts";
+import { get, request, withBody } from "./api.ts";
 
 export interface AuditFilter {
   /** Who did it, or whom it concerned. */
@@ -32,6 +33,14 @@ export function storage(): Promise<StorageAnswer> {
 
 export async function bots(): Promise<BotEntry[]> {
   return (await get<BotsAnswer>("api/v1/bots")).bots;
+}
+
+export async function jobs(): Promise<JobEntry[]> {
+  return (await get<JobsAnswer>("api/v1/jobs")).jobs;
+}
+
+export function sendTestMail(body: SendTestMail): Promise<TestMailAnswer> {
+  return request("api/v1/jobs/test-mail", withBody("POST", body));
 }
 
 function query(parameters: Record<string, string | number | undefined>): string {

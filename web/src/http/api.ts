@@ -144,7 +144,8 @@ export async function request<Answer>(path: string, init: RequestInit): Promise<
     throw new RequestFailed("internal", String(error), true);
   }
   const answer = parse(text) as (Answer & Partial<ErrorAnswer>) | undefined;
-  if (answer?.error !== undefined) {
+  // A successful response may have a text named `error`, such as the reason why a test mail failed.
+  if (typeof answer?.error === "object") {
     throw new RequestFailed(answer.error.code, answer.error.message, answer.error.temporary);
   }
   if (!response.ok)

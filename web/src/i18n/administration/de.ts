@@ -53,6 +53,7 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
     `${author} hat ${user}${place("aus", room)} entfernt`,
   message_removed: ({ author, user, room }) =>
     `${author} hat eine Nachricht von ${user}${place("in", room)} entfernt`,
+  test_mail_sent: ({ author }) => `${author} hat eine Test-E-Mail gesendet`,
   other: ({ author }) =>
     `${author} hat etwas geändert, das diese Seite nicht kennt. Lade sie neu.`,
 };
@@ -66,6 +67,7 @@ export const de: AdministrationWords = {
     hooks: "Webhooks",
     bots: "Bots und Tokens",
     storage: "Speicherplatz",
+    delivery: "Zustellung",
     audit: "Protokoll",
     settings: "Team-Einstellungen",
   },
@@ -107,6 +109,28 @@ export const de: AdministrationWords = {
     none: "Noch keine Dateien.",
     onlyFirst: (count) => `Nur die ${count} Personen mit den meisten Daten stehen hier.`,
   },
+  delivery: {
+    kinds: {
+      push: "Push-Benachrichtigungen",
+      mail: "E-Mail",
+      webhook: "Ausgehende Webhooks",
+      reminder: "Erinnerungen",
+    },
+    states: {
+      off: "Nicht eingerichtet",
+      idle: "Noch nichts gesendet",
+      working: "Funktioniert",
+      failing: "Gestört",
+    },
+    offHint: "Der Betreiber kann das in den Einstellungen des Gateways einrichten.",
+    succeeded: (date) => `Letzte Zustellung: ${date}`,
+    failed: (date) => `Letzter Fehler: ${date}`,
+    recipient: "Test-E-Mail senden an",
+    send: "Test-E-Mail senden",
+    sending: "Wird gesendet …",
+    sent: (email) => `Der Mailserver hat die E-Mail an ${email} angenommen.`,
+    notSent: (reason) => `Die E-Mail wurde nicht gesendet: ${reason}`,
+  },
   audit: {
     sentences,
     operator: "Der Betreiber",
@@ -130,6 +154,7 @@ export const de: AdministrationWords = {
       token_created: "Neue Zugriffstokens",
       token_revoked: "Widerrufene Tokens",
       settings_changed: "Team-Einstellungen",
+      test_mail_sent: "Test-E-Mails",
       other: "Andere Änderungen",
     },
     everything: "Alle Änderungen",

@@ -56,6 +56,7 @@ const sentences: Record<AuditAction, Sentence> = {
   member_removed: ({ author, user, room }) => `${author} removed ${user}${place("from", room)}`,
   message_removed: ({ author, user, room }) =>
     `${author} removed a message of ${user}${place("in", room)}`,
+  test_mail_sent: ({ author }) => `${author} sent a test email`,
   other: ({ author }) => `${author} made a change that this page doesn't know. Reload it.`,
 };
 
@@ -79,6 +80,7 @@ const actions: Record<AuditAction, string> = {
   token_created: "New access tokens",
   token_revoked: "Revoked access tokens",
   settings_changed: "Team settings",
+  test_mail_sent: "Test emails",
   other: "Other changes",
 };
 
@@ -91,6 +93,7 @@ export const en = {
     hooks: "Webhooks",
     bots: "Bots and tokens",
     storage: "Storage",
+    delivery: "Delivery",
     audit: "Audit log",
     settings: "Team settings",
   },
@@ -132,6 +135,23 @@ export const en = {
     largest: "Who uses most",
     none: "No files yet.",
     onlyFirst: (count: number) => `Only the ${count} people with the most are listed.`,
+  },
+  delivery: {
+    kinds: {
+      push: "Push notifications",
+      mail: "Email",
+      webhook: "Outgoing webhooks",
+      reminder: "Reminders",
+    },
+    states: { off: "Not set up", idle: "Nothing sent yet", working: "Working", failing: "Failing" },
+    offHint: "The person who runs this chat can set it up in the gateway's settings.",
+    succeeded: (date: string) => `Last delivery: ${date}`,
+    failed: (date: string) => `Last failure: ${date}`,
+    recipient: "Send a test email to",
+    send: "Send test email",
+    sending: "Sending…",
+    sent: (email: string) => `The mail server accepted the email to ${email}.`,
+    notSent: (reason: string) => `The email wasn't sent: ${reason}`,
   },
   audit: {
     sentences,

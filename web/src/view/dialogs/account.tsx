@@ -9,6 +9,7 @@ import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { newCid } from "../../store/session.ts";
 import { COLOURS, hueOf } from "../elements/avatar.tsx";
+import { Field } from "../elements/field.tsx";
 import { isLongEnough, PasswordField } from "../elements/password-field.tsx";
 import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
@@ -66,22 +67,18 @@ function Profile() {
 
   return (
     <form class="dialog-part" noValidate onSubmit={submit}>
-      <label for="account-name">{text.name}</label>
-      <input
-        id="account-name"
-        ref={name}
-        class="field"
-        data-testid="account-name"
+      <Field
+        label={text.name}
+        testid="account-name"
+        field={name}
         data-autofocus
         autocomplete="username"
         spellcheck={false}
         required
         maxLength={32}
         defaultValue={me.name}
-        aria-invalid={failure.value !== undefined}
-        aria-describedby="account-name-failure"
+        failure={failure.value}
       />
-      <Failure of={failure} id="account-name-failure" testid="account-name-failure" />
       <fieldset class="colours">
         <legend>{text.colour}</legend>
         {[0, ...COLOURS].map((number) => (
@@ -212,7 +209,6 @@ function Password() {
       {!has_password && <p class="warning">{text.passwordMissing}</p>}
       {has_password && (
         <PasswordField
-          id="account-current"
           field={current}
           label={text.current}
           failure={is_current_wrong ? failure.value : undefined}
@@ -221,7 +217,6 @@ function Password() {
         />
       )}
       <PasswordField
-        id="account-password"
         field={next}
         label={text.next}
         hint={`${signIn.passwordHint} ${text.othersEnd}`}
@@ -277,7 +272,6 @@ function Deactivate({ has_password }: { has_password: boolean }) {
       <p class="warning">{text.deactivateText}</p>
       {has_password && (
         <PasswordField
-          id="deactivate-current"
           field={current}
           label={text.current}
           is_new={false}

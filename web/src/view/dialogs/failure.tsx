@@ -1,16 +1,10 @@
-// Why a request was refused, below the field or the button that it belongs to.
+// Why a request was refused, below the button or above the list that it belongs to.
 
 import type { ReadonlySignal } from "@preact/signals";
 
-interface FailureProps {
-  of: ReadonlySignal<string | undefined>;
-  id?: string;
-  testid?: string;
-}
-
-export function Failure({ of, id, testid }: FailureProps) {
+export function Failure({ of }: { of: ReadonlySignal<string | undefined> }) {
   return (
-    <p id={id} class="hint hint-error" data-testid={testid} hidden={of.value === undefined}>
+    <p class="hint hint-error" hidden={of.value === undefined}>
       {of.value}
     </p>
   );

@@ -1,7 +1,7 @@
 // What notifies the user, on this device and in general.
 
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect } from "preact/hooks";
 
 import type { NotificationPreferences, NotificationsAnswer } from "../../generated/frames.ts";
 import {
@@ -15,6 +15,7 @@ import { type Ability, ability, turnOff, turnOn } from "../../notifications/devi
 import { preferencesChanged } from "../../notifications/show.ts";
 import { playSound } from "../../notifications/sound.ts";
 import { newCid } from "../../store/session.ts";
+import { entered, Field } from "../elements/field.tsx";
 import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { Dialog } from "./dialog.tsx";
@@ -117,23 +118,19 @@ interface PreferencesProps {
 
 function Preferences({ preferences, save }: PreferencesProps) {
   const text = words.value.notifications;
-  const form = useRef<HTMLFormElement>(null);
-  const value = (name: string) =>
-    form.current?.querySelector<HTMLInputElement>(`[name="${name}"]`)?.value.trim() ?? "";
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    const hide = form.current?.querySelector<HTMLInputElement>('[name="hide"]');
     save({
       ...preferences,
-      quiet_from: minutes(value("from")),
-      quiet_until: minutes(value("until")),
+      quiet_from: minutes(entered(event, "from")),
+      quiet_until: minutes(entered(event, "until")),
       time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
-      keywords: value("keywords").split(",").map((word) => word.trim()).filter(Boolean),
-      hide_text: hide?.checked === true,
+      keywords: entered(event, "keywords").split(",").map((word) => word.trim()).filter(Boolean),
+      hide_text: entered(event, "hide") !== "",
     });
   };
   return (
-    <form ref={form} class="dialog-part" noValidate onSubmit={submit}>
+    <form class="dialog-part" noValidate onSubmit={submit}>
       <PauseButtons
         until_ms={preferences.paused_until_ms}
         label={text.pause}
@@ -146,13 +143,10 @@ function Preferences({ preferences, save }: PreferencesProps) {
         –
         <input class="field" type="time" name="until" data-testid="quiet-until" aria-label={text.quietUntil} defaultValue={clock(preferences.quiet_until, preferences)} />
       </fieldset>
-      <label for="notification-keywords">{text.keywords}</label>
-      <input
-        id="notification-keywords"
-        class="field"
+      <Field
+        label={text.keywords}
+        testid="notification-keywords"
         name="keywords"
-        data-testid="notification-keywords"
-        autocomplete="off"
         placeholder={text.keywordsExample}
         defaultValue={preferences.keywords.join(", ")}
       />
@@ -170,12 +164,11 @@ function Preferences({ preferences, save }: PreferencesProps) {
 /** Mails about unread messages. The owner of an address confirms it first. */
 function Email({ address }: { address: string | undefined }) {
   const text = words.value.notifications;
-  const field = useRef<HTMLInputElement>(null);
   const current = useSignal(address);
   const { failure, busy, send } = useRequest({ bad_request: text.emailWrong });
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    const email = field.current?.value.trim() ?? "";
+    const email = entered(event, "email");
     void send(
       () => setEmail({ email, language: language.value }),
       () => tell(text.emailSent(email)),
@@ -201,18 +194,14 @@ function Email({ address }: { address: string | undefined }) {
     );
   return (
     <form class="dialog-part" noValidate onSubmit={submit}>
-      <label for="notification-email">{text.email}</label>
-      <input
-        id="notification-email"
-        ref={field}
-        class="field"
+      <Field
+        label={text.email}
+        testid="notification-email"
+        name="email"
         type="email"
-        data-testid="notification-email"
         autocomplete="email"
-        aria-invalid={failure.value !== undefined}
-        aria-describedby="notification-email-failure"
+        failure={failure.value}
       />
-      <Failure of={failure} id="notification-email-failure" />
       <button type="submit" class="button button-small" data-testid="email-save" aria-disabled={busy.value}>
         {text.emailConfirm}
       </button>

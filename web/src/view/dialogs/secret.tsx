@@ -2,36 +2,30 @@
 
 import { words } from "../../i18n/language.ts";
 import { copy } from "../elements/clipboard.ts";
+import { Field } from "../elements/field.tsx";
 
 interface SecretProps {
-  /** Of the element, and of its test id. */
-  id: string;
+  testid: string;
   label: string;
   value: string;
   hint: string;
 }
 
-export function Secret({ id, label, value, hint }: SecretProps) {
+export function Secret({ testid, label, value, hint }: SecretProps) {
   return (
     <div class="dialog-part" role="status">
-      <label for={id}>{label}</label>
-      <div class="field-and-button">
-        <input
-          id={id}
-          class="field"
-          data-testid={id}
-          readOnly
-          value={value}
-          aria-describedby={`${id}-hint`}
-          onFocus={(event) => event.currentTarget.select()}
-        />
+      <Field
+        label={label}
+        testid={testid}
+        readOnly
+        value={value}
+        hint={hint}
+        onFocus={(event) => event.currentTarget.select()}
+      >
         <button type="button" class="button" onClick={() => void copy(value)}>
           {words.value.people.signUps.copy}
         </button>
-      </div>
-      <p id={`${id}-hint`} class="hint">
-        {hint}
-      </p>
+      </Field>
     </div>
   );
 }

@@ -4,7 +4,7 @@
 import { words } from "../../i18n/language.ts";
 import { signOut } from "../../store/session.ts";
 import { useWorkspace } from "../use-workspace.ts";
-import { ConfirmButtons } from "./confirm.tsx";
+import { ConfirmActions } from "./confirm.tsx";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
 import { useRequest } from "./use-request.ts";
@@ -27,7 +27,7 @@ export function SignOut({ close }: { close(): void }) {
       {drafts > 0 && <p class="warning">{text.drafts(drafts)}</p>}
       {files > 0 && <p class="warning">{text.files(files)}</p>}
       <Failure of={failure} />
-      <ConfirmButtons
+      <ConfirmActions
         action={text.confirm}
         testid="sign-out-confirm"
         is_harmless={has_password && unsent + changes + drafts + files === 0}

@@ -9,6 +9,7 @@ import { words } from "../../i18n/language.ts";
 import { createInvitation, type OwnInvitation, ownInvitation } from "../../store/own-invitation.ts";
 import { settings } from "../../store/session.ts";
 import { copyToClipboard } from "../elements/clipboard.ts";
+import { Field } from "../elements/field.tsx";
 import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import type { DialogName } from "./dialog-name.ts";
@@ -154,31 +155,21 @@ export function NewLink({ link }: NewLinkProps) {
   };
   return (
     <form class="dialog-part" noValidate onSubmit={submit}>
-      <label for="invitation-uses">{text.uses}</label>
-      <div class="field-and-button">
-        <input
-          id="invitation-uses"
-          ref={uses}
-          class="field"
-          data-testid="invitation-uses"
-          type="number"
-          inputMode="numeric"
-          min={1}
-          max={USES_MAX}
-          defaultValue="10"
-          aria-invalid={failure.value !== undefined}
-          aria-describedby="invitation-uses-failure"
-        />
-        <button
-          type="submit"
-          class="button"
-          data-testid="invitation-create"
-          aria-disabled={busy.value}
-        >
+      <Field
+        label={text.uses}
+        testid="invitation-uses"
+        field={uses}
+        type="number"
+        inputMode="numeric"
+        min={1}
+        max={USES_MAX}
+        defaultValue="10"
+        failure={failure.value}
+      >
+        <button type="submit" class="button" data-testid="invitation-create" aria-disabled={busy.value}>
           {text.create}
         </button>
-      </div>
-      <Failure of={failure} id="invitation-uses-failure" />
+      </Field>
     </form>
   );
 }

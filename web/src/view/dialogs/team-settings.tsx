@@ -6,6 +6,7 @@ import type { SignUpMode } from "../../generated/frames.ts";
 import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { newCid, settings } from "../../store/session.ts";
+import { Field } from "../elements/field.tsx";
 import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { Failure } from "./failure.tsx";
@@ -27,8 +28,6 @@ export function useSettings() {
 
 export function TeamName() {
   const text = words.value.team;
-  // The welcome card and a dialog may both show the field.
-  const id = useId();
   const name = useRef<HTMLInputElement>(null);
   const { busy, failure, send } = useRequest({ bad_request: text.refused });
   const submit = (event: SubmitEvent) => {
@@ -44,25 +43,20 @@ export function TeamName() {
   };
   return (
     <form noValidate onSubmit={submit}>
-      <label for={id}>{text.name}</label>
-      <div class="field-and-button">
-        <input
-          id={id}
-          ref={name}
-          class="field"
-          data-testid="team-field"
-          autocomplete="organization"
-          maxLength={TEAM_CHARS_MAX}
-          defaultValue={settings.value?.team ?? ""}
-          placeholder={text.example}
-          aria-invalid={failure.value !== undefined}
-          aria-describedby={`${id}-failure`}
-        />
+      <Field
+        label={text.name}
+        testid="team-field"
+        field={name}
+        autocomplete="organization"
+        maxLength={TEAM_CHARS_MAX}
+        defaultValue={settings.value?.team ?? ""}
+        placeholder={text.example}
+        failure={failure.value}
+      >
         <button type="submit" class="button" data-testid="team-save" aria-disabled={busy.value}>
           {words.value.people.account.save}
         </button>
-      </div>
-      <Failure of={failure} id={`${id}-failure`} />
+      </Field>
     </form>
   );
 }

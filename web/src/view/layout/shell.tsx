@@ -157,7 +157,7 @@ export function Shell() {
         {dialog.value === "account" && <Account close={close} />}
         {dialog.value === "notifications" && <Notifications close={close} />}
         {dialog.value === "sign-ups" && <SignUps close={close} openDialog={openDialog} />}
-        {dialog.value === "administration" && <Administration open_id={room?.id} close={close} />}
+        {dialog.value === "administration" && <Administration close={close} />}
         {dialog.value === "new-direct" && <NewDirect close={close} openDialog={openDialog} />}
         {dialog.value === "room-members" && room !== undefined && (
           <RoomMembers key={room.id} room={room} close={close} />

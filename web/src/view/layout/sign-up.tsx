@@ -19,6 +19,7 @@ import { RequestFailed } from "../../sync/history.ts";
 import { ClusterDots } from "../cluster/cluster-chip.tsx";
 import { summary } from "../cluster/summary.ts";
 import { announce } from "../elements/announcer.tsx";
+import { Field } from "../elements/field.tsx";
 import { Logo } from "../elements/icons.tsx";
 import { LanguageSwitch } from "../elements/language-switch.tsx";
 import { isLongEnough, PasswordField } from "../elements/password-field.tsx";
@@ -54,6 +55,7 @@ export function SignUp({ has_expired }: { has_expired: boolean }) {
     return () => clearInterval(timer);
   }, []);
 
+  const failureAt = (at: Failure["at"]) => (failure.value?.at === at ? failure.value.text : undefined);
   const refuse = (reason: Failure) => {
     failure.value = reason;
     announce(reason.text);
@@ -98,34 +100,23 @@ export function SignUp({ has_expired }: { has_expired: boolean }) {
         <p class="lead" data-testid="sign-up-lead">
           {lead(is_sign_up, has_expired)}
         </p>
-        <label for="name">{text.name}</label>
-        <input
-          id="name"
-          ref={name}
-          class="field"
-          data-testid={is_sign_up ? "sign-up-name" : "sign-in-name"}
+        <Field
+          label={text.name}
+          testid={is_sign_up ? "sign-up-name" : "sign-in-name"}
+          field={name}
           autocomplete="username"
           autocapitalize="words"
           spellcheck={false}
           maxLength={32}
-          aria-describedby="name-hint"
-          aria-invalid={failure.value?.at === "name"}
+          hint={is_sign_up ? text.hint : undefined}
+          failure={failureAt("name")}
+          hintTestid={failureAt("name") === undefined ? "sign-up-hint" : "sign-up-failure"}
         />
-        {failure.value?.at === "name" ? (
-          <p id="name-hint" class="hint hint-error" data-testid="sign-up-failure">
-            {failure.value.text}
-          </p>
-        ) : (
-          <p id="name-hint" class="hint" hidden={!is_sign_up}>
-            {text.hint}
-          </p>
-        )}
         <PasswordField
-          id="password"
           field={password}
           label={people.signIn.password}
           hint={is_sign_up ? people.signIn.passwordHint : undefined}
-          failure={failure.value?.at === "password" ? failure.value.text : undefined}
+          failure={failureAt("password")}
           is_new={is_sign_up}
           testid={is_sign_up ? "sign-up-password" : "sign-in-password"}
         />

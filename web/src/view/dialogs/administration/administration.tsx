@@ -6,7 +6,6 @@ import { useEffect } from "preact/hooks";
 
 import { administration } from "../../../i18n/administration/words.ts";
 import { words } from "../../../i18n/language.ts";
-import type { RoomId } from "../../../sync/event.ts";
 import { tell } from "../../elements/toast.tsx";
 import "../../styles/on-demand/administration.css";
 import "../../styles/on-demand/lists.css";
@@ -16,13 +15,13 @@ import { Hooks } from "../programs/hooks.tsx";
 import { RoomList } from "../rooms/browse-rooms.tsx";
 import { AuditLog } from "./audit-log.tsx";
 import { Bots } from "./bots.tsx";
+import { Delivery } from "./delivery.tsx";
 import { Invitations } from "./invitations.tsx";
 import { People } from "./people.tsx";
 import { Settings } from "./settings.tsx";
 import { Storage } from "./storage.tsx";
 
 interface AdministrationProps {
-  open_id: RoomId | undefined;
   close(): void;
 }
 
@@ -33,6 +32,7 @@ const SECTIONS = {
   hooks: Hooks,
   bots: Bots,
   storage: Storage,
+  delivery: Delivery,
   audit: AuditLog,
   settings: Settings,
 } satisfies Record<string, ComponentType<AdministrationProps>>;

@@ -10,7 +10,7 @@ import { administration } from "../../../i18n/administration/words.ts";
 import { words } from "../../../i18n/language.ts";
 import { newCid } from "../../../store/session.ts";
 import { shortDate } from "../../elements/dates.ts";
-import { Confirm } from "../confirm.tsx";
+import { ConfirmButton } from "../confirm.tsx";
 import { Failure } from "../failure.tsx";
 import { NewBot } from "../programs/new-bot.tsx";
 import { lastUse, Sessions } from "../programs/sessions.tsx";
@@ -40,7 +40,6 @@ export function Bots() {
 
 function Bot({ bot, reload }: { bot: BotEntry; reload(): void }) {
   const text = administration.value.bots;
-  const is_asked = useSignal(false);
   const { failure, send } = useRequest();
   const deactivate = () =>
     send(() => changePerson(bot.id, { cid: newCid(), active: false }), reload);
@@ -52,30 +51,15 @@ function Bot({ bot, reload }: { bot: BotEntry; reload(): void }) {
           {words.value.people.account.since(shortDate(bot.created_ms))} · {lastUse(bot.used_ms)}
         </span>
       </span>
-      <button
-        type="button"
-        class="button button-small"
-        data-testid="bot-deactivate"
-        aria-label={text.removeOne(bot.name)}
-        onClick={() => {
-          is_asked.value = true;
-        }}
-      >
-        {text.remove}
-      </button>
+      <ConfirmButton
+        action={text.remove}
+        testid="bot-deactivate"
+        label={text.removeOne(bot.name)}
+        title={`${text.removeOne(bot.name)}?`}
+        warning={text.removeWarning}
+        run={() => void deactivate()}
+      />
       <Failure of={failure} />
-      {is_asked.value && (
-        <Confirm
-          title={`${text.removeOne(bot.name)}?`}
-          action={text.remove}
-          run={() => void deactivate()}
-          close={() => {
-            is_asked.value = false;
-          }}
-        >
-          <p>{text.removeWarning}</p>
-        </Confirm>
-      )}
     </li>
   );
 }

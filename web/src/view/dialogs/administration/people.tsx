@@ -56,7 +56,7 @@ export function People() {
       </div>
       {reset.value !== undefined && (
         <Secret
-          id="accounts-password"
+          testid="accounts-password"
           label={text.resetDone(reset.value.name)}
           value={reset.value.password}
           hint={text.resetHint}

@@ -11,7 +11,7 @@ import { newCid } from "../../../store/session.ts";
 import { Avatar } from "../../elements/avatar.tsx";
 import { tell } from "../../elements/toast.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
-import { Confirm } from "../confirm.tsx";
+import { Confirm, ConfirmButton } from "../confirm.tsx";
 import { Failure } from "../failure.tsx";
 import { useRequest } from "../use-request.ts";
 
@@ -39,20 +39,13 @@ interface PersonRowProps {
   onReset(password: string): void;
 }
 
-/** What a click does after a confirmation. */
-interface Question {
-  title: string;
-  warning: string;
-  action: string;
-  run(): Promise<void>;
-}
-
 export function PersonRow({ person, is_only_owner, onReset }: PersonRowProps) {
   const workspace = useWorkspace();
   const { accounts: text, account } = words.value.people;
   const { people: own } = administration.value;
   const { busy, failure, send } = useRequest();
-  const asked = useSignal<Question | undefined>(undefined);
+  /** The user's own new role, until it is confirmed. */
+  const askedRole = useSignal<AccountRole | undefined>(undefined);
   const me = workspace.me.value;
   const { id, name, active, role } = person;
   const may_manage = me.role === "owner" || (me.role === "admin" && rank(role) > rank("admin"));
@@ -73,32 +66,14 @@ export function PersonRow({ person, is_only_owner, onReset }: PersonRowProps) {
       () => onReset(password),
     );
   };
-  const askToReset = () => {
-    asked.value = {
-      title: `${text.resetOne(name)}?`,
-      warning: text.resetWarning,
-      action: text.reset,
-      run: reset,
-    };
-  };
-  const askToDeactivate = () => {
-    const warnings = [is_bot ? text.deactivateBotWarning : text.deactivateWarning];
-    if (rank(role) <= rank("admin")) warnings.push(text.deactivateAdminWarning);
-    asked.value = {
-      title: `${text.deactivateOne(name)}?`,
-      warning: warnings.join(" "),
-      action: text.deactivate,
-      run: () => change({ active: false }),
-    };
-  };
   const choose = (chosen: AccountRole) => {
-    const run = () => change({ role: chosen });
-    const { ownRole: title, ownRoleWarning: warning, ownRoleAction: action } = own;
-    if (id === me.id) asked.value = { title, warning, action, run };
-    else void run();
+    if (id === me.id) askedRole.value = chosen;
+    else void change({ role: chosen });
   };
 
-  const question = asked.value;
+  const warnings = [is_bot ? text.deactivateBotWarning : text.deactivateWarning];
+  if (rank(role) <= rank("admin")) warnings.push(text.deactivateAdminWarning);
+  const asked = askedRole.value;
   return (
     <li data-person={name} data-active={active}>
       <Avatar id={id} name={name} colour={person.colour} />
@@ -114,40 +89,38 @@ export function PersonRow({ person, is_only_owner, onReset }: PersonRowProps) {
       {may_manage && id !== me.id && (
         <span class="accounts-actions">
           {!is_bot && (
-            <button
-              type="button"
-              class="button button-small"
-              data-testid="account-reset"
-              aria-label={`${text.reset}, ${name}`}
-              aria-disabled={busy.value}
-              onClick={askToReset}
-            >
-              {text.reset}
-            </button>
+            <ConfirmButton
+              action={text.reset}
+              testid="account-reset"
+              label={`${text.reset}, ${name}`}
+              title={`${text.resetOne(name)}?`}
+              warning={text.resetWarning}
+              isBusy={busy.value}
+              run={() => void reset()}
+            />
           )}
-          <button
-            type="button"
-            class="button button-small"
-            data-testid="account-active"
-            aria-label={active ? text.deactivateOne(name) : text.activateOne(name)}
-            aria-disabled={busy.value}
-            onClick={() => (active ? askToDeactivate() : void change({ active: true }))}
-          >
-            {active ? text.deactivate : text.activate}
-          </button>
+          <ConfirmButton
+            action={active ? text.deactivate : text.activate}
+            testid="account-active"
+            label={active ? text.deactivateOne(name) : text.activateOne(name)}
+            title={`${text.deactivateOne(name)}?`}
+            warning={active ? warnings.join(" ") : undefined}
+            isBusy={busy.value}
+            run={() => void change({ active: !active })}
+          />
         </span>
       )}
       <Failure of={failure} />
-      {question !== undefined && (
+      {asked !== undefined && (
         <Confirm
-          title={question.title}
-          action={question.action}
-          run={() => void question.run()}
+          title={own.ownRole}
+          action={own.ownRoleAction}
+          run={() => void change({ role: asked })}
           close={() => {
-            asked.value = undefined;
+            askedRole.value = undefined;
           }}
         >
-          <p>{question.warning}</p>
+          <p>{own.ownRoleWarning}</p>
         </Confirm>
       )}
     </li>

@@ -1,10 +1,8 @@
 // Deletes a webhook or a slash command, after a question.
 
-import { useSignal } from "@preact/signals";
-
 import { deleteHook } from "../../../http/hooks.ts";
 import { words } from "../../../i18n/language.ts";
-import { Confirm } from "../confirm.tsx";
+import { ConfirmButton } from "../confirm.tsx";
 import { Failure } from "../failure.tsx";
 import { useRequest } from "../use-request.ts";
 
@@ -15,34 +13,18 @@ interface DeleteHookProps {
 
 export function DeleteHook({ hook, reload }: DeleteHookProps) {
   const text = words.value.hooks;
-  const is_asked = useSignal(false);
   const { failure, send } = useRequest();
   return (
     <>
-      <button
-        type="button"
-        class="button button-small"
-        data-testid="hook-delete"
-        aria-label={text.removeOne(hook.name)}
-        onClick={() => {
-          is_asked.value = true;
-        }}
-      >
-        {text.remove}
-      </button>
+      <ConfirmButton
+        action={text.remove}
+        testid="hook-delete"
+        label={text.removeOne(hook.name)}
+        title={`${text.removeOne(hook.name)}?`}
+        warning={text.removeWarning}
+        run={() => void send(() => deleteHook(hook.id), reload)}
+      />
       <Failure of={failure} />
-      {is_asked.value && (
-        <Confirm
-          title={`${text.removeOne(hook.name)}?`}
-          action={text.remove}
-          run={() => void send(() => deleteHook(hook.id), reload)}
-          close={() => {
-            is_asked.value = false;
-          }}
-        >
-          <p>{text.removeWarning}</p>
-        </Confirm>
-      )}
     </>
   );
 }

@@ -7,24 +7,20 @@ import type { HookEntry } from "../../../generated/http.ts";
 import { createHook, hooks } from "../../../http/hooks.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
-import type { RoomId } from "../../../sync/event.ts";
-import { useWorkspace } from "../../use-workspace.ts";
+import { entered, Field } from "../../elements/field.tsx";
 import { Failure } from "../failure.tsx";
 import { Secret } from "../secret.tsx";
 import { useRequest } from "../use-request.ts";
 import { DeleteHook } from "./delete-hook.tsx";
 import { OutgoingHooks } from "./outgoing-hooks.tsx";
-
-interface HooksProps {
-  open_id: RoomId | undefined;
-}
+import { RoomField } from "./room-field.tsx";
 
 interface Created {
   name: string;
   address: string;
 }
 
-export function Hooks({ open_id }: HooksProps) {
+export function Hooks() {
   const text = words.value.hooks;
   const found = useSignal<readonly HookEntry[]>([]);
   const created = useSignal<Created | undefined>(undefined);
@@ -39,14 +35,13 @@ export function Hooks({ open_id }: HooksProps) {
       <p class="hint">{text.lead}</p>
       {created.value !== undefined && (
         <Secret
-          id="hook-address"
+          testid="hook-address"
           label={text.done(created.value.name)}
           value={created.value.address}
           hint={`${text.secret} ${text.markdown}`}
         />
       )}
       <NewHook
-        open_id={open_id}
         onCreated={(hook) => {
           created.value = hook;
           void load();
@@ -58,26 +53,15 @@ export function Hooks({ open_id }: HooksProps) {
           <Entry key={hook.id} hook={hook} reload={() => void load()} />
         ))}
       </ul>
-      <OutgoingHooks open_id={open_id} />
+      <OutgoingHooks />
     </>
   );
 }
 
-interface NewHookProps {
-  open_id: RoomId | undefined;
-  onCreated(hook: Created): void;
-}
-
-function NewHook({ open_id, onCreated }: NewHookProps) {
-  const workspace = useWorkspace();
+function NewHook({ onCreated }: { onCreated(hook: Created): void }) {
   const { hooks: text, signUp } = words.value;
   const field = useRef<HTMLInputElement>(null);
-  const room = useRef<HTMLSelectElement>(null);
-  const calls_room = useRef<HTMLInputElement>(null);
   const { busy, failure, send, refuse } = useRequest({ bad_request: signUp.refused });
-  const rooms = workspace.rooms.value.filter(
-    ({ kind, is_system, archived }) => kind !== "direct" && !is_system && !archived,
-  );
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const name = (field.current?.value ?? "").trim();
@@ -91,8 +75,8 @@ function NewHook({ open_id, onCreated }: NewHookProps) {
       cid: newCid(),
       name,
       secret,
-      room: Number(room.current?.value),
-      calls_room: calls_room.current?.checked === true,
+      room: Number(entered(event, "room")),
+      calls_room: entered(event, "calls_room") !== "",
     };
     void send(
       () => createHook(body),
@@ -104,29 +88,17 @@ function NewHook({ open_id, onCreated }: NewHookProps) {
   };
   return (
     <form class="dialog-part" noValidate onSubmit={submit}>
-      <label for="hook-name">{text.name}</label>
-      <input
-        id="hook-name"
-        ref={field}
-        class="field"
-        data-testid="hook-name"
+      <Field
+        label={text.name}
+        testid="hook-name"
+        field={field}
         data-autofocus
-        autocomplete="off"
         placeholder={text.example}
-        aria-invalid={failure.value !== undefined}
-        aria-describedby="hook-name-failure"
+        failure={failure.value}
       />
-      <Failure of={failure} id="hook-name-failure" />
-      <label for="hook-room">{text.room}</label>
-      <select id="hook-room" ref={room} class="field" data-testid="hook-room">
-        {rooms.map(({ id, name }) => (
-          <option key={id} value={id} selected={id === open_id}>
-            {name}
-          </option>
-        ))}
-      </select>
+      <RoomField testid="hook-room" />
       <label class="check">
-        <input ref={calls_room} type="checkbox" data-testid="hook-calls-room" />
+        <input name="calls_room" type="checkbox" data-testid="hook-calls-room" />
         {text.callsRoom}
       </label>
       <div class="dialog-actions">

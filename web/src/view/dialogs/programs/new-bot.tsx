@@ -6,7 +6,7 @@ import { useRef } from "preact/hooks";
 import { createBot } from "../../../http/tokens.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
-import { Failure } from "../failure.tsx";
+import { Field } from "../../elements/field.tsx";
 import { Secret } from "../secret.tsx";
 import { useRequest } from "../use-request.ts";
 
@@ -34,25 +34,14 @@ export function NewBot({ onCreated }: { onCreated(): void }) {
   return (
     <form class="dialog-part" noValidate onSubmit={submit}>
       <p class="hint">{text.botsLead}</p>
-      <label for="bot-name">{words.value.hooks.name}</label>
-      <div class="field-and-button">
-        <input
-          id="bot-name"
-          ref={field}
-          class="field"
-          data-testid="bot-name"
-          autocomplete="off"
-          aria-invalid={failure.value !== undefined}
-          aria-describedby="bot-name-failure"
-        />
+      <Field label={words.value.hooks.name} testid="bot-name" field={field} failure={failure.value}>
         <button type="submit" class="button" data-testid="bot-create" aria-disabled={busy.value}>
           {text.createBot}
         </button>
-      </div>
-      <Failure of={failure} id="bot-name-failure" />
+      </Field>
       {created.value !== undefined && (
         <Secret
-          id="bot-token"
+          testid="bot-token"
           label={text.done(created.value.name)}
           value={created.value.token}
           hint={text.botHint}

@@ -1,13 +1,12 @@
 // Creates an access token, with which a program acts as the user.
 
 import { useSignal } from "@preact/signals";
-import { useRef } from "preact/hooks";
 
 import type { TokenScope } from "../../../generated/frames.ts";
 import { createToken } from "../../../http/tokens.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
-import { Failure } from "../failure.tsx";
+import { entered, Field, SelectField } from "../../elements/field.tsx";
 import { Secret } from "../secret.tsx";
 import { useRequest } from "../use-request.ts";
 
@@ -20,23 +19,20 @@ export function NewToken({ onCreated }: { onCreated(): void }) {
   const { tokens: text, signUp } = words.value;
   const is_open = useSignal(false);
   const created = useSignal<{ name: string; token: string } | undefined>(undefined);
-  const field = useRef<HTMLInputElement>(null);
-  const scope = useRef<HTMLSelectElement>(null);
-  const days = useRef<HTMLSelectElement>(null);
   const { busy, failure, send, refuse } = useRequest();
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    const name = (field.current?.value ?? "").trim();
+    const name = entered(event, "name");
     if (name === "") {
       refuse(signUp.missing);
       return;
     }
-    const valid_days = Number(days.current?.value);
+    const valid_days = Number(entered(event, "days"));
     const body = {
       cid: newCid(),
       name,
       secret: makeSecret(),
-      scope: scope.current?.value as TokenScope,
+      scope: entered(event, "scope") as TokenScope,
       ...(valid_days > 0 && { until_ms: Date.now() + valid_days * DAY_MS }),
     };
     void send(
@@ -53,7 +49,7 @@ export function NewToken({ onCreated }: { onCreated(): void }) {
       <>
         {created.value !== undefined && (
           <Secret
-            id="token"
+            testid="token"
             label={text.done(created.value.name)}
             value={created.value.token}
             hint={text.hint}
@@ -71,37 +67,20 @@ export function NewToken({ onCreated }: { onCreated(): void }) {
         </button>
       </>
     );
+  const scopes = SCOPES.map((one) => [one, text.scopes[one]] as const);
+  const days = DAYS.map((one) => [one, text.after(one)] as const);
   return (
     <form noValidate onSubmit={submit}>
       <p class="hint">{text.lead}</p>
-      <label for="token-name">{text.purpose}</label>
-      <input
-        id="token-name"
-        ref={field}
-        class="field"
-        data-testid="token-name"
-        autocomplete="off"
+      <Field
+        label={text.purpose}
+        testid="token-name"
+        name="name"
         maxLength={50}
-        aria-invalid={failure.value !== undefined}
-        aria-describedby="token-failure"
+        failure={failure.value}
       />
-      <label for="token-scope">{text.scope}</label>
-      <select id="token-scope" ref={scope} class="field" data-testid="token-scope">
-        {SCOPES.map((one) => (
-          <option key={one} value={one}>
-            {text.scopes[one]}
-          </option>
-        ))}
-      </select>
-      <label for="token-days">{text.ends}</label>
-      <select id="token-days" ref={days} class="field" data-testid="token-days">
-        {DAYS.map((one) => (
-          <option key={one} value={one}>
-            {text.after(one)}
-          </option>
-        ))}
-      </select>
-      <Failure of={failure} id="token-failure" />
+      <SelectField label={text.scope} testid="token-scope" name="scope" options={scopes} />
+      <SelectField label={text.ends} testid="token-days" name="days" options={days} />
       <div class="dialog-actions">
         <button
           type="submit"

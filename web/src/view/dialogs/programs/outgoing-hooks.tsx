@@ -7,20 +7,16 @@ import type { CreateOutgoingHook, OutgoingHookEntry } from "../../../generated/h
 import { createOutgoingHook, outgoingHooks } from "../../../http/programs.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
-import type { RoomId } from "../../../sync/event.ts";
-import { useWorkspace } from "../../use-workspace.ts";
+import { entered, Field } from "../../elements/field.tsx";
 import { Failure } from "../failure.tsx";
 import { Secret } from "../secret.tsx";
 import { useRequest } from "../use-request.ts";
 import { DeleteHook } from "./delete-hook.tsx";
-
-interface OutgoingHooksProps {
-  open_id: RoomId | undefined;
-}
+import { RoomField } from "./room-field.tsx";
 
 type Trigger = "command" | "room";
 
-export function OutgoingHooks({ open_id }: OutgoingHooksProps) {
+export function OutgoingHooks() {
   const text = words.value.programs;
   const found = useSignal<readonly OutgoingHookEntry[]>([]);
   const created = useSignal<{ name: string; secret: string } | undefined>(undefined);
@@ -50,7 +46,7 @@ export function OutgoingHooks({ open_id }: OutgoingHooksProps) {
       <p class="hint">{text.lead}</p>
       {created.value !== undefined && (
         <Secret
-          id="outgoing-secret"
+          testid="outgoing-secret"
           label={text.done(created.value.name)}
           value={created.value.secret}
           hint={text.secretHint}
@@ -63,7 +59,6 @@ export function OutgoingHooks({ open_id }: OutgoingHooksProps) {
       {trigger.value !== undefined && (
         <NewOutgoingHook
           key={trigger.value}
-          open_id={open_id}
           trigger={trigger.value}
           onCreated={(name, secret) => {
             created.value = { name, secret };
@@ -97,28 +92,26 @@ function describe({ command, room_name, words: triggers, url, created_by }: Outg
     .join(" · ");
 }
 
-interface NewOutgoingHookProps extends OutgoingHooksProps {
+interface NewOutgoingHookProps {
   trigger: Trigger;
   onCreated(name: string, secret: string): void;
 }
 
-function NewOutgoingHook({ open_id, trigger, onCreated }: NewOutgoingHookProps) {
-  const workspace = useWorkspace();
+function NewOutgoingHook({ trigger, onCreated }: NewOutgoingHookProps) {
   const text = words.value.programs;
   const form = useRef<HTMLFormElement>(null);
+  const missingField = useSignal<string | undefined>(undefined);
   const is_command = trigger === "command";
   const { busy, failure, send, refuse } = useRequest({
     bad_request: text.refused,
   });
-  const rooms = workspace.rooms.value.filter(
-    ({ kind, is_system, archived }) => kind !== "direct" && !is_system && !archived,
-  );
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    const typed = (name: string) => String(new FormData(form.current ?? undefined).get(name) ?? "").trim();
+    const typed = (name: string) => entered(event, name);
     const [name, url, command] = [typed("name"), typed("url"), typed("command")];
     const missing = [is_command && command === "" && "command", url === "" && "url", name === "" && "name"];
     const first = missing.find((one) => one !== false);
+    missingField.value = first;
     if (first !== undefined) {
       refuse(text.missing);
       form.current?.querySelector<HTMLInputElement>(`[name="${first}"]`)?.focus();
@@ -140,21 +133,16 @@ function NewOutgoingHook({ open_id, trigger, onCreated }: NewOutgoingHookProps) 
     );
   };
   const field = (name: string, label: string, example?: string) => (
-    <>
-      <label for={`outgoing-${name}`}>{label}</label>
-      <input
-        id={`outgoing-${name}`}
-        name={name}
-        class="field"
-        data-testid={`outgoing-${name}`}
-        autocomplete="off"
-        autocapitalize="off"
-        spellcheck={false}
-        inputMode={name === "url" ? "url" : undefined}
-        placeholder={example}
-        aria-describedby="outgoing-failure"
-      />
-    </>
+    <Field
+      label={label}
+      testid={`outgoing-${name}`}
+      name={name}
+      autocapitalize="off"
+      spellcheck={false}
+      inputMode={name === "url" ? "url" : undefined}
+      placeholder={example}
+      failure={missingField.value === name ? failure.value : undefined}
+    />
   );
   return (
     <form ref={form} class="dialog-part" noValidate onSubmit={submit}>
@@ -165,21 +153,14 @@ function NewOutgoingHook({ open_id, trigger, onCreated }: NewOutgoingHookProps) 
         </>
       ) : (
         <>
-          <label for="outgoing-room">{words.value.hooks.room}</label>
-          <select id="outgoing-room" name="room" class="field" data-testid="outgoing-room">
-            {rooms.map(({ id, name }) => (
-              <option key={id} value={id} selected={id === open_id}>
-                {name}
-              </option>
-            ))}
-          </select>
+          <RoomField testid="outgoing-room" />
           {field("words", text.words, "build deploy")}
         </>
       )}
       {field("url", text.url, "https://deploy.example.org/chat")}
       {field("name", text.name)}
       {field("secret", text.secret)}
-      <Failure of={failure} id="outgoing-failure" />
+      {missingField.value === undefined && <Failure of={failure} />}
       <div class="dialog-actions">
         <button
           type="submit"

@@ -10,7 +10,7 @@ import { Avatar } from "../../elements/avatar.tsx";
 import { tell } from "../../elements/toast.tsx";
 import { PresenceDot } from "../../sidebar/presence-dot.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
-import { Confirm } from "../confirm.tsx";
+import { ConfirmButton } from "../confirm.tsx";
 import { Dialog } from "../dialog.tsx";
 import { Failure } from "../failure.tsx";
 import { FindField, HiddenCount, useFind } from "../find.tsx";
@@ -28,7 +28,6 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   const text = words.value.people.room;
   const people = useSignal<readonly Person[]>([]);
   const is_adding = useSignal(false);
-  const to_remove = useSignal<Person | undefined>(undefined);
   const { failure, send } = useRequest();
   const loading = useRequest();
   const { typed, shown, hidden_count } = useFind(people.value, (person) => person.name);
@@ -48,7 +47,6 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   const may_change = room.kind !== "direct" && !room.is_system;
   const may_remove = may_change && workspace.mayManage(room);
   const title = workspace.titleOf(room);
-  const person = to_remove.value;
   const remove = ({ id, name }: Person) =>
     send(
       () => workspace.engine.removeMember(room.id, id),
@@ -97,34 +95,19 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
             <span class="people-name">{one.name}</span>
             <PresenceDot id={one.id} />
             {may_remove && one.id !== workspace.user.id && (
-              <button
-                type="button"
-                class="button button-small"
-                data-testid="remove-member"
-                aria-label={text.removeOne(one.name)}
-                onClick={() => {
-                  to_remove.value = one;
-                }}
-              >
-                {text.remove}
-              </button>
+              <ConfirmButton
+                action={text.remove}
+                testid="remove-member"
+                label={text.removeOne(one.name)}
+                title={text.removeFrom(one.name, title)}
+                warning={room.kind === "private" ? text.removeHintPrivate : text.removeHint}
+                run={() => void remove(one)}
+              />
             )}
           </li>
         ))}
       </ul>
       {!is_adding.value && <HiddenCount count={hidden_count} />}
-      {person !== undefined && (
-        <Confirm
-          title={text.removeFrom(person.name, title)}
-          action={text.remove}
-          run={() => void remove(person)}
-          close={() => {
-            to_remove.value = undefined;
-          }}
-        >
-          <p>{room.kind === "private" ? text.removeHintPrivate : text.removeHint}</p>
-        </Confirm>
-      )}
     </Dialog>
   );
 }

@@ -3,9 +3,9 @@
 
 import type { ReadonlySignal } from "@preact/signals";
 import type { RefObject } from "preact";
-import { useId } from "preact/hooks";
 
 import { words } from "../../../i18n/language.ts";
+import { Field } from "../../elements/field.tsx";
 import { cleanRoomName } from "./clean-room-name.ts";
 
 interface RoomNameProps {
@@ -19,42 +19,25 @@ interface RoomNameProps {
 
 export function RoomName({ field, testid, value = "", is_first, failure }: RoomNameProps) {
   const text = words.value.newRoom;
-  const id = useId();
   return (
-    <>
-      <label for={id}>{text.name}</label>
-      <div class="field-group">
-        <span class="room-symbol" aria-hidden="true">
-          #
-        </span>
-        <input
-          id={id}
-          ref={field}
-          class="field"
-          data-testid={testid}
-          data-autofocus={is_first}
-          autocomplete="off"
-          autocapitalize="none"
-          spellcheck={false}
-          maxLength={64}
-          defaultValue={value}
-          aria-describedby={`${id}-hint`}
-          aria-invalid={failure.value !== undefined}
-          onInput={(event) => {
-            // An input method still needs the text that it is composing.
-            if (!event.isComposing) clean(event.currentTarget);
-          }}
-          onCompositionEnd={(event) => clean(event.currentTarget)}
-        />
-      </div>
-      <p
-        id={`${id}-hint`}
-        class={failure.value === undefined ? "hint" : "hint hint-error"}
-        data-testid={`${testid}-hint`}
-      >
-        {failure.value ?? text.hint}
-      </p>
-    </>
+    <Field
+      label={text.name}
+      testid={testid}
+      field={field}
+      symbol="#"
+      data-autofocus={is_first}
+      autocapitalize="none"
+      spellcheck={false}
+      maxLength={64}
+      defaultValue={value}
+      hint={text.hint}
+      failure={failure.value}
+      onInput={(event) => {
+        // An input method still needs the text that it is composing.
+        if (!event.isComposing) clean(event.currentTarget);
+      }}
+      onCompositionEnd={(event) => clean(event.currentTarget)}
+    />
   );
 }
 

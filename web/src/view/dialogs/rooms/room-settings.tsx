@@ -1,14 +1,14 @@
 // The settings of a room for all its members: topic, name, archiving. Also leaves it.
 
-import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 
 import { words } from "../../../i18n/language.ts";
 import { openRoom, showRoom } from "../../../store/route.ts";
 import type { RoomSync } from "../../../sync/room-sync.ts";
+import { Field } from "../../elements/field.tsx";
 import { tell } from "../../elements/toast.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
-import { Confirm } from "../confirm.tsx";
+import { ConfirmButton } from "../confirm.tsx";
 import { Dialog } from "../dialog.tsx";
 import { Failure } from "../failure.tsx";
 import { RoomName } from "./room-name.tsx";
@@ -56,20 +56,15 @@ function Details({ room }: { room: RoomSync }) {
   };
   return (
     <form class="dialog-part" noValidate onSubmit={submit}>
-      <label for="room-topic">{text.room.topic}</label>
-      <input
-        id="room-topic"
-        ref={topic}
-        class="field"
-        data-testid="room-topic"
+      <Field
+        label={text.room.topic}
+        testid="room-topic"
+        field={topic}
         data-autofocus
-        autocomplete="off"
         maxLength={250}
         defaultValue={room.topic}
-        aria-invalid={describing.failure.value !== undefined}
-        aria-describedby="room-topic-failure"
+        failure={describing.failure.value}
       />
-      <Failure of={describing.failure} id="room-topic-failure" />
       <div class="field-row">
         <RoomName field={name} testid="room-new-name" value={room.name} failure={renaming.failure} />
       </div>
@@ -89,7 +84,6 @@ function Archive({ room }: { room: RoomSync }) {
   const workspace = useWorkspace();
   const text = words.value.people;
   const { busy, failure, send } = useRequest();
-  const is_confirming = useSignal(false);
   const archive = (archived: boolean) =>
     send(
       () => workspace.engine.archiveRoom(room.id, archived),
@@ -99,30 +93,14 @@ function Archive({ room }: { room: RoomSync }) {
   return (
     <section class="dialog-part">
       <Failure of={failure} />
-      <button
-        type="button"
-        class="button button-small"
-        data-testid="archive-room"
-        aria-disabled={busy.value}
-        onClick={() => {
-          if (room.archived) void archive(false);
-          else is_confirming.value = true;
-        }}
-      >
-        {room.archived ? text.room.restore : text.room.archive}
-      </button>
-      {is_confirming.value && (
-        <Confirm
-          title={text.room.archiveTitle(workspace.titleOf(room))}
-          action={text.room.archive}
-          run={() => void archive(true)}
-          close={() => {
-            is_confirming.value = false;
-          }}
-        >
-          <p>{text.room.archiveHint}</p>
-        </Confirm>
-      )}
+      <ConfirmButton
+        action={room.archived ? text.room.restore : text.room.archive}
+        testid="archive-room"
+        title={text.room.archiveTitle(workspace.titleOf(room))}
+        warning={room.archived ? undefined : text.room.archiveHint}
+        isBusy={busy.value}
+        run={() => void archive(!room.archived)}
+      />
     </section>
   );
 }
@@ -132,7 +110,6 @@ function Leave({ room, close }: RoomDialogProps) {
   const text = words.value.people.room;
   const title = workspace.titleOf(room);
   const { busy, failure, send } = useRequest();
-  const is_confirming = useSignal(false);
   const leave = () =>
     send(
       async () => {
@@ -148,29 +125,14 @@ function Leave({ room, close }: RoomDialogProps) {
   return (
     <section class="dialog-part">
       <Failure of={failure} />
-      <button
-        type="button"
-        class="button button-small"
-        data-testid="leave-room"
-        aria-disabled={busy.value}
-        onClick={() => {
-          is_confirming.value = true;
-        }}
-      >
-        {words.value.rooms.leave}
-      </button>
-      {is_confirming.value && (
-        <Confirm
-          title={text.leaveTitle(title)}
-          action={words.value.rooms.leave}
-          run={() => void leave()}
-          close={() => {
-            is_confirming.value = false;
-          }}
-        >
-          <p>{room.kind === "private" ? text.leaveHintPrivate : text.leaveHint}</p>
-        </Confirm>
-      )}
+      <ConfirmButton
+        action={words.value.rooms.leave}
+        testid="leave-room"
+        title={text.leaveTitle(title)}
+        warning={room.kind === "private" ? text.leaveHintPrivate : text.leaveHint}
+        isBusy={busy.value}
+        run={() => void leave()}
+      />
     </section>
   );
 }
