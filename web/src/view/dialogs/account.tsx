@@ -8,30 +8,33 @@ import type { UserStatus } from "../../generated/frames.ts";
 import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { newCid } from "../../store/session.ts";
-import type { Workspace } from "../../store/workspace.ts";
 import { COLOURS, hueOf } from "../elements/avatar.tsx";
+import { Field } from "../elements/field.tsx";
 import { isLongEnough, PasswordField } from "../elements/password-field.tsx";
 import { tell } from "../elements/toast.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
 import { Sessions } from "./programs/sessions.tsx";
 import { useRequest } from "./use-request.ts";
 
-export function Account({ workspace, close }: { workspace: Workspace; close(): void }) {
+export function Account({ close }: { close(): void }) {
+  const workspace = useWorkspace();
   const text = words.value.people.account;
   const me = workspace.me.value;
   return (
     <Dialog title={text.title} close={close}>
       <p class="hint">{text.roles[me.role]}</p>
-      <Profile workspace={workspace} />
-      <Password workspace={workspace} />
+      <Profile />
+      <Password />
       <Sessions title={text.sessions} />
       <Deactivate has_password={me.has_password} />
     </Dialog>
   );
 }
 
-function Profile({ workspace }: { workspace: Workspace }) {
+function Profile() {
+  const workspace = useWorkspace();
   const { people, signUp } = words.value;
   const text = people.account;
   const me = workspace.me.value;
@@ -64,22 +67,18 @@ function Profile({ workspace }: { workspace: Workspace }) {
 
   return (
     <form class="dialog-part" noValidate onSubmit={submit}>
-      <label for="account-name">{text.name}</label>
-      <input
-        id="account-name"
-        ref={name}
-        class="field"
-        data-testid="account-name"
+      <Field
+        label={text.name}
+        testid="account-name"
+        field={name}
         data-autofocus
         autocomplete="username"
         spellcheck={false}
         required
         maxLength={32}
         defaultValue={me.name}
-        aria-invalid={failure.value !== undefined}
-        aria-describedby="account-name-failure"
+        failure={failure.value}
       />
-      <Failure of={failure} id="account-name-failure" testid="account-name-failure" />
       <fieldset class="colours">
         <legend>{text.colour}</legend>
         {[0, ...COLOURS].map((number) => (
@@ -170,7 +169,8 @@ function localTime(ms: number): string {
   return new Date(ms - offset_ms).toISOString().slice(0, 16);
 }
 
-function Password({ workspace }: { workspace: Workspace }) {
+function Password() {
+  const workspace = useWorkspace();
   const { account: text, signIn } = words.value.people;
   const { has_password } = workspace.me.value;
   const current = useRef<HTMLInputElement>(null);
@@ -209,7 +209,6 @@ function Password({ workspace }: { workspace: Workspace }) {
       {!has_password && <p class="warning">{text.passwordMissing}</p>}
       {has_password && (
         <PasswordField
-          id="account-current"
           field={current}
           label={text.current}
           failure={is_current_wrong ? failure.value : undefined}
@@ -218,7 +217,6 @@ function Password({ workspace }: { workspace: Workspace }) {
         />
       )}
       <PasswordField
-        id="account-password"
         field={next}
         label={text.next}
         hint={`${signIn.passwordHint} ${text.othersEnd}`}
@@ -274,7 +272,6 @@ function Deactivate({ has_password }: { has_password: boolean }) {
       <p class="warning">{text.deactivateText}</p>
       {has_password && (
         <PasswordField
-          id="deactivate-current"
           field={current}
           label={text.current}
           is_new={false}

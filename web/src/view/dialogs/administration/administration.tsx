@@ -6,24 +6,22 @@ import { useEffect } from "preact/hooks";
 
 import { administration } from "../../../i18n/administration/words.ts";
 import { words } from "../../../i18n/language.ts";
-import type { Workspace } from "../../../store/workspace.ts";
-import type { RoomId } from "../../../sync/event.ts";
 import { tell } from "../../elements/toast.tsx";
 import "../../styles/on-demand/administration.css";
 import "../../styles/on-demand/lists.css";
+import { useWorkspace } from "../../use-workspace.ts";
 import { Dialog } from "../dialog.tsx";
 import { Hooks } from "../programs/hooks.tsx";
 import { RoomList } from "../rooms/browse-rooms.tsx";
 import { AuditLog } from "./audit-log.tsx";
 import { Bots } from "./bots.tsx";
+import { Delivery } from "./delivery.tsx";
 import { Invitations } from "./invitations.tsx";
 import { People } from "./people.tsx";
 import { Settings } from "./settings.tsx";
 import { Storage } from "./storage.tsx";
 
 interface AdministrationProps {
-  workspace: Workspace;
-  open_id: RoomId | undefined;
   close(): void;
 }
 
@@ -34,6 +32,7 @@ const SECTIONS = {
   hooks: Hooks,
   bots: Bots,
   storage: Storage,
+  delivery: Delivery,
   audit: AuditLog,
   settings: Settings,
 } satisfies Record<string, ComponentType<AdministrationProps>>;
@@ -42,7 +41,8 @@ type SectionName = keyof typeof SECTIONS;
 const NAMES = Object.keys(SECTIONS) as SectionName[];
 
 export function Administration(props: AdministrationProps) {
-  const { workspace, close } = props;
+  const workspace = useWorkspace();
+  const { close } = props;
   const text = administration.value;
   const open = useSignal<SectionName>("people");
   const { may_administer } = workspace;
