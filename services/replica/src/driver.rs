@@ -437,6 +437,8 @@ impl Driver {
         let voters = &status.configuration.voters;
         let newest = machine::limits::BATCH_VERSION;
         self.all_understand_newest = self.directory.all_understand(voters, newest);
+        self.signals
+            .note_all_understand_newest(self.all_understand_newest);
         let contacts = self.directory.contacts(voters);
         self.step(now, Input::Contacts { nodes: contacts });
         self.signals.note_log_begins_after(status.compacted_to);

@@ -60,6 +60,7 @@ pub use error::Error;
 pub use failure::{Failure, Part, Step, note_panic};
 pub use ids::{FileId, ProducerSessionId, RoomId, Seq, UserId};
 pub use machine::Machine;
+pub use queries::answer::QueryError;
 pub use queries::deletions::Deletions;
 pub use queries::directory::{AccountKey, Credentials, SessionInfo, SessionUser, Settings};
 pub use queries::files::{Chunk, FinalContent, StoredFile};

@@ -3,6 +3,7 @@
 //! Each query is a method of [`Reader`](reader::Reader). It runs in one transaction and returns the
 //! slot of the state that it saw. Reads on behalf of a user return what `permissions.rs` allows.
 
+pub(crate) mod answer;
 pub(crate) mod reader;
 
 pub(crate) mod audit;

@@ -36,6 +36,8 @@ pub(crate) struct Signals {
     space_low: AtomicBool,
     /// The highest version of batches that all voters have understood. Written by the apply thread.
     rules_version: AtomicU32,
+    /// Whether all voters run this program, so that the next batch has its version. Written by the driver.
+    all_understand_newest: AtomicBool,
     /// What is damaged in `state.db`, once a read has found it.
     state_damage: watch::Sender<Option<Arc<str>>>,
     /// Until then, reports of damage are ignored.
@@ -79,6 +81,7 @@ impl Signals {
             snapshot_sent: Mutex::new(None),
             space_low: AtomicBool::new(false),
             rules_version: AtomicU32::new(0),
+            all_understand_newest: AtomicBool::new(false),
             damage_ignored_until: Mutex::new(Instant::now()),
             state_damage: watch::Sender::new(None),
             applied: watch::Sender::new(applied),
@@ -209,6 +212,14 @@ impl Signals {
 
     pub(crate) fn note_rules_version(&self, version: u32) {
         self.rules_version.store(version, Ordering::Relaxed);
+    }
+
+    pub(crate) fn note_all_understand_newest(&self, all: bool) {
+        self.all_understand_newest.store(all, Ordering::Relaxed);
+    }
+
+    pub(crate) fn all_understand_newest(&self) -> bool {
+        self.all_understand_newest.load(Ordering::Relaxed)
     }
 
     /// Whether all voters understand batches of this version.

@@ -132,7 +132,10 @@ fn dependencies_point_one_way() -> Result<()> {
         ),
         ("gateway", &["proto", "ops", "tls"]),
         ("membership", &["proto", "ops", "tls"]),
-        ("chatterctl", &["proto", "ops", "tls", "bucket", "archive"]),
+        (
+            "chatterctl",
+            &["frames", "proto", "ops", "tls", "bucket", "archive"],
+        ),
         (
             "chatterbox",
             &["chatterctl", "gateway", "membership", "replica"],

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use futures_util::stream::{self, Stream, StreamExt as _};
-use machine::{UserId, is_released, understands};
+use machine::{UserId, batch_version_needed, understands};
 use proto::v1 as pb;
 use proto::v1::command::Body;
 use proto::v1::not_accepted::Reason;
@@ -195,17 +195,18 @@ fn check(
     }))
 }
 
-/// Why a command must wait: a voter may still run the first release, which would stop at it; a similar
+/// Why a command must wait: a voter may still run a release that would stop at it; a similar
 /// one has caused a panic; or the content of a file is not on enough disks.
 fn unmet_condition(command: &pb::Command, member: &Member) -> Option<Reason> {
     if member.findings.holds_back(command) {
         return Some(Reason::Overloaded);
     }
-    if !is_released(command)
-        && !member
-            .signals
-            .has_rules(machine::limits::BATCH_VERSION_ALL_COMMANDS)
-    {
+    let needed = batch_version_needed(command);
+    // In an idle cluster, the command may be the first one after the last voter was upgraded.
+    let is_understood = needed <= machine::limits::BATCH_VERSION_RELEASED
+        || member.signals.has_rules(needed)
+        || member.signals.all_understand_newest();
+    if !is_understood {
         return Some(Reason::Overloaded);
     }
     let Some(Body::AppendFile(append)) = &command.body else {
