@@ -176,10 +176,11 @@ fn names_slots_and_versions_in_errors() {
         texts[6]
     );
     assert!(
-        texts[7].starts_with("command 3 of the batch at slot s1025 "),
+        texts[8].starts_with("command 3 of the batch at slot s1025 "),
         "{}",
-        texts[7]
+        texts[8]
     );
+    assert!(texts[7].contains("except for 8 to 10"), "{}", texts[7]);
 }
 
 /// Property: a slot beyond the range of event ids is an error, not an overflow.
