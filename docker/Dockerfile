@@ -23,6 +23,8 @@ COPY web/package.json web/package-lock.json web/.npmrc ./
 RUN --mount=type=cache,id=chatterbox-npm,target=/var/cache/npm \
     npm ci --cache /var/cache/npm --no-audit --no-fund
 COPY web ./
+# The build renders the user guide into the page.
+COPY docs/use ../docs/use
 RUN npm run build
 
 # --- The program ----------------------------------------------------------------------------
