@@ -34,7 +34,7 @@ SHELL := /bin/sh
 
 # Links to chatterbox, for scripts that call its parts by their own names.
 PARTS := replica gateway membership chatterctl
-WEB_SOURCES := $(shell find web -type f -not -path 'web/node_modules/*' \
+WEB_SOURCES := $(shell find web docs/use -type f -not -path 'web/node_modules/*' \
 	-not -path 'web/dist/*' 2>/dev/null)
 
 ##@ Use

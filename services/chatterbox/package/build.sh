@@ -54,10 +54,10 @@ licences() {
     done
 }
 
-# documents DIRECTORY: the manual for operators, with its links between pages intact.
+# documents DIRECTORY: the manual, with its links between pages intact.
 documents() {
     mkdir -p "$1"
-    cp -R docs/operate docs/runbooks "$1/"
+    cp -R docs/use docs/admin docs/integrate docs/operate docs/runbooks "$1/"
     cp docs/security.md docs/protocol.md "$1/"
     cp -R "$here/examples" "$1/"
     cp "$work/licences" "$1/third-party-licences"
