@@ -8,6 +8,8 @@ pub(crate) mod token_bucket;
 
 use std::time::Duration;
 
+use crate::shared::jobs::Pace;
+
 /// A frame from a client. It is larger than a message, since JSON may write a character as
 /// `\u0000`.
 pub(crate) const FRAME_BYTES_MAX: usize = 64 * 1024;
@@ -311,14 +313,44 @@ const _: () = assert!(READ_LEADER_TIMEOUT.as_millis() + READ_LAST_TIMEOUT.as_mil
 pub(crate) const OUTGOING_TIMEOUT: Duration = Duration::from_secs(10);
 pub(crate) const OUTGOING_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// How long the lease for jobs runs. After a crash, another gateway continues after this time.
+pub(crate) const JOB_LEASE: Duration = Duration::from_secs(6);
+/// Between two renewals without urgent progress. The lease outlasts an election after the second.
+pub(crate) const JOB_RENEWAL_INTERVAL: Duration = Duration::from_secs(2);
+/// Between two reads of another gateway's lease, when the tail says that it may have been freed.
+pub(crate) const JOB_LEASE_READ_PAUSE: Duration = Duration::from_millis(250);
+/// Entries of progress in one renewal, and the length of an error, as replicas accept them.
+pub(crate) const JOB_PROGRESS_MAX: usize = 1000;
+pub(crate) const JOB_ERROR_CHARS_MAX: usize = 500;
+/// Keys of one kind that have a task, of about 5 KB each. Above `PUSH_WAITING_MAX`, because the
+/// browsers in the outbox are found only once.
+pub(crate) const JOB_KEYS_MAX: usize = 2 * PUSH_WAITING_MAX;
+/// Before the runner asks replicas again that did not answer, doubled each time.
+pub(crate) const JOB_OUTAGE_PAUSE_MIN: Duration = Duration::from_millis(100);
+pub(crate) const JOB_OUTAGE_PAUSE_MAX: Duration = Duration::from_secs(3);
+/// How often a waiting job checks whether the wall clock has jumped.
+pub(crate) const JOB_CLOCK_INTERVAL: Duration = Duration::from_millis(500);
+/// Longer pauses end after this time, so that no sum of times overflows.
+pub(crate) const JOB_TIMER_MAX: Duration = Duration::from_secs(24 * 60 * 60);
+/// Between two log lines with the same error.
+pub(crate) const JOB_LOG_INTERVAL: Duration = Duration::from_secs(60);
+/// How long a gateway that stops waits for running attempts: half of `DRAIN_TIMEOUT`.
+pub(crate) const JOB_STOP_TIMEOUT: Duration = Duration::from_millis(1500);
+
+pub(crate) const PUSH_PACE: Pace = Pace {
+    find_pause: Duration::from_millis(25),
+    parallel_max: 256,
+    // The request, and the reads before it.
+    timeout: Duration::from_secs(30),
+    retry_pause_min: Duration::from_secs(1),
+    retry_pause_max: Duration::from_secs(10 * 60),
+};
 /// How long a push service keeps a notification for a device that is off.
 pub(crate) const PUSH_TTL: Duration = Duration::from_secs(24 * 60 * 60);
 /// Push services accept a day.
 pub(crate) const PUSH_TOKEN_VALIDITY: Duration = Duration::from_secs(12 * 60 * 60);
 /// Push services for which a token is kept. Browsers know four.
 pub(crate) const PUSH_ORIGINS_MAX: usize = 100;
-/// Requests to push services at the same time.
-pub(crate) const PUSH_REQUESTS_MAX: usize = 256;
 /// Browsers for which a notification is on its way or waits for another attempt.
 pub(crate) const PUSH_WAITING_MAX: usize = 50_000;
 /// Rooms whose notifications wait for one browser.
@@ -327,51 +359,51 @@ pub(crate) const PUSH_ROOMS_MAX: usize = 20;
 pub(crate) const PUSH_EVENTS_MAX: usize = 10;
 /// A notification whose first attempt starts within this time is not read again from a replica.
 pub(crate) const PUSH_FRESH_FOR: Duration = Duration::from_secs(1);
-/// Attempts for a notification, with pauses that double.
-pub(crate) const PUSH_ATTEMPTS_MAX: u32 = 8;
-pub(crate) const PUSH_PAUSE_MIN: Duration = Duration::from_secs(1);
-pub(crate) const PUSH_PAUSE_MAX: Duration = Duration::from_secs(60 * 60);
-
-/// Messages within this time share a claim. If the gateway dies, those of about this time are sent again.
-pub(crate) const NOTIFICATION_DELAY: Duration = Duration::from_millis(25);
-/// How often a gateway checks whether another one still notifies, and for browsers that have answered.
-pub(crate) const NOTIFICATION_WATCH_INTERVAL: Duration = Duration::from_secs(1);
-/// How often the gateway that notifies reports, while there are messages.
-pub(crate) const NOTIFICATION_REPORT_INTERVAL: Duration = Duration::from_secs(2);
-/// Without a report for this time after a message, another gateway takes over. Its claim of the same
-/// messages is refused until then, too.
-pub(crate) const NOTIFICATION_TAKEOVER: Duration = Duration::from_secs(6);
-/// After this time, notifications count as sent although attempts go on. Another gateway would send them
-/// again otherwise.
-pub(crate) const NOTIFICATION_BATCH_TIMEOUT: Duration = Duration::from_secs(20);
-pub(crate) const NOTIFICATION_BATCHES_MAX: usize = 200;
+/// Notifications of older messages are sent, but not again. It is a quarter of `PUSH_TTL`: a service
+/// that is down for longer has lost the user's attention, and every retry keeps the lease.
+pub(crate) const PUSH_RETRIED_FOR: Duration = Duration::from_secs(6 * 60 * 60);
+/// After this time of failures, a browser's notifications count as sent although attempts go on.
+pub(crate) const PUSH_HOLDS_PROGRESS_FOR: Duration = Duration::from_secs(60);
 /// How often to check whether a user who was at the page has left it without reading a message, …
-pub(crate) const NOTIFICATION_PRESENT_PAUSE: Duration = Duration::from_secs(10);
-/// … for how long, …
-pub(crate) const NOTIFICATION_PRESENT_TIMEOUT: Duration = Duration::from_secs(15 * 60);
-/// … and for how many messages and people.
-pub(crate) const NOTIFICATION_PRESENT_MAX: usize = 10_000;
+pub(crate) const PUSH_DEFERRED_PAUSE: Duration = Duration::from_secs(10);
+/// … and for how long.
+pub(crate) const PUSH_DEFERRED_FOR: Duration = Duration::from_secs(15 * 60);
 
-/// How often to poll for mails that are due.
-pub(crate) const MAIL_INTERVAL: Duration = Duration::from_secs(10);
+pub(crate) const MAIL_PACE: Pace = Pace {
+    // Finding reads the unread messages of all users who have an address.
+    find_pause: Duration::from_secs(5),
+    // Providers limit the connections of one sender.
+    parallel_max: 8,
+    timeout: Duration::from_secs(MAIL_SEND_TIMEOUT.as_secs() + 30),
+    // Servers that greylist accept a second attempt after some minutes.
+    retry_pause_min: Duration::from_secs(60),
+    retry_pause_max: Duration::from_secs(15 * 60),
+};
+/// In a busy chat, a mail that a muted room or a pause holds back is checked again after this time.
+pub(crate) const MAIL_RECHECK_MS: u64 = 60_000;
 /// The events of a room that are searched for unread messages, back from the last mention.
 pub(crate) const MAIL_MESSAGES_EXAMINED: u32 = 100;
 /// Messages of a room that a mail quotes.
 pub(crate) const MAIL_MESSAGES_MAX: usize = 5;
-/// For handing one mail to the mail server. All other mails of the gateway wait meanwhile.
+/// For handing one mail to the mail server.
 pub(crate) const MAIL_SEND_TIMEOUT: Duration = Duration::from_secs(60);
-/// For the mail that confirms an address. It must fail, and be logged, before the user's request does.
+/// For a test mail, and the one that confirms an address. It must fail, and be logged, before the user's request does.
 pub(crate) const MAIL_QUESTION_TIMEOUT: Duration = Duration::from_secs(8);
-/// Before a gateway tries again to send a mail that the server could not take. Servers that greylist
-/// accept a second attempt after some minutes.
-pub(crate) const MAIL_RETRY_PAUSE_MS: u64 = 5 * 60 * 1000;
 /// How long the links in mails work.
 pub(crate) const MAIL_LINK_VALIDITY: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 /// Between two mails of a user to addresses that are not confirmed.
 pub(crate) const MAIL_QUESTION_PAUSE: Duration = Duration::from_secs(60);
 
-/// How often to poll for reminders that are due.
-pub(crate) const REMINDER_INTERVAL: Duration = Duration::from_secs(1);
+pub(crate) const REMINDER_PACE: Pace = Pace {
+    find_pause: Duration::from_millis(100),
+    parallel_max: 1,
+    // For the 100 reminders of one read.
+    timeout: Duration::from_secs(60),
+    retry_pause_min: Duration::from_secs(1),
+    retry_pause_max: Duration::from_secs(60),
+};
+/// Before a reminder is submitted again that was not due by the leader's clock.
+pub(crate) const REMINDER_CLOCK_PAUSE: Duration = Duration::from_secs(1);
 
 /// The body of a request to a webhook.
 pub(crate) const HOOK_BODY_BYTES_MAX: usize = 1024 * 1024;
@@ -396,25 +428,21 @@ pub(crate) const SLASH_COMMANDS_RUNNING_MAX: usize = 64;
 pub(crate) const LATE_ANSWERS_MAX: u8 = 5;
 pub(crate) const LATE_ANSWER_VALIDITY: Duration = Duration::from_secs(30 * 60);
 
-/// Messages within this time share one check for outgoing webhooks.
-pub(crate) const DELIVERY_DELAY: Duration = Duration::from_millis(100);
-/// How often to poll for messages that another gateway has claimed, or that could not be read.
-pub(crate) const DELIVERY_WATCH_INTERVAL: Duration = Duration::from_secs(2);
+pub(crate) const DELIVERY_PACE: Pace = Pace {
+    find_pause: Duration::from_millis(100),
+    // As many as there can be webhooks, so that none waits for another.
+    parallel_max: 100,
+    // The program's answer waits for a quorum for as long as a message is retried.
+    timeout: Duration::from_secs(DELIVERY_RETRIED_FOR.as_secs() + 60),
+    retry_pause_min: Duration::from_secs(1),
+    retry_pause_max: Duration::from_secs(60),
+};
 /// For one request with a message.
 pub(crate) const DELIVERY_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long a gateway claims the messages of a webhook: for a request and the report about it. After a crash,
-/// another gateway continues after this time.
-pub(crate) const DELIVERY_CLAIM: Duration = Duration::from_secs(20);
-/// Between two attempts to send a message, doubled each time.
-pub(crate) const DELIVERY_PAUSE_MIN: Duration = Duration::from_secs(1);
-pub(crate) const DELIVERY_PAUSE_MAX: Duration = Duration::from_secs(60);
 /// Older messages are sent, but not again.
 pub(crate) const DELIVERY_RETRIED_FOR: Duration = Duration::from_secs(60 * 60);
 /// Events that are read to find the next message. If it is not among them, more follow at once.
 pub(crate) const DELIVERY_PAGE: u32 = 20;
-/// Events without a message for the program after which a gateway reports them: so many are read again after a
-/// restart.
-pub(crate) const DELIVERY_REPORT_EVENTS: u64 = 500;
 
 #[cfg(test)]
 mod tests {

@@ -1,11 +1,11 @@
 //! Whether a notification is due at the moment at which it is sent.
 
 use ops::clock::now_ms;
-use proto::v1::{ListNotificationsRequest, Notification};
+use proto::v1::{ListNotificationsRequest, ListNotificationsResponse, Notification};
+use tonic::Code;
 
 use super::schedule;
 use crate::shared::errors::Error;
-use crate::shared::replicas::cluster::SHARD;
 use crate::shared::replicas::reads::Reads;
 use frames::ids::{Slot, UserId};
 
@@ -23,6 +23,25 @@ pub(super) fn at_present(mut notification: Notification) -> Option<Notification>
     Some(notification)
 }
 
+/// The notifications after an event, as in `ListNotificationsRequest`. `None`: no browser has
+/// subscribed yet.
+pub(super) async fn list(
+    reads: &Reads,
+    user: UserId,
+    after: u64,
+) -> Result<Option<ListNotificationsResponse>, Error> {
+    let request = ListNotificationsRequest {
+        after,
+        user: user.0,
+        ..Default::default()
+    };
+    match reads.query_at(Slot(0), request).await {
+        Ok(page) => Ok(Some(page)),
+        Err(status) if status.code() == Code::NotFound => Ok(None),
+        Err(status) => Err(Error::from_status(&status)),
+    }
+}
+
 /// Reads the notification of a user about an event again. `None`: it is not due any more, for
 /// example because the message was read or deleted, or the user has left the room.
 pub(super) async fn read(
@@ -30,14 +49,7 @@ pub(super) async fn read(
     user: UserId,
     event: u64,
 ) -> Result<Option<Notification>, Error> {
-    let min_slot = reads.at_least(Slot(0));
-    let request = ListNotificationsRequest {
-        shard: SHARD,
-        min_slot: min_slot.0,
-        after: event.saturating_sub(1),
-        user: user.0,
-    };
-    let page = reads.notifications(min_slot, request).await?;
+    let page = list(reads, user, event.saturating_sub(1)).await?;
     // A replica of an older version responds with a whole page.
     let mut all = page.unwrap_or_default().notifications.into_iter();
     let found = all.find(|found| (found.event, found.user) == (event, user.0));

@@ -17,20 +17,22 @@ use web_push_native::p256::ecdsa::signature::{Signer as _, Verifier as _};
 use web_push_native::p256::ecdsa::{Signature, SigningKey};
 use web_push_native::{Auth, encrypt, p256};
 
+use crate::shared::config::Options;
 use crate::shared::limits::{PUSH_ORIGINS_MAX, PUSH_TOKEN_VALIDITY, PUSH_TTL};
 use crate::shared::outgoing::Outgoing;
 
-/// What to do after an attempt.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// What to do after an attempt. The texts are for admins, and omit the path of the browser's
+/// address, which is a secret.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Answer {
     /// The push service delivers the notification when the device is reachable.
     Accepted,
     /// The browser does not receive notifications any more.
     Gone,
-    /// Try again, after this time if the service names one.
-    Later(Option<Duration>),
+    /// Try again, after the time that the service names, if any.
+    Later(String, Duration),
     /// Another attempt would fail, too.
-    Refused(StatusCode),
+    Refused(String),
 }
 
 /// Sends for this cluster.
@@ -41,6 +43,22 @@ pub(super) struct Push {
     contact: String,
     /// By origin: the proof, and when it must be replaced.
     tokens: Mutex<HashMap<String, (String, SystemTime)>>,
+}
+
+/// How push services reach the operator. They want an address in any case.
+pub(super) fn contact(options: &Options) -> String {
+    let own = [&options.push_contact, &options.public_url];
+    let mut own = own.into_iter().chain(&options.public_origins);
+    let is_contact = |one: &&String| {
+        (one.starts_with("https://") || one.starts_with("mailto:")) && !one.contains('*')
+    };
+    own.find(is_contact).cloned().unwrap_or_else(|| {
+        let page = options.public_url.parse::<Url>().ok();
+        let domain = page.as_ref().and_then(Url::domain);
+        // Apple refuses a contact such as admin@localhost.
+        let domain = domain.filter(|domain| domain.contains('.'));
+        format!("mailto:admin@{}", domain.unwrap_or("example.org"))
+    })
 }
 
 /// A new key for a cluster.
@@ -104,7 +122,7 @@ impl Push {
         topic: &str,
         is_urgent: bool,
     ) -> Answer {
-        let refused = Answer::Refused(StatusCode::BAD_REQUEST);
+        let refused = Answer::Refused("The subscription of a browser is invalid.".to_owned());
         let (Ok(url), Ok(key)) = (
             to.endpoint.parse::<Url>(),
             p256::PublicKey::from_sec1_bytes(&to.p256dh),
@@ -119,11 +137,12 @@ impl Push {
         let Ok(body) = encrypt(payload.to_vec(), &key, &auth) else {
             return refused;
         };
+        let host = url.host_str().unwrap_or_default();
         let request = match self.outgoing.post(&url) {
             Ok(request) => request,
             Err(error) => {
-                tracing::info!(%error, "a browser's address for notifications is refused");
-                return refused;
+                let error = format!("The push service {host} is not allowed: {error}.");
+                return Answer::Refused(error);
             }
         };
         let sent = request
@@ -137,9 +156,16 @@ impl Push {
             .send()
             .await;
         match sent {
-            Ok(answer) => meaning(answer.status(), answer.headers()),
-            // Its text may contain the address, which is a secret.
-            Err(_) => Answer::Later(None),
+            Ok(answer) => meaning(host, answer.status(), answer.headers()),
+            Err(error) => {
+                let error = anyhow::Error::new(error.without_url());
+                let cause = error.root_cause();
+                let error = format!(
+                    "Cannot reach the push service {host}: {cause}. Check the gateway's way to the \
+                     internet."
+                );
+                Answer::Later(error, Duration::ZERO)
+            }
         }
     }
 
@@ -188,15 +214,16 @@ fn topic(token_hash: &[u8], topic: &str) -> String {
     BASE64.encode(digest.get(..24).unwrap_or_default())
 }
 
-fn meaning(status: StatusCode, headers: &HeaderMap) -> Answer {
+fn meaning(host: &str, status: StatusCode, headers: &HeaderMap) -> Answer {
     let after = retry_after::read(headers);
+    let error = || format!("The push service {host} answered {status}.");
     match status.as_u16() {
         200..=299 => Answer::Accepted,
         404 | 410 => Answer::Gone,
+        408 | 429 | 500..=599 => Answer::Later(error(), after.unwrap_or_default()),
         // The push service of Edge throttles with 406.
-        429 | 500..=599 => Answer::Later(after),
-        406 if after.is_some() => Answer::Later(after),
-        _ => Answer::Refused(status),
+        406 if after.is_some() => Answer::Later(error(), after.unwrap_or_default()),
+        _ => Answer::Refused(error()),
     }
 }
 
@@ -207,14 +234,18 @@ mod tests {
     #[test]
     fn understands_answers() {
         let mut headers = HeaderMap::new();
-        assert_eq!(meaning(StatusCode::CREATED, &headers), Answer::Accepted);
-        assert_eq!(meaning(StatusCode::GONE, &headers), Answer::Gone);
-        let refused = StatusCode::FORBIDDEN;
-        assert_eq!(meaning(refused, &headers), Answer::Refused(refused));
+        let answer = |status| meaning("push.example.org", status, &headers);
+        assert_eq!(answer(StatusCode::CREATED), Answer::Accepted);
+        assert_eq!(answer(StatusCode::GONE), Answer::Gone);
+        let error = "The push service push.example.org answered 403 Forbidden.";
+        assert_eq!(
+            answer(StatusCode::FORBIDDEN),
+            Answer::Refused(error.to_owned())
+        );
         headers.insert(header::RETRY_AFTER, "900".parse().expect("a value"));
-        let later = Answer::Later(Some(Duration::from_secs(900)));
         for status in [StatusCode::TOO_MANY_REQUESTS, StatusCode::NOT_ACCEPTABLE] {
-            assert_eq!(meaning(status, &headers), later);
+            let answer = meaning("", status, &headers);
+            assert!(matches!(answer, Answer::Later(_, after) if after.as_secs() == 900));
         }
     }
 
@@ -223,12 +254,31 @@ mod tests {
         for value in ["18446744073709551615", "Fri, 31 Dec 9999 23:59:59 GMT"] {
             let mut headers = HeaderMap::new();
             headers.insert(header::RETRY_AFTER, value.parse().expect("a value"));
-            let answer = meaning(StatusCode::TOO_MANY_REQUESTS, &headers);
-            assert_eq!(
-                answer,
-                Answer::Later(Some(retry_after::WAIT_MAX)),
-                "{value}"
-            );
+            let answer = meaning("", StatusCode::TOO_MANY_REQUESTS, &headers);
+            let is_bounded = matches!(answer, Answer::Later(_, retry_after::WAIT_MAX));
+            assert!(is_bounded, "{value}: {answer:?}");
+        }
+    }
+
+    #[test]
+    fn takes_the_contact_from_the_public_address_unless_one_is_set() {
+        for (push_contact, public_url, expected) in [
+            (
+                "mailto:it@a.example",
+                "https://b.example/",
+                "mailto:it@a.example",
+            ),
+            ("", "https://b.example/", "https://b.example/"),
+            ("", "http://b.example:8080/chat", "mailto:admin@b.example"),
+            ("", "http://localhost/", "mailto:admin@example.org"),
+            ("", "", "mailto:admin@example.org"),
+        ] {
+            let options = Options {
+                push_contact: push_contact.to_owned(),
+                public_url: public_url.to_owned(),
+                ..Options::default()
+            };
+            assert_eq!(contact(&options), expected);
         }
     }
 

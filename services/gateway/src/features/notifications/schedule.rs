@@ -10,27 +10,29 @@ pub(crate) fn is_zone(name: &str) -> bool {
 }
 
 pub(super) fn is_quiet(preferences: &NotificationPreferences, now_ms: u64) -> bool {
+    quiet_until_ms(preferences, now_ms).is_some()
+}
+
+/// When to ask again; `None`: the user wants notifications now. The time is at most an hour into
+/// quiet hours, because a change of the clocks can shorten them.
+pub(super) fn quiet_until_ms(preferences: &NotificationPreferences, now_ms: u64) -> Option<u64> {
+    const MINUTES_OF_DAY: u32 = 24 * 60;
     if preferences.paused_until_ms > now_ms {
-        return true;
+        return Some(preferences.paused_until_ms);
     }
     let (from, until) = (preferences.quiet_from, preferences.quiet_until);
     if from == until {
-        return false;
+        return None;
     }
     let zone = TimeZone::get(&preferences.time_zone).unwrap_or(TimeZone::UTC);
-    let now = i64::try_from(now_ms).ok();
-    let Some(now) = now.and_then(|now| Timestamp::from_millisecond(now).ok()) else {
-        return false;
-    };
+    let now = Timestamp::from_millisecond(i64::try_from(now_ms).ok()?).ok()?;
     let time = now.to_zoned_datetime(zone);
-    let minute = u32::try_from(i32::from(time.hour()) * 60 + i32::from(time.minute()));
-    let minute = minute.unwrap_or_default();
-    if from < until {
-        (from..until).contains(&minute)
-    } else {
-        // Over midnight.
-        minute >= from || minute < until
-    }
+    let minute = u32::try_from(i32::from(time.hour()) * 60 + i32::from(time.minute())).ok()?;
+    // Quiet hours may span midnight.
+    let to_end = |start: u32| (until + MINUTES_OF_DAY - start) % MINUTES_OF_DAY;
+    let left = to_end(minute);
+    let is_quiet = (1..=to_end(from)).contains(&left);
+    is_quiet.then(|| (now_ms / 60_000 + u64::from(left.min(60))) * 60_000)
 }
 
 #[cfg(test)]
@@ -58,6 +60,8 @@ mod tests {
             &preferences(21, 7, "Asia/Tokyo"),
             summer - 12 * 3_600_000
         ));
+        let end = quiet_until_ms(&berlin(12, 22), winter);
+        assert_eq!(end, Some(winter + 30 * 60_000));
         assert!(is_zone("Europe/Berlin") && !is_zone("Berlin"));
     }
 

@@ -4,8 +4,8 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 use ops::metrics::{Counter, Family, Gauge, Histogram, Label, Registry, Unit, durations, gauge};
-use proto::v1::Outcome;
 use proto::v1::outcome::Result as CommandResult;
+use proto::v1::{JobKind, Outcome};
 
 use crate::shared::errors::Error;
 
@@ -66,6 +66,17 @@ impl Rejection {
     }
 }
 
+/// The name of a kind of jobs in metrics and in the log.
+pub(crate) fn job_name(kind: JobKind) -> &'static str {
+    match kind {
+        JobKind::Unspecified => "unknown",
+        JobKind::Push => "push",
+        JobKind::Mail => "mail",
+        JobKind::Webhook => "webhook",
+        JobKind::Reminder => "reminder",
+    }
+}
+
 /// Metrics that are updated where something happens.
 #[derive(Debug)]
 pub(crate) struct Metrics {
@@ -78,6 +89,8 @@ pub(crate) struct Metrics {
     limited_sign_ins: Counter,
     rejections: Family<Label, Counter>,
     notifications: Family<Label, Counter>,
+    job_attempts: Family<[(&'static str, &'static str); 2], Counter>,
+    waiting_jobs: Family<Label, Gauge>,
     pending_commands: Gauge,
 }
 
@@ -91,6 +104,8 @@ pub(crate) static METRICS: LazyLock<Metrics> = LazyLock::new(|| Metrics {
     limited_sign_ins: Counter::default(),
     rejections: Family::default(),
     notifications: Family::default(),
+    job_attempts: Family::default(),
+    waiting_jobs: Family::default(),
     pending_commands: Gauge::default(),
 });
 
@@ -127,6 +142,17 @@ impl Metrics {
     /// `what`: `sent`, `gone`, `refused` or `dropped`.
     pub(crate) fn notification(&self, what: &'static str) {
         self.notifications.get_or_create(&[("result", what)]).inc();
+    }
+
+    /// `result`: `done`, `retried` or `given_up`.
+    pub(crate) fn job_attempted(&self, kind: JobKind, result: &'static str) {
+        let labels = [("kind", job_name(kind)), ("result", result)];
+        self.job_attempts.get_or_create(&labels).inc();
+    }
+
+    pub(crate) fn set_waiting_jobs(&self, kind: JobKind, keys: usize) {
+        let waiting = self.waiting_jobs.get_or_create(&[("kind", job_name(kind))]);
+        waiting.set(gauge(keys as u64));
     }
 
     pub(crate) fn wrong_password(&self) {
@@ -221,6 +247,23 @@ fn register_counters(registry: &mut Registry) {
     for result in ["sent", "gone", "refused", "dropped"] {
         drop(metrics.notifications.get_or_create(&[("result", result)]));
     }
+    for kind in (1..).map_while(|number| JobKind::try_from(number).ok()) {
+        metrics.set_waiting_jobs(kind, 0);
+        for result in ["done", "retried", "given_up"] {
+            let labels = [("kind", job_name(kind)), ("result", result)];
+            drop(metrics.job_attempts.get_or_create(&labels));
+        }
+    }
+    registry.register(
+        "job_attempts",
+        "Attempts to send a push notification, a mail, a webhook's message or reminders",
+        metrics.job_attempts.clone(),
+    );
+    registry.register(
+        "jobs_waiting",
+        "Browsers, users or webhooks for which a job runs or waits",
+        metrics.waiting_jobs.clone(),
+    );
     registry.register(
         "notifications",
         "Notifications for closed pages, by their result",

@@ -1,236 +1,162 @@
 //! Sends the messages of rooms to outgoing webhooks.
 //!
-//! Every gateway checks for new messages when the log grows. The log decides which one sends those of a webhook
-//! (`ClaimDelivery`), one after the other; the claims also report what is sent.
+//! Each webhook is a key of this job, so its messages go one after the other, and a slow program
+//! delays no other.
 //! Must hold: no message is skipped, whichever process dies. So a message counts as sent only after the program
 //! has answered. If its report is missing, the next gateway sends it again, with the same `post_id`.
 
 mod message;
 
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use ops::clock::now_ms;
-use proto::v1::{ClaimDelivery, OutgoingHook, command};
-use tokio::sync::watch;
-use tokio::time::{Instant, sleep};
+use proto::v1::{JobKind, ListOutgoingHooksRequest, OutgoingHook, WebhookProgress, effect};
+use tokio::time::Instant;
 
-use crate::app::App;
 use crate::shared::errors::Error;
+use crate::shared::jobs::{Attempt, Found, Kind, Pace, Progress, is_message};
 use crate::shared::limits::{
-    DELIVERY_CLAIM, DELIVERY_DELAY, DELIVERY_PAGE, DELIVERY_PAUSE_MAX, DELIVERY_PAUSE_MIN,
-    DELIVERY_REPORT_EVENTS, DELIVERY_RETRIED_FOR, DELIVERY_TIMEOUT, DELIVERY_WATCH_INTERVAL,
-    HISTORY_PAGE_MAX,
+    DELIVERY_PACE, DELIVERY_PAGE, DELIVERY_RETRIED_FOR, DELIVERY_TIMEOUT, HISTORY_PAGE_MAX,
 };
+use crate::shared::outgoing::Outgoing;
+use crate::shared::replicas::Replicas;
 use crate::shared::replicas::reads::Page;
-use crate::shared::replicas::router::accepted;
-use frames::ErrorCode;
 use frames::ids::{RoomId, Seq, Slot, UserId};
 
 use super::answer::{Answer, to_message};
 use super::request::{Failure, send};
-use super::{derived_cid, hooks, new_cid, posts, team_domain};
+use super::{derived_cid, posts, team_domain};
 
 use message::Message;
 
-/// Runs as long as the gateway. Each webhook has a task, so that a slow program delays no other.
-pub(crate) async fn run(app: Arc<App>) {
-    let sender: [u8; 16] = rand::random();
-    let mut positions = app.hub.watch_position();
-    let mut tasks: HashMap<u64, watch::Sender<OutgoingHook>> = HashMap::new();
-    loop {
-        let found = hooks(&app.replicas, UserId(0)).await;
-        let is_unknown = found.is_err();
-        if let Ok(mut found) = found {
-            found.retain(|hook| hook.command.is_empty());
-            // The task of a deleted webhook ends.
-            tasks.retain(|id, _| found.iter().any(|hook| hook.hook == *id));
-            for hook in found {
-                let task = tasks.entry(hook.hook).or_insert_with(|| {
-                    let (task, changes) = watch::channel(hook.clone());
-                    tokio::spawn(follow(Arc::clone(&app), sender, changes));
-                    task
-                });
-                task.send_if_modified(|known| {
-                    let is_new = *known != hook;
-                    *known = hook;
-                    is_new
-                });
+pub(crate) struct WebhookJob {
+    replicas: Replicas,
+    outgoing: Outgoing,
+    /// By webhook: the events up to this `seq` are sent, or are nothing for its program.
+    examined: Mutex<HashMap<u64, u64>>,
+}
+
+impl Kind for WebhookJob {
+    /// The account of the webhook's bot.
+    type Key = u64;
+
+    const KIND: JobKind = JobKind::Webhook;
+    const PACE: Pace = DELIVERY_PACE;
+
+    fn concerns(effect: &effect::Kind) -> bool {
+        is_message(effect)
+    }
+
+    async fn find(&self, _: bool) -> Result<Found<u64>, Error> {
+        let hooks = self.hooks().await?;
+        self.examined()
+            .retain(|id, _| hooks.iter().any(|hook| hook.hook == *id));
+        let mut found = Found::default();
+        for hook in hooks {
+            let cursor = self.cursor(&hook);
+            if cursor < hook.head {
+                found.due.push(hook.hook);
+            }
+            if cursor > hook.done {
+                found.passed.push(progress(&hook, cursor));
             }
         }
-        tokio::select! {
-            changed = positions.changed() => if changed.is_err() {
-                return;
-            },
-            () = sleep(DELIVERY_WATCH_INTERVAL), if is_unknown => {}
+        Ok(found)
+    }
+
+    async fn attempt(&self, id: &u64) -> Result<Attempt, Error> {
+        // A webhook that was deleted or suspended in the meantime is not listed.
+        let mut hooks = self.hooks().await?.into_iter();
+        let Some(hook) = hooks.find(|hook| hook.hook == *id) else {
+            return Ok(Attempt::Idle);
+        };
+        match self.next(&hook).await? {
+            Some(message) => self.send(&hook, &message).await,
+            None => Ok(Attempt::Idle),
         }
-        // Some messages share a read.
-        sleep(DELIVERY_DELAY).await;
     }
 }
 
-/// Sends the messages of a webhook until it is deleted.
-async fn follow(app: Arc<App>, sender: [u8; 16], mut changes: watch::Receiver<OutgoingHook>) {
-    let hook = changes.borrow_and_update().clone();
-    let mut delivery = Delivery {
-        app,
-        sender,
-        cursor: hook.done,
-        hook,
-        has_news: false,
-    };
-    loop {
-        let sent = delivery.send_new().await;
-        if let Err(error) = &sent {
-            tracing::debug!(program = delivery.hook.name, %error, "messages wait");
+impl WebhookJob {
+    pub(crate) fn new(replicas: &Replicas, outgoing: &Outgoing) -> Self {
+        Self {
+            replicas: replicas.clone(),
+            outgoing: outgoing.clone(),
+            examined: Mutex::default(),
         }
-        tokio::select! {
-            changed = changes.changed() => if changed.is_err() {
-                return;
-            },
-            () = sleep(DELIVERY_WATCH_INTERVAL), if sent.is_err() => {}
-        }
-        delivery.hook = changes.borrow_and_update().clone();
-    }
-}
-
-struct Delivery {
-    app: Arc<App>,
-    /// Of this process, in claims.
-    sender: [u8; 16],
-    hook: OutgoingHook,
-    /// Events up to this `seq` are sent, or are nothing for the program.
-    cursor: u64,
-    /// Messages were sent since the last report.
-    has_news: bool,
-}
-
-impl Delivery {
-    /// An error: another gateway sends them, or they cannot be sent for now.
-    async fn send_new(&mut self) -> Result<(), Error> {
-        self.cursor = self.cursor.max(self.hook.done);
-        if self.hook.head <= self.cursor && !self.has_news {
-            return Ok(());
-        }
-        if self.hook.sender != self.sender && self.hook.claimed_until_ms > now_ms() {
-            return Err(Error::new(
-                ErrorCode::Forbidden,
-                "another gateway sends them",
-            ));
-        }
-        let mut attempts = 0;
-        while let Some(message) = self.next().await? {
-            self.claim(DELIVERY_CLAIM).await?;
-            self.reload().await?;
-            if self.hook.done >= message.seq.0 {
-                self.cursor = self.hook.done;
-                continue;
-            }
-            match self.send(&message).await? {
-                None => {
-                    (self.cursor, self.has_news) = (message.seq.0, true);
-                    attempts = 0;
-                }
-                Some(pause) => {
-                    attempts += 1;
-                    self.wait(pause.max(growing(attempts))).await?;
-                }
-            }
-        }
-        if self.has_news || self.cursor.saturating_sub(self.hook.done) > DELIVERY_REPORT_EVENTS {
-            // Still claimed for the next messages: the other gateways then need not try.
-            self.claim(DELIVERY_CLAIM).await?;
-        }
-        Ok(())
     }
 
-    /// The next message for the program, as it is now. The cursor moves to the event before it.
-    async fn next(&mut self) -> Result<Option<Message>, Error> {
-        let room = RoomId(self.hook.room);
-        let mut limit = DELIVERY_PAGE;
-        loop {
-            let page = Page::After(Seq(self.cursor));
-            let reads = &self.app.reads;
-            let found = reads.history(UserId(0), room, page, limit, Slot(0)).await?;
-            if found.events.is_empty() {
-                return Ok(None);
-            }
-            for event in found.events {
-                let seq = event.seq.0;
-                if let Some(message) = Message::new(event, &self.hook.words) {
-                    return Ok(Some(message));
-                }
-                self.cursor = seq;
+    fn examined(&self) -> MutexGuard<'_, HashMap<u64, u64>> {
+        self.examined.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn cursor(&self, hook: &OutgoingHook) -> u64 {
+        let examined = self.examined().get(&hook.hook).copied();
+        hook.done.max(examined.unwrap_or(0))
+    }
+
+    /// The outgoing webhooks with their secrets, without the slash commands.
+    async fn hooks(&self) -> Result<Vec<OutgoingHook>, Error> {
+        let request = ListOutgoingHooksRequest::default();
+        let mut hooks = self.replicas.reads.query(request).await?.hooks;
+        hooks.retain(|hook| hook.command.is_empty());
+        Ok(hooks)
+    }
+
+    /// The next message for the program, as it is now. It is among the events that the room had
+    /// when the webhook was read, because its bot may have been removed since.
+    async fn next(&self, hook: &OutgoingHook) -> Result<Option<Message>, Error> {
+        let (mut cursor, mut limit) = (self.cursor(hook), DELIVERY_PAGE);
+        while cursor < hook.head {
+            let (room, page) = (RoomId(hook.room), Page::After(Seq(cursor)));
+            let reads = &self.replicas.reads;
+            let page = reads.history(UserId(0), room, page, limit, Slot(0)).await?;
+            let Some(last) = page.events.last() else {
+                // Another replica has listed the webhook, and this one lags.
+                return Err(Error::behind());
+            };
+            let last = last.seq.0.min(hook.head);
+            let events = page.events.into_iter().filter(|event| event.seq.0 <= last);
+            let message = events
+                .filter_map(|event| Message::new(event, &hook.words))
+                .next();
+            cursor = message.as_ref().map_or(last, |message| message.seq.0 - 1);
+            self.examined().insert(hook.hook, cursor);
+            if message.is_some() {
+                return Ok(message);
             }
             limit = HISTORY_PAGE_MAX;
         }
+        Ok(None)
     }
 
-    /// Reports what is sent, and keeps the next messages from other gateways.
-    async fn claim(&mut self, lasts: Duration) -> Result<(), Error> {
-        let body = command::Body::ClaimDelivery(ClaimDelivery {
-            hook: self.hook.hook,
-            sender: self.sender.to_vec(),
-            done: self.cursor,
-            for_ms: u32::try_from(lasts.as_millis()).unwrap_or(u32::MAX),
-        });
-        accepted(self.app.router.execute(UserId(0), new_cid(), body).await?)?;
-        self.has_news = false;
-        Ok(())
-    }
-
-    /// Another gateway may have sent messages since.
-    async fn reload(&mut self) -> Result<(), Error> {
-        let hooks = hooks(&self.app.replicas, UserId(0)).await?;
-        let found = hooks.into_iter().find(|hook| hook.hook == self.hook.hook);
-        self.hook = found.ok_or_else(|| Error::new(ErrorCode::NotFound, "it was deleted"))?;
-        Ok(())
-    }
-
-    /// Keeps the claim until the next attempt. An error: the webhook was deleted, for example.
-    async fn wait(&mut self, pause: Duration) -> Result<(), Error> {
-        let until = Instant::now() + pause;
-        while Instant::now() < until {
-            let part = DELIVERY_CLAIM.min(until - Instant::now());
-            self.claim(part + DELIVERY_CLAIM).await?;
-            sleep(part).await;
-        }
-        Ok(())
-    }
-
-    /// Returns when to try again at the earliest; `None`: the message is sent or given up.
-    async fn send(&self, message: &Message) -> Result<Option<Duration>, Error> {
-        let Some(outgoing) = &self.app.outgoing else {
-            return Err(Error::internal("this gateway has no certificates for TLS"));
-        };
-        let mut fields = message.fields(&self.hook);
-        fields.extend([
-            ("team_id", self.app.cluster.view().cluster_id.clone()),
-            ("team_domain", team_domain(&self.app.replicas).await?),
-        ]);
-        let failure = match send(outgoing, &self.hook, &fields, DELIVERY_TIMEOUT).await {
+    async fn send(&self, hook: &OutgoingHook, message: &Message) -> Result<Attempt, Error> {
+        let mut fields = message.fields(hook);
+        fields.push(("team_id", self.replicas.cluster.view().cluster_id.clone()));
+        fields.push(("team_domain", team_domain(&self.replicas).await?));
+        let progress = Some(progress(hook, message.seq.0));
+        let failure = match send(&self.outgoing, hook, &fields, DELIVERY_TIMEOUT).await {
             Ok(reply) => {
                 if let Some(answer) = to_message(&reply) {
-                    self.post(answer, message).await;
+                    self.post(hook, answer, message).await;
                 }
-                return Ok(None);
+                return Ok(Attempt::Done(progress));
             }
             Err(failure) => failure,
         };
+        let error = format!("The webhook “{}” {}.", hook.name, describe(&failure));
         let age = Duration::from_millis(now_ms().saturating_sub(message.timestamp_ms));
-        let left = DELIVERY_RETRIED_FOR.saturating_sub(age);
-        let again = again_after(&failure).filter(|pause| *pause < left);
-        if again.is_none() {
-            let (program, seq) = (&self.hook.name, message.seq);
-            tracing::warn!(program, %seq, ?failure, "a program did not accept a message");
-        }
-        Ok(again)
+        Ok(match again_after(&failure) {
+            Some(after) if age + after < DELIVERY_RETRIED_FOR => Attempt::Retry { error, after },
+            _ => Attempt::GiveUp { error, progress },
+        })
     }
 
     /// Once, whichever gateway received the answer.
-    async fn post(&self, answer: Answer, message: &Message) {
-        let (hook, room) = (&self.hook, RoomId(self.hook.room));
+    async fn post(&self, hook: &OutgoingHook, answer: Answer, message: &Message) {
+        let room = RoomId(hook.room);
         let mut posts = answer.message.posts(&hook.name, room, false);
         if answer.is_comment {
             posts
@@ -245,9 +171,27 @@ impl Delivery {
             derived_cid(message.timestamp_ms, content.as_bytes())
         };
         let until = Instant::now() + DELIVERY_RETRIED_FOR;
-        if let Err(error) = posts::post(&self.app.replicas, hook, posts, cid, until).await {
+        if let Err(error) = posts::post(&self.replicas, hook, posts, cid, until).await {
             tracing::info!(program = hook.name, %error, "the answer of a program was not posted");
         }
+    }
+}
+
+fn progress(hook: &OutgoingHook, done: u64) -> Progress {
+    let hook = hook.hook;
+    Progress::Webhook(WebhookProgress { hook, done })
+}
+
+/// For admins. It omits the address, which may contain a secret.
+fn describe(failure: &Failure) -> String {
+    match failure {
+        Failure::Unreachable => {
+            "cannot be reached. Check its address and the setting outgoing_networks".to_owned()
+        }
+        Failure::Broken => "closed the connection without a response".to_owned(),
+        Failure::TimedOut => format!("did not answer within {} s", DELIVERY_TIMEOUT.as_secs()),
+        Failure::Status(status, _) => format!("answered {status}"),
+        Failure::Unreadable => "sent a response that is too large".to_owned(),
     }
 }
 
@@ -262,11 +206,6 @@ fn again_after(failure: &Failure) -> Option<Duration> {
         // A program that is slow would do its work again.
         Failure::TimedOut | Failure::Unreadable => None,
     }
-}
-
-fn growing(attempts: u32) -> Duration {
-    let factor = 1 << attempts.saturating_sub(1).min(16);
-    DELIVERY_PAUSE_MAX.min(DELIVERY_PAUSE_MIN * factor)
 }
 
 #[cfg(test)]
@@ -291,12 +230,5 @@ mod tests {
         ] {
             assert_eq!(again_after(&failure), expected, "{failure:?}");
         }
-    }
-
-    #[test]
-    fn waits_longer_each_time() {
-        let pauses: Vec<u64> = (1..9).map(|attempts| growing(attempts).as_secs()).collect();
-        assert_eq!(pauses, [1, 2, 4, 8, 16, 32, 60, 60]);
-        assert_eq!(growing(u32::MAX), DELIVERY_PAUSE_MAX);
     }
 }

@@ -4,22 +4,24 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use lettre::message::header::{Header, HeaderName, HeaderValue};
+use lettre::message::header::{HeaderName, HeaderValue};
 use lettre::message::{Mailbox, Message, SinglePart};
+use lettre::transport::smtp;
 use lettre::{AsyncSmtpTransport, AsyncTransport as _, Tokio1Executor};
+use sha2::{Digest as _, Sha256};
 use tokio::time::{Instant, timeout};
 use uuid::Uuid;
 
-use crate::features::notifications::mail::text;
-use crate::shared::limits::{MAIL_QUESTION_PAUSE, MAIL_QUESTION_TIMEOUT, MAIL_SEND_TIMEOUT};
+use crate::features::notifications::mail::{smtp_url, text};
+use crate::shared::limits::{MAIL_QUESTION_PAUSE, MAIL_QUESTION_TIMEOUT};
 use frames::ids::UserId;
 
 /// Sends mails of this installation.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub(crate) struct Mailer {
     transport: AsyncSmtpTransport<Tokio1Executor>,
-    /// For a whole mail. The timeout of the transport covers only the setup of the TCP connection.
-    send_timeout: Duration,
+    /// The password in the forms that errors must not show.
+    secrets: Vec<String>,
     from: Mailbox,
     /// Ends with a slash.
     pub(super) page: String,
@@ -27,125 +29,153 @@ pub(crate) struct Mailer {
     asked: Arc<Mutex<HashMap<UserId, Instant>>>,
 }
 
+impl std::fmt::Debug for Mailer {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.debug_struct("Mailer").finish_non_exhaustive()
+    }
+}
+
+/// A mail in plain text.
+#[derive(Default)]
+pub(super) struct Mail<'a> {
+    pub(super) to: &'a str,
+    pub(super) subject: &'a str,
+    pub(super) body: String,
+    /// Mails with the same identity get the same `Message-ID`, by which mailboxes drop a repetition.
+    pub(super) identity: Option<String>,
+    /// The link that ends these mails.
+    pub(super) stop: Option<String>,
+}
+
 /// Why a mail was not sent.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Failure {
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Failure {
+    /// For admins: the cause and a remedy.
+    pub(super) error: String,
     /// The server has answered 4xx or not in time, or cannot be reached.
-    Temporary,
-    /// The same mail would fail again.
-    Permanent,
-}
-
-/// Mail programs show a button for it, and call the address without a visit (RFC 8058).
-#[derive(Clone)]
-struct ListUnsubscribe(String);
-#[derive(Clone)]
-struct ListUnsubscribePost;
-
-impl Header for ListUnsubscribe {
-    fn name() -> HeaderName {
-        HeaderName::new_from_ascii_str("List-Unsubscribe")
-    }
-
-    fn parse(text: &str) -> Result<Self, Box<dyn std::error::Error + Send + Sync>> {
-        Ok(Self(text.to_owned()))
-    }
-
-    fn display(&self) -> HeaderValue {
-        HeaderValue::new(Self::name(), format!("<{}>", self.0))
-    }
-}
-
-impl Header for ListUnsubscribePost {
-    fn name() -> HeaderName {
-        HeaderName::new_from_ascii_str("List-Unsubscribe-Post")
-    }
-
-    fn parse(_: &str) -> Result<Self, Box<dyn std::error::Error + Send + Sync>> {
-        Ok(Self)
-    }
-
-    fn display(&self) -> HeaderValue {
-        HeaderValue::new(Self::name(), "List-Unsubscribe=One-Click".to_owned())
-    }
+    pub(super) is_temporary: bool,
 }
 
 impl Mailer {
-    /// The error says what is wrong with the settings.
-    pub(crate) fn new(smtp_url: &str, mail_from: &str, public_url: &str) -> Result<Self, String> {
-        let transport = AsyncSmtpTransport::<Tokio1Executor>::from_url(smtp_url);
+    /// The error names the setting that is wrong, and says what it must be.
+    pub(crate) fn new(
+        smtp_url: &str,
+        mail_from: &str,
+        public_url: &str,
+    ) -> Result<Self, (&'static str, &'static str)> {
         // The error of the library may contain the password.
-        let transport = transport.map_err(|_| {
-            "must be smtps://USER:PASSWORD@HOST or smtp://HOST?tls=required".to_owned()
-        })?;
+        let invalid = (
+            "smtp_url",
+            "must be smtps://USER:PASSWORD@HOST or smtp://HOST?tls=required",
+        );
+        let url = smtp_url::parse(smtp_url).ok_or(invalid)?;
+        let transport = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str());
+        let transport = transport.map_err(|_| invalid)?;
         let from = mail_from.parse().map_err(|_| {
-            "needs the setting mail_from, such as `Chat <chat@example.org>`".to_owned()
+            let problem = "must be a sender such as `Chat <chat@example.org>` when smtp_url is set";
+            ("mail_from", problem)
         })?;
         let page = public_url.trim_end_matches('/');
         if !page.starts_with("https://") && !page.starts_with("http://") {
-            return Err("needs the setting public_url, such as https://chat.example.org/".into());
+            let problem =
+                "must be an address such as https://chat.example.org/ when smtp_url is set";
+            return Err(("public_url", problem));
         }
         Ok(Self {
             transport: transport.build(),
-            send_timeout: MAIL_SEND_TIMEOUT,
+            secrets: smtp_url::secrets(&url),
             from,
             page: format!("{page}/"),
             asked: Arc::default(),
         })
     }
 
-    /// `stop`: the link that ends these mails, if there is one yet.
-    pub(super) async fn send(
-        &self,
-        to: &str,
-        subject: &str,
-        body: String,
-        stop: Option<String>,
-    ) -> Result<(), Failure> {
-        self.send_within(self.send_timeout, to, subject, body, stop)
-            .await
+    /// `limit` is for the whole mail. The timeout of the transport covers only the setup of the TCP
+    /// connection.
+    pub(super) async fn send(&self, mail: Mail<'_>, limit: Duration) -> Result<(), Failure> {
+        let message = self.message(mail).ok_or_else(|| Failure {
+            error: "The recipient is not an email address.".to_owned(),
+            is_temporary: false,
+        })?;
+        match timeout(limit, self.transport.send(message)).await {
+            Ok(sent) => sent.map(drop).map_err(|error| self.explain(&error)),
+            Err(_) => Err(Failure {
+                error: format!(
+                    "The mail server did not answer within {} s. Check the host and port in \
+                     smtp_url; port 465 needs smtps://.",
+                    limit.as_secs()
+                ),
+                is_temporary: true,
+            }),
+        }
     }
 
-    async fn send_within(
-        &self,
-        limit: Duration,
-        to: &str,
-        subject: &str,
-        body: String,
-        stop: Option<String>,
-    ) -> Result<(), Failure> {
-        let Ok(to) = to.parse::<lettre::Address>() else {
-            return Err(Failure::Permanent);
-        };
+    fn message(&self, mail: Mail<'_>) -> Option<Message> {
         // Not every mail server adds an id, and some providers refuse a mail without one.
-        let id = format!("<{}@{}>", Uuid::new_v4(), self.from.email.domain());
+        let id = match mail.identity {
+            Some(identity) => Uuid::from_slice(&Sha256::digest(identity)[..16]).ok()?,
+            None => Uuid::new_v4(),
+        };
+        let header = |name, value| HeaderValue::new(HeaderName::new_from_ascii_str(name), value);
         let mut message = Message::builder()
-            .message_id(Some(id))
+            .message_id(Some(format!("<{id}@{}>", self.from.email.domain())))
             .from(self.from.clone())
-            .to(Mailbox::new(None, to))
-            .subject(subject);
-        if let Some(stop) = stop {
+            .to(Mailbox::new(None, mail.to.parse().ok()?))
+            .subject(mail.subject)
+            // Out-of-office replies skip such mails (RFC 3834).
+            .raw_header(header("Auto-Submitted", "auto-generated".to_owned()));
+        if let Some(stop) = mail.stop {
+            // Mail programs show a button for it, and call the address without a visit (RFC 8058).
+            let one_click = "List-Unsubscribe=One-Click".to_owned();
             message = message
-                .header(ListUnsubscribe(stop))
-                .header(ListUnsubscribePost);
+                .raw_header(header("List-Unsubscribe", format!("<{stop}>")))
+                .raw_header(header("List-Unsubscribe-Post", one_click));
         }
         // A body without a declared character set counts as ASCII (RFC 2045, section 5.2).
-        let Ok(message) = message.singlepart(SinglePart::plain(body)) else {
-            return Err(Failure::Permanent);
-        };
-        let Ok(sent) = timeout(limit, self.transport.send(message)).await else {
-            tracing::warn!("cannot send a mail: the mail server did not answer in time");
-            return Err(Failure::Temporary);
-        };
-        let Err(error) = sent else {
-            return Ok(());
-        };
-        tracing::warn!(%error, "cannot send a mail");
-        // The library reports a mail that the server has no extension for as an error of the client.
-        match error.is_permanent() || error.is_client() {
-            true => Err(Failure::Permanent),
-            false => Err(Failure::Temporary),
+        message.singlepart(SinglePart::plain(mail.body)).ok()
+    }
+
+    fn explain(&self, error: &smtp::Error) -> Failure {
+        let mut cause = error.to_string();
+        for secret in &self.secrets {
+            cause = cause.replace(secret, "***");
         }
+        let remedy = match error.status().map(u16::from) {
+            Some(530 | 534 | 535 | 538) => "Check the user and password in smtp_url.",
+            Some(400..=499) => "The server may take it later.",
+            Some(_) => "Check the recipient, and that the server allows the sender in mail_from.",
+            None if cause.contains("STARTTLS") => {
+                "Use a port with TLS, or add ?tls=none to smtp_url to send without encryption."
+            }
+            None => "Check the host, the port and the kind of TLS in smtp_url.",
+        };
+        Failure {
+            error: format!("Cannot hand the email to the mail server: {cause}. {remedy}"),
+            // The library reports a mail that the server has no extension for as an error of the
+            // client. Missing TLS is a mistake in the settings, which must lose no mail.
+            is_temporary: cause.contains("STARTTLS")
+                || !(error.is_permanent() || error.is_client()),
+        }
+    }
+
+    /// Sends a mail for which a request waits.
+    async fn send_now(&self, to: &str, subject: &str, body: String) -> Result<(), Failure> {
+        let mail = Mail {
+            to,
+            subject,
+            body,
+            ..Mail::default()
+        };
+        let sent = self.send(mail, MAIL_QUESTION_TIMEOUT).await;
+        sent.inspect_err(|failure| tracing::warn!(error = failure.error, "cannot send a mail"))
+    }
+
+    /// Sends a mail that shows whether the settings work. The error is for an admin.
+    pub(crate) async fn send_test(&self, to: &str, language: &str) -> Result<(), String> {
+        let words = text::of(language);
+        let body = format!("{}\n\n{}\n", words.test, self.page);
+        let sent = self.send_now(to, words.test_subject, body).await;
+        sent.map_err(|failure| failure.error)
     }
 
     /// Whether the user may have a mail sent to an address that is not confirmed: it may be that of
@@ -167,8 +197,7 @@ impl Mailer {
     ) -> Result<(), Failure> {
         let words = text::of(language);
         let body = (words.confirm)(&format!("{}{link}", self.page));
-        self.send_within(MAIL_QUESTION_TIMEOUT, to, words.confirm_subject, body, None)
-            .await
+        self.send_now(to, words.confirm_subject, body).await
     }
 }
 
@@ -177,22 +206,42 @@ mod tests {
     use tokio::net::TcpListener;
 
     use super::*;
+    use crate::shared::limits::MAIL_SEND_TIMEOUT;
 
     #[tokio::test]
     async fn stops_waiting_for_a_server_that_connects_and_stays_silent() {
         // The kernel completes the connection, although nothing accepts it.
         let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("smtp://{}", silent.local_addr().unwrap());
-        let mut mailer = Mailer::new(&url, "chat@example.org", "http://chat.example.org").unwrap();
-        mailer.send_timeout = Duration::from_millis(100);
-        let sending = mailer.send("ann@example.org", "Unread", String::new(), None);
-        let sent = timeout(Duration::from_secs(25), sending).await;
-        assert_eq!(sent.ok(), Some(Err(Failure::Temporary)));
+        let mailer = Mailer::new(&url, "chat@example.org", "http://chat.example.org").unwrap();
+        let mail = Mail {
+            to: "ann@example.org",
+            ..Mail::default()
+        };
+        let sending = mailer.send(mail, Duration::from_millis(100));
+        let sent = timeout(Duration::from_secs(25), sending).await.unwrap();
+        assert!(sent.unwrap_err().is_temporary);
 
         // A user waits for the question, so it must not wait as long as other mails may.
-        mailer.send_timeout = MAIL_SEND_TIMEOUT;
         let asking = mailer.confirm("ann@example.org", "en", "link");
-        let asked = timeout(MAIL_SEND_TIMEOUT / 2, asking).await;
-        assert_eq!(asked.ok(), Some(Err(Failure::Temporary)));
+        let asked = timeout(MAIL_SEND_TIMEOUT / 2, asking).await.unwrap();
+        assert!(
+            asked
+                .unwrap_err()
+                .error
+                .contains("did not answer within 8 s")
+        );
+    }
+
+    #[test]
+    fn names_the_setting_that_is_wrong() {
+        let (url, from, page) = ("smtp://mail", "chat@example.org", "https://example.org");
+        for (mailer, setting) in [
+            (Mailer::new("smtp://mail?tls=yes", from, page), "smtp_url"),
+            (Mailer::new(url, "Chat", page), "mail_from"),
+            (Mailer::new(url, from, ""), "public_url"),
+        ] {
+            assert_eq!(mailer.unwrap_err().0, setting);
+        }
     }
 }

@@ -1,0 +1,82 @@
+//! Reads the setting `smtp_url`.
+//!
+//! Must hold: a password leaves this machine only inside TLS (RFC 8314, section 3), unless the
+//! operator writes `tls=none`.
+
+use std::net::IpAddr;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD as BASE64;
+use lettre::transport::smtp::SMTP_PORT;
+use percent_encoding::percent_decode_str;
+use reqwest::Url;
+
+/// The URL with the parameter `tls` that the mail library needs. `None`: it is no URL of a server.
+pub(super) fn parse(setting: &str) -> Option<Url> {
+    let mut url: Url = setting.parse().ok()?;
+    let host = url.host_str()?.trim_matches(['[', ']']);
+    let is_loopback = host.eq_ignore_ascii_case("localhost")
+        || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
+    let parameter = |name: &str| {
+        let found = url.query_pairs().find(|(key, _)| key == name);
+        found.map(|(_, value)| value.to_ascii_lowercase())
+    };
+    let (tls, starttls) = (parameter("tls"), parameter("starttls"));
+    // Other programs spell it so, and ignoring it would send in clear what was meant not to be.
+    let asks_for_tls = starttls.is_some_and(|value| !["false", "0", "no"].contains(&&*value));
+    let needs_tls = asks_for_tls || (url.password().is_some() && !is_loopback);
+    if url.scheme() == "smtp" && tls.is_none() && url.port().is_none() {
+        // With the parameter, the library would choose another port.
+        url.set_port(Some(SMTP_PORT)).ok()?;
+    }
+    let tls = match tls.as_deref() {
+        None | Some("opportunistic") if needs_tls => Some("required"),
+        Some("none") => None,
+        other => other,
+    };
+    url.set_query(tls.map(|tls| format!("tls={tls}")).as_deref());
+    Some(url)
+}
+
+/// The forms of the password that a server could quote in an error.
+pub(super) fn secrets(url: &Url) -> Vec<String> {
+    let decode = |text| percent_decode_str(text).decode_utf8_lossy().into_owned();
+    let Some(password) = url.password().map(decode) else {
+        return Vec::new();
+    };
+    let plain = format!("\0{}\0{password}", decode(url.username()));
+    vec![BASE64.encode(plain), BASE64.encode(&password), password]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn requires_tls_for_a_password_that_leaves_the_machine() {
+        for (setting, expected) in [
+            ("smtp://u:p@mail:587", "smtp://u:p@mail:587?tls=required"),
+            ("smtp://u:p@mail", "smtp://u:p@mail:25?tls=required"),
+            (
+                "smtp://u:p@mail?tls=opportunistic",
+                "smtp://u:p@mail?tls=required",
+            ),
+            ("smtp://u:p@mail?tls=none", "smtp://u:p@mail"),
+            ("smtp://u:p@localhost:26", "smtp://u:p@localhost:26"),
+            ("smtp://u:p@[::1]:26", "smtp://u:p@[::1]:26"),
+            ("smtp://mail:26", "smtp://mail:26"),
+            (
+                "smtp://mail:26?starttls=true",
+                "smtp://mail:26?tls=required",
+            ),
+            ("smtp://mail:26?starttls=false", "smtp://mail:26"),
+            (
+                "smtp://mail?tls=opportunistic",
+                "smtp://mail?tls=opportunistic",
+            ),
+        ] {
+            assert_eq!(parse(setting).map(String::from).as_deref(), Some(expected));
+        }
+        assert_eq!(parse("mail.example.org:25"), None);
+    }
+}

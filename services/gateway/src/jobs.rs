@@ -1,0 +1,34 @@
+//! Puts the jobs of all features onto the runner.
+
+use std::sync::Arc;
+
+use crate::features::integrations::programs::delivery::WebhookJob;
+use crate::features::notifications::job::PushJob;
+use crate::features::notifications::mail::MailJob;
+use crate::features::notifications::mail::mailer::Mailer;
+use crate::features::presence::PresenceService;
+use crate::features::reminders::job::ReminderJob;
+use crate::shared::config::Options;
+use crate::shared::jobs::Jobs;
+use crate::shared::outgoing::Outgoing;
+use crate::shared::replicas::Replicas;
+
+/// Starts the runner. Without `outgoing` or `mailer`, the kinds that need it are left out.
+pub(crate) fn start(
+    options: &Options,
+    replicas: &Replicas,
+    presence: &Arc<PresenceService>,
+    outgoing: Option<&Outgoing>,
+    mailer: Option<&Mailer>,
+) -> Jobs {
+    let mut jobs = Jobs::start(replicas.clone());
+    jobs.add(ReminderJob::new(replicas));
+    if let Some(outgoing) = outgoing {
+        jobs.add(PushJob::new(replicas, presence, outgoing, options));
+        jobs.add(WebhookJob::new(replicas, outgoing));
+    }
+    if let Some(mailer) = mailer {
+        jobs.add(MailJob::new(replicas, presence, mailer, options));
+    }
+    jobs
+}
