@@ -8,6 +8,7 @@ mod audit_log;
 mod bots;
 mod deleted_text;
 mod incoming_webhooks;
+mod jobs;
 mod mail;
 mod outgoing_webhooks;
 mod push;

@@ -6,18 +6,14 @@ use serde_json::{Value, json};
 
 use super::support::chat::{Chat, PUBLIC_URL};
 use super::support::clock::{DAY_MS, HOUR_MS, MINUTE_MS};
-use super::support::smtp::MailServer;
+use super::support::smtp::{Mail, MailServer};
 use super::support::user::{NO_BODY, PASSWORD, User, status_and_body};
 use super::support::wait::Deadline;
 
 /// Starts with the default times: a mail after 10 minutes, and at most one in 4 hours.
 async fn start() -> Result<(Chat, MailServer)> {
     let server = MailServer::start().await?;
-    let chat = Chat::start_with(&[
-        ("CHATTERBOX_GATEWAY_SMTP_URL", &server.url),
-        ("CHATTERBOX_GATEWAY_MAIL_FROM", "Chat <chat@example.org>"),
-    ])
-    .await?;
+    let chat = Chat::start_with(&server.settings()).await?;
     Ok((chat, server))
 }
 
@@ -31,6 +27,7 @@ async fn enter_address(chat: &Chat, server: &mut MailServer, user: &User) -> Res
     assert_eq!(mail.header("From"), "Chat <chat@example.org>");
     assert_eq!(mail.header("MIME-Version"), "1.0");
     assert_eq!(mail.header("Content-Type"), "text/plain; charset=utf-8");
+    assert_eq!(mail.header("Auto-Submitted"), "auto-generated");
     let id = mail.header("Message-ID");
     assert!(id.starts_with('<') && id.ends_with("@example.org>"), "{id}");
     Ok(chat.local_url(mail.link()?))
@@ -39,13 +36,6 @@ async fn enter_address(chat: &Chat, server: &mut MailServer, user: &User) -> Res
 /// Presses the button on the page of a link, and returns the status.
 async fn follow(chat: &Chat, link: &str) -> Result<u16> {
     Ok(chat.gateway.http.post(link).send().await?.status().as_u16())
-}
-
-async fn member_with_address(chat: &Chat, server: &mut MailServer, name: &str) -> Result<User> {
-    let user = chat.member(name).await?;
-    let link = enter_address(chat, server, &user).await?;
-    assert_eq!(follow(chat, &link).await?, 200);
-    Ok(user)
 }
 
 async fn address(user: &User) -> Result<Value> {
@@ -122,14 +112,14 @@ async fn ends_a_link_with_the_address_the_password_or_the_session() -> Result<()
     Ok(())
 }
 
-/// Adds users who have preferences, or whose mail server greylists, and mentions them. Their mails
-/// are the first of each poll.
+/// Adds users who have preferences, or whose mail server greylists, and mentions them.
 async fn mention_special_cases(chat: &Chat, server: &mut MailServer) -> Result<()> {
-    let muted = member_with_address(chat, server, "muted").await?;
-    let paused = member_with_address(chat, server, "paused").await?;
-    let hidden = member_with_address(chat, server, "hidden").await?;
-    member_with_address(chat, server, "greylisted").await?;
-    member_with_address(chat, server, "busy").await?;
+    let muted = server.member(chat, "muted").await?;
+    let paused = server.member(chat, "paused").await?;
+    let asleep = server.member(chat, "asleep").await?;
+    let hidden = server.member(chat, "hidden").await?;
+    server.member(chat, "greylisted").await?;
+    server.member(chat, "busy").await?;
     let now_ms = chat.clock.now_ms();
     let mute = json!({
         "t": "wish",
@@ -139,39 +129,44 @@ async fn mention_special_cases(chat: &Chat, server: &mut MailServer) -> Result<(
         "muted_until_ms": now_ms + DAY_MS,
     });
     muted.over_socket(mute).await?;
-    let between_the_polls_ms = now_ms + 15 * MINUTE_MS;
+    let between_the_rounds_ms = now_ms + 15 * MINUTE_MS;
+    let minute = |at_ms: u64| at_ms % DAY_MS / MINUTE_MS;
+    let night = json!({
+        "quiet_from": minute(now_ms - HOUR_MS),
+        "quiet_until": minute(between_the_rounds_ms),
+        "time_zone": "UTC",
+    });
     for (user, preferences) in [
-        (paused, json!({"paused_until_ms": between_the_polls_ms})),
+        (paused, json!({"paused_until_ms": between_the_rounds_ms})),
+        (asleep, night),
         (hidden, json!({"hide_text": true})),
     ] {
         let body = json!({"preferences": preferences});
         user.expect(204, "PUT me/notifications", body).await?;
     }
-    let text = "@muted @paused @hidden @greylisted @busy the secret plan";
+    let text = "@muted @paused @asleep @hidden @greylisted @busy the secret plan";
     chat.owner.post(GENERAL, text).await?;
     Ok(())
 }
 
-async fn expect_special_cases_of_first_poll(server: &mut MailServer) -> Result<()> {
-    let mail = server.next().await?;
-    assert_eq!(mail.recipient, "hidden@example.org", "{mail:?}");
+/// Checks the mails of the special cases, and returns the one to Ann.
+async fn expect_first_round(server: &mut MailServer) -> Result<Mail> {
+    let [mail, _, busy, ann] = server
+        .expect(["hidden", "greylisted", "busy", "ann"])
+        .await?;
     let stop = mail.link()?;
     let expected = format!(
         "An unread message for you\n\n\
          Open the chat: {PUBLIC_URL}/\n\n--\nNo more of these mails: {stop}"
     );
     assert_eq!(mail.body.trim_end(), expected);
-    assert_eq!(server.next().await?.recipient, "greylisted@example.org");
     // A second mention has not postponed this mail.
-    let mail = server.next().await?;
-    assert_eq!(mail.recipient, "busy@example.org", "{mail:?}");
-    assert_eq!(mail.header("Subject"), "2 unread messages for you");
-    Ok(())
+    assert_eq!(busy.header("Subject"), "2 unread messages for you");
+    Ok(ann)
 }
 
-/// The gateway polls every 10 to 12 s on a monotonic timer, which the test cannot move, so all cases
-/// share two polls. A poll visits the accounts in the order of their creation: a mail to one shows
-/// that the earlier ones got none.
+/// The mails come in two rounds, after 10 and after 20 minutes. A mail that must not come would be
+/// due before the last ones, and so would arrive among them.
 #[tokio::test(flavor = "multi_thread")]
 async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     let (mut chat, mut server) = start().await?;
@@ -179,13 +174,13 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     mention_special_cases(&chat, &mut server).await?;
     let unconfirmed = chat.member("unconfirmed").await?;
     enter_address(&chat, &mut server, &unconfirmed).await?;
-    let reader = member_with_address(&chat, &mut server, "reader").await?;
-    let removed = member_with_address(&chat, &mut server, "removed").await?;
-    let deactivated = member_with_address(&chat, &mut server, "deactivated").await?;
-    let online = member_with_address(&chat, &mut server, "online").await?;
-    member_with_address(&chat, &mut server, "later").await?;
-    let ann = member_with_address(&chat, &mut server, "ann").await?;
-    let last = member_with_address(&chat, &mut server, "last").await?;
+    let reader = server.member(&chat, "reader").await?;
+    let removed = server.member(&chat, "removed").await?;
+    let deactivated = server.member(&chat, "deactivated").await?;
+    let online = server.member(&chat, "online").await?;
+    server.member(&chat, "later").await?;
+    let ann = server.member(&chat, "ann").await?;
+    let last = server.member(&chat, "last").await?;
 
     let others = "@unconfirmed @reader @removed @deactivated @online hello";
     let seq = owner.post(GENERAL, others).await?;
@@ -205,9 +200,7 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     chat.restart().await?;
     let mut page = online.connect().await?;
     chat.clock.advance(7 * MINUTE_MS)?;
-    expect_special_cases_of_first_poll(&mut server).await?;
-    let mail = server.next().await?;
-    assert_eq!(mail.recipient, "ann@example.org", "{mail:?}");
+    let mail = expect_first_round(&mut server).await?;
     assert_eq!(mail.header("Subject"), "An unread message for you");
     let stop = mail.link()?;
     let expected = format!(
@@ -226,15 +219,11 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     owner.post(direct, "one").await?;
     owner.post(direct, "two").await?;
     chat.clock.advance(10 * MINUTE_MS)?;
-    for postponed in ["paused@example.org", "greylisted@example.org"] {
-        let mail = server.next().await?;
-        assert_eq!(mail.recipient, postponed, "{mail:?}");
+    let second_round = ["paused", "asleep", "greylisted", "online", "later", "last"];
+    let [postponed @ .., _, _, mail] = server.expect(second_round).await?;
+    for mail in postponed {
         assert!(mail.body.contains("the secret plan"), "{mail:?}");
     }
-    assert_eq!(server.next().await?.recipient, "online@example.org");
-    assert_eq!(server.next().await?.recipient, "later@example.org");
-    let mail = server.next().await?;
-    assert_eq!(mail.recipient, "last@example.org", "{mail:?}");
     assert_eq!(mail.header("Subject"), "2 unread messages for you");
     let quoted = "Direct messages (2)\n  Olga: one\n  Olga: two\n";
     assert!(mail.body.starts_with(quoted), "{mail:?}");
@@ -259,7 +248,7 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn keeps_a_refused_mail_and_its_link_through_an_outage_of_the_replicas() -> Result<()> {
     let (mut chat, mut server) = start().await?;
-    let user = member_with_address(&chat, &mut server, "greylisted").await?;
+    let user = server.member(&chat, "greylisted").await?;
     chat.owner.post(GENERAL, "@greylisted hello").await?;
     let delay = server.delay_refusal().await;
     chat.clock.advance(10 * MINUTE_MS)?;
@@ -268,7 +257,7 @@ async fn keeps_a_refused_mail_and_its_link_through_an_outage_of_the_replicas() -
 
     chat.cluster.replicas[0].process.kill();
     drop(delay);
-    let (deadline, failure) = (Deadline::start(), "cannot reschedule a mail");
+    let (deadline, failure) = (Deadline::start(), "transient error (451)");
     while !chat.cluster.gateways[0].output().contains(failure) {
         deadline.retry("the gateway has logged no failure").await?;
     }
@@ -279,6 +268,7 @@ async fn keeps_a_refused_mail_and_its_link_through_an_outage_of_the_replicas() -
     chat.clock.advance(5 * MINUTE_MS)?;
     let mail = server.next().await?;
     assert!(mail.body.contains("Olga: @greylisted hello"), "{mail:?}");
+    assert_eq!(mail.header("Message-ID"), refused.header("Message-ID"));
     assert_eq!(follow(&chat, &stop).await?, 200);
     assert_eq!(address(&user).await?, Value::Null);
     Ok(())

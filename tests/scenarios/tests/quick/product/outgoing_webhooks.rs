@@ -113,7 +113,7 @@ async fn loses_no_message_in_a_crash_and_posts_one_answer_to_a_repeated_one() ->
     program.expect(&chat, "one").await?;
     let interrupted = program.expect(&chat, "two").await?;
 
-    // Each move of the clock ends the claim of the gateway that was sending.
+    // Each move of the clock ends the lease of the gateway that was sending.
     chat.crash().await?;
     chat.clock.advance(MINUTE_MS)?;
     let repeated = program.expect(&chat, "two").await?;
@@ -122,9 +122,11 @@ async fn loses_no_message_in_a_crash_and_posts_one_answer_to_a_repeated_one() ->
 
     // Two gateways send the same message, and both receive an answer.
     let from_first = program.expect(&chat, "three").await?;
+    chat.cluster.gateways[0].pause()?;
     chat.clock.advance(MINUTE_MS)?;
     let mut second = chat.second_gateway()?;
     let from_second = program.expect(&chat, "three").await?;
+    chat.cluster.gateways[0].resume()?;
     from_second.reply(&json!({"text": "Done"}))?;
     chat.owner.wait_for_message(GENERAL, "Done").await?;
     second.kill();

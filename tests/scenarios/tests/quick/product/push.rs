@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::support::browser::Browser;
 use super::support::chat::Chat;
-use super::support::clock::{DAY_MS, HOUR_MS};
+use super::support::clock::{DAY_MS, HOUR_MS, MINUTE_MS};
 use super::support::receiver::ForbiddenUrls;
 use super::support::user::{NO_BODY, User, assert_fields};
 use super::support::wait::{Deadline, TIMEOUT};
@@ -84,6 +84,19 @@ async fn notifies_of_what_concerns_the_user_and_follows_the_preferences() -> Res
         .await?;
     owner.post(GENERAL, "@Cy away").await?;
     browser.expect(&chat, "@Cy away").await?;
+
+    // A user who leaves the page without reading a message is notified after all.
+    page.write(&json!({"t": "away", "away": false})).await?;
+    page.wait_for(TIMEOUT, |frame| presence(frame) == "online")
+        .await?;
+    owner.post(GENERAL, "@Cy @Wes unseen").await?;
+    witness.expect(&chat, "@Cy @Wes unseen").await?;
+    assert!(browser.service.is_empty());
+    page.write(&json!({"t": "away", "away": true})).await?;
+    page.wait_for(TIMEOUT, |frame| presence(frame) == "away")
+        .await?;
+    chat.clock.advance(MINUTE_MS)?;
+    browser.expect(&chat, "@Cy @Wes unseen").await?;
     Ok(())
 }
 
@@ -147,8 +160,9 @@ async fn repeats_a_notification_that_a_crash_interrupted_so_that_it_replaces_the
     chat.owner.post(GENERAL, "@Cy one").await?;
     let interrupted = browser.expect(&chat, "@Cy one").await?;
 
-    // The new gateway takes over after 6 s of a monotonic timer, which the test cannot move.
+    // The move of the clock ends the lease of the gateway that was sending.
     chat.crash().await?;
+    chat.clock.advance(MINUTE_MS)?;
     let repeated = browser.next(&chat).await?;
     assert_eq!(repeated.payload, interrupted.payload);
     let topic = interrupted.request.header("topic");
@@ -229,5 +243,24 @@ async fn does_not_retry_after_a_deletion_a_sign_out_or_the_end_of_a_token() -> R
     browser.expect(&chat, "@Cy everywhere").await?;
     browser.expect(&chat, "@Cy afterwards").await?;
     assert!(ended.iter().all(|browser| browser.service.is_empty()));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn retries_for_hours_unless_the_service_names_a_later_date() -> Result<()> {
+    let mut chat = Chat::start().await?;
+    let mut browser = Browser::subscribe(&chat.member("Cy").await?).await?;
+    chat.owner.post(GENERAL, "@Cy one").await?;
+    for _ in 0..10 {
+        let request = browser.expect(&chat, "@Cy one").await?.request;
+        // A pause counts from the start of the attempt, so this ends it.
+        chat.clock.advance(30 * MINUTE_MS)?;
+        request.respond(503, &[], "")?;
+    }
+    let request = browser.expect(&chat, "@Cy one").await?.request;
+    request.respond(429, &[("retry-after", "Fri, 31 Dec 9999 23:59:59 GMT")], "")?;
+    // A retry would come before the next notification.
+    chat.owner.post(GENERAL, "@Cy two").await?;
+    browser.expect(&chat, "@Cy two").await?;
     Ok(())
 }

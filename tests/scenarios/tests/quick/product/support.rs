@@ -1,10 +1,10 @@
 //! The cluster of these tests, its users, and the servers that its gateway sends requests to.
 
-pub(super) mod browser;
-pub(super) mod chat;
-pub(super) mod clock;
-pub(super) mod program;
-pub(super) mod receiver;
-pub(super) mod smtp;
-pub(super) mod user;
-pub(super) mod wait;
+pub(crate) mod browser;
+pub(crate) mod chat;
+pub(crate) mod clock;
+pub(crate) mod program;
+pub(crate) mod receiver;
+pub(crate) mod smtp;
+pub(crate) mod user;
+pub(crate) mod wait;

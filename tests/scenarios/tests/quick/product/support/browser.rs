@@ -102,8 +102,8 @@ impl Browser {
         assert_eq!(claims["aud"], self.service.url);
         let expires_ms = claims["exp"].as_u64().context("an expiry")? * 1000;
         assert!((now_ms..now_ms + DAY_MS).contains(&expires_ms), "{claims}");
-        let contact = claims["sub"].as_str().context("a contact")?;
-        assert!(contact.starts_with("mailto:"), "{claims}");
+        // The setting `public_url` has this host.
+        assert_eq!(claims["sub"], "mailto:admin@chat.example.org");
         Ok(())
     }
 

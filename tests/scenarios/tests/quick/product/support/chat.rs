@@ -40,13 +40,21 @@ impl Chat {
 
     /// Starts with additional settings for the gateway.
     pub(crate) async fn start_with(settings: &[(&'static str, &str)]) -> Result<Self> {
+        Self::start_replicated(1, settings).await
+    }
+
+    /// Like [`Chat::start_with`], for a test that kills the leader of several replicas.
+    pub(crate) async fn start_replicated(
+        replicas: usize,
+        settings: &[(&'static str, &str)],
+    ) -> Result<Self> {
         let clock = Clock::new()?;
         let replica_env = clock.env()?;
         let mut gateway_env = replica_env.clone();
         for (name, value) in GATEWAY_SETTINGS.iter().chain(settings) {
             gateway_env.push((*name, (*value).to_owned()));
         }
-        let cluster = Box::pin(Cluster::start_tuned(1, &replica_env, &gateway_env)).await?;
+        let cluster = Box::pin(Cluster::start_tuned(replicas, &replica_env, &gateway_env)).await?;
         let gateway = Gateway::new(&cluster.gateway_urls[0])?;
         let owner = gateway.sign_up("Olga").await?;
         Ok(Self {

@@ -2,7 +2,7 @@
 //!
 //! Both need it: the gateway decides what is due, and the state machine checks that against the
 //! leader's timestamp. The leader follows a jump of up to 30 days at once. Monotonic timers do not
-//! move, so the gateway notices the new time at its next poll.
+//! move, but a job that waits checks the wall clock twice a second.
 
 use std::os::unix::fs::FileExt as _;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};

@@ -80,6 +80,11 @@ impl Request {
         value.unwrap_or_default()
     }
 
+    /// Whether the gateway has hung up, so that it cannot know of the request's success.
+    pub(crate) fn is_abandoned(&self) -> bool {
+        self.response.is_closed()
+    }
+
     pub(crate) fn respond(
         self,
         status: u16,

@@ -1,16 +1,21 @@
 //! A mail server on loopback that hands every mail to the test.
 //!
 //! It greylists the recipient `greylisted@example.org`: the first mail to it that has a link to stop
-//! such mails is refused with 451, and the test receives it all the same.
+//! such mails is refused with 451, and the test receives it all the same. It offers no TLS, and
+//! refuses every password with a reply that quotes it.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use anyhow::{Context as _, Result};
+use serde_json::json;
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Mutex, OwnedMutexGuard, mpsc};
 use tokio::time::timeout;
 
+use super::chat::Chat;
+use super::user::User;
 use super::wait::TIMEOUT;
 
 /// More mails than any test leaves unread.
@@ -60,6 +65,40 @@ impl MailServer {
         Arc::clone(&self.has_refused).lock_owned().await
     }
 
+    /// The settings of a gateway that sends to this server.
+    pub(crate) fn settings(&self) -> [(&'static str, &str); 2] {
+        [
+            ("CHATTERBOX_GATEWAY_SMTP_URL", &self.url),
+            ("CHATTERBOX_GATEWAY_MAIL_FROM", "Chat <chat@example.org>"),
+        ]
+    }
+
+    /// Creates a member with the confirmed address `NAME@example.org`.
+    pub(crate) async fn member(&mut self, chat: &Chat, name: &str) -> Result<User> {
+        let user = chat.member(name).await?;
+        let address = json!({"email": format!("{name}@example.org")});
+        user.expect(204, "PUT me/email", address).await?;
+        let link = chat.local_url(self.next().await?.link()?);
+        let confirmed = chat.gateway.http.post(link).send().await?;
+        assert_eq!(confirmed.status(), 200);
+        Ok(user)
+    }
+
+    /// Takes one mail for each of these names, in any order, and fails on any other mail.
+    pub(crate) async fn expect<const N: usize>(&mut self, names: [&str; N]) -> Result<[Mail; N]> {
+        let mut mails = BTreeMap::new();
+        while mails.len() < N {
+            let mail = self.next().await?;
+            let is_recipient = |name: &&str| mail.recipient == format!("{name}@example.org");
+            let index = names.iter().position(is_recipient);
+            let index = index.with_context(|| format!("an unexpected mail: {mail:?}"))?;
+            let earlier = mails.insert(index, mail);
+            assert!(earlier.is_none(), "a second mail after {earlier:?}");
+        }
+        let mails: Vec<Mail> = mails.into_values().collect();
+        mails.try_into().ok().context("a mail for each name")
+    }
+
     pub(crate) async fn next(&mut self) -> Result<Mail> {
         let mail = timeout(TIMEOUT, self.mails.recv()).await;
         let (recipient, text) = mail.ok().flatten().context("no mail has arrived")?;
@@ -105,6 +144,13 @@ async fn serve(
     while let Some(command) = lines.next_line().await? {
         if let Some(address) = command.strip_prefix("RCPT TO:") {
             address.trim_matches(['<', '>']).clone_into(&mut recipient);
+        } else if command.starts_with("EHLO") {
+            writer.write_all(b"250-test\r\n250 AUTH PLAIN\r\n").await?;
+            continue;
+        } else if command.starts_with("AUTH") {
+            let refusal = format!("535 rejected: {command}\r\n");
+            writer.write_all(refusal.as_bytes()).await?;
+            continue;
         } else if command == "DATA" {
             writer.write_all(b"354 continue\r\n").await?;
             let mut text = String::new();
