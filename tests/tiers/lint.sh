@@ -35,6 +35,11 @@ lint_types() {
     in_directory web npm run check
 }
 
+lint_api_types() {
+    npm_packages tests/lint
+    node tests/api-types.mjs --check
+}
+
 lint_scripts() {
     npm_packages tests/lint
     check_new '\.(ts|tsx|js|mjs|css)$' tests/lint/node_modules/.bin/biome ci --colors=off --config-path tests/lint --error-on-warnings
@@ -59,6 +64,7 @@ lint_workflows() {
 tier_lint() {
     suite "lint: rustfmt" lint_format
     suite "lint: types of the page" lint_types
+    suite "lint: generated types" lint_api_types
     suite "lint: Biome" lint_scripts
     suite "lint: ShellCheck" lint_shell
     suite "lint: ruff" lint_python

@@ -6,6 +6,7 @@ pub(crate) mod audit;
 pub(crate) mod cluster;
 pub(crate) mod files;
 pub(crate) mod integrations;
+pub(crate) mod jobs;
 pub(crate) mod notifications;
 pub(crate) mod presence;
 pub(crate) mod reminders;

@@ -5,8 +5,8 @@
 //! of the replicated log on to the clients that may see them. It keeps nothing that must survive a
 //! restart, and never decides the order of messages. docs/protocol.md describes what clients see.
 //!
-//! To learn the code, follow a request: it arrives at `server`, is handled by `http` or `socket`,
-//! and reaches the cluster through `replicas`.
+//! The code has three floors, and each imports only those below it: `transport` receives a request, one
+//! of the `features` handles it, and `shared` takes it to the replicas. `app` and `service` wire them.
 
 mod app;
 mod service;

@@ -102,18 +102,18 @@ pub async fn run(options: Options, listener: TcpListener, stop: Stop) -> Result<
 fn start_jobs(app: &Arc<App>) {
     tokio::spawn(cluster_updates::run(Arc::clone(app)));
     tokio::spawn(reminders::run(Arc::clone(app)));
-    if let Some(mailer) = app.mailer.clone() {
+    if let Some(mailer) = app.senders.mailer.clone() {
         tokio::spawn(mail::run(Arc::clone(app), mailer));
     }
-    if app.outgoing.is_some() {
+    if app.senders.outgoing.is_some() {
         tokio::spawn(delivery::run(Arc::clone(app)));
     }
     let app = Arc::clone(app);
-    tokio::spawn(async move { app.token_uses.run(&app.router).await });
+    tokio::spawn(async move { app.auth.token_uses.run(&app.replicas.router).await });
 }
 
 fn snapshot(app: &App) -> Snapshot {
-    let view = app.cluster.view();
+    let view = app.replicas.cluster.view();
     Snapshot {
         sockets: app.sockets.len() as u64,
         connections: app.connection_limiter.open_connections(),
@@ -133,7 +133,10 @@ async fn drain(app: &App) {
     app.sockets.close();
     tracing::info!(sockets = app.sockets.len(), "draining connections");
     let (_, closed) = tokio::join!(
-        timeout(DRAIN_TIMEOUT, app.token_uses.report(&app.router)),
+        timeout(
+            DRAIN_TIMEOUT,
+            app.auth.token_uses.report(&app.replicas.router)
+        ),
         timeout(DRAIN_TIMEOUT + CLOSE_TIMEOUT, app.sockets.wait()),
     );
     if closed.is_err() {

@@ -3,11 +3,13 @@
 pub(crate) mod auth;
 pub mod config;
 pub(crate) mod convert;
+pub(crate) mod describe;
 pub(crate) mod errors;
 pub(crate) mod extract;
 pub(crate) mod limits;
 pub(crate) mod outgoing;
 pub(crate) mod proxies;
 pub(crate) mod replicas;
+pub(crate) mod state;
 pub(crate) mod telemetry;
 pub(crate) mod validate;

@@ -6,7 +6,7 @@ use super::{NotificationSettings, RoomSeqs};
 use crate::ids::{Cid, FileId, RoomId, Seq, Slot, UserId, UserSeq, number};
 
 /// A frame from a client.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(tag = "t", rename_all = "snake_case")]
 pub enum ClientFrame {
     /// The first frame: tells the gateway where to resume.

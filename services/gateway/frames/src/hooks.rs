@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, RoomId, UserId};
+use crate::limits;
 
 use super::ErrorCode;
 
@@ -11,8 +12,10 @@ use super::ErrorCode;
 pub struct CreateHook {
     pub cid: Cid,
     /// Of the bot that posts the messages.
+    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
     pub name: String,
     /// 32 to 128 random characters, the end of the webhook's address. Only its hash is stored.
+    #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: String,
     pub room: RoomId,
     /// Whether its messages may notify everyone in the room.
@@ -55,22 +58,29 @@ pub struct HookEntry {
 pub struct CreateOutgoingHook {
     pub cid: Cid,
     /// Of the bot that posts the answers.
+    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
     pub name: String,
     /// Where the program receives requests.
+    #[schemars(length(max = limits::HOOK_URL_BYTES_MAX))]
     pub url: String,
     /// 16 to 128 characters that sign the requests: new ones, or those that the program knows already.
+    #[schemars(length(min = *limits::HOOK_SECRET_BYTES.start(), max = *limits::HOOK_SECRET_BYTES.end()))]
     pub secret: String,
     /// The slash command. Either this or `room`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(min = 1, max = limits::SLASH_COMMAND_BYTES_MAX))]
     pub command: Option<String>,
     /// What the command does.
     #[serde(default)]
+    #[schemars(length(max = limits::HOOK_DESCRIPTION_CHARS_MAX))]
     pub description: String,
     /// Whose messages are sent.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub room: Option<RoomId>,
     /// Only messages that begin with one of these words; empty: all.
     #[serde(default)]
+    #[schemars(length(max = limits::TRIGGER_WORDS_MAX))]
+    #[schemars(inner(length(min = 1, max = limits::TRIGGER_WORD_CHARS_MAX)))]
     pub words: Vec<String>,
 }
 
@@ -122,6 +132,7 @@ pub struct CommandEntry {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RunCommand {
     /// As typed: `/deploy web`.
+    #[schemars(length(max = limits::MESSAGE_BYTES_MAX))]
     pub text: String,
 }
 

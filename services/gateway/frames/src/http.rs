@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, FileId, MsgNo, NodeId, RoomId, Seq, Slot};
+use crate::limits;
 
 use super::{ErrorCode, Event, File, Joined, Me, Password, Person, RoomSummary};
 
@@ -10,16 +11,20 @@ use super::{ErrorCode, Event, File, Joined, Me, Password, Person, RoomSummary};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SignUp {
     pub cid: Cid,
+    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
     pub name: String,
     /// 32 to 128 random characters. The client creates them with the `cid` and keeps both until the
     /// answer arrives: a retry with the same two gets the same session.
     #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: Option<String>,
     /// At least 8 characters. An account without a password is lost with its last session.
     #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(min = limits::PASSWORD_CHARS_MIN, max = limits::PASSWORD_BYTES_MAX))]
     pub password: Option<Password>,
     /// The secret from the link of an invitation.
     #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(regex(pattern = limits::secret_pattern()))]
     pub invitation: Option<String>,
 }
 
@@ -64,12 +69,14 @@ pub struct NewMessage {
     /// A retry with the same one posts nothing new.
     pub cid: Cid,
     #[serde(default)]
+    #[schemars(length(max = limits::MESSAGE_BYTES_MAX))]
     pub body: String,
     /// The message that it replies to.
     #[serde(default)]
     pub reply_to: Option<Seq>,
     /// Complete uploads.
     #[serde(default)]
+    #[schemars(length(max = limits::FILES_PER_MESSAGE_MAX))]
     pub files: Vec<FileId>,
 }
 

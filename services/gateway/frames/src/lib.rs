@@ -3,8 +3,7 @@
 //!
 //! In: text frames of clients ([`ClientFrame`]) and bodies of HTTP requests. Out: text frames to
 //! clients ([`ServerFrame`]) and bodies of HTTP answers.
-//! Must hold: the TypeScript types in `web/src/generated` match these. A test in the module
-//! `typescript` compares them, and writes them with `UPDATE=1`.
+//! The gateway describes them in its `openapi.json`, from which the page's types are generated.
 
 use serde::{Deserialize, Serialize};
 
@@ -18,6 +17,8 @@ mod event;
 mod hooks;
 mod http;
 pub mod ids;
+mod jobs;
+pub mod limits;
 mod notification_settings;
 mod people;
 mod presence;
@@ -41,6 +42,7 @@ pub use http::{
     RoomsAnswer, SearchAnswer, SearchHit, SignUp, SlotAnswer, SlotCopy, SnippetPiece, Thread,
     ThreadsAnswer, UnreadAnswer,
 };
+pub use jobs::*;
 pub use notification_settings::{
     ChangeNotifications, NotificationLevel, NotificationPreferences, NotificationSettings,
     NotificationsAnswer, PushKeys, SetEmail, SubscribePush,
@@ -148,7 +150,7 @@ pub enum ErrorCode {
 }
 
 /// Why the gateway says good-bye.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ByeReason {
     /// It is shutting down.
@@ -156,7 +158,7 @@ pub enum ByeReason {
 }
 
 /// The progress of a message that the client sent.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SendState {
     /// The leader has assigned a slot.
@@ -166,7 +168,7 @@ pub enum SendState {
 }
 
 /// A frame to the client.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(tag = "t", rename_all = "snake_case")]
 pub enum ServerFrame {
     /// The first frame: names the gateway and its limits.

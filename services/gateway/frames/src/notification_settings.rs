@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::event::is_zero;
 use crate::ids::{Cid, RoomId, number};
+use crate::limits;
 
 /// Which messages of a room notify a user.
 #[derive(
@@ -20,7 +21,7 @@ pub enum NotificationLevel {
 }
 
 /// A user's settings for a room.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct NotificationSettings {
     pub room: RoomId,
     pub level: NotificationLevel,
@@ -38,12 +39,16 @@ pub struct NotificationPreferences {
     #[serde(deserialize_with = "number")]
     pub paused_until_ms: u64,
     /// No notifications from this minute of each day …
+    #[schemars(range(max = 24 * 60 - 1))]
     pub quiet_from: u32,
     /// … until this one. The same for both: there is no such time.
+    #[schemars(range(max = 24 * 60 - 1))]
     pub quiet_until: u32,
     /// Of these minutes, such as `Europe/Berlin`.
+    #[schemars(length(max = limits::TIME_ZONE_BYTES_MAX))]
     pub time_zone: String,
     /// Messages with one of these words notify like mentions.
+    #[schemars(length(max = limits::KEYWORDS_MAX), inner(length(max = limits::KEYWORD_CHARS_MAX)))]
     pub keywords: Vec<String>,
     /// Notifications do not show who wrote what.
     pub hide_text: bool,
@@ -94,9 +99,11 @@ pub struct NotificationsAnswer {
 /// `PUT /api/v1/me/email`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SetEmail {
+    #[schemars(length(max = limits::MAIL_ADDRESS_BYTES_MAX))]
     pub email: String,
     /// Of the mails: `en` or `de`.
     #[serde(default)]
+    #[schemars(length(max = limits::LANGUAGE_BYTES_MAX))]
     pub language: String,
 }
 
@@ -111,6 +118,7 @@ pub struct ChangeNotifications {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SubscribePush {
     pub cid: Cid,
+    #[schemars(length(max = limits::PUSH_ENDPOINT_BYTES_MAX))]
     pub endpoint: String,
     pub keys: PushKeys,
 }

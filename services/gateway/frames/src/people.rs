@@ -8,6 +8,7 @@ use proto::v1;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, RoomId, UserId, number};
+use crate::limits;
 
 /// A password in clear text. `Debug` does not print it, so that it cannot get into a log.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -67,8 +68,10 @@ impl AccountRole {
 #[serde(default)]
 pub struct UserStatus {
     /// One emoji, or empty.
+    #[schemars(length(max = limits::EMOJI_BYTES_MAX))]
     pub emoji: String,
     /// At most 100 characters.
+    #[schemars(length(max = limits::STATUS_CHARS_MAX))]
     pub text: String,
     /// When it ends, in milliseconds since 1970; 0 if it has no end.
     #[serde(deserialize_with = "number")]
@@ -177,6 +180,7 @@ pub struct SignIn {
     pub password: Password,
     /// As in `SignUp`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: Option<String>,
 }
 
@@ -185,9 +189,11 @@ pub struct SignIn {
 pub struct ChangeMe {
     pub cid: Cid,
     #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
     pub name: Option<String>,
     /// 0 to 12, as in `Me`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(range(max = limits::COLOUR_MAX))]
     pub colour: Option<u32>,
     /// An empty one removes the status.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -213,6 +219,7 @@ pub struct ChangePassword {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub current: Option<Password>,
     /// The new password.
+    #[schemars(length(min = limits::PASSWORD_CHARS_MIN, max = limits::PASSWORD_BYTES_MAX))]
     pub password: Password,
 }
 
@@ -254,6 +261,7 @@ pub struct CreateToken {
     /// What it is for.
     pub name: String,
     /// 32 to 128 random characters. A repeated request gets the same token.
+    #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: String,
     pub scope: TokenScope,
     /// Milliseconds since 1970; without it, the token never ends.
@@ -265,8 +273,10 @@ pub struct CreateToken {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CreateBot {
     pub cid: Cid,
+    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
     pub name: String,
     /// As in `CreateToken`.
+    #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: String,
 }
 
@@ -348,6 +358,7 @@ pub struct ChangePerson {
 pub struct ResetPassword {
     pub cid: Cid,
     /// The new password, which the caller passes on to the user.
+    #[schemars(length(min = limits::PASSWORD_CHARS_MIN, max = limits::PASSWORD_BYTES_MAX))]
     pub password: Password,
 }
 
@@ -381,6 +392,7 @@ pub struct ChangeSettings {
     pub sign_up: Option<SignUpMode>,
     /// The name of the team: 1 to 64 characters, or empty for none.
     #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(max = limits::TEAM_NAME_CHARS_MAX))]
     pub team: Option<String>,
 }
 
@@ -389,10 +401,13 @@ pub struct ChangeSettings {
 pub struct CreateInvitation {
     pub cid: Cid,
     /// 32 to 128 random characters, created by the client. The link is `#/invitation/SECRET`.
+    #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: String,
     /// How many accounts can be created with it: 1 to 1000.
+    #[schemars(range(min = 1, max = limits::INVITATION_USES_MAX))]
     pub uses: u32,
     /// The role of these accounts: member or guest.
+    #[schemars(extend("enum" = ["member", "guest"]))]
     pub role: AccountRole,
     /// A room that they join. The caller must be a member.
     #[serde(skip_serializing_if = "Option::is_none", default)]

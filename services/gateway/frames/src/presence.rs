@@ -6,7 +6,9 @@ use crate::PersonEntry;
 use crate::ids::UserId;
 
 /// The presence of a user, on the most active of all devices.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum Presence {
     /// At least one device is active.
@@ -37,7 +39,7 @@ impl Presence {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PersonPresence {
     pub id: UserId,
     pub presence: Presence,

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, number};
+use crate::limits;
 
 /// `POST /api/v1/reminders`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -11,6 +12,7 @@ pub struct AddReminder {
     /// Milliseconds since 1970.
     #[serde(deserialize_with = "number")]
     pub at_ms: u64,
+    #[schemars(length(min = 1, max = limits::MESSAGE_BYTES_MAX))]
     pub text: String,
 }
 

@@ -9,7 +9,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use crate::ids::{RoomId, Seq};
 
 /// A `seq` per room. JSON has only strings as keys.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, schemars::JsonSchema)]
 pub struct RoomSeqs(pub BTreeMap<RoomId, Seq>);
 
 impl<'de> Deserialize<'de> for RoomSeqs {
@@ -38,7 +38,7 @@ impl<'de> Deserialize<'de> for RoomSeqs {
 }
 
 /// How far a user has read a room.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ReadMarker {
     pub room: RoomId,
     /// The last event that the user has read.

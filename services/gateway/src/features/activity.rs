@@ -1,83 +1,68 @@
 //! What concerns the caller in all rooms: mentions and threads.
 
-use std::sync::Arc;
-
+use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::rejection::QueryRejection;
-use axum::extract::{Query, State};
+use axum::extract::State;
 use proto::v1::{ListMentionsRequest, ListThreadsRequest};
+use schemars::JsonSchema;
 use serde::Deserialize;
 
-use crate::app::App;
 use crate::shared::convert;
+use crate::shared::describe::api_routes;
 use crate::shared::errors::Error;
-use crate::shared::extract::Caller;
+use crate::shared::extract::{Caller, Limit, Params, READ};
 use crate::shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
-use crate::shared::replicas::cluster::SHARD;
-use crate::shared::replicas::reads::ReplicaClient;
+use crate::shared::replicas::Replicas;
+use crate::shared::state::SharedState;
 use frames::ids::{Slot, number};
 use frames::{MentionsAnswer, ThreadsAnswer};
 
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+    api_routes! {
+        tag "rooms";
+        get "/api/v1/mentions" => mentions, "getMentions", "Messages that mention the caller";
+        get "/api/v1/threads" => threads, "getThreads", "The caller's threads";
+    }
+}
+
 /// The query parameters of a page.
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub(crate) struct PageParams {
+struct PageParams {
+    /// The `next` of the page before.
     #[serde(deserialize_with = "number")]
     cursor: u64,
-    limit: Option<u32>,
+    limit: Limit<SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX>,
+    /// The highest slot that the client has seen from any gateway: the answer is not older.
     min_slot: Slot,
 }
 
-/// The parameters, and the number of entries.
-fn page(query: Result<Query<PageParams>, QueryRejection>) -> Result<(PageParams, u32), Error> {
-    let Query(params) = query.map_err(|rejection| Error::bad_request(rejection.body_text()))?;
-    let limit = params.limit.unwrap_or(SEARCH_PAGE_DEFAULT);
-    if !(1..=SEARCH_PAGE_MAX).contains(&limit) {
-        return Err(Error::bad_request(format!(
-            "limit: 1 to {SEARCH_PAGE_MAX} are allowed"
-        )));
-    }
-    Ok((params, limit))
-}
-
-/// `GET /api/v1/mentions`.
-pub(crate) async fn mentions(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
-    query: Result<Query<PageParams>, QueryRejection>,
+async fn mentions(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Params(params): Params<PageParams>,
 ) -> Result<Json<MentionsAnswer>, Error> {
-    let (params, limit) = page(query)?;
-    let min_slot = app.reads.at_least(params.min_slot);
     let request = ListMentionsRequest {
-        shard: SHARD,
         user: caller.user.id.0,
         cursor: params.cursor,
-        limit,
-        min_slot: min_slot.0,
+        limit: params.limit.get()?,
+        ..Default::default()
     };
-    let ask = |mut chat: ReplicaClient| async move { chat.list_mentions(request).await };
-    let answer = app.reads.read(min_slot, ask).await;
-    let answer = answer.map_err(|status| Error::from_status(&status))?;
+    let answer = replicas.reads.query_at(params.min_slot, request).await?;
     Ok(Json(convert::mentions(answer)))
 }
 
-/// `GET /api/v1/threads`.
-pub(crate) async fn threads(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
-    query: Result<Query<PageParams>, QueryRejection>,
+async fn threads(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Params(params): Params<PageParams>,
 ) -> Result<Json<ThreadsAnswer>, Error> {
-    let (params, limit) = page(query)?;
-    let min_slot = app.reads.at_least(params.min_slot);
     let request = ListThreadsRequest {
-        shard: SHARD,
         user: caller.user.id.0,
         cursor: params.cursor,
-        limit,
-        min_slot: min_slot.0,
+        limit: params.limit.get()?,
+        ..Default::default()
     };
-    let ask = |mut chat: ReplicaClient| async move { chat.list_threads(request).await };
-    let answer = app.reads.read(min_slot, ask).await;
-    let answer = answer.map_err(|status| Error::from_status(&status))?;
+    let answer = replicas.reads.query_at(params.min_slot, request).await?;
     Ok(Json(convert::threads(answer)?))
 }

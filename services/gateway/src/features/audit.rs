@@ -3,55 +3,53 @@
 mod csv;
 
 use std::io;
-use std::sync::Arc;
 
+use aide::axum::ApiRouter;
 use axum::Json;
 use axum::body::Body;
-use axum::extract::rejection::QueryRejection;
-use axum::extract::{Query, State};
+use axum::extract::State;
 use axum::http::header;
-use axum::response::IntoResponse;
+use axum::response::{IntoResponse as _, Response};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use proto::v1::ListAuditRequest;
+use schemars::JsonSchema;
 use serde::Deserialize;
 
-use crate::app::{App, Identity};
+use crate::shared::auth::Identity;
+use crate::shared::describe::{Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::Admin;
+use crate::shared::extract::{Admin, Limit, Params};
 use crate::shared::limits::{AUDIT_READ, AUDIT_READS_MAX, HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
-use crate::shared::replicas::cluster::SHARD;
-use crate::shared::replicas::reads::ReplicaClient;
-use frames::ids::{Slot, UserId};
+use crate::shared::replicas::Replicas;
+use crate::shared::state::SharedState;
+use frames::ids::UserId;
 use frames::{AuditAction, AuditAnswer, AuditEntry};
 
-#[derive(Debug, Default, Deserialize)]
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+    api_routes! {
+        tag "workspace";
+        get "/api/v1/audit" => list,
+            "getAudit", "Changes to accounts, rights and integrations, the newest first";
+        get "/api/v1/audit.csv" => download,
+            "getAudit.csv", "The same as a table, from the first entry to the last",
+            |op| op.without(&["before", "limit"]).responds(200, "A table in UTF-8", &["text/csv"]);
+    }
+}
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub(crate) struct AuditParams {
+struct AuditParams {
+    /// The `next` of the page before.
     before: u64,
-    limit: Option<u32>,
-    /// Who did it, or whom it concerned.
+    limit: Limit<HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX>,
+    /// Only what this account did, or what concerned it.
     person: Option<u64>,
+    /// Only these: see `AuditAction`.
+    #[schemars(with = "Option<String>")]
     action: Option<AuditAction>,
 }
 
-type QueryResult = Result<Query<AuditParams>, QueryRejection>;
-
-fn parse_query(query: QueryResult) -> Result<AuditParams, Error> {
-    let Query(params) = query.map_err(|rejection| Error::bad_request(rejection.body_text()))?;
-    Ok(params)
-}
-
 impl AuditParams {
-    fn limit(&self) -> Result<usize, Error> {
-        let limit = self.limit.unwrap_or(HISTORY_PAGE_DEFAULT);
-        if (1..=HISTORY_PAGE_MAX).contains(&limit) {
-            return Ok(limit as usize);
-        }
-        Err(Error::bad_request(format!(
-            "limit: 1 to {HISTORY_PAGE_MAX} are allowed"
-        )))
-    }
-
     fn selects(&self, entry: &AuditEntry) -> bool {
         let concerns = |person| {
             let user = entry.user.as_ref();
@@ -61,20 +59,18 @@ impl AuditParams {
     }
 }
 
-/// `GET /api/v1/audit`.
-pub(crate) async fn list(
-    State(app): State<Arc<App>>,
+async fn list(
+    State(replicas): State<Replicas>,
     Admin(admin): Admin,
-    query: QueryResult,
+    Params(params): Params<AuditParams>,
 ) -> Result<Json<AuditAnswer>, Error> {
-    let params = parse_query(query)?;
-    let limit = params.limit()?;
+    let limit = params.limit.get()? as usize;
     let mut next = Some(params.before);
     let mut entries = Vec::new();
     for _ in 0..AUDIT_READS_MAX {
         let Some(before) = next else { break };
         let found;
-        (found, next) = read(&app, &admin, before).await?;
+        (found, next) = read(&replicas, &admin, before).await?;
         entries.extend(found.into_iter().filter(|entry| params.selects(entry)));
         if entries.len() > limit {
             entries.truncate(limit);
@@ -88,20 +84,19 @@ pub(crate) async fn list(
     Ok(Json(AuditAnswer { entries, next }))
 }
 
-/// `GET /api/v1/audit.csv`: the whole log. It is read while the client receives it.
-pub(crate) async fn download(
-    State(app): State<Arc<App>>,
+/// The whole log. It is read while the client receives it.
+async fn download(
+    State(replicas): State<Replicas>,
     Admin(admin): Admin,
-    query: QueryResult,
-) -> Result<impl IntoResponse, Error> {
-    let params = parse_query(query)?;
+    Params(params): Params<AuditParams>,
+) -> Result<Response, Error> {
     // Errors of the first read still have a status.
-    let (first, next) = read(&app, &admin, params.before).await?;
+    let (first, next) = read(&replicas, &admin, params.before).await?;
     let others = stream::try_unfold(next, move |next| {
-        let (app, admin) = (Arc::clone(&app), admin.clone());
+        let (replicas, admin) = (replicas.clone(), admin.clone());
         async move {
             match next {
-                Some(before) => read(&app, &admin, before).await.map(Some),
+                Some(before) => read(&replicas, &admin, before).await.map(Some),
                 None => Ok(None),
             }
         }
@@ -123,26 +118,22 @@ pub(crate) async fn download(
             "attachment; filename=\"audit-log.csv\"",
         ),
     ];
-    Ok((headers, Body::from_stream(body)))
+    Ok((headers, Body::from_stream(body)).into_response())
 }
 
 /// The newest entries below `before`, or of all if it is 0, and where the next ones begin.
 async fn read(
-    app: &App,
+    replicas: &Replicas,
     admin: &Identity,
     before: u64,
 ) -> Result<(Vec<AuditEntry>, Option<u64>), Error> {
-    let min_slot = app.reads.at_least(Slot(0));
     let request = ListAuditRequest {
-        shard: SHARD,
-        min_slot: min_slot.0,
         user: admin.user.id.0,
         before,
         limit: AUDIT_READ,
+        ..Default::default()
     };
-    let ask = |mut chat: ReplicaClient| async move { chat.list_audit(request).await };
-    let answer = app.reads.read(min_slot, ask).await;
-    let found = answer.map_err(|status| Error::from_admin_status(&status))?;
+    let found = replicas.reads.query_as_admin(request).await?;
     let is_full = found.entries.len() >= AUDIT_READ as usize;
     let next = found.entries.last().map(|last| last.id);
     let entries = found.entries.into_iter().map(AuditEntry::from_wire);

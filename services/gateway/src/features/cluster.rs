@@ -1,44 +1,27 @@
-//! The state of the cluster, and the health of this gateway.
+//! The state of the cluster.
 
-pub(crate) mod fault_injection;
-pub(crate) mod slots;
+mod fault_injection;
+mod slots;
 
-use std::sync::Arc;
-
+use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::State;
-use axum::http::StatusCode;
-use axum::response::{IntoResponse, Response};
 
-use crate::app::App;
-use frames::{Cluster, Health};
+use crate::shared::describe::api_routes;
+use crate::shared::replicas::Replicas;
+use crate::shared::state::{Config, SharedState};
+use frames::Cluster;
 
-/// `GET /api/v1/cluster`.
-pub(crate) async fn cluster(State(app): State<Arc<App>>) -> Json<Cluster> {
-    Json(app.cluster.view().frame(&app.options))
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+    api_routes! {
+        tag "cluster";
+        get "/api/v1/cluster" => cluster, "getCluster", "The state of the cluster";
+        get "/api/v1/slots/{slot}" => slots::slot, "getSlot", "Which replicas hold an entry of the log";
+        post "/api/v1/demo/{node}" => fault_injection::inject_fault,
+            "breakReplica", "Breaks a replica for 8 seconds, if the setting `demo` is on";
+    }
 }
 
-/// `GET /health/live`: the process responds.
-pub(crate) async fn live() -> Response {
-    health(None)
-}
-
-/// `GET /health/ready`: the gateway can serve requests.
-pub(crate) async fn ready(State(app): State<Arc<App>>) -> Response {
-    health(app.unready_reason())
-}
-
-fn health(reason: Option<String>) -> Response {
-    let (code, status) = match reason {
-        None => (StatusCode::OK, "ok"),
-        Some(_) => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
-    };
-    (
-        code,
-        Json(Health {
-            status: status.to_owned(),
-            reason,
-        }),
-    )
-        .into_response()
+async fn cluster(State(replicas): State<Replicas>, State(config): State<Config>) -> Json<Cluster> {
+    Json(replicas.cluster.view().frame(&config))
 }

@@ -1,13 +1,13 @@
 //! The content of files, between clients and the disks of the replicas.
 //!
-//! In: bodies of uploads and requests for downloads, after `http` has checked who may do what. Out:
+//! In: bodies of uploads and requests for downloads, after the routes have checked who may do what. Out:
 //! chunks on a majority of the voters, and their hashes in the log.
 //! Must hold: an upload or a download needs the same memory whatever the size of the file, and one user
 //! can take only a share of each limit.
 
 pub(crate) mod http;
 pub(crate) mod storage;
-pub(crate) mod tus;
+mod tus;
 
 pub(crate) mod download;
 pub(crate) mod media_type;
@@ -39,16 +39,17 @@ use crate::shared::limits::{
     FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT, UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX,
     UPLOADS_MAX, UPLOADS_PER_USER_MAX,
 };
-use crate::shared::replicas::channels::Channels;
-use crate::shared::replicas::cluster::{Cluster, SHARD, View};
+use crate::shared::replicas::Replicas;
+use crate::shared::replicas::cluster::{SHARD, View};
+use crate::shared::state::Config;
 use frames::ErrorCode;
 use frames::ids::FileId;
 
 /// Stores and reads chunks. Clones share everything.
 #[derive(Clone, Debug)]
 pub(crate) struct Files {
-    cluster: Cluster,
-    channels: Arc<Channels>,
+    replicas: Replicas,
+    config: Config,
     /// One permit per request whose body is being received.
     uploads: Arc<Shares>,
     /// One permit per chunk on its way to the replicas.
@@ -58,10 +59,10 @@ pub(crate) struct Files {
 }
 
 impl Files {
-    pub(crate) fn new(cluster: Cluster, channels: Arc<Channels>) -> Self {
+    pub(crate) fn new(replicas: Replicas, config: Config) -> Self {
         Self {
-            cluster,
-            channels,
+            replicas,
+            config,
             uploads: Arc::new(Shares::new(UPLOADS_MAX, UPLOADS_PER_USER_MAX)),
             upload_chunks: Arc::new(Shares::new(UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX)),
             downloads: Arc::new(Shares::new(DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX)),
@@ -99,7 +100,7 @@ impl Files {
                     return Err(error);
                 }
                 Err(_) => {
-                    self.cluster.poll_now();
+                    self.replicas.cluster.poll_now();
                     sleep(FILE_RETRY_DELAY).await;
                 }
             }
@@ -108,14 +109,14 @@ impl Files {
 
     /// Returns the voters that have the chunk.
     async fn store_once(&self, request: &PutChunkRequest) -> Result<Vec<u64>, Error> {
-        let view = self.cluster.view();
+        let view = self.replicas.cluster.view();
         if view.shares_files() {
             return self.store_shared(&view, request).await;
         }
         let (mut voters, mut answers) = (0, JoinSet::new());
         for node in view.voters() {
             voters += 1;
-            let Some(channels) = self.channels.get(&node.address) else {
+            let Some(channels) = self.replicas.channels.get(&node.address) else {
                 continue;
             };
             answers.spawn(put(channels.files, request.clone()));
@@ -158,7 +159,7 @@ impl Files {
         let leader = view.leader().map(|node| node.id);
         voters.sort_by_cached_key(|node| (Some(node.id) == leader, rand::random::<u8>()));
         for node in voters {
-            let Some(channels) = self.channels.get(&node.address) else {
+            let Some(channels) = self.replicas.channels.get(&node.address) else {
                 continue;
             };
             match put(channels.files, request.clone()).await {
@@ -186,7 +187,7 @@ impl Files {
             match self.read_once(&request).await {
                 Ok(data) => return Ok(data),
                 Err(Missing::ForNow) if Instant::now() < until => {
-                    self.cluster.poll_now();
+                    self.replicas.cluster.poll_now();
                     sleep(FILE_RETRY_DELAY).await;
                 }
                 Err(_) => {
@@ -198,14 +199,14 @@ impl Files {
     }
 
     async fn read_once(&self, request: &GetChunkRequest) -> Result<Bytes, Missing> {
-        let view = self.cluster.view();
+        let view = self.replicas.cluster.view();
         let mut nodes: Vec<_> = view.nodes.iter().filter(|node| node.serves()).collect();
         // Downloads share the replicas, and the leader has enough to do.
         let leader = view.leader().map(|node| node.id);
         nodes.sort_by_cached_key(|node| (Some(node.id) == leader, rand::random::<u8>()));
         let mut lacking = 0;
         for node in nodes {
-            let Some(channels) = self.channels.get(&node.address) else {
+            let Some(channels) = self.replicas.channels.get(&node.address) else {
                 continue;
             };
             let mut client = FilesClient::new(channels.files);

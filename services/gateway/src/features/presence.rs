@@ -9,8 +9,12 @@
 mod relay;
 mod table;
 
+use std::collections::BTreeMap;
+use std::fmt::Debug;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use axum::extract::ws::Utf8Bytes;
+use futures_util::future::BoxFuture;
 use proto::v1::whisper::Kind;
 use proto::v1::{Newcomer, PersonPresence, Presences, Whisper as RelayMessage, Writing};
 use tokio::sync::mpsc;
@@ -21,12 +25,9 @@ use crate::shared::limits::{
     PRESENCE_ANNOUNCE_INTERVAL, PRESENCE_FLUSH_INTERVAL, PRESENCE_USERS_PER_MESSAGE,
     TYPING_RELAYED_BURST, TYPING_RELAYED_PER_SECOND,
 };
-use crate::shared::replicas::channels::Channels;
-use crate::shared::replicas::cluster::Cluster;
+use crate::shared::replicas::Replicas;
 use crate::shared::replicas::reads::Reads;
-use crate::transport::socket::connection::Connection;
-use crate::transport::socket::hub::Hub;
-use frames::ids::{RoomId, UserId};
+use frames::ids::{RoomId, Slot, UserId};
 use frames::{Person, PersonEntry, Presence, ServerFrame};
 
 use relay::Relay;
@@ -38,10 +39,29 @@ const TYPING_RATE: Rate = Rate {
     per_second: TYPING_RELAYED_PER_SECOND,
 };
 
+/// The open sockets of this gateway, as a whole.
+pub(crate) trait Sockets: Debug + Send + Sync {
+    /// Sends a typing notification to the other members of a room.
+    fn send_typing(&self, room: RoomId, user: UserId, text: &Utf8Bytes);
+    /// Waits for a user whose profile changed. Changes of the same user in the meantime are one.
+    fn next_profile_change(&self) -> BoxFuture<'_, (UserId, Slot)>;
+}
+
+/// One connection of a user. No method waits for the client.
+pub(crate) trait Watcher: Debug + Send + Sync + 'static {
+    /// Unique within this process.
+    fn id(&self) -> u64;
+    fn user(&self) -> UserId;
+    /// Replaces the users whom the connection watches, and sends their presence.
+    fn watch(&self, people: BTreeMap<UserId, Presence>);
+    fn push_presence(&self, user: UserId, presence: Presence);
+    fn push_profile(&self, presence: Presence, profile: PersonEntry);
+}
+
 /// Typing and presence of this gateway's users, and of the users elsewhere that they see.
 #[derive(Debug)]
 pub(crate) struct PresenceService {
-    hub: Arc<Hub>,
+    sockets: Arc<dyn Sockets>,
     reads: Reads,
     table: Mutex<PresenceTable>,
     relay: Relay,
@@ -50,16 +70,12 @@ pub(crate) struct PresenceService {
 
 impl PresenceService {
     /// Starts the relay and the task that receives from it.
-    pub(crate) fn start(
-        cluster: Cluster,
-        channels: Arc<Channels>,
-        hub: Arc<Hub>,
-        reads: Reads,
-    ) -> Arc<Self> {
-        let (relay, received) = Relay::start(cluster, channels);
+    pub(crate) fn start(replicas: &Replicas, sockets: Arc<dyn Sockets>) -> Arc<Self> {
+        let (relay, received) =
+            Relay::start(replicas.cluster.clone(), Arc::clone(&replicas.channels));
         let service = Arc::new(Self {
-            hub,
-            reads,
+            sockets,
+            reads: replicas.reads.clone(),
             table: Mutex::default(),
             relay,
             typing: Mutex::new(TokenBucket::new(TYPING_RATE, Instant::now())),
@@ -76,17 +92,17 @@ impl PresenceService {
     // --- Called by sessions ---
 
     /// A connection of the user is ready.
-    pub(crate) fn connect(&self, connection: &Connection) {
+    pub(crate) fn connect(&self, connection: &Arc<impl Watcher>) {
         self.table().connect(connection);
     }
 
     /// A connection has closed.
-    pub(crate) fn disconnect(&self, connection: &Connection) {
+    pub(crate) fn disconnect(&self, connection: &Arc<impl Watcher>) {
         self.table().disconnect(connection, Instant::now());
     }
 
     /// The user went idle on this device, or is active again.
-    pub(crate) fn set_idle(&self, connection: &Connection, idle: bool) {
+    pub(crate) fn set_idle(&self, connection: &Arc<impl Watcher>, idle: bool) {
         self.table().set_idle(connection, idle);
     }
 
@@ -96,7 +112,7 @@ impl PresenceService {
     }
 
     /// Replaces the users whose presence the connection receives.
-    pub(crate) fn watch(&self, connection: &Arc<Connection>, people: Vec<UserId>) {
+    pub(crate) fn watch(&self, connection: &Arc<impl Watcher>, people: Vec<UserId>) {
         self.table().watch(connection, people);
     }
 
@@ -119,7 +135,7 @@ impl PresenceService {
         let user = person.id;
         if let Some(text) = crate::shared::convert::serialise(&ServerFrame::Typing { room, person })
         {
-            self.hub.send_typing(room, user, &text);
+            self.sockets.send_typing(room, user, &text);
         }
     }
 
@@ -165,7 +181,7 @@ impl PresenceService {
     /// they get the change when they connect again and load the list of people.
     async fn follow_profiles(self: Arc<Self>) {
         loop {
-            let (user, slot) = self.hub.next_profile_change().await;
+            let (user, slot) = self.sockets.next_profile_change().await;
             if !self.table().is_watched(user) {
                 continue;
             }

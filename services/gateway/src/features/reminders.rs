@@ -2,27 +2,40 @@
 
 pub(crate) mod job;
 
-use std::sync::Arc;
-
+use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{Path, State};
-use axum::http::StatusCode;
-use proto::v1::{self, DeleteReminder, command};
+use axum::response::NoContent;
+use proto::v1::{self, DeleteReminder, ListRemindersRequest, command};
 use uuid::Uuid;
 
-use crate::app::App;
+use crate::shared::describe::{Describe as _, LONG_ID, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
-use crate::shared::replicas::router::accepted;
+use crate::shared::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE};
+use crate::shared::replicas::Replicas;
+use crate::shared::state::SharedState;
 use frames::ids::Cid;
 use frames::{AddReminder, ErrorCode, ReminderEntry, RemindersAnswer};
 
-/// `GET /api/v1/reminders`.
-pub(crate) async fn list(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+    api_routes! {
+        tag "account";
+        get "/api/v1/reminders" => list, "getReminders", "The caller's reminders";
+        post "/api/v1/reminders" => add, "createReminder", "Adds a reminder";
+        delete "/api/v1/reminders/{id}" => delete, "deleteReminder", "Deletes a reminder",
+            |op| op.path_text("id", LONG_ID);
+    }
+}
+
+async fn list(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
 ) -> Result<Json<RemindersAnswer>, Error> {
-    let found = job::list(&app, caller.user.id, 0).await?;
+    let request = ListRemindersRequest {
+        user: caller.user.id.0,
+        ..Default::default()
+    };
+    let found = replicas.reads.query(request).await?.reminders;
     let reminders = found.into_iter().map(|one| ReminderEntry {
         id: one.reminder.to_string(),
         at_ms: one.at_ms,
@@ -32,37 +45,31 @@ pub(crate) async fn list(
     Ok(Json(RemindersAnswer { reminders }))
 }
 
-/// `POST /api/v1/reminders`.
-pub(crate) async fn add(
-    State(app): State<Arc<App>>,
+async fn add(
+    State(replicas): State<Replicas>,
     _: TrustedOrigin,
-    Caller(caller): Caller,
+    Caller(caller): Caller<WRITE>,
     JsonBody(request): JsonBody<AddReminder>,
-) -> Result<StatusCode, Error> {
+) -> Result<NoContent, Error> {
     let body = command::Body::AddReminder(v1::AddReminder {
         at_ms: request.at_ms,
         text: request.text,
     });
-    accepted(
-        app.router
-            .execute(caller.user.id, request.cid, body)
-            .await?,
-    )?;
-    Ok(StatusCode::NO_CONTENT)
+    replicas.submit(caller.user.id, request.cid, body).await?;
+    Ok(NoContent)
 }
 
-/// `DELETE /api/v1/reminders/{id}`.
-pub(crate) async fn delete(
-    State(app): State<Arc<App>>,
+async fn delete(
+    State(replicas): State<Replicas>,
     _: TrustedOrigin,
-    Caller(caller): Caller,
+    Caller(caller): Caller<WRITE>,
     Path(id): Path<String>,
-) -> Result<StatusCode, Error> {
+) -> Result<NoContent, Error> {
     let reminder = id
         .parse()
         .map_err(|_| Error::new(ErrorCode::NotFound, "there is no such reminder"))?;
     let body = command::Body::DeleteReminder(DeleteReminder { reminder });
     let cid = Cid(Uuid::now_v7());
-    accepted(app.router.execute(caller.user.id, cid, body).await?)?;
-    Ok(StatusCode::NO_CONTENT)
+    replicas.submit(caller.user.id, cid, body).await?;
+    Ok(NoContent)
 }

@@ -1,56 +1,71 @@
 //! Rooms, their members and their history.
 
-use std::sync::Arc;
-
+use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::rejection::QueryRejection;
-use axum::extract::{Path, Query, State};
-use axum::http::StatusCode;
-use proto::v1::outcome;
+use axum::extract::{Path, State};
+use proto::v1::list_messages_request::Which;
+use proto::v1::{
+    ListMembersRequest, ListMessagesRequest, ListRoomsRequest, PostMessage, command, outcome,
+};
+use schemars::JsonSchema;
 use serde::Deserialize;
 
-use crate::app::{App, Identity};
+use crate::shared::auth::{Auth, Identity};
+use crate::shared::describe::{Created, Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
+use crate::shared::extract::{Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE};
 use crate::shared::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
-use crate::shared::replicas::reads::{Page, Related};
+use crate::shared::replicas::Replicas;
+use crate::shared::replicas::reads::Page;
 use crate::shared::replicas::router::accepted;
-use crate::transport::socket::requests;
-use frames::ids::{MsgNo, RoomId, Seq, Slot};
+use crate::shared::state::SharedState;
+use crate::shared::{convert, validate};
+use frames::ErrorCode::{NotMember, RoomArchived};
+use frames::ids::{FileId, MsgNo, RoomId, Seq, Slot, UserId};
 use frames::{
-    ErrorCode, EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted, RoomsAnswer,
-    UnreadAnswer,
+    ErrorCode, EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Person, Posted,
+    RoomSummary, RoomsAnswer, UnreadAnswer,
 };
 
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+    api_routes! {
+        tag "rooms";
+        get "/api/v1/rooms" => list, "getRooms", "The rooms that the caller is in or can join",
+            |op| op.without(&["before", "after", "limit"]);
+        get "/api/v1/rooms/{room}/events" => events, "getRoomEvents", "A page of a room's history",
+            |op| op.fails(&[NotMember]);
+        get "/api/v1/rooms/{room}/members" => members, "getRoomMembers", "The members of a room",
+            |op| op.without(&["before", "after", "limit"]).fails(&[NotMember]);
+        get "/api/v1/rooms/{room}/pins" => pins, "getRoomPins", "The pinned messages of a room",
+            |op| op.without(&["before", "after"]).fails(&[NotMember]);
+        get "/api/v1/rooms/{room}/files" => files,
+            "getRoomFiles", "The messages of a room with files, newest first",
+            |op| op.without(&["after"]).fails(&[NotMember]);
+        post "/api/v1/rooms/{room}/messages" => post, "postMessage", "Posts a message",
+            |op| op.fails(&[NotMember, RoomArchived]);
+        get "/api/v1/rooms/{room}/messages/{seq}/replies" => replies,
+            "getRoomMessageReplies", "The replies to a message",
+            |op| op.without(&["before"]).fails(&[NotMember]);
+        get "/api/v1/rooms/{room}/messages/{seq}/versions" => versions,
+            "getRoomMessageVersions", "A message and its edits",
+            |op| op.without(&["before"]).fails(&[NotMember]);
+        get "/api/v1/unread" => unread,
+            "getUnread", "The caller's rooms, with the numbers of unread messages",
+            |op| op.without(&["before", "after", "limit"]);
+    }
+}
+
 /// The query parameters that select a page.
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub(crate) struct PageQuery {
+struct PageQuery {
+    /// The newest ones below this `seq`.
     before: Option<Seq>,
+    /// The oldest ones above this `seq`. Not together with `before`.
     after: Option<Seq>,
-    limit: Option<u32>,
+    limit: Limit<HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX>,
+    /// The highest slot that the client has seen from any gateway: the answer is not older.
     min_slot: Slot,
-}
-
-type QueryResult = Result<Query<PageQuery>, QueryRejection>;
-
-fn parse_query(query: QueryResult) -> Result<PageQuery, Error> {
-    match query {
-        Ok(Query(query)) => Ok(query),
-        Err(rejection) => Err(Error::bad_request(rejection.body_text())),
-    }
-}
-
-impl PageQuery {
-    fn limit(&self) -> Result<u32, Error> {
-        let limit = self.limit.unwrap_or(HISTORY_PAGE_DEFAULT);
-        if (1..=HISTORY_PAGE_MAX).contains(&limit) {
-            return Ok(limit);
-        }
-        Err(Error::bad_request(format!(
-            "limit: 1 to {HISTORY_PAGE_MAX} are allowed"
-        )))
-    }
 }
 
 pub(super) fn room_id(room: &str) -> Result<RoomId, Error> {
@@ -58,37 +73,42 @@ pub(super) fn room_id(room: &str) -> Result<RoomId, Error> {
     room.ok_or_else(|| Error::new(ErrorCode::NotFound, "there is no such room"))
 }
 
-/// `GET /api/v1/rooms`.
-pub(crate) async fn list(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
-    query: QueryResult,
+async fn list(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Params(query): Params<PageQuery>,
 ) -> Result<Json<RoomsAnswer>, Error> {
-    let min_slot = parse_query(query)?.min_slot;
-    let rooms = app.reads.rooms(caller.user.id, min_slot).await?;
+    let rooms = summaries(&replicas, caller.user.id, query.min_slot).await?;
     Ok(Json(RoomsAnswer { rooms }))
 }
 
-/// `GET /api/v1/rooms/{room}/members`.
-pub(crate) async fn members(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
+async fn members(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
     Path(room): Path<String>,
-    query: QueryResult,
+    Params(query): Params<PageQuery>,
 ) -> Result<Json<MembersAnswer>, Error> {
-    let (room, min_slot) = (room_id(&room)?, parse_query(query)?.min_slot);
-    let members = app.reads.members(caller.user.id, room, min_slot).await?;
+    let request = ListMembersRequest {
+        user: caller.user.id.0,
+        room: room_id(&room)?.0,
+        ..Default::default()
+    };
+    let found = replicas.reads.query_at(query.min_slot, request).await?;
+    let members = found.members.into_iter().map(|member| Person {
+        id: UserId(member.user),
+        name: member.name,
+    });
+    let members = members.collect();
     Ok(Json(MembersAnswer { members }))
 }
 
-/// `GET /api/v1/rooms/{room}/events`.
-pub(crate) async fn events(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
+async fn events(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
     Path(room): Path<String>,
-    query: QueryResult,
+    Params(query): Params<PageQuery>,
 ) -> Result<Json<EventsAnswer>, Error> {
-    let (room, query) = (room_id(&room)?, parse_query(query)?);
+    let room = room_id(&room)?;
     let page = match (query.before, query.after) {
         (Some(_), Some(_)) => {
             return Err(Error::bad_request("use either before or after, not both"));
@@ -97,8 +117,8 @@ pub(crate) async fn events(
         (Some(before), None) => Page::Before(before),
         (None, None) => Page::Before(Seq::END),
     };
-    let limit = query.limit()?;
-    let reads = &app.reads;
+    let limit = query.limit.get()?;
+    let reads = &replicas.reads;
     Ok(Json(
         reads
             .history(caller.user.id, room, page, limit, query.min_slot)
@@ -106,51 +126,45 @@ pub(crate) async fn events(
     ))
 }
 
-/// `GET /api/v1/rooms/{room}/pins`.
-pub(crate) async fn pins(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
+async fn pins(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
     Path(room): Path<String>,
-    query: QueryResult,
+    Params(query): Params<PageQuery>,
 ) -> Result<Json<MessagesAnswer>, Error> {
-    let (room, query) = (room_id(&room)?, parse_query(query)?);
-    related(&app, &caller, room, Related::Pinned, &query).await
+    let room = room_id(&room)?;
+    related(&replicas, &caller, room, Which::Pinned(true), &query).await
 }
 
-/// `GET /api/v1/rooms/{room}/files`.
-pub(crate) async fn files(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
+async fn files(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
     Path(room): Path<String>,
-    query: QueryResult,
+    Params(query): Params<PageQuery>,
 ) -> Result<Json<MessagesAnswer>, Error> {
-    let (room, query) = (room_id(&room)?, parse_query(query)?);
-    let before = query.before.unwrap_or(Seq::END);
-    let query = PageQuery {
-        before: None,
-        ..query
-    };
-    related(&app, &caller, room, Related::WithFiles(before), &query).await
+    let room = room_id(&room)?;
+    related(&replicas, &caller, room, Which::WithFiles(true), &query).await
 }
 
-/// `POST /api/v1/rooms/{room}/messages`: what the frame `send` does, with one request.
-pub(crate) async fn post(
-    State(app): State<Arc<App>>,
+/// What the frame `send` does, with one request.
+async fn post(
+    State(replicas): State<Replicas>,
+    State(auth): State<Auth>,
     _: TrustedOrigin,
-    Caller(caller): Caller,
+    Caller(caller): Caller<WRITE>,
     Path(room): Path<String>,
     JsonBody(message): JsonBody<NewMessage>,
-) -> Result<(StatusCode, Json<Posted>), Error> {
+) -> Result<Created<Posted>, Error> {
     let room = room_id(&room)?;
-    app.user_limiter.count_request(caller.user.id)?;
+    auth.user_limiter.count_request(caller.user.id)?;
     let NewMessage {
         cid,
         body,
         reply_to,
         files,
     } = message;
-    let body = requests::post(room, body, reply_to, &files)?;
-    let outcome = app.router.execute(caller.user.id, cid, body).await?;
+    let body = post_command(room, body, reply_to, &files)?;
+    let outcome = replicas.router.execute(caller.user.id, cid, body).await?;
     let (slot, dup) = (Slot(outcome.slot), outcome.duplicate);
     match accepted(outcome)? {
         outcome::Result::MessagePosted(posted) => {
@@ -161,7 +175,7 @@ pub(crate) async fn post(
                 ts: posted.timestamp_ms,
                 dup,
             };
-            Ok((StatusCode::CREATED, Json(posted)))
+            Ok(Created(posted))
         }
         _ => Err(Error::bad_request(
             "cid: already used for another kind of request",
@@ -169,71 +183,112 @@ pub(crate) async fn post(
     }
 }
 
-/// `GET /api/v1/rooms/{room}/messages/{seq}/replies`.
-pub(crate) async fn replies(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
+async fn replies(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
     Path((room, seq)): Path<(String, String)>,
-    query: QueryResult,
+    Params(query): Params<PageQuery>,
 ) -> Result<Json<MessagesAnswer>, Error> {
-    let (room, query) = (room_id(&room)?, parse_query(query)?);
+    let room = room_id(&room)?;
     related(
-        &app,
+        &replicas,
         &caller,
         room,
-        Related::Replies(message_seq(&seq)?),
+        Which::RepliesTo(message_seq(&seq)?),
         &query,
     )
     .await
 }
 
-/// `GET /api/v1/rooms/{room}/messages/{seq}/versions`.
-pub(crate) async fn versions(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
+async fn versions(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
     Path((room, seq)): Path<(String, String)>,
-    query: QueryResult,
+    Params(query): Params<PageQuery>,
 ) -> Result<Json<MessagesAnswer>, Error> {
-    let (room, query) = (room_id(&room)?, parse_query(query)?);
+    let room = room_id(&room)?;
     related(
-        &app,
+        &replicas,
         &caller,
         room,
-        Related::Versions(message_seq(&seq)?),
+        Which::VersionsOf(message_seq(&seq)?),
         &query,
     )
     .await
 }
 
-/// `GET /api/v1/unread`.
-pub(crate) async fn unread(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
-    query: QueryResult,
+async fn unread(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Params(query): Params<PageQuery>,
 ) -> Result<Json<UnreadAnswer>, Error> {
-    let min_slot = parse_query(query)?.min_slot;
-    let state = app.reads.user_state(caller.user.id, min_slot).await?;
+    let state = replicas
+        .reads
+        .user_state(caller.user.id, query.min_slot)
+        .await?;
     Ok(Json(UnreadAnswer { rooms: state.rooms }))
 }
 
-fn message_seq(seq: &str) -> Result<Seq, Error> {
-    let seq = seq.parse().ok().map(Seq);
-    seq.ok_or_else(|| Error::new(ErrorCode::NotFound, "there is no such message"))
+fn message_seq(seq: &str) -> Result<u64, Error> {
+    let not_found = |_| Error::new(ErrorCode::NotFound, "there is no such message");
+    seq.parse().map_err(not_found)
 }
 
 async fn related(
-    app: &App,
+    replicas: &Replicas,
     caller: &Identity,
     room: RoomId,
-    which: Related,
+    which: Which,
     query: &PageQuery,
 ) -> Result<Json<MessagesAnswer>, Error> {
-    if query.before.is_some() {
-        return Err(Error::bad_request("before: not supported here"));
+    let before = match (&which, query.before) {
+        (Which::WithFiles(_), before) => before.unwrap_or(Seq::END).0,
+        (_, None) => 0,
+        (_, Some(_)) => return Err(Error::bad_request("before: not supported here")),
+    };
+    let request = ListMessagesRequest {
+        user: caller.user.id.0,
+        room: room.0,
+        which: Some(which),
+        before,
+        after: query.after.unwrap_or_default().0,
+        limit: query.limit.get()?,
+        ..Default::default()
+    };
+    let found = replicas.reads.query_at(query.min_slot, request).await?;
+    Ok(Json(convert::messages(found)?))
+}
+
+/// The rooms that the user is a member of or can join.
+pub(super) async fn summaries(
+    replicas: &Replicas,
+    user: UserId,
+    min_slot: Slot,
+) -> Result<Vec<RoomSummary>, Error> {
+    let request = ListRoomsRequest {
+        user: user.0,
+        ..Default::default()
+    };
+    let found = replicas.reads.query_at(min_slot, request).await?;
+    Ok(found.rooms.into_iter().map(convert::summary).collect())
+}
+
+/// Checks a new message. The socket uses it, too.
+pub(crate) fn post_command(
+    room: RoomId,
+    body: String,
+    reply_to: Option<Seq>,
+    files: &[FileId],
+) -> Result<command::Body, Error> {
+    if files.is_empty() || !body.is_empty() {
+        validate::body(&body)?;
     }
-    let page = (query.after.unwrap_or_default(), query.limit()?);
-    let messages = app
-        .reads
-        .messages(caller.user.id, room, which, page, query.min_slot);
-    Ok(Json(messages.await?))
+    let reply_to = reply_to.map_or(0, |seq| seq.0);
+    Ok(command::Body::PostMessage(PostMessage {
+        room: room.0,
+        body,
+        reply_to,
+        files: files.iter().map(|file| file.0).collect(),
+        ..PostMessage::default()
+    }))
 }

@@ -2,49 +2,68 @@
 
 pub(crate) mod query;
 
-use std::sync::Arc;
-
+use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::rejection::QueryRejection;
-use axum::extract::{Query, State};
+use axum::extract::State;
+use proto::v1::SearchRequest;
+use schemars::JsonSchema;
 use serde::Deserialize;
 
-use crate::app::App;
 use crate::features::search::query::parse;
+use crate::shared::convert;
+use crate::shared::describe::{Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::Caller;
-use crate::shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
+use crate::shared::extract::{Caller, Limit, Params, READ};
+use crate::shared::limits::{SEARCH_CHARS_MAX, SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
+use crate::shared::replicas::Replicas;
+use crate::shared::state::SharedState;
+use frames::ErrorCode::TooLarge;
 use frames::SearchAnswer;
 use frames::ids::{Slot, number};
 
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+    api_routes! {
+        tag "rooms";
+        get "/api/v1/search" => search, "search", "Finds messages", |op| op.fails(&[TooLarge]);
+    }
+}
+
 /// The query parameters of a search.
-#[derive(Debug, Default, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub(crate) struct SearchParams {
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct SearchParams {
+    /// Words, "phrases" and filters such as `from:ann`.
+    #[schemars(length(min = 1, max = SEARCH_CHARS_MAX))]
     q: String,
-    #[serde(deserialize_with = "number")]
+    /// The `next` of the page before.
+    #[serde(default, deserialize_with = "number")]
     cursor: u64,
-    limit: Option<u32>,
+    #[serde(default)]
+    limit: Limit<SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX>,
+    /// The highest slot that the client has seen from any gateway: the answer is not older.
+    #[serde(default)]
     min_slot: Slot,
 }
 
-/// `GET /api/v1/search`.
-pub(crate) async fn search(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
-    query: Result<Query<SearchParams>, QueryRejection>,
+async fn search(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Params(params): Params<SearchParams>,
 ) -> Result<Json<SearchAnswer>, Error> {
-    let Query(params) = query.map_err(|rejection| Error::bad_request(rejection.body_text()))?;
-    let search_query = parse(&params.q)?;
-    let limit = params.limit.unwrap_or(SEARCH_PAGE_DEFAULT);
-    if !(1..=SEARCH_PAGE_MAX).contains(&limit) {
-        return Err(Error::bad_request(format!(
-            "limit: 1 to {SEARCH_PAGE_MAX} are allowed"
-        )));
-    }
-    let page = (params.cursor, limit);
-    let found = app
-        .reads
-        .search(caller.user.id, search_query, page, params.min_slot);
-    Ok(Json(found.await?))
+    let query = parse(&params.q)?;
+    let request = SearchRequest {
+        user: caller.user.id.0,
+        words: query.words,
+        without: query.excluded,
+        from: query.from.unwrap_or_default(),
+        in_room: query.in_room.unwrap_or_default(),
+        before_ms: query.before_ms.unwrap_or(0),
+        after_ms: query.after_ms.unwrap_or(0),
+        has_file: query.has_file,
+        cursor: params.cursor,
+        limit: params.limit.get()?,
+        ..Default::default()
+    };
+    let found = replicas.reads.query_at(params.min_slot, request).await?;
+    Ok(Json(convert::search(found)))
 }

@@ -1,31 +1,41 @@
 //! Access tokens of programs, and the accounts of bots.
 
-use std::sync::Arc;
-
+use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::State;
-use axum::http::StatusCode;
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use ops::clock::now_ms;
 use proto::v1::{self, command};
 
-use crate::app::App;
 use crate::shared::auth::Token;
 use crate::shared::auth::tokens::{end_of_new_token, parent_hash};
+use crate::shared::describe::{Created, Describe as _, api_routes};
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, Caller, JsonBody, TrustedOrigin};
 use crate::shared::limits::BOT_READS_MAX;
-use crate::shared::replicas::router::accepted;
+use crate::shared::replicas::Replicas;
+use crate::shared::state::SharedState;
 use crate::shared::validate;
+use frames::ErrorCode::NameTaken;
 use frames::{AccountRole, BotEntry, BotsAnswer, CreateBot, CreateToken, PersonEntry, TokenAnswer};
 
-/// `POST /api/v1/me/tokens`.
-pub(crate) async fn create(
-    State(app): State<Arc<App>>,
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+    api_routes! {
+        tag "workspace";
+        post "/api/v1/me/tokens" => create, "createMyToken", "Creates an access token for a program",
+            |op| op.tag("account");
+        get "/api/v1/bots" => bots, "getBots", "The active bots";
+        post "/api/v1/bots" => create_bot, "createBot", "Creates a bot, and its access token",
+            |op| op.fails(&[NameTaken]);
+    }
+}
+
+async fn create(
+    State(replicas): State<Replicas>,
     _: TrustedOrigin,
     Caller(caller): Caller,
     JsonBody(request): JsonBody<CreateToken>,
-) -> Result<(StatusCode, Json<TokenAnswer>), Error> {
+) -> Result<Created<TokenAnswer>, Error> {
     validate::secret(&request.secret)?;
     let token = Token::from_secret(request.cid, &request.secret);
     let body = command::Body::CreateToken(v1::CreateToken {
@@ -35,31 +45,30 @@ pub(crate) async fn create(
         until_ms: end_of_new_token(&caller.user, request.until_ms),
         parent_hash: parent_hash(&caller),
     });
-    accepted(
-        app.router
-            .execute(caller.user.id, request.cid, body)
-            .await?,
-    )?;
+    replicas.submit(caller.user.id, request.cid, body).await?;
     Ok(shown(token))
 }
 
-/// `GET /api/v1/bots`.
-pub(crate) async fn bots(
-    State(app): State<Arc<App>>,
+async fn bots(
+    State(replicas): State<Replicas>,
     Admin(admin): Admin,
 ) -> Result<Json<BotsAnswer>, Error> {
-    let people = app.reads.people(admin.user.id).await?;
+    let people = replicas.reads.people(admin.user.id).await?;
     let is_bot = |person: &PersonEntry| person.role == AccountRole::Bot && person.active;
     let bots = people.into_iter().filter(is_bot);
-    let bots = stream::iter(bots.map(|bot| with_token(&app, bot)));
+    let bots = stream::iter(bots.map(|bot| with_token(&replicas, bot)));
     let bots: Vec<_> = bots.buffered(BOT_READS_MAX).try_collect().await?;
     let bots = bots.into_iter().flatten().collect();
     Ok(Json(BotsAnswer { bots }))
 }
 
 /// `None` for a webhook, which has an account, but no token, and for a bot whose token has ended.
-async fn with_token(app: &App, bot: PersonEntry) -> Result<Option<BotEntry>, Error> {
-    let sessions = app.reads.sessions(bot.id).await?;
+async fn with_token(replicas: &Replicas, bot: PersonEntry) -> Result<Option<BotEntry>, Error> {
+    let request = v1::ListSessionsRequest {
+        user: bot.id.0,
+        ..Default::default()
+    };
+    let sessions = replicas.reads.query(request).await?.sessions;
     // A revoked token is deleted, but an expired one stays in the state.
     let is_valid = |token: &&v1::SessionInfo| token.until_ms == 0 || token.until_ms > now_ms();
     Ok(sessions.iter().find(is_valid).map(|token| BotEntry {
@@ -70,13 +79,12 @@ async fn with_token(app: &App, bot: PersonEntry) -> Result<Option<BotEntry>, Err
     }))
 }
 
-/// `POST /api/v1/bots`.
-pub(crate) async fn create_bot(
-    State(app): State<Arc<App>>,
+async fn create_bot(
+    State(replicas): State<Replicas>,
     _: TrustedOrigin,
     Admin(admin): Admin,
     JsonBody(request): JsonBody<CreateBot>,
-) -> Result<(StatusCode, Json<TokenAnswer>), Error> {
+) -> Result<Created<TokenAnswer>, Error> {
     validate::secret(&request.secret)?;
     let token = Token::from_secret(request.cid, &request.secret);
     let body = command::Body::CreateBot(v1::CreateBot {
@@ -84,11 +92,11 @@ pub(crate) async fn create_bot(
         token_hash: token.hash().to_vec(),
         parent_hash: parent_hash(&admin),
     });
-    accepted(app.router.execute(admin.user.id, request.cid, body).await?)?;
+    replicas.submit(admin.user.id, request.cid, body).await?;
     Ok(shown(token))
 }
 
-fn shown(token: Token) -> (StatusCode, Json<TokenAnswer>) {
+fn shown(token: Token) -> Created<TokenAnswer> {
     let token = token.into_text();
-    (StatusCode::CREATED, Json(TokenAnswer { token }))
+    Created(TokenAnswer { token })
 }

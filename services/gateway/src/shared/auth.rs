@@ -5,6 +5,7 @@
 //! get only its SHA-256. A cookie alone is never enough to change something or to open a socket:
 //! the `Origin` must match, too, because browsers attach cookies to the requests of any website.
 
+mod callers;
 pub(crate) mod cookies;
 pub(crate) mod origin;
 pub(crate) mod passwords;
@@ -22,6 +23,7 @@ use crate::shared::limits::DEVICE_BYTES_MAX;
 use crate::shared::validate;
 use frames::ids::Cid;
 
+pub(crate) use callers::{Auth, Identity};
 use cookies::SessionCookies;
 
 /// 32 bytes in base64url, without padding.

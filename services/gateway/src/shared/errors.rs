@@ -159,7 +159,7 @@ impl Error {
             RefusalCode::SignUpClosed => ErrorCode::SignUpClosed,
             RefusalCode::RoomArchived => ErrorCode::RoomArchived,
             RefusalCode::TooLarge => ErrorCode::TooLarge,
-            // `http::uploads` answers it with a status of its own.
+            // `features::files::tus` answers it with a status of its own.
             RefusalCode::FileOffset => ErrorCode::BadRequest,
             // Gateways open no producer sessions, so these cannot answer a command of theirs.
             RefusalCode::SequenceGap
@@ -226,6 +226,12 @@ pub(crate) fn another_replica_may_answer(status: &tonic::Status) -> bool {
         status.code(),
         Code::NotFound | Code::PermissionDenied | Code::InvalidArgument
     )
+}
+
+impl From<tonic::Status> for Error {
+    fn from(status: tonic::Status) -> Self {
+        Self::from_status(&status)
+    }
 }
 
 impl IntoResponse for Error {

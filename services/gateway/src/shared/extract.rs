@@ -1,30 +1,47 @@
-//! The HTTP API: docs/protocol.md, section 1. The extractors that all routes share are here.
+//! The extractors that all routes share. Each checks one part of a request, and adds that part to the
+//! description of its route.
 
 use std::convert::Infallible;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::sync::Arc;
 
+use aide::OperationInput;
+use aide::generate::GenContext;
+use aide::openapi::Operation;
+use aide::operation::{ParamLocation, add_parameters, parameters_from_schema};
 use axum::Json;
-use axum::extract::{ConnectInfo, FromRequest, FromRequestParts, Request};
+use axum::extract::{ConnectInfo, FromRequest, FromRequestParts, Query, Request};
 use axum::http::request::Parts;
-use axum::http::{Extensions, Method};
+use axum::http::{Extensions, StatusCode};
+use schemars::JsonSchema;
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use serde_json::json;
 
-use crate::app::{App, Identity};
+use crate::shared::auth::{Auth, Identity};
+use crate::shared::describe::{Describe as _, TOKEN_SCOPE, add_body, request_schema};
 use crate::shared::errors::Error;
 use crate::shared::proxies::ClientAddress;
+use crate::shared::state::SharedState;
 use frames::ids::Slot;
 use frames::{AccountRole, ErrorCode, Me, TokenScope};
 
-/// The authenticated caller.
-pub(crate) struct Caller(pub(crate) Identity);
+/// The scopes of access tokens, as parameters of [`Caller`]. Each includes those before it.
+pub(crate) const READ: usize = 0;
+pub(crate) const WRITE: usize = 1;
+pub(crate) const ALL: usize = 2;
+const SCOPES: [TokenScope; 3] = [TokenScope::Read, TokenScope::Write, TokenScope::All];
 
-impl FromRequestParts<Arc<App>> for Caller {
+/// The authenticated caller. An access token must have at least the scope `NEEDED`: [`READ`] is for
+/// reading the chat, and [`WRITE`] for messages, files and reminders.
+pub(crate) struct Caller<const NEEDED: usize = ALL>(pub(crate) Identity);
+
+impl<S: SharedState, const NEEDED: usize> FromRequestParts<S> for Caller<NEEDED> {
     type Rejection = Error;
 
-    async fn from_request_parts(parts: &mut Parts, app: &Arc<App>) -> Result<Self, Error> {
-        let caller = app.authenticate(&parts.headers).await?;
-        match allows(caller.user.scope, &parts.method, parts.uri.path()) {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Error> {
+        let caller = state.auth().authenticate(&parts.headers).await?;
+        let scope = caller.user.scope.unwrap_or(TokenScope::All);
+        match SCOPES[NEEDED..].contains(&scope) {
             true => Ok(Self(caller)),
             false => Err(Error::new(
                 ErrorCode::Forbidden,
@@ -34,29 +51,16 @@ impl FromRequestParts<Arc<App>> for Caller {
     }
 }
 
-/// Whether the scope of an access token allows a request. The account itself, other people and settings
-/// need a token for everything.
-fn allows(scope: Option<TokenScope>, method: &Method, path: &str) -> bool {
-    let begins = |paths: &[&str]| paths.iter().any(|one| path.starts_with(one));
-    let reads = matches!(*method, Method::GET | Method::HEAD);
-    match scope {
-        None | Some(TokenScope::All) => true,
-        _ if reads => !begins(&[
-            "/api/v1/me/",
-            "/api/v1/invitations",
-            "/api/v1/hooks",
-            "/api/v1/outgoing-hooks",
-            "/api/v1/bots",
-            "/api/v1/audit",
-            "/api/v1/storage",
-        ]),
-        Some(TokenScope::Read) => false,
-        Some(TokenScope::Write) => begins(&[
-            "/api/v1/rooms/",
-            "/api/v1/files/",
-            "/api/v1/uploads",
-            "/api/v1/reminders",
-        ]),
+impl<const NEEDED: usize> OperationInput for Caller<NEEDED> {
+    fn operation_input(_: &mut GenContext, operation: &mut Operation) {
+        operation
+            .extensions
+            .insert(TOKEN_SCOPE.to_owned(), json!(SCOPES[NEEDED]));
+        operation.fails(&[
+            ErrorCode::Unauthenticated,
+            ErrorCode::Forbidden,
+            ErrorCode::Behind,
+        ]);
     }
 }
 
@@ -66,13 +70,13 @@ pub(crate) struct Admin(pub(crate) Identity);
 impl Admin {
     /// Rejects a caller with a lower role. A replica has the last word, because the session cache
     /// may not know of a promotion yet.
-    pub(crate) async fn check(app: &App, caller: Identity) -> Result<Self, Error> {
+    pub(crate) async fn check(auth: &Auth, caller: Identity) -> Result<Self, Error> {
         // The same roles as `Allowed::Admins` in services/replica/machine/src/permissions.rs.
         let is_admin = |user: &Me| matches!(user.role, AccountRole::Owner | AccountRole::Admin);
         if is_admin(&caller.user) {
             return Ok(Self(caller));
         }
-        let user = app.find_session(caller.token_hash, Slot(0)).await?;
+        let user = auth.find_session(caller.token_hash, Slot(0)).await?;
         let user = user.ok_or_else(Error::unauthenticated)?;
         if is_admin(&user) {
             return Ok(Self(Identity { user, ..caller }));
@@ -84,12 +88,18 @@ impl Admin {
     }
 }
 
-impl FromRequestParts<Arc<App>> for Admin {
+impl<S: SharedState> FromRequestParts<S> for Admin {
     type Rejection = Error;
 
-    async fn from_request_parts(parts: &mut Parts, app: &Arc<App>) -> Result<Self, Error> {
-        let Caller(caller) = Caller::from_request_parts(parts, app).await?;
-        Self::check(app, caller).await
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Error> {
+        let Caller(caller) = Caller::<ALL>::from_request_parts(parts, state).await?;
+        Self::check(state.auth(), caller).await
+    }
+}
+
+impl OperationInput for Admin {
+    fn operation_input(context: &mut GenContext, operation: &mut Operation) {
+        Caller::<ALL>::operation_input(context, operation);
     }
 }
 
@@ -97,21 +107,31 @@ impl FromRequestParts<Arc<App>> for Admin {
 /// something needs it.
 pub(crate) struct TrustedOrigin;
 
-impl FromRequestParts<Arc<App>> for TrustedOrigin {
+impl<S: SharedState> FromRequestParts<S> for TrustedOrigin {
     type Rejection = Error;
 
-    async fn from_request_parts(parts: &mut Parts, app: &Arc<App>) -> Result<Self, Error> {
-        app.check_origin(&parts.headers).map(|()| Self)
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Error> {
+        state.auth().check_origin(&parts.headers).map(|()| Self)
     }
 }
 
+/// A route that changes something also has the errors of a command.
+impl OperationInput for TrustedOrigin {
+    fn operation_input(_: &mut GenContext, operation: &mut Operation) {
+        use ErrorCode::{BadRequest, ForbiddenOrigin, NoQuorum, NoSpace};
+        operation.fails(&[BadRequest, ForbiddenOrigin, NoQuorum, NoSpace]);
+    }
+}
+
+impl OperationInput for ClientAddress {}
+
 /// The address of the client, which a trusted proxy may forward. The limits per address count it.
-impl FromRequestParts<Arc<App>> for ClientAddress {
+impl<S: SharedState> FromRequestParts<S> for ClientAddress {
     type Rejection = Infallible;
 
-    async fn from_request_parts(parts: &mut Parts, app: &Arc<App>) -> Result<Self, Infallible> {
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Infallible> {
         let peer = peer(&parts.extensions);
-        Ok(app.trusted_proxies.client(peer, &parts.headers))
+        Ok(state.auth().trusted_proxies.client(peer, &parts.headers))
     }
 }
 
@@ -141,37 +161,50 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for JsonBody<T> {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+impl<T: JsonSchema> OperationInput for JsonBody<T> {
+    fn operation_input(context: &mut GenContext, operation: &mut Operation) {
+        add_body(
+            context,
+            operation,
+            "application/json",
+            request_schema::<T>(),
+        );
+        operation
+            .fails(&[ErrorCode::BadRequest, ErrorCode::TooLarge])
+            .fails_with(StatusCode::REQUEST_TIMEOUT, ErrorCode::BadRequest);
+    }
+}
 
-    #[test]
-    fn limits_access_tokens_to_their_scope() {
-        for (method, path, needed) in [
-            (Method::GET, "/api/v1/rooms", TokenScope::Read),
-            (Method::GET, "/api/v1/me", TokenScope::Read),
-            (Method::POST, "/api/v1/rooms/1/messages", TokenScope::Write),
-            (Method::PUT, "/api/v1/files/plan.pdf", TokenScope::Write),
-            (Method::GET, "/api/v1/me/sessions", TokenScope::All),
-            (Method::GET, "/api/v1/audit", TokenScope::All),
-            (Method::PATCH, "/api/v1/me", TokenScope::All),
-            (Method::POST, "/api/v1/me/tokens", TokenScope::All),
-            (Method::POST, "/api/v1/bots", TokenScope::All),
-            (Method::PATCH, "/api/v1/people/1", TokenScope::All),
-            (Method::DELETE, "/api/v1/hooks/1", TokenScope::All),
-            (Method::GET, "/api/v1/outgoing-hooks", TokenScope::All),
-            (Method::GET, "/api/v1/commands", TokenScope::Read),
-            (Method::POST, "/api/v1/rooms/1/commands", TokenScope::Write),
-        ] {
-            for scope in [TokenScope::Read, TokenScope::Write, TokenScope::All] {
-                let expected = scope as u8 >= needed as u8;
-                assert_eq!(
-                    allows(Some(scope), &method, path),
-                    expected,
-                    "{scope:?} {path}"
-                );
-            }
-            assert!(allows(None, &method, path));
+/// The query parameters. The comments of the fields of `T` describe them.
+pub(crate) struct Params<T>(pub(crate) T);
+
+impl<T: DeserializeOwned, S: Send + Sync> FromRequestParts<S> for Params<T> {
+    type Rejection = Error;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Error> {
+        match Query::try_from_uri(&parts.uri) {
+            Ok(Query(params)) => Ok(Self(params)),
+            Err(rejection) => Err(Error::bad_request(rejection.body_text())),
         }
+    }
+}
+
+impl<T: JsonSchema> OperationInput for Params<T> {
+    fn operation_input(context: &mut GenContext, operation: &mut Operation) {
+        let params = parameters_from_schema(context, request_schema::<T>(), ParamLocation::Query);
+        add_parameters(context, operation, params);
+        operation.fails(&[ErrorCode::BadRequest]);
+    }
+}
+
+/// The size of a page.
+#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[schemars(extend("minimum" = 1, "maximum" = MAX, "default" = DEFAULT))]
+pub(crate) struct Limit<const DEFAULT: u32, const MAX: u32>(Option<u32>);
+
+impl<const DEFAULT: u32, const MAX: u32> Limit<DEFAULT, MAX> {
+    pub(crate) fn get(self) -> Result<u32, Error> {
+        let limit = Some(self.0.unwrap_or(DEFAULT)).filter(|limit| (1..=MAX).contains(limit));
+        limit.ok_or_else(|| Error::bad_request(format!("limit: 1 to {MAX} are allowed")))
     }
 }

@@ -15,6 +15,13 @@ pub(crate) mod seen;
 // The log, which brings all events.
 pub(crate) mod tail;
 
+use std::sync::Arc;
+
+use proto::v1::{command, outcome};
+
+use crate::shared::errors::Error;
+use frames::ids::{Cid, UserId};
+
 /// What a feature needs of the replicas. Clones share everything.
 #[derive(Clone, Debug)]
 pub(crate) struct Replicas {
@@ -24,4 +31,18 @@ pub(crate) struct Replicas {
     pub(crate) router: router::Router,
     /// The current view of the replicas.
     pub(crate) cluster: cluster::Cluster,
+    /// The gRPC connections, for calls to one particular replica.
+    pub(crate) channels: Arc<channels::Channels>,
+}
+
+impl Replicas {
+    /// Submits a command and waits for its result. A refusal of the state machine is an error.
+    pub(crate) async fn submit(
+        &self,
+        author: UserId,
+        cid: Cid,
+        body: command::Body,
+    ) -> Result<outcome::Result, Error> {
+        router::accepted(self.router.execute(author, cid, body).await?)
+    }
 }

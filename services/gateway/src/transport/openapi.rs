@@ -3,22 +3,30 @@
 //! Must hold: `openapi.json` matches the routes and the types of their bodies. A test in the module
 //! `description` compares them, and writes the file with `UPDATE=1`.
 
-use axum::http::header;
-use axum::response::IntoResponse;
-
 #[cfg(test)]
 mod description;
 #[cfg(test)]
-mod limits;
-#[cfg(test)]
-mod names;
-#[cfg(test)]
-mod routes;
-#[cfg(test)]
 mod variants;
 
-/// `GET /api/v1/openapi.json`.
-pub(crate) async fn openapi() -> impl IntoResponse {
+use aide::axum::ApiRouter;
+use axum::http::header;
+use axum::response::{IntoResponse as _, Response};
+
+use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::state::SharedState;
+use crate::transport::server::page;
+
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+    api_routes! {
+        tag "cluster";
+        get "/api/v1/openapi.json" => openapi, "getDescription", "This description",
+            |op| op.responds(200, "OK", &["application/json"]);
+        get "/api/v1/docs" => page::api_docs, "showDescription", "A page to try these requests",
+            |op| op.responds(200, "OK", &["text/html"]);
+    }
+}
+
+async fn openapi() -> Response {
     let kind = [(header::CONTENT_TYPE, "application/json")];
-    (kind, include_str!("openapi.json"))
+    (kind, include_str!("openapi.json")).into_response()
 }

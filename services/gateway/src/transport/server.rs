@@ -4,6 +4,7 @@
 pub(crate) mod port;
 
 mod request_limits;
-mod routes;
+pub(super) mod routes;
 
-mod page;
+mod health;
+pub(super) mod page;

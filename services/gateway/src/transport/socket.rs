@@ -7,7 +7,7 @@ mod session;
 mod start;
 
 mod presence;
-pub(crate) mod requests;
+mod requests;
 
 // Its outgoing frames.
 pub(crate) mod connection;

@@ -130,9 +130,13 @@ fn dependencies_point_one_way() -> Result<()> {
                 "paxos", "wal", "machine", "files", "bucket", "proto", "ops", "tls",
             ],
         ),
-        ("gateway", &["proto", "ops", "tls"]),
+        ("frames", &["proto"]),
+        ("gateway", &["frames", "proto", "ops", "tls"]),
         ("membership", &["proto", "ops", "tls"]),
-        ("chatterctl", &["proto", "ops", "tls", "bucket", "archive"]),
+        (
+            "chatterctl",
+            &["frames", "proto", "ops", "tls", "bucket", "archive"],
+        ),
         (
             "chatterbox",
             &["chatterctl", "gateway", "membership", "replica"],
@@ -262,6 +266,13 @@ fn links_in_documents_hold() -> Result<()> {
     )
 }
 
+/// Where each program declares its settings.
+const SETTINGS: [(&str, &str); 3] = [
+    ("REPLICA", "services/replica/src/config.rs"),
+    ("GATEWAY", "services/gateway/src/shared/config.rs"),
+    ("MEMBERSHIP", "services/membership/src/config.rs"),
+];
+
 /// The names of a program's environment variables, from the declaration in its source.
 fn settings(program: &str, text: &str) -> Vec<String> {
     let declaration = text.split("ops::settings! {").nth(1).unwrap_or_default();
@@ -284,8 +295,8 @@ fn chart_accepts_every_setting() -> Result<()> {
     };
     let schema = text_of("k8s/chart/values.schema.json");
     let mut violations = Vec::new();
-    for program in ["replica", "gateway", "membership"] {
-        let declared = text_of(&format!("services/{program}/src/config.rs"));
+    for (program, path) in SETTINGS {
+        let declared = text_of(path);
         let names = settings("", declared);
         ensure!(!names.is_empty(), "{program} declares no settings");
         for name in names {
@@ -308,11 +319,7 @@ fn chart_accepts_every_setting() -> Result<()> {
 fn named_settings_exist() -> Result<()> {
     let all = files()?;
     let mut known = Vec::new();
-    for (program, path) in [
-        ("REPLICA", "services/replica/src/config.rs"),
-        ("GATEWAY", "services/gateway/src/config.rs"),
-        ("MEMBERSHIP", "services/membership/src/config.rs"),
-    ] {
+    for (program, path) in SETTINGS {
         let found = all.iter().find(|file| file.path == path);
         let own = found.map_or_else(Vec::new, |file| settings(program, &file.text));
         ensure!(

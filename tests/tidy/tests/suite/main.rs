@@ -2,4 +2,5 @@
 
 mod conventions;
 mod features;
+mod floors;
 mod tiers;

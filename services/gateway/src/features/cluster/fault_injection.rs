@@ -1,19 +1,20 @@
 //! Fault injection: an admin breaks a replica on purpose, and everyone can watch the cluster
 //! recover.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::{Path, State};
-use axum::http::StatusCode;
+use axum::response::NoContent;
 use proto::v1::BreakRequest;
 use proto::v1::break_request::Fault;
 use proto::v1::demo_client::DemoClient;
 use tokio::time::timeout;
 
-use crate::app::App;
+use crate::shared::auth::Auth;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, Caller, JsonBody, TrustedOrigin};
+use crate::shared::replicas::Replicas;
+use crate::shared::state::Config;
 use frames::ids::NodeId;
 use frames::{ErrorCode, InjectFault, ReplicaFault};
 
@@ -22,25 +23,26 @@ use frames::{ErrorCode, InjectFault, ReplicaFault};
 const FAULT_DURATION: Duration = Duration::from_secs(8);
 const FAULT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// `POST /api/v1/demo/{node}`.
-pub(crate) async fn inject_fault(
-    State(app): State<Arc<App>>,
+pub(super) async fn inject_fault(
+    State(replicas): State<Replicas>,
+    State(auth): State<Auth>,
+    State(config): State<Config>,
     _: TrustedOrigin,
     Caller(caller): Caller,
     Path(node): Path<String>,
     JsonBody(InjectFault { fault }): JsonBody<InjectFault>,
-) -> Result<StatusCode, Error> {
-    if !app.options.demo {
+) -> Result<NoContent, Error> {
+    if !config.demo {
         let message = "fault injection is disabled: the setting demo is off";
         return Err(Error::new(ErrorCode::NotFound, message));
     }
     // Checked after the setting: when that is off, the route does not exist for admins either.
-    let Admin(admin) = Admin::check(&app, caller).await?;
+    let Admin(admin) = Admin::check(&auth, caller).await?;
     let not_found = || Error::new(ErrorCode::NotFound, "there is no such replica");
     let id = NodeId(node.parse().map_err(|_| not_found())?);
-    let view = app.cluster.view();
+    let view = replicas.cluster.view();
     let address = &view.node(id).ok_or_else(not_found)?.address;
-    let channel = app.channels.get(address).ok_or_else(not_found)?.unary;
+    let channel = replicas.channels.get(address).ok_or_else(not_found)?.unary;
     let fault = match fault {
         ReplicaFault::Kill => Fault::Kill,
         ReplicaFault::Pause => Fault::Pause,
@@ -57,5 +59,5 @@ pub(crate) async fn inject_fault(
         .map_err(|_| failed("does not answer"))?
         .map_err(|status| failed(status.message()))?;
     tracing::warn!(user = %admin.user.id, node = %id, ?fault, "injected a fault into a replica");
-    Ok(StatusCode::NO_CONTENT)
+    Ok(NoContent)
 }

@@ -1,6 +1,5 @@
 //! Which replicas hold an entry of the log: each one is asked for its own copy.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Json;
@@ -11,9 +10,9 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 use tonic::transport::Channel;
 
-use crate::app::App;
 use crate::shared::errors::Error;
-use crate::shared::extract::Caller;
+use crate::shared::extract::{Caller, READ};
+use crate::shared::replicas::Replicas;
 use crate::shared::replicas::cluster::SHARD;
 use frames::ids::{NUMBER_MAX, NodeId, Slot};
 use frames::{CopyState, SlotAnswer, SlotCopy};
@@ -21,19 +20,22 @@ use frames::{CopyState, SlotAnswer, SlotCopy};
 /// Shorter than other calls: an unreachable replica must not delay the answer about the others.
 const COPY_TIMEOUT: Duration = Duration::from_millis(1_000);
 
-/// `GET /api/v1/slots/{slot}`. All users may see it: the answer has ballots, but no content.
-pub(crate) async fn slot(
-    State(app): State<Arc<App>>,
-    Caller(_): Caller,
+/// All users may see it: the answer has ballots, but no content.
+pub(super) async fn slot(
+    State(replicas): State<Replicas>,
+    Caller(_): Caller<READ>,
     Path(slot): Path<String>,
 ) -> Result<Json<SlotAnswer>, Error> {
     let number = slot.parse().ok().filter(|slot| *slot <= NUMBER_MAX);
     let slot = number
         .ok_or_else(|| Error::bad_request(format!("slot {slot}: must be a number below 2^53")))?;
-    let view = app.cluster.view();
+    let view = replicas.cluster.view();
     let mut requests = JoinSet::new();
     for node in &view.nodes {
-        let channel = app.channels.get(&node.address).map(|replica| replica.unary);
+        let channel = replicas
+            .channels
+            .get(&node.address)
+            .map(|replica| replica.unary);
         requests.spawn(copy_at(node.id, channel, slot));
     }
     let mut copies = requests.join_all().await;

@@ -1,49 +1,74 @@
-//! Files: docs/protocol.md, section 1.4. Uploads in parts are in `uploads`.
+//! Files: docs/protocol.md, section 1.4. Uploads in parts are in `tus`.
 
-use std::sync::Arc;
-
+use aide::axum::ApiRouter;
+use aide::transform::TransformOperation;
 use axum::Json;
 use axum::body::{Body, HttpBody as _};
-use axum::extract::{Path, Query, State};
+use axum::extract::{FromRef, Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use proto::v1::{CreateFile, DeleteFile, GetFileRequest, GetFileResponse, command, outcome};
+use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::time::{Instant, sleep};
+use tonic::Code;
 use uuid::Uuid;
 
-use crate::app::{App, Identity};
+use crate::features::files::Files;
 use crate::features::files::metadata::Metadata;
+use crate::features::files::tus;
 use crate::features::files::upload::{Position, receive};
 use crate::features::files::{names, no_space, no_such_file};
+use crate::shared::auth::Identity;
 use crate::shared::convert;
+use crate::shared::describe::{ANY_TEXT, Created, Describe as _, LONG_ID, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Caller, TrustedOrigin};
+use crate::shared::extract::{Caller, Params, READ, TrustedOrigin, WRITE};
 use crate::shared::limits::{FILE_RETRY_DELAY, FILE_STORE_TIMEOUT};
-use crate::shared::replicas::cluster::SHARD;
-use crate::shared::replicas::router::accepted;
-use frames::ids::{Cid, FileId};
+use crate::shared::state::SharedState;
+use frames::ErrorCode::{BadRequest, TooLarge};
+use frames::ids::{Cid, FileId, Slot};
 use frames::{ErrorCode, FileAnswer};
 
-#[derive(Debug, Default, Deserialize)]
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
+where
+    Files: FromRef<S>,
+{
+    let routes = api_routes! {
+        tag "files";
+        get "/api/v1/files/{id}" => download, "getFile", "The content of a file", describe_download;
+        put "/api/v1/files/{id}" => upload, "uploadFile", "Uploads a file with this name",
+            |op| op.path_text("id", ANY_TEXT)
+                .takes("application/octet-stream")
+                .response::<201, Json<FileAnswer>>()
+                .fails(&[TooLarge])
+                .fails_with(StatusCode::LENGTH_REQUIRED, BadRequest);
+        get "/api/v1/files/{id}/{name}" => download,
+            "getNamedFile", "The content of a file, with any name for people",
+            |op| op.with(describe_download).path_text("name", ANY_TEXT);
+    };
+    routes.merge(tus::routes())
+}
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub(crate) struct DownloadQuery {
-    /// Present: as a file, whatever it is.
+struct DownloadQuery {
+    /// Present: browsers save the file, whatever it is.
     save: Option<String>,
-    /// Present: a small copy of a picture.
+    /// Present: a picture of at most 800 × 800 pixels.
     preview: Option<String>,
 }
 
 /// `GET /api/v1/files/{id}`, and the same with a name behind it, which is for people.
-pub(crate) async fn download(
-    State(app): State<Arc<App>>,
-    Caller(caller): Caller,
+async fn download(
+    State(files): State<Files>,
+    Caller(caller): Caller<READ>,
     Path(path): Path<Vec<(String, String)>>,
-    Query(query): Query<DownloadQuery>,
+    Params(query): Params<DownloadQuery>,
     headers: HeaderMap,
 ) -> Result<Response, Error> {
     let id = path.first().map(|(_, id)| id.as_str()).unwrap_or_default();
-    let found = find(&app, &caller, file_id(id)?, false).await?;
+    let found = find(&files, &caller, file_id(id)?, false).await?;
     if received(&found) < found.file.as_ref().map_or(0, |file| file.size) {
         return Err(Error::new(
             ErrorCode::NotFound,
@@ -51,18 +76,18 @@ pub(crate) async fn download(
         ));
     }
     if query.preview.is_some() {
-        return app.files.preview(caller.user.id, found, &headers).await;
+        return files.preview(caller.user.id, found, &headers).await;
     }
-    app.files
+    files
         .download(caller.user.id, found, &headers, query.save.is_some())
         .await
 }
 
-/// `PUT /api/v1/files/{name}`: uploads a file with one request, as `curl -T` sends it.
-pub(crate) async fn upload(
-    State(app): State<Arc<App>>,
+/// Uploads a file with one request, as `curl -T` sends it.
+async fn upload(
+    State(files): State<Files>,
     _: TrustedOrigin,
-    Caller(caller): Caller,
+    Caller(caller): Caller<WRITE>,
     Path(name): Path<String>,
     body: Body,
 ) -> Result<Response, Error> {
@@ -71,18 +96,18 @@ pub(crate) async fn upload(
         return Ok((StatusCode::LENGTH_REQUIRED, error).into_response());
     };
     // hyper drops this handler with its connection, and the task has to clean up after that.
-    let task = tokio::spawn(upload_whole(app, caller, name, size, body));
+    let task = tokio::spawn(upload_whole(files, caller, name, size, body));
     let found = task
         .await
         .map_err(|_| Error::internal("the upload failed"))??;
     let file = convert::file(found.file.unwrap_or_default());
-    Ok((StatusCode::CREATED, Json(FileAnswer { file })).into_response())
+    Ok(Created(FileAnswer { file }).into_response())
 }
 
 /// Leaves a complete file or none. The client learns the id only with a success, so it could neither
 /// continue nor delete a part, which would count against its quota for a day.
 async fn upload_whole(
-    app: Arc<App>,
+    files: Files,
     caller: Identity,
     name: String,
     size: u64,
@@ -92,30 +117,30 @@ async fn upload_whole(
         name,
         ..Metadata::default()
     };
-    let file = create(&app, &caller, size, metadata).await?;
+    let file = create(&files, &caller, size, metadata).await?;
     let position = Position {
         user: caller.user.id,
         file,
         offset: 0,
         size,
     };
-    let stored = match receive(Arc::clone(&app), position, body).await {
+    let stored = match receive(files.clone(), position, body).await {
         Ok(end) if end < size => Err(Error::bad_request("the body of the request ended early")),
-        Ok(_) => find(&app, &caller, file, true).await,
+        Ok(_) => find(&files, &caller, file, true).await,
         Err(error) => Err(error),
     };
     // The first attempt precedes the response, so that the client's next upload finds the space.
-    if stored.is_err() && delete(&app, position).await.is_err() {
-        tokio::spawn(delete_after_outage(app, position));
+    if stored.is_err() && delete(&files, position).await.is_err() {
+        tokio::spawn(delete_after_outage(files, position));
     }
     stored
 }
 
-async fn delete_after_outage(app: Arc<App>, position: Position) {
+async fn delete_after_outage(files: Files, position: Position) {
     let until = Instant::now() + FILE_STORE_TIMEOUT;
     loop {
         sleep(FILE_RETRY_DELAY).await;
-        match delete(&app, position).await {
+        match delete(&files, position).await {
             Ok(()) => return,
             Err(error) if error.is_temporary() && Instant::now() < until => {}
             Err(error) => {
@@ -128,22 +153,22 @@ async fn delete_after_outage(app: Arc<App>, position: Position) {
 }
 
 /// Deletes an upload that no message contains.
-pub(super) async fn delete(app: &App, position: Position) -> Result<(), Error> {
+pub(super) async fn delete(files: &Files, position: Position) -> Result<(), Error> {
     let body = command::Body::DeleteFile(DeleteFile {
         file: position.file.0,
     });
     let cid = Cid(Uuid::now_v7());
-    accepted(app.router.execute(position.user, cid, body).await?)?;
+    files.replicas.submit(position.user, cid, body).await?;
     Ok(())
 }
 
 pub(super) async fn create(
-    app: &App,
+    files: &Files,
     caller: &Identity,
     size: u64,
     new: Metadata,
 ) -> Result<FileId, Error> {
-    let options = &app.options;
+    let options = &files.config;
     let bytes = |mib: u32| u64::from(mib) << 20;
     if size > bytes(options.file_mib) {
         let message = match options.file_mib {
@@ -152,7 +177,7 @@ pub(super) async fn create(
         };
         return Err(Error::new(ErrorCode::TooLarge, message));
     }
-    if !app.cluster.view().has_space_for_files() {
+    if !files.replicas.cluster.view().has_space_for_files() {
         return Err(no_space());
     }
     let create = CreateFile {
@@ -166,7 +191,7 @@ pub(super) async fn create(
     };
     let body = command::Body::CreateFile(create);
     let cid = Cid(Uuid::now_v7());
-    match accepted(app.router.execute(caller.user.id, cid, body).await?)? {
+    match files.replicas.submit(caller.user.id, cid, body).await? {
         outcome::Result::FileCreated(created) => Ok(FileId(created.file)),
         other => {
             tracing::error!(?other, "the outcome belongs to another kind of command");
@@ -177,19 +202,24 @@ pub(super) async fn create(
 
 /// `latest`: as of now, for an upload that another gateway may have continued.
 pub(super) async fn find(
-    app: &App,
+    files: &Files,
     caller: &Identity,
     file: FileId,
     latest: bool,
 ) -> Result<GetFileResponse, Error> {
     let request = GetFileRequest {
-        shard: SHARD,
         user: caller.user.id.0,
         file: file.0,
-        min_slot: 0,
-        linearizable: latest,
+        ..Default::default()
     };
-    app.reads.file(request).await?.ok_or_else(no_such_file)
+    let reads = &files.replicas.reads;
+    if latest {
+        return reads.query_leader(request).await?.ok_or_else(no_such_file);
+    }
+    match reads.query_at(Slot(0), request).await {
+        Err(status) if status.code() == Code::NotFound => Err(no_such_file()),
+        found => Ok(found?),
+    }
 }
 
 /// How much of the file has arrived.
@@ -199,4 +229,14 @@ pub(super) fn received(found: &GetFileResponse) -> u64 {
 
 pub(super) fn file_id(text: &str) -> Result<FileId, Error> {
     text.parse().map(FileId).map_err(|_| no_such_file())
+}
+
+fn describe_download(op: TransformOperation<'_>) -> TransformOperation<'_> {
+    // Generated clients return the content only if a concrete type stands beside the wildcard.
+    let any = ["application/octet-stream", "*/*"];
+    op.path_text("id", LONG_ID)
+        .responds(200, "The content", &any)
+        .responds(206, "The part that `Range` selects", &any)
+        .responds(304, "The client has it: see `If-None-Match`", &[])
+        .responds(416, "The file is shorter than `Range`", &[])
 }

@@ -147,7 +147,7 @@ impl Files {
         let mut content = self.content(file, chunks, 0..size);
         let write = async {
             let Some(mut input) = input else {
-                return Ok(());
+                return Ok::<(), Error>(());
             };
             while let Some(piece) = content.next().await {
                 let piece = piece.map_err(|_| Error::internal("the file cannot be read now"))?;

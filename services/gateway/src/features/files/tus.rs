@@ -1,26 +1,84 @@
 //! Uploads that continue after a break, by the protocol tus 1.0.0: docs/protocol.md, section 1.4, and
 //! <https://tus.io/protocols/resumable-upload>.
 
-use std::sync::Arc;
 use std::time::{Duration, UNIX_EPOCH};
 
+use aide::axum::ApiRouter;
+use aide::generate::GenContext;
+use aide::openapi::Operation;
+use aide::operation::ParamLocation;
+use aide::transform::TransformOperation;
+use aide::{OperationInput, OperationOutput};
 use axum::body::Body;
-use axum::extract::{FromRequestParts, Path, State};
+use axum::extract::{FromRef, FromRequestParts, Path, State};
 use axum::handler::Handler;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, Request, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
+use axum::routing::post;
 use ops::clock::now_ms;
+use proto::limits::FILE_CHUNKS_MAX;
 use proto::v1::GetFileResponse;
+use serde_json::json;
+use tower_http::set_header::SetResponseHeaderLayer;
 
 use super::http::{create, delete, file_id, find, received};
-use crate::app::{App, Identity};
+use crate::features::files::Files;
 use crate::features::files::metadata::{format_metadata, parse_metadata};
 use crate::features::files::no_such_file;
 use crate::features::files::upload::{Position, receive};
+use crate::shared::auth::Identity;
+use crate::shared::describe::{Describe as _, LONG_ID, add_required, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Caller, TrustedOrigin};
+use crate::shared::extract::{Caller, READ, TrustedOrigin, WRITE};
 use crate::shared::limits::UPLOAD_KEPT_FOR;
+use crate::shared::state::{Config, SharedState};
+use frames::ErrorCode::{BadRequest, TooLarge};
+use frames::ids::NUMBER_MAX;
+
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
+where
+    Files: FromRef<S>,
+{
+    let method = json!({
+        "type": "string",
+        "enum": ["PATCH"],
+        "description": "With `HEAD`, `DELETE` or `OPTIONS`, the request is that operation instead.",
+    });
+    let routes = api_routes! {
+        tag "files";
+        post "/api/v1/uploads" => post_to_all::<S>,
+            "createUpload", "Begins an upload that can continue after a break",
+            |op| op.extracts::<(Resumable, TrustedOrigin, Caller<WRITE>)>()
+                .header("Upload-Length", bytes("The size of the file."))
+                .responds(201, "`Location` ends with the id of the file", &[])
+                .fails(&[TooLarge])
+                .fails_with(StatusCode::LENGTH_REQUIRED, BadRequest);
+        options "/api/v1/uploads" => options, "optionsUploads", "What uploads can do",
+            |op| op.responds(204, "Done", &[]);
+        patch "/api/v1/uploads/{id}" => resume, "continueUpload", "Continues an upload", describe_resume;
+        post "/api/v1/uploads/{id}" => post_to_one::<S>,
+            "continueUploadByPost", "Continues an upload, for proxies that do not know PATCH",
+            |op| op.extracts::<(Resumable, TrustedOrigin, Caller<WRITE>)>()
+                .with(describe_resume)
+                .header("X-HTTP-Method-Override", method)
+                .fails_with(StatusCode::METHOD_NOT_ALLOWED, BadRequest);
+        head "/api/v1/uploads/{id}" => progress, "headUpload", "How much of an upload has arrived",
+            |op| op.path_text("id", LONG_ID).responds(200, "See the header `Upload-Offset`", &[]);
+        delete "/api/v1/uploads/{id}" => end, "deleteUpload", "Gives an upload up",
+            |op| op.path_text("id", LONG_ID).responds(204, "Done", &[]);
+        options "/api/v1/uploads/{id}" => options, "optionsUpload", "What uploads can do",
+            |op| op.path_text("id", LONG_ID).responds(204, "Done", &[]);
+    };
+    routes
+        // The manuals of tus clients write the endpoint with a final slash.
+        .route("/api/v1/uploads/", post(post_to_all::<S>).options(options))
+        // Every response must name the version of the protocol, also a refusal.
+        .layer(SetResponseHeaderLayer::overriding(
+            RESUMABLE,
+            HeaderValue::from_static(VERSION),
+        ))
+}
 
 const VERSION: &str = "1.0.0";
 const RESUMABLE: HeaderName = HeaderName::from_static("tus-resumable");
@@ -38,10 +96,7 @@ pub(crate) struct Invalid(StatusCode, Error);
 
 impl IntoResponse for Invalid {
     fn into_response(self) -> Response {
-        let version = [
-            (HeaderName::from_static("tus-version"), VERSION),
-            (RESUMABLE, VERSION),
-        ];
+        let version = [(HeaderName::from_static("tus-version"), VERSION)];
         (self.0, version, self.1).into_response()
     }
 }
@@ -56,12 +111,26 @@ fn invalid(status: StatusCode, message: &'static str) -> Invalid {
     Invalid(status, Error::bad_request(message))
 }
 
-/// The caller. A handler returns the refusal as [`Invalid`], because every response must name the
-/// version of the protocol.
-pub(crate) type Authenticated = Result<Caller, Error>;
+impl OperationOutput for Invalid {
+    type Inner = Self;
+}
 
 /// Proves that the client speaks this version.
 pub(crate) struct Resumable;
+
+impl OperationInput for Resumable {
+    fn operation_input(context: &mut GenContext, operation: &mut Operation) {
+        let version = json!({ "type": "string", "enum": [VERSION] });
+        add_required(
+            context,
+            operation,
+            ParamLocation::Header,
+            "Tus-Resumable",
+            version,
+        );
+        operation.fails_with(StatusCode::PRECONDITION_FAILED, BadRequest);
+    }
+}
 
 impl<S: Send + Sync> FromRequestParts<S> for Resumable {
     type Rejection = Invalid;
@@ -79,11 +148,9 @@ impl<S: Send + Sync> FromRequestParts<S> for Resumable {
     }
 }
 
-/// `OPTIONS /api/v1/uploads`.
-pub(crate) async fn options(State(app): State<Arc<App>>) -> Response {
-    let size_max = u64::from(app.options.file_mib) << 20;
+async fn options(State(config): State<Config>) -> Response {
+    let size_max = u64::from(config.file_mib) << 20;
     let headers = [
-        ("tus-resumable", VERSION.to_owned()),
         ("tus-version", VERSION.to_owned()),
         (
             "tus-extension",
@@ -95,13 +162,13 @@ pub(crate) async fn options(State(app): State<Arc<App>>) -> Response {
 }
 
 /// `POST /api/v1/uploads`, as the method that `X-HTTP-Method-Override` names.
-pub(crate) async fn post_to_all(
-    State(app): State<Arc<App>>,
-    mut request: Request<Body>,
-) -> Response {
+async fn post_to_all<S: SharedState>(State(state): State<S>, mut request: Request<Body>) -> Response
+where
+    Files: FromRef<S>,
+{
     match override_method(&mut request) {
-        Method::POST => Handler::call(begin, request, app).await,
-        Method::OPTIONS => options(State(app)).await,
+        Method::POST => Handler::call(begin, request, state).await,
+        Method::OPTIONS => options(State(state.config().clone())).await,
         _ => invalid(
             StatusCode::METHOD_NOT_ALLOWED,
             "use POST to begin an upload",
@@ -112,19 +179,19 @@ pub(crate) async fn post_to_all(
 
 /// `POST /api/v1/uploads/{id}`, as the method that `X-HTTP-Method-Override` names. Some clients and
 /// proxies know only GET and POST.
-pub(crate) async fn post_to_one(
-    State(app): State<Arc<App>>,
-    mut request: Request<Body>,
-) -> Response {
+async fn post_to_one<S: SharedState>(State(state): State<S>, mut request: Request<Body>) -> Response
+where
+    Files: FromRef<S>,
+{
     match override_method(&mut request) {
-        Method::HEAD => Handler::call(progress, request, app).await,
-        Method::DELETE => Handler::call(end, request, app).await,
-        Method::OPTIONS => options(State(app)).await,
-        _ => Handler::call(resume, request, app).await,
+        Method::HEAD => Handler::call(progress, request, state).await,
+        Method::DELETE => Handler::call(end, request, state).await,
+        Method::OPTIONS => options(State(state.config().clone())).await,
+        _ => Handler::call(resume, request, state).await,
     }
 }
 
-/// Returns the method that counts. It is set in the request, because the scope of a token depends on it.
+/// Returns the method that counts, and sets it in the request for the handler that follows.
 fn override_method(request: &mut Request<Body>) -> Method {
     let named = request.headers().get("x-http-method-override");
     if let Some(method) = named.and_then(|name| Method::from_bytes(name.as_bytes()).ok()) {
@@ -135,14 +202,13 @@ fn override_method(request: &mut Request<Body>) -> Method {
 
 /// Begins an upload.
 async fn begin(
-    State(app): State<Arc<App>>,
+    State(files): State<Files>,
     _: Resumable,
     _: TrustedOrigin,
-    caller: Authenticated,
+    Caller(caller): Caller<WRITE>,
     uri: Uri,
     headers: HeaderMap,
 ) -> Result<Response, Invalid> {
-    let Caller(caller) = caller?;
     let size = number(&headers, LENGTH);
     let size = size.ok_or_else(|| {
         invalid(
@@ -152,31 +218,25 @@ async fn begin(
     })?;
     let metadata = headers.get(METADATA).map(HeaderValue::as_bytes);
     let metadata = parse_metadata(metadata.unwrap_or_default());
-    let file = create(&app, &caller, size, metadata).await?;
+    let file = create(&files, &caller, size, metadata).await?;
     // The location is relative, because a proxy may serve the API below a path.
     let location = match uri.path().ends_with('/') {
         true => format!("./{file}"),
         false => format!("uploads/{file}"),
     };
-    let answer = [
-        (RESUMABLE, VERSION.to_owned()),
-        (header::LOCATION, location),
-        (EXPIRES, expiry(now_ms())),
-    ];
+    let answer = [(header::LOCATION, location), (EXPIRES, expiry(now_ms()))];
     Ok((StatusCode::CREATED, answer).into_response())
 }
 
-/// `HEAD /api/v1/uploads/{id}`: how much has arrived.
-pub(crate) async fn progress(
-    State(app): State<Arc<App>>,
+/// How much has arrived.
+async fn progress(
+    State(files): State<Files>,
     _: Resumable,
-    caller: Authenticated,
+    Caller(caller): Caller<READ>,
     Path(id): Path<String>,
 ) -> Result<Response, Invalid> {
-    let Caller(caller) = caller?;
-    let (found, position) = upload(&app, &caller, &id).await?;
+    let (found, position) = upload(&files, &caller, &id).await?;
     let answer = [
-        (RESUMABLE, VERSION.to_owned()),
         (OFFSET, position.offset.to_string()),
         (LENGTH, position.size.to_string()),
         (EXPIRES, expiry(found.created_ms)),
@@ -186,16 +246,15 @@ pub(crate) async fn progress(
     Ok((StatusCode::OK, answer).into_response())
 }
 
-/// `PATCH /api/v1/uploads/{id}`: continues an upload.
-pub(crate) async fn resume(
-    State(app): State<Arc<App>>,
+/// Continues an upload.
+async fn resume(
+    State(files): State<Files>,
     _: Resumable,
     _: TrustedOrigin,
-    caller: Authenticated,
+    Caller(caller): Caller<WRITE>,
     Path(id): Path<String>,
     request: Request<Body>,
 ) -> Result<Response, Invalid> {
-    let Caller(caller) = caller?;
     let headers = request.headers();
     if request.method() != Method::PATCH {
         return Err(invalid(
@@ -210,42 +269,46 @@ pub(crate) async fn resume(
         let message = "the content type must be application/offset+octet-stream";
         return Err(invalid(StatusCode::UNSUPPORTED_MEDIA_TYPE, message));
     }
-    let (found, position) = upload(&app, &caller, &id).await?;
+    let (found, position) = upload(&files, &caller, &id).await?;
     if number(headers, OFFSET) != Some(position.offset) {
         let message = "the header Upload-Offset is not what the file has so far";
         return Err(invalid(StatusCode::CONFLICT, message));
     }
-    let offset = receive(Arc::clone(&app), position, request.into_body()).await?;
+    if found.chunks.len() >= FILE_CHUNKS_MAX && position.offset < position.size {
+        let message = format!(
+            "an upload can have at most {FILE_CHUNKS_MAX} parts: begin again with larger ones, such as 1 MiB"
+        );
+        return Err(Error::new(TooLarge, message).into());
+    }
+    let offset = receive(files.clone(), position, request.into_body()).await?;
     let answer = [
-        (RESUMABLE, VERSION.to_owned()),
         (OFFSET, offset.to_string()),
         (EXPIRES, expiry(found.created_ms)),
     ];
     Ok((StatusCode::NO_CONTENT, answer).into_response())
 }
 
-/// `DELETE /api/v1/uploads/{id}`: gives an upload up.
-pub(crate) async fn end(
-    State(app): State<Arc<App>>,
+/// Gives an upload up.
+async fn end(
+    State(files): State<Files>,
     _: Resumable,
     _: TrustedOrigin,
-    caller: Authenticated,
+    Caller(caller): Caller<WRITE>,
     Path(id): Path<String>,
 ) -> Result<Response, Invalid> {
-    let Caller(caller) = caller?;
-    let (_, position) = upload(&app, &caller, &id).await?;
-    delete(&app, position).await?;
-    Ok((StatusCode::NO_CONTENT, [(RESUMABLE, VERSION)]).into_response())
+    let (_, position) = upload(&files, &caller, &id).await?;
+    delete(&files, position).await?;
+    Ok(StatusCode::NO_CONTENT.into_response())
 }
 
 /// An upload of the caller that no message contains yet.
 async fn upload(
-    app: &App,
+    files: &Files,
     caller: &Identity,
     id: &str,
 ) -> Result<(GetFileResponse, Position), Error> {
     let id = file_id(id)?;
-    let found = find(app, caller, id, true).await?;
+    let found = find(files, caller, id, true).await?;
     if found.sent {
         return Err(no_such_file());
     }
@@ -266,6 +329,21 @@ fn number(headers: &HeaderMap, name: HeaderName) -> Option<u64> {
 fn expiry(created_ms: u64) -> String {
     let since_1970 = Duration::from_millis(created_ms).saturating_add(UPLOAD_KEPT_FOR);
     httpdate::fmt_http_date(UNIX_EPOCH + since_1970.min(HTTP_DATE_MAX))
+}
+
+fn describe_resume(op: TransformOperation<'_>) -> TransformOperation<'_> {
+    op.path_text("id", LONG_ID)
+        .header("Upload-Offset", bytes("What the file has so far."))
+        .takes(CONTENT)
+        .responds(204, "Done", &[])
+        .fails(&[TooLarge])
+        .fails_with(StatusCode::CONFLICT, BadRequest)
+        .fails_with(StatusCode::UNSUPPORTED_MEDIA_TYPE, BadRequest)
+}
+
+/// The schema of a header that counts bytes.
+fn bytes(description: &str) -> serde_json::Value {
+    json!({ "type": "integer", "minimum": 0, "maximum": NUMBER_MAX, "description": description })
 }
 
 #[cfg(test)]

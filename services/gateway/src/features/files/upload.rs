@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;
 
 use super::{media_type, no_such_file};
-use crate::app::App;
+use crate::features::files::Files;
 use crate::shared::errors::Error;
 use crate::shared::limits::{
     FILE_CHUNK_BYTES, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT, UPLOAD_STALL_TIMEOUT,
@@ -39,9 +39,9 @@ pub(crate) struct Position {
 
 /// Receives the body until it ends or breaks, and returns how much the file has then. Runs to its end
 /// even if the client disconnects.
-pub(crate) async fn receive(app: Arc<App>, position: Position, body: Body) -> Result<u64, Error> {
+pub(crate) async fn receive(files: Files, position: Position, body: Body) -> Result<u64, Error> {
     let upload = Upload {
-        app: Arc::clone(&app),
+        files: files.clone(),
         received: position.offset,
         position,
         body: body.into_data_stream(),
@@ -52,13 +52,13 @@ pub(crate) async fn receive(app: Arc<App>, position: Position, body: Body) -> Re
         media_type: "",
     };
     // hyper drops the handler of a request with its connection.
-    let task = app.files.channels.background().spawn(upload.run());
+    let task = files.replicas.channels.background().spawn(upload.run());
     task.await
         .unwrap_or_else(|_| Err(Error::internal("the upload failed")))
 }
 
 struct Upload {
-    app: Arc<App>,
+    files: Files,
     position: Position,
     body: BodyDataStream,
     /// Content that is not a chunk yet.
@@ -76,7 +76,7 @@ struct Upload {
 
 impl Upload {
     async fn run(mut self) -> Result<u64, Error> {
-        let (uploads, user) = (Arc::clone(&self.app.files.uploads), self.position.user);
+        let (uploads, user) = (Arc::clone(&self.files.uploads), self.position.user);
         let permit = uploads.acquire_within(user, UPLOAD_WAIT_TIMEOUT).await;
         let _receiving = permit.ok_or_else(|| Error::overloaded("too many uploads", 1000))?;
         loop {
@@ -144,7 +144,7 @@ impl Upload {
         if self.media_type.is_empty() && self.position.offset == 0 {
             self.media_type = media_type::of(&data);
         }
-        let files = self.app.files.clone();
+        let files = self.files.clone();
         let file = self.position.file;
         let user = self.position.user;
         let permit = files.upload_chunks.acquire(user).await;
@@ -168,7 +168,7 @@ impl Upload {
         let until = Instant::now() + FILE_STORE_TIMEOUT;
         loop {
             let body = command::Body::AppendFile(append.clone());
-            let router = &self.app.router;
+            let router = &self.files.replicas.router;
             let outcome = router
                 .execute(self.position.user, Cid(Uuid::now_v7()), body)
                 .await;

@@ -1,16 +1,17 @@
 //! Webhooks: their management by admins, and the requests of programs.
 
-pub(crate) mod commands;
-pub(crate) mod outgoing;
+mod commands;
+mod outgoing;
 
-use std::sync::Arc;
 use std::time::Duration;
 
+use aide::axum::ApiRouter;
 use axum::Json;
 use axum::body::Bytes;
-use axum::extract::{Path, State};
+use axum::extract::{FromRef, Path, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
-use axum::response::{IntoResponse, Response};
+use axum::response::{IntoResponse, NoContent, Response};
+use axum::{Router, routing};
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{self, DeleteHook, GetHookRequest, ListHooksRequest, PostMessage, command};
 use serde_json::Value;
@@ -19,33 +20,56 @@ use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
-use crate::app::App;
+use crate::features::integrations::Integrations;
 use crate::features::integrations::incoming::{Dialect, body, read};
 use crate::shared::auth::secret_hash;
+use crate::shared::describe::{Created, Describe as _, api_routes};
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, JsonBody, TrustedOrigin};
 use crate::shared::limits::{HOOK_PARSERS_MAX, HOOK_WAIT_MAX};
-use crate::shared::replicas::cluster::SHARD;
-use crate::shared::replicas::reads::ReplicaClient;
+use crate::shared::replicas::Replicas;
 use crate::shared::replicas::router::accepted;
+use crate::shared::state::SharedState;
 use crate::shared::validate;
-use frames::ids::{Cid, RoomId, Slot, UserId};
+use frames::ErrorCode::{NameTaken, NotFound, NotMember, RoomArchived};
+use frames::ids::{Cid, RoomId, UserId};
 use frames::{CreateHook, ErrorCode, HookAnswer, HookEntry, HooksAnswer};
 
-/// `GET /api/v1/hooks`.
-pub(crate) async fn list(
-    State(app): State<Arc<App>>,
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
+where
+    Integrations: FromRef<S>,
+{
+    let routes = api_routes! {
+        tag "workspace";
+        get "/api/v1/hooks" => list, "getHooks", "The webhooks";
+        post "/api/v1/hooks" => create, "createHook", "Creates a webhook",
+            |op| op.fails(&[NameTaken, NotFound, NotMember, RoomArchived]);
+        delete "/api/v1/hooks/{id}" => delete, "deleteHook", "Deletes a webhook or a slash command";
+    };
+    routes.merge(outgoing::routes()).merge(commands::routes())
+}
+
+/// The routes at which other programs post. They follow Slack's API, and are no part of ours.
+pub(crate) fn incoming_routes<S: SharedState>() -> Router<S>
+where
+    Integrations: FromRef<S>,
+{
+    Router::new()
+        .route("/hooks/{secret}", routing::post(post))
+        .route("/hooks/{secret}/", routing::post(post))
+        .route("/hooks/{secret}/{dialect}", routing::post(post))
+        .route("/hooks/commands/{token}", routing::post(commands::answer))
+}
+
+async fn list(
+    State(replicas): State<Replicas>,
     Admin(admin): Admin,
 ) -> Result<Json<HooksAnswer>, Error> {
-    let min_slot = app.reads.at_least(Slot(0));
     let request = ListHooksRequest {
-        shard: SHARD,
-        min_slot: min_slot.0,
         user: admin.user.id.0,
+        ..Default::default()
     };
-    let ask = |mut chat: ReplicaClient| async move { chat.list_hooks(request).await };
-    let answer = app.reads.read(min_slot, ask).await;
-    let answer = answer.map_err(|status| Error::from_status(&status))?;
+    let answer = replicas.reads.query(request).await?;
     let hooks = answer.hooks.into_iter().map(|hook| HookEntry {
         id: UserId(hook.hook),
         name: hook.name,
@@ -60,23 +84,22 @@ pub(crate) async fn list(
     Ok(Json(HooksAnswer { hooks }))
 }
 
-/// `POST /api/v1/hooks`.
-pub(crate) async fn create(
-    State(app): State<Arc<App>>,
+async fn create(
+    State(replicas): State<Replicas>,
     _: TrustedOrigin,
     Admin(admin): Admin,
     JsonBody(request): JsonBody<CreateHook>,
-) -> Result<Response, Error> {
+) -> Result<Created<HookAnswer>, Error> {
     let body = command::Body::CreateHook(v1::CreateHook {
         name: validate::person_name(&request.name)?.to_owned(),
         secret_hash: secret_hash("webhook", &request.secret)?,
         room: request.room.0,
         calls_room: request.calls_room,
     });
-    match accepted(app.router.execute(admin.user.id, request.cid, body).await?)? {
+    match replicas.submit(admin.user.id, request.cid, body).await? {
         CommandResult::AccountCreated(created) => {
             let id = UserId(created.user);
-            Ok((StatusCode::CREATED, Json(HookAnswer { id })).into_response())
+            Ok(Created(HookAnswer { id }))
         }
         _ => Err(Error::bad_request(
             "cid: already used for another kind of request",
@@ -84,20 +107,19 @@ pub(crate) async fn create(
     }
 }
 
-/// `DELETE /api/v1/hooks/{id}`.
-pub(crate) async fn delete(
-    State(app): State<Arc<App>>,
+async fn delete(
+    State(replicas): State<Replicas>,
     _: TrustedOrigin,
     Admin(admin): Admin,
     Path(id): Path<String>,
-) -> Result<StatusCode, Error> {
+) -> Result<NoContent, Error> {
     let hook = id
         .parse()
         .map_err(|_| Error::new(ErrorCode::NotFound, "there is no such webhook"))?;
     let body = command::Body::DeleteHook(DeleteHook { hook });
     let cid = Cid(Uuid::now_v7());
-    accepted(app.router.execute(admin.user.id, cid, body).await?)?;
-    Ok(StatusCode::NO_CONTENT)
+    replicas.submit(admin.user.id, cid, body).await?;
+    Ok(NoContent)
 }
 
 /// Why a program's message is not posted: a status, and the word that clients of Slack know.
@@ -114,8 +136,8 @@ pub(crate) fn over_limit(status: StatusCode) -> Response {
 }
 
 /// `POST /hooks/{secret}`, with the markup of Slack, and `/hooks/{secret}/markdown`.
-pub(crate) async fn post(
-    State(app): State<Arc<App>>,
+async fn post(
+    State(integrations): State<Integrations>,
     Path(path): Path<Vec<(String, String)>>,
     headers: HeaderMap,
     body: Bytes,
@@ -128,7 +150,7 @@ pub(crate) async fn post(
         Some(_) => None,
     };
     let done = match dialect {
-        Some(dialect) => receive(&app, secret, dialect, &headers, body).await,
+        Some(dialect) => receive(&integrations, secret, dialect, &headers, body).await,
         None => Err(Refused(StatusCode::NOT_FOUND, "no_service")),
     };
     match done {
@@ -139,7 +161,7 @@ pub(crate) async fn post(
 }
 
 async fn receive(
-    app: &App,
+    integrations: &Integrations,
     secret: &str,
     dialect: Dialect,
     headers: &HeaderMap,
@@ -150,33 +172,28 @@ async fn receive(
     let Ok(secret_hash) = secret_hash("webhook", secret) else {
         return Err(unknown);
     };
-    let min_slot = app.reads.at_least(Slot(0));
     let request = GetHookRequest {
-        shard: SHARD,
-        min_slot: min_slot.0,
         secret_hash,
+        ..Default::default()
     };
     // The leader knows a webhook that was created a moment ago.
-    let found = app
-        .reads
-        .ask_leader(|mut chat| {
-            let request = request.clone();
-            async move { chat.get_hook(request).await }
-        })
-        .await
-        .map_err(unavailable)?;
-    let hook = found.ok_or(unknown)?;
+    let found = integrations.replicas.reads.query_leader(request).await;
+    let hook = found.map_err(unavailable)?.ok_or(unknown)?;
     let message = read_body(headers, content, move |payload| read(payload, dialect)).await?;
     let until = Instant::now() + HOOK_WAIT_MAX;
     for post in message.posts(&hook.name, RoomId(hook.room), hook.calls_room) {
         // A flood waits a little: some senders come back only after minutes.
-        while app.user_limiter.count_request(UserId(hook.hook)).is_err() {
+        while integrations
+            .user_limiter
+            .count_request(UserId(hook.hook))
+            .is_err()
+        {
             if Instant::now() >= until {
                 return Err(Refused(StatusCode::TOO_MANY_REQUESTS, "rate_limited"));
             }
             sleep(Duration::from_millis(100)).await;
         }
-        send(app, UserId(hook.hook), post, until).await?;
+        send(&integrations.replicas, UserId(hook.hook), post, until).await?;
     }
     Ok(())
 }
@@ -204,9 +221,14 @@ async fn read_body<T: Send + 'static>(
 }
 
 /// Posts when a majority has the message.
-async fn send(app: &App, hook: UserId, post: PostMessage, until: Instant) -> Result<(), Refused> {
+async fn send(
+    replicas: &Replicas,
+    hook: UserId,
+    post: PostMessage,
+    until: Instant,
+) -> Result<(), Refused> {
     let body = command::Body::PostMessage(post);
-    let outcome = app
+    let outcome = replicas
         .router
         .execute_until(hook, Cid(Uuid::now_v7()), body, until);
     match outcome.await.and_then(accepted) {

@@ -2,7 +2,7 @@
 //!
 //! In: an `OutgoingHook` and what happened. Out: a form and proofs as Slack and Mattermost send them, and the
 //! program's answer as a message.
-//! Must hold: every request goes through [`Outgoing`](super::outgoing::Outgoing), and a slow program delays
+//! Must hold: every request goes through [`Outgoing`](crate::shared::outgoing::Outgoing), and a slow program delays
 //! nothing but its own answers.
 
 pub(crate) mod answer;
@@ -19,34 +19,21 @@ use uuid::Uuid;
 
 use crate::shared::errors::Error;
 use crate::shared::replicas::Replicas;
-use crate::shared::replicas::cluster::SHARD;
-use crate::shared::replicas::reads::ReplicaClient;
-use frames::ids::{Cid, Slot, UserId};
+use frames::ids::{Cid, UserId};
 
 /// Slash commands and outgoing webhooks, the newest first. `UserId(0)`: with their secrets.
 pub(crate) async fn hooks(replicas: &Replicas, user: UserId) -> Result<Vec<OutgoingHook>, Error> {
-    let min_slot = replicas.reads.at_least(Slot(0));
     let request = ListOutgoingHooksRequest {
-        shard: SHARD,
-        min_slot: min_slot.0,
         user: user.0,
+        ..Default::default()
     };
-    let ask = |mut chat: ReplicaClient| async move { chat.list_outgoing_hooks(request).await };
-    let found = replicas.reads.read(min_slot, ask).await;
-    Ok(found.map_err(|status| Error::from_status(&status))?.hooks)
+    Ok(replicas.reads.query(request).await?.hooks)
 }
 
 /// The name of the team as Slack and Mattermost write it in addresses: `harbour-crew`.
 async fn team_domain(replicas: &Replicas) -> Result<String, Error> {
-    let min_slot = replicas.reads.at_least(Slot(0));
-    let request = GetSettingsRequest {
-        shard: SHARD,
-        min_slot: min_slot.0,
-    };
-    let ask = |mut chat: ReplicaClient| async move { chat.get_settings(request).await };
-    let found = replicas.reads.read(min_slot, ask).await;
-    let team = found.map_err(|status| Error::from_status(&status))?.team;
-    Ok(domain(&team))
+    let settings = replicas.reads.query(GetSettingsRequest::default()).await?;
+    Ok(domain(&settings.team))
 }
 
 fn domain(team: &str) -> String {

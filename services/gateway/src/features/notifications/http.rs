@@ -1,40 +1,70 @@
 //! What notifies the caller, and whether the caller's browser receives notifications while the page is
 //! closed.
 
-use std::sync::Arc;
-
+use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::State;
-use axum::http::StatusCode;
+use axum::extract::{FromRef, State};
+use axum::response::NoContent;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use proto::v1::{self, command};
 use uuid::Uuid;
 
-use crate::app::{App, Identity};
 use crate::features::notifications::mail::link;
+use crate::features::notifications::mail::mailer::Mailer;
 use crate::features::notifications::preferences::read_with_key;
 use crate::features::notifications::{push, schedule};
 use crate::shared::auth::tokens::require_no_end;
+use crate::shared::describe::api_routes;
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
 use crate::shared::limits::MAIL_QUESTION_PAUSE;
-use crate::shared::replicas::router::accepted;
+use crate::shared::outgoing::Outgoing;
+use crate::shared::replicas::Replicas;
+use crate::shared::state::SharedState;
 use frames::ids::Cid;
 use frames::{ChangeNotifications, NotificationsAnswer, SetEmail, SubscribePush};
 
-/// `GET /api/v1/me/notifications`.
-pub(crate) async fn get(
-    State(app): State<Arc<App>>,
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
+where
+    Senders: FromRef<S>,
+{
+    let routes = api_routes! {
+        tag "account";
+        get "/api/v1/me/notifications" => get, "getMyNotifications", "What notifies the caller";
+        put "/api/v1/me/notifications" => change, "setMyNotifications", "Replaces what notifies the caller";
+        put "/api/v1/me/push" => subscribe,
+            "subscribePush", "Sends notifications to the browser of this session";
+        delete "/api/v1/me/push" => unsubscribe,
+            "unsubscribePush", "Sends no more notifications to the browser of this session";
+        put "/api/v1/me/email" => set_email,
+            "setMyEmail", "Sends a mail that confirms the address for notifications";
+        delete "/api/v1/me/email" => remove_email, "deleteMyEmail", "Sends no more mails";
+    };
+    routes.merge(link::routes())
+}
+
+/// The ways in which this gateway reaches users who are away.
+#[derive(Clone, Debug)]
+pub(crate) struct Senders {
+    /// `None`: this chat sends no mails.
+    pub(crate) mailer: Option<Mailer>,
+    /// Requests to addresses that users chose. `None`: this machine has no certificates for TLS.
+    pub(crate) outgoing: Option<Outgoing>,
+}
+
+async fn get(
+    State(replicas): State<Replicas>,
+    State(senders): State<Senders>,
     Caller(caller): Caller,
 ) -> Result<Json<NotificationsAnswer>, Error> {
-    let found = read_with_key(&app.replicas, caller.user.id).await?;
+    let found = read_with_key(&replicas, caller.user.id).await?;
     let preferences = found.preferences.unwrap_or_default();
     Ok(Json(NotificationsAnswer {
         preferences: preferences.into(),
         email: Some(found.mail_address).filter(|address| !address.is_empty()),
-        can_mail: app.mailer.is_some(),
-        push_key: push::public_key(&found.private_key).filter(|_| app.outgoing.is_some()),
+        can_mail: senders.mailer.is_some(),
+        push_key: push::public_key(&found.private_key).filter(|_| senders.outgoing.is_some()),
         subscribed: found
             .subscribed
             .iter()
@@ -42,13 +72,12 @@ pub(crate) async fn get(
     }))
 }
 
-/// `PUT /api/v1/me/notifications`.
-pub(crate) async fn change(
-    State(app): State<Arc<App>>,
+async fn change(
+    State(replicas): State<Replicas>,
     _: TrustedOrigin,
     Caller(caller): Caller,
     JsonBody(request): JsonBody<ChangeNotifications>,
-) -> Result<StatusCode, Error> {
+) -> Result<NoContent, Error> {
     let preferences = request.preferences;
     if !preferences.time_zone.is_empty() && !schedule::is_zone(&preferences.time_zone) {
         let message = "time_zone: must be a name such as Europe/Berlin";
@@ -57,17 +86,18 @@ pub(crate) async fn change(
     let body = command::Body::ChangeNotifications(v1::ChangeNotifications {
         preferences: Some(preferences.into()),
     });
-    submit(&app, &caller, request.cid, body).await
+    replicas.submit(caller.user.id, request.cid, body).await?;
+    Ok(NoContent)
 }
 
-/// `PUT /api/v1/me/push`.
-pub(crate) async fn subscribe(
-    State(app): State<Arc<App>>,
+async fn subscribe(
+    State(replicas): State<Replicas>,
+    State(senders): State<Senders>,
     _: TrustedOrigin,
     Caller(caller): Caller,
     JsonBody(request): JsonBody<SubscribePush>,
-) -> Result<StatusCode, Error> {
-    let Some(outgoing) = &app.outgoing else {
+) -> Result<NoContent, Error> {
+    let Some(outgoing) = &senders.outgoing else {
         return Err(Error::bad_request(
             "this gateway cannot reach push services",
         ));
@@ -91,65 +121,67 @@ pub(crate) async fn subscribe(
         p256dh,
         auth,
     });
-    submit(&app, &caller, request.cid, body).await
+    replicas.submit(caller.user.id, request.cid, body).await?;
+    Ok(NoContent)
 }
 
-/// `DELETE /api/v1/me/push`.
-pub(crate) async fn unsubscribe(
-    State(app): State<Arc<App>>,
+async fn unsubscribe(
+    State(replicas): State<Replicas>,
     _: TrustedOrigin,
     Caller(caller): Caller,
-) -> Result<StatusCode, Error> {
+) -> Result<NoContent, Error> {
     let body = command::Body::SubscribePush(v1::SubscribePush {
         token_hash: caller.token_hash.to_vec(),
         ..v1::SubscribePush::default()
     });
-    submit(&app, &caller, Cid(Uuid::now_v7()), body).await
+    replicas
+        .submit(caller.user.id, Cid(Uuid::now_v7()), body)
+        .await?;
+    Ok(NoContent)
 }
 
-async fn submit(
-    app: &App,
-    caller: &Identity,
-    cid: Cid,
-    body: command::Body,
-) -> Result<StatusCode, Error> {
-    accepted(app.router.execute(caller.user.id, cid, body).await?)?;
-    Ok(StatusCode::NO_CONTENT)
-}
-
-/// `PUT /api/v1/me/email`: sends a mail whose link confirms the address.
-pub(crate) async fn set_email(
-    State(app): State<Arc<App>>,
+/// Sends a mail whose link confirms the address.
+async fn set_email(
+    State(replicas): State<Replicas>,
+    State(senders): State<Senders>,
     _: TrustedOrigin,
     Caller(caller): Caller,
     JsonBody(request): JsonBody<SetEmail>,
-) -> Result<StatusCode, Error> {
-    let Some(mailer) = &app.mailer else {
+) -> Result<NoContent, Error> {
+    let Some(mailer) = &senders.mailer else {
         return Err(Error::bad_request("this chat sends no mails"));
     };
     require_no_end(&caller.user, "set a mail address")?;
-    let address: Result<lettre::Address, _> = request.email.trim().parse();
-    let address = address.map_err(|_| Error::bad_request("email: is not an address"))?;
+    let address = mail_address(&request.email)?;
     let user = caller.user.id;
     if !mailer.may_ask(user) {
         let message = "a mail was sent a moment ago: wait a minute";
         let pause_ms = MAIL_QUESTION_PAUSE.as_millis() as u32;
         return Err(Error::rate_limited(message, pause_ms));
     }
-    let (address, language) = (address.to_string(), request.language);
-    let link = link::confirm(&app, &caller, &address, &language).await?;
+    let language = request.language;
+    let link = link::confirm(&replicas, &caller, &address, &language).await?;
     match mailer.confirm(&address, &language, &link).await {
-        Ok(()) => Ok(StatusCode::NO_CONTENT),
+        Ok(()) => Ok(NoContent),
         Err(_) => Err(Error::internal("the mail cannot be sent now")),
     }
 }
 
-/// `DELETE /api/v1/me/email`.
-pub(crate) async fn remove_email(
-    State(app): State<Arc<App>>,
+async fn remove_email(
+    State(replicas): State<Replicas>,
     _: TrustedOrigin,
     Caller(caller): Caller,
-) -> Result<StatusCode, Error> {
+) -> Result<NoContent, Error> {
     let body = command::Body::SetMailAddress(v1::SetMailAddress::default());
-    submit(&app, &caller, Cid(Uuid::now_v7()), body).await
+    replicas
+        .submit(caller.user.id, Cid(Uuid::now_v7()), body)
+        .await?;
+    Ok(NoContent)
+}
+
+/// Checks the field `email` of a request.
+pub(crate) fn mail_address(typed: &str) -> Result<String, Error> {
+    let address: Result<lettre::Address, _> = typed.trim().parse();
+    let address = address.map_err(|_| Error::bad_request("email: is not an address"))?;
+    Ok(address.to_string())
 }

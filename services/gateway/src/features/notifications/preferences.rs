@@ -6,8 +6,6 @@ use uuid::Uuid;
 use crate::features::notifications::push;
 use crate::shared::errors::Error;
 use crate::shared::replicas::Replicas;
-use crate::shared::replicas::cluster::SHARD;
-use crate::shared::replicas::reads::ReplicaClient;
 use frames::ids::{Cid, Slot, UserId};
 
 /// As [`read`], but makes the key of the cluster if there is none.
@@ -42,14 +40,9 @@ pub(super) async fn read(
     user: UserId,
     min_slot: Slot,
 ) -> Result<v1::GetNotificationPreferencesResponse, Error> {
-    let min_slot = replicas.reads.at_least(min_slot);
     let request = GetNotificationPreferencesRequest {
-        shard: SHARD,
         user: user.0,
-        min_slot: min_slot.0,
+        ..Default::default()
     };
-    let ask =
-        |mut chat: ReplicaClient| async move { chat.get_notification_preferences(request).await };
-    let found = replicas.reads.read(min_slot, ask).await;
-    found.map_err(|status| Error::from_status(&status))
+    Ok(replicas.reads.query_at(min_slot, request).await?)
 }

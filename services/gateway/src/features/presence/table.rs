@@ -11,8 +11,8 @@ use std::sync::Arc;
 
 use tokio::time::Instant;
 
+use super::Watcher;
 use crate::shared::limits::{PRESENCE_GRACE, PRESENCE_LEASE, PRESENCE_LEASES_MAX};
-use crate::transport::socket::connection::Connection;
 use frames::ids::UserId;
 use frames::{PersonEntry, Presence};
 
@@ -57,7 +57,7 @@ pub(super) struct PresenceTable {
     remote: BTreeMap<(UserId, u64), Lease>,
     /// The connections that watch a user, by their ids: thousands may watch the same users, and
     /// each of them opens and closes on its own.
-    watchers: HashMap<UserId, BTreeMap<u64, Arc<Connection>>>,
+    watchers: HashMap<UserId, BTreeMap<u64, Arc<dyn Watcher>>>,
     /// The users that a connection watches, by its id.
     watched: HashMap<u64, Vec<UserId>>,
     /// Users of this gateway whose presence changed since the last tick.
@@ -85,7 +85,7 @@ impl PresenceTable {
         if before != now {
             let watchers = self.watchers.get(&user).into_iter();
             for connection in watchers.flat_map(BTreeMap::values) {
-                connection.outbox.push_presence(user, now);
+                connection.push_presence(user, now);
             }
         }
         done
@@ -101,36 +101,36 @@ impl PresenceTable {
         let presence = self.presence_of(profile.id);
         let watchers = self.watchers.get(&profile.id).into_iter();
         for connection in watchers.flat_map(BTreeMap::values) {
-            connection.outbox.push_profile(presence, profile.clone());
+            connection.push_profile(presence, profile.clone());
         }
     }
 
-    pub(super) fn connect(&mut self, connection: &Connection) {
+    pub(super) fn connect(&mut self, connection: &Arc<impl Watcher>) {
         self.update(connection, false);
     }
 
-    pub(super) fn set_idle(&mut self, connection: &Connection, idle: bool) {
+    pub(super) fn set_idle(&mut self, connection: &Arc<impl Watcher>, idle: bool) {
         self.update(connection, idle);
     }
 
-    fn update(&mut self, connection: &Connection, idle: bool) {
-        let user = connection.user;
+    fn update(&mut self, connection: &Arc<impl Watcher>, idle: bool) {
+        let user = connection.user();
         self.change(user, |table| {
             let local = table.local.entry(user).or_default();
-            local.connections.insert(connection.id, idle);
+            local.connections.insert(connection.id(), idle);
             local.expires_at = None;
         });
         self.changed.insert(user);
     }
 
-    pub(super) fn disconnect(&mut self, connection: &Connection, now: Instant) {
-        let user = connection.user;
+    pub(super) fn disconnect(&mut self, connection: &Arc<impl Watcher>, now: Instant) {
+        let user = connection.user();
         self.unwatch(connection);
         self.change(user, |table| {
             let Some(local) = table.local.get_mut(&user) else {
                 return;
             };
-            let Some(idle) = local.connections.remove(&connection.id) else {
+            let Some(idle) = local.connections.remove(&connection.id()) else {
                 return;
             };
             if local.connections.is_empty() {
@@ -141,21 +141,21 @@ impl PresenceTable {
         self.changed.insert(user);
     }
 
-    pub(super) fn watch(&mut self, connection: &Arc<Connection>, people: Vec<UserId>) {
+    pub(super) fn watch(&mut self, connection: &Arc<impl Watcher>, people: Vec<UserId>) {
         self.unwatch(connection);
         let now = people.iter().map(|user| (*user, self.presence_of(*user)));
-        connection.outbox.watch(now.collect());
+        connection.watch(now.collect());
         for user in &people {
             let watchers = self.watchers.entry(*user).or_default();
-            watchers.insert(connection.id, Arc::clone(connection));
+            watchers.insert(connection.id(), connection.clone());
         }
-        self.watched.insert(connection.id, people);
+        self.watched.insert(connection.id(), people);
     }
 
-    fn unwatch(&mut self, connection: &Connection) {
-        for user in self.watched.remove(&connection.id).unwrap_or_default() {
+    fn unwatch(&mut self, connection: &Arc<impl Watcher>) {
+        for user in self.watched.remove(&connection.id()).unwrap_or_default() {
             if let Some(watchers) = self.watchers.get_mut(&user) {
-                watchers.remove(&connection.id);
+                watchers.remove(&connection.id());
                 if watchers.is_empty() {
                     self.watchers.remove(&user);
                 }

@@ -2,7 +2,7 @@
 //!
 //! Must hold: an access token with an end creates no access to its account that is valid after it.
 
-use crate::app::Identity;
+use crate::shared::auth::Identity;
 use crate::shared::errors::Error;
 use frames::{ErrorCode, Me};
 

@@ -1,7 +1,7 @@
-//! Follows the applied log of one replica and passes it to the hub.
+//! Follows the applied log of one replica and passes it on.
 //!
-//! In: the `Tail` stream of a replica. Out: [`Hub::apply`], in the order of the slots.
-//! Must hold: the hub gets each slot exactly once, even if the replicas change. A new stream begins
+//! In: the `Tail` stream of a replica. Out: [`LogConsumer::apply`], in the order of the slots.
+//! Must hold: the consumer gets each slot exactly once, even if the replicas change. A new stream begins
 //! after the last slot, and everything up to that slot is dropped.
 //! Tests: tests/faults/tail.rs
 
@@ -16,20 +16,32 @@ use crate::shared::limits::{
     CONNECT_TIMEOUT, REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_FIRST_LEADER_TIMEOUT,
     TAIL_LEADER_SETTLED, TAIL_STALL_TIMEOUT,
 };
+use crate::shared::replicas::Replicas;
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::{Cluster, Node, SHARD, View};
 use crate::shared::telemetry::traces::FanOut;
-use crate::transport::socket::hub::Hub;
 use frames::ids::{NodeId, Slot};
 
 /// The log of a new cluster begins above this slot. A request for 0 would mean "only new events",
 /// and could miss the first ones.
 const BEFORE_THE_FIRST: Slot = Slot(1);
 
-pub(crate) struct Tail {
+/// Receives the followed log, and knows how far it has come.
+pub(crate) trait LogConsumer {
+    /// The last slot that was applied. `None`: the log is not followed yet.
+    fn position(&self) -> Option<Slot>;
+    /// Sets the position, unless there is one.
+    fn start_at(&self, slot: Slot);
+    /// Takes the effects of all slots up to and including `slot`.
+    fn apply(&self, slot: Slot, effects: impl Iterator<Item = effect::Kind>);
+    /// Forgets the position, because the log cannot be continued from there.
+    fn reset(&self);
+}
+
+pub(crate) struct Tail<C> {
     cluster: Cluster,
     channels: Arc<Channels>,
-    hub: Arc<Hub>,
+    consumer: Arc<C>,
     /// The name of this gateway, for traces.
     gateway: String,
     /// The replica that was left last. Another one is preferred until the log advances again.
@@ -38,21 +50,20 @@ pub(crate) struct Tail {
     leader: Option<(NodeId, Instant)>,
 }
 
-impl Tail {
-    pub(crate) fn new(
-        cluster: Cluster,
-        channels: Arc<Channels>,
-        hub: Arc<Hub>,
-        gateway: String,
-    ) -> Self {
+impl<C: LogConsumer> Tail<C> {
+    pub(crate) fn new(replicas: &Replicas, consumer: Arc<C>, gateway: String) -> Self {
         Self {
-            cluster,
-            channels,
-            hub,
+            cluster: replicas.cluster.clone(),
+            channels: Arc::clone(&replicas.channels),
+            consumer,
             gateway,
             avoid: None,
             leader: None,
         }
+    }
+
+    fn position(&self) -> Slot {
+        self.consumer.position().unwrap_or_default()
     }
 
     /// Follows one replica after the other. It never returns.
@@ -74,7 +85,7 @@ impl Tail {
             };
             tracing::info!(
                 node = %node.id,
-                slot = %self.hub.position_or_zero(),
+                slot = %self.position(),
                 reason,
                 "stopped following a log"
             );
@@ -114,12 +125,12 @@ impl Tail {
 
     /// Follows one replica until there is a reason to leave it, which it returns.
     async fn follow(&mut self, node: &Node) -> Result<&'static str, Status> {
-        let after = match self.hub.position() {
+        let after = match self.consumer.position() {
             Some(position) => position,
             None => node.applied(),
         };
         let mut log = self.open(node, after).await?;
-        self.hub.start_at(after);
+        self.consumer.start_at(after);
         tracing::info!(node = %node.id, after = %after, "following a log");
         let mut check = interval(TAIL_CHECK_INTERVAL);
         check.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -160,13 +171,13 @@ impl Tail {
 
     fn handle(&mut self, response: TailResponse) {
         self.avoid = None;
-        let fan_out = FanOut::begin(&response.traces, self.hub.position_or_zero());
+        let fan_out = FanOut::begin(&response.traces, self.position());
         let effects = response
             .effects
             .into_iter()
             .filter_map(|effect| effect.kind);
         let slot = Slot(response.slot);
-        self.hub
+        self.consumer
             .apply(slot, effects.filter(|kind| self.is_new(kind)));
         fan_out.end(&self.gateway);
     }
@@ -178,14 +189,14 @@ impl Tail {
             effect::Kind::Room(event) => event.slot,
             effect::Kind::User(event) => event.slot,
         };
-        Slot(slot) > self.hub.position_or_zero()
+        Slot(slot) > self.position()
     }
 
     fn reason_to_leave(&mut self, node: &Node, last_advance: Instant) -> Option<&'static str> {
         let view = self.cluster.view();
         let now = Instant::now();
         let stalled = now.duration_since(last_advance) > TAIL_STALL_TIMEOUT;
-        let position = self.hub.position_or_zero();
+        let position = self.position();
         if stalled && view.applied() > position {
             let other = view
                 .nodes
@@ -216,7 +227,7 @@ impl Tail {
                 %status,
                 "cannot continue the log; closing all sockets, so clients resume from the history"
             );
-            self.hub.reset();
+            self.consumer.reset();
         }
     }
 }

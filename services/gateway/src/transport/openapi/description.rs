@@ -1,59 +1,59 @@
-//! Generates `openapi.json` from the table of routes and the types of their bodies. The test fails if the
-//! committed file differs; `UPDATE=1 cargo test -p gateway openapi` writes it.
+//! Generates `openapi.json` from what the routes declare, in the shape that generators of clients
+//! handle best. The test fails if the committed file differs;
+//! `UPDATE=1 cargo test -p gateway openapi` writes it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use schemars::SchemaGenerator;
+use aide::openapi::OpenApi;
 use schemars::generate::{Contract, SchemaSettings};
 use serde_json::{Map, Value, json};
 
-use super::limits::limits;
-use super::names::operation_id;
-use super::routes::{Answer, Content, Route, Type, number, of, routes};
 use super::variants::{merge_texts, name_kinds};
-use crate::shared::errors::Error;
+use crate::features::files;
+use crate::shared::describe::{ERRORS, TOKEN_SCOPE, request_schema};
+use crate::transport::server::routes::json_routes;
 use frames::ids::NUMBER_MAX;
-use frames::{ErrorAnswer, ErrorCode};
+use frames::{ClientFrame, ErrorAnswer, ServerFrame};
+
+const BASE: &str = "/api/v1";
 
 const ABOUT: &str = "Programs send an access token as `Authorization: Bearer TOKEN`; a browser that is \
                      signed in needs none. `X-RateLimit-Remaining` is how many requests are left of the limit \
                      that is reached first, `X-RateLimit-Limit` its size, and `X-RateLimit-Reset` when all of \
-                     it is available again, in seconds since 1970.";
-
-fn generator(contract: Contract) -> SchemaGenerator {
-    let mut settings = SchemaSettings::draft2020_12();
-    settings.definitions_path = "/components/schemas".into();
-    // The same type may have optional fields in a request that every answer has. So requests have
-    // no types in common with answers.
-    settings.inline_subschemas = contract == Contract::Deserialize;
-    settings.contract = contract;
-    settings.into_generator()
-}
+                     it is available again, in seconds since 1970. `x-token-scope` is the least scope that an \
+                     access token needs. `ClientFrame` and `ServerFrame` travel over the WebSocket.";
 
 /// Replaces what is true for Rust by what is true for JSON.
 fn tidy(value: &mut Value, contract: &Contract) {
     match value {
         Value::Array(values) => values.iter_mut().for_each(|value| tidy(value, contract)),
         Value::Object(object) => {
+            // Limits are for requests. A client that checked them in answers would break when one grows.
+            if *contract == Contract::Serialize {
+                object.retain(|key, _| key != "maxLength" && key != "maxItems");
+
+                remove_null(object);
+            }
             let most = match object.get("format").and_then(Value::as_str) {
                 Some("uint64") => Some(NUMBER_MAX),
                 Some("uint32") => Some(u32::MAX.into()),
+
                 _ => None,
             };
             if let Some(most) = most {
                 object.remove("format");
-                object.entry("maximum").or_insert(most.into());
+                let maximum = object.entry("maximum").or_insert(most.into());
+                if *contract == Contract::Serialize {
+                    *maximum = most.into();
+                }
             }
             // Line breaks of comments.
             if let Some(Value::String(text)) = object.get_mut("description") {
                 *text = text.replace('\n', " ");
             }
             describe_default(object);
-            // Answers leave a field out instead.
-            if *contract == Contract::Serialize {
-                remove_null(object);
-            }
+
             merge_texts(object);
             object.values_mut().for_each(|value| tidy(value, contract));
         }
@@ -71,6 +71,7 @@ fn describe_default(schema: &mut Map<String, Value>) {
     }
 }
 
+/// Answers and query strings leave a field out instead.
 fn remove_null(schema: &mut Map<String, Value>) {
     if let Some(Value::Array(types)) = schema.get_mut("type") {
         types.retain(|kind| kind != "null");
@@ -88,35 +89,36 @@ fn remove_null(schema: &mut Map<String, Value>) {
     }
 }
 
-/// The schemas of all bodies.
-struct Schemas {
-    answers: SchemaGenerator,
-    requests: BTreeMap<String, Value>,
+/// What the operations share, by name.
+#[derive(Default)]
+struct Components {
+    schemas: BTreeMap<String, Value>,
     errors: BTreeMap<String, Value>,
 }
 
-impl Schemas {
-    fn of_answer(&mut self, kind: Type) -> Value {
-        (kind.schema)(&mut self.answers).to_value()
-    }
-
-    fn of_request(&mut self, kind: Type) -> Value {
-        let name = (kind.name)();
-        let mut schema = (kind.schema)(&mut generator(Contract::Deserialize)).to_value();
+impl Components {
+    /// Moves the schema of a request here, and leaves a reference in its place.
+    fn add_request(&mut self, place: &mut Value) {
+        let mut schema = place.take();
+        let name = take(&mut schema, "title");
+        let name = name.as_str().unwrap();
         tidy(&mut schema, &Contract::Deserialize);
-        let reference = json!({ "$ref": format!("#/components/schemas/{name}") });
-        self.requests.insert(name, schema);
-        reference
+        let other = self.schemas.insert(name.to_owned(), schema.clone());
+        assert!(
+            other.is_none_or(|other| other == schema),
+            "{name} is in requests and in answers"
+        );
+        *place = json!({ "$ref": format!("#/components/schemas/{name}") });
     }
 
     /// Most routes have the same errors, so these have a place of their own.
-    fn of_error(&mut self, status: u16, codes: BTreeSet<String>) -> Value {
-        let codes: Vec<String> = codes.into_iter().collect();
+    fn add_error(&mut self, status: u64, codes: BTreeSet<String>) -> Value {
+        let codes = Vec::from_iter(codes);
         let name = codes.join("_or_");
-        let schema = (of::<ErrorAnswer>().schema)(&mut self.answers).to_value();
+        let schema = json!({ "$ref": "#/components/schemas/ErrorAnswer" });
         let mut response = json!({
             "description": format!("`{}`", codes.join("`, `")),
-            "content": content("application/json", schema),
+            "content": { "application/json": { "schema": schema } },
         });
         if matches!(status, 429 | 503) {
             let seconds = json!({ "type": "integer", "minimum": 1 });
@@ -128,148 +130,131 @@ impl Schemas {
         self.errors.insert(name, response);
         reference
     }
-
-    fn finish(mut self) -> BTreeMap<String, Value> {
-        let answers = self.answers.take_definitions(true);
-        for (name, mut schema) in answers {
-            tidy(&mut schema, &Contract::Serialize);
-            let other = self.requests.insert(name.clone(), schema);
-            assert!(other.is_none(), "{name} is in requests and in answers");
-        }
-        name_kinds(&mut self.requests);
-        for (field, limit) in limits() {
-            let mut path = field.split('/');
-            let begin = path.next().and_then(|name| self.requests.get_mut(name));
-            let found = path.try_fold(begin, |schema, name| {
-                Some(schema?.get_mut("properties")?.get_mut(name))
-            });
-            let schema = found.flatten().and_then(Value::as_object_mut);
-            let schema = schema.unwrap_or_else(|| panic!("limits.rs: there is no {field}"));
-            schema.extend(limit.as_object().cloned().unwrap_or_default());
-        }
-        self.requests
-    }
 }
 
-fn content(kind: &str, schema: Value) -> Value {
-    json!({ kind: { "schema": schema } })
+fn take(object: &mut Value, key: &str) -> Value {
+    let taken = object.as_object_mut().unwrap().remove(key);
+    taken.unwrap_or_default()
 }
 
-/// What can go wrong with a request, by status.
-fn errors(route: &Route) -> BTreeMap<u16, BTreeSet<String>> {
-    use ErrorCode::*;
-    let mut codes = vec![RateLimited, Internal, Overloaded];
-    codes.extend(&route.errors);
-    let mut errors: BTreeMap<u16, BTreeSet<String>> = BTreeMap::new();
-    if route.needs_session {
-        // The role, or the scope of an access token, may not allow the request.
-        codes.extend([Unauthenticated, Forbidden, Behind]);
+/// The declared errors and those of every route, by status.
+fn errors(path: &str, declared: Value) -> BTreeMap<u64, BTreeSet<String>> {
+    let declared: Option<Vec<(u64, String)>> = serde_json::from_value(declared).unwrap();
+    let mut usual = vec![
+        (429, "rate_limited"),
+        (500, "internal"),
+        (503, "overloaded"),
+    ];
+    if path.contains('{') {
+        usual.extend([(400, "bad_request"), (404, "not_found")]);
     }
-    if route.changes {
-        codes.extend([BadRequest, ForbiddenOrigin, NoQuorum, NoSpace]);
-    }
-    if matches!(route.body, Content::Json(_)) {
-        codes.extend([BadRequest, TooLarge]);
-        errors.entry(408).or_default().insert("bad_request".into());
-    }
-    if route.path.contains('{') {
-        codes.extend([BadRequest, NotFound]);
-    }
-    for code in codes {
-        let status = Error::new(code, "").status().as_u16();
-        let code = serde_json::to_value(code).unwrap();
-        let code = code.as_str().unwrap().to_owned();
+    let usual = usual
+        .into_iter()
+        .map(|(status, code)| (status, code.into()));
+    let mut errors: BTreeMap<u64, BTreeSet<String>> = BTreeMap::new();
+    for (status, code) in declared.into_iter().flatten().chain(usual) {
         errors.entry(status).or_default().insert(code);
-    }
-    for status in &route.refusals {
-        errors
-            .entry(*status)
-            .or_default()
-            .insert("bad_request".into());
     }
     errors
 }
 
-fn path_parameters(route: &Route) -> Vec<Value> {
-    let names = route.path.split('/').filter_map(|part| {
-        let name = part.strip_prefix('{')?;
-        name.strip_suffix('}')
+/// The declared parameters, after those of the path, which are numbers unless they are declared.
+fn parameters(path: &str, declared: Value) -> Vec<Value> {
+    let mut all = declared.as_array().cloned().unwrap_or_default();
+    for parameter in &mut all {
+        take(parameter, "style");
+        let schema = &mut parameter["schema"];
+        take(schema, "description");
+        let default = take(schema, "default");
+        remove_null(schema.as_object_mut().unwrap());
+        tidy(schema, &Contract::Deserialize);
+        // A default of 0 stands for a parameter that is not sent.
+        if default.as_u64() > Some(0) {
+            schema["default"] = default;
+        }
+    }
+    // Schemas sort their fields, but generated clients may take parameters in the released order.
+    let released = "save preview q before after cursor limit person action min_slot";
+    all.sort_by_key(|one| {
+        let position = released.split(' ').position(|name| one["name"] == name);
+        position.unwrap_or(usize::MAX)
     });
-    let is_described = |name: &str| {
-        let mut all = route.parameters.iter();
-        all.any(|one| one["in"] == "path" && one["name"] == name)
-    };
-    names
-        .filter(|name| !is_described(name))
-        .map(|name| json!({ "name": name, "in": "path", "required": true, "schema": number() }))
-        .collect()
+    let names = path
+        .split('/')
+        .filter_map(|part| part.strip_prefix('{')?.strip_suffix('}'));
+    for (index, name) in names.enumerate() {
+        let number = json!({ "type": "integer", "minimum": 0, "maximum": NUMBER_MAX });
+        let parameter = match all.iter().position(|one| one["name"] == name) {
+            Some(declared) => all.remove(declared),
+            None => json!({ "name": name, "in": "path", "required": true, "schema": number }),
+        };
+        all.insert(index, parameter);
+    }
+    all
 }
 
-fn operation(route: &Route, schemas: &mut Schemas) -> Value {
-    let mut responses = Map::new();
-    for (status, codes) in errors(route) {
-        responses.insert(status.to_string(), schemas.of_error(status, codes));
+fn finish(path: &str, operation: &mut Value, components: &mut Components) {
+    // The tag of a route precedes that of its feature.
+    operation["tags"] = json!([operation["tags"][0]]);
+    if operation.get(TOKEN_SCOPE).is_none() {
+        operation["security"] = json!([]);
     }
-    for Answer {
-        status,
-        description,
-        content: kind,
-    } in &route.answers
-    {
-        let status = status.to_string();
-        let mut response = json!({ "description": description });
-        match kind {
-            Content::None => {}
-            Content::Json(kind) => {
-                response["content"] = content("application/json", schemas.of_answer(*kind));
-            }
-            Content::Other(kind) => response["content"] = content(kind, json!({})),
-        }
-        responses.insert(status, response);
-    }
-    responses.sort_keys();
-    let mut operation = json!({
-        "operationId": operation_id(route.method, route.path),
-        "tags": [route.tag],
-        "summary": route.summary,
-        "responses": responses,
-    });
-    let mut parameters = path_parameters(route);
-    parameters.extend(route.parameters.iter().cloned());
+    let parameters = parameters(path, take(operation, "parameters"));
     if !parameters.is_empty() {
         operation["parameters"] = parameters.into();
     }
-    let body = match &route.body {
-        Content::None => None,
-        Content::Json(kind) => Some(content("application/json", schemas.of_request(*kind))),
-        Content::Other(kind) => Some(content(kind, json!({}))),
-    };
-    if let Some(content) = body {
-        operation["requestBody"] = json!({ "required": true, "content": content });
+    if let Some(schema) = operation.pointer_mut("/requestBody/content/application~1json/schema") {
+        components.add_request(schema);
     }
-    if !route.needs_session {
-        operation["security"] = json!([]);
+    let errors = errors(path, take(operation, ERRORS));
+    let responses = operation["responses"].as_object_mut();
+    let responses = responses.unwrap_or_else(|| panic!("{path} describes no response"));
+    for (status, response) in responses.iter_mut() {
+        // aide repeats the comment of the type, which its schema has already.
+        match (status.as_str(), response["content"].get("application/json")) {
+            ("200", Some(_)) => response["description"] = "OK".into(),
+            ("201", Some(_)) => response["description"] = "Created".into(),
+            ("204", _) => response["description"] = "Done".into(),
+            _ => {}
+        }
     }
-    operation
+    for (status, codes) in errors {
+        let error = || components.add_error(status, codes);
+        responses.entry(status.to_string()).or_insert_with(error);
+    }
 }
 
 fn description() -> Value {
-    let mut schemas = Schemas {
-        answers: generator(Contract::Serialize),
-        requests: BTreeMap::new(),
-        errors: BTreeMap::new(),
-    };
-    let mut paths: BTreeMap<&str, BTreeMap<&str, Value>> = BTreeMap::new();
-    let mut ids = BTreeSet::new();
-    for route in routes() {
-        let operation = operation(&route, &mut schemas);
-        let methods = paths.entry(route.path).or_default();
-        let id = operation["operationId"].to_string();
-        assert!(ids.insert(id.clone()), "names.rs: {id} has two routes");
-        let other = methods.insert(route.method, operation);
-        assert!(other.is_none(), "{} {} twice", route.method, route.path);
+    aide::generate::on_error(|error| panic!("{error}"));
+    aide::generate::in_context(|context| {
+        let mut settings = SchemaSettings::draft2020_12().for_serialize();
+        settings.definitions_path = "/components/schemas".into();
+        context.schema = settings.into_generator();
+        context.schema.subschema_for::<ErrorAnswer>();
+        context.schema.subschema_for::<ServerFrame>();
+    });
+    let mut api = OpenApi::default();
+    let routes = json_routes().merge(files::http::routes());
+    drop(routes.finish_api(&mut api));
+    let mut api = serde_json::to_value(api).unwrap();
+
+    let mut components = Components::default();
+    for (name, schema) in api["components"]["schemas"].as_object_mut().unwrap() {
+        tidy(schema, &Contract::Serialize);
+        components.schemas.insert(name.clone(), schema.take());
     }
-    json!({
+    components.add_request(&mut request_schema::<ClientFrame>().to_value());
+    let (mut paths, mut ids) = (Map::new(), BTreeSet::new());
+    for (path, methods) in api["paths"].as_object_mut().unwrap() {
+        for operation in methods.as_object_mut().unwrap().values_mut() {
+            let id = operation["operationId"].to_string();
+            assert!(ids.insert(id.clone()), "{id} names two routes");
+            finish(path, operation, &mut components);
+        }
+        paths.insert(path.strip_prefix(BASE).unwrap().to_owned(), methods.take());
+    }
+    name_kinds(&mut components.schemas);
+    let mut description = json!({
         "openapi": "3.1.0",
         "info": {
             "title": "Chatterbox Messenger",
@@ -277,23 +262,25 @@ fn description() -> Value {
             "description": ABOUT,
             "license": { "name": "Apache-2.0", "identifier": "Apache-2.0" },
         },
-        "servers": [{ "url": "/api/v1" }],
+        "servers": [{ "url": BASE }],
         "security": [{ "token": [] }, { "cookie": [] }],
         "paths": paths,
         "components": {
-            "responses": schemas.errors.clone(),
-            "schemas": schemas.finish(),
+            "responses": components.errors,
+            "schemas": components.schemas,
             "securitySchemes": {
                 "token": { "type": "http", "scheme": "bearer" },
                 "cookie": { "type": "apiKey", "in": "cookie", "name": "chatterbox_session" },
             },
         },
-    })
+    });
+    description.sort_all_objects();
+    description
 }
 
 #[test]
 fn description_is_up_to_date() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/http/openapi.json");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/transport/openapi.json");
     let wanted = format!("{:#}\n", description());
     if std::env::var_os("UPDATE").is_some() {
         std::fs::write(&path, &wanted).unwrap();
@@ -305,45 +292,28 @@ fn description_is_up_to_date() {
     );
 }
 
-/// Method and path of each route in `server/routes.rs`.
-fn served() -> BTreeSet<String> {
-    let source = include_str!("../server/routes.rs");
-    let mut found = BTreeSet::new();
-    for call in source.split(".route(").skip(1) {
-        let Some(rest) = call.trim_start().strip_prefix("\"/api/v1") else {
-            continue;
-        };
-        let (path, rest) = rest.split_once('"').unwrap();
-        // A path with a final slash is another spelling of the one without.
-        let path = path.trim_end_matches('/');
-        // The arguments end with the call.
-        let mut open = 1;
-        let end = rest.find(|letter| {
-            open += i32::from(letter == '(') - i32::from(letter == ')');
-            open == 0
-        });
-        let handlers = &rest[..end.unwrap()];
-        for method in ["get", "head", "options", "post", "put", "patch", "delete"] {
-            let is_called = |before: char| handlers.contains(&format!("{before}{method}("));
-            if [' ', '.', '\n'].into_iter().any(is_called) {
-                found.insert(format!("{method} {path}"));
+#[test]
+fn limits_access_tokens_to_their_scope() {
+    let description = description();
+    for (path, methods) in description["paths"].as_object().unwrap() {
+        let begins = |starts: &str| starts.split(' ').any(|start| path.starts_with(start));
+        for (method, operation) in methods.as_object().unwrap() {
+            let reads = method == "get" || method == "head";
+            let managed = "/me/ /invitations /hooks /outgoing-hooks /bots /audit /storage /jobs";
+            let expected = match reads {
+                true if !begins(managed) => "read",
+                false if begins("/rooms/ /files/ /uploads /reminders") => "write",
+                _ => "all",
+            };
+            match operation.get(TOKEN_SCOPE) {
+                Some(scope) => assert_eq!(scope, expected, "{method} {path}"),
+                None => assert!(
+                    method == "options"
+                        || begins("/sign-up /sign-in /mail/")
+                        || reads && begins("/settings /cluster /openapi.json /docs"),
+                    "{method} {path} needs no session"
+                ),
             }
         }
     }
-    found
-}
-
-#[test]
-fn describes_every_route() {
-    let described: BTreeSet<String> = routes()
-        .iter()
-        .map(|route| format!("{} {}", route.method, route.path))
-        .collect();
-    let served = served();
-    let missing: Vec<_> = served.difference(&described).collect();
-    let surplus: Vec<_> = described.difference(&served).collect();
-    assert!(
-        missing.is_empty() && surplus.is_empty(),
-        "http/openapi/routes.rs: add {missing:?}, remove {surplus:?}"
-    );
 }

@@ -5,8 +5,6 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value, json};
 
-use super::names::pascal_case;
-
 /// Merges the texts of an enum, which are described one by one, into `enum`.
 pub(super) fn merge_texts(schema: &mut Map<String, Value>) {
     let Some(Value::Array(variants)) = schema.get("oneOf") else {
@@ -33,13 +31,15 @@ pub(super) fn merge_texts(schema: &mut Map<String, Value>) {
     schema.remove("oneOf");
     schema.insert("type".into(), "string".into());
     schema.insert("description".into(), description.into());
-    schema.insert("enum".into(), texts.into());
+    // A field can allow fewer texts than its type has.
+    schema.entry("enum").or_insert_with(|| texts.into());
 }
 
 /// Moves the kinds of an object into schemas of their own: `Event` with the `kind` `edited` is `EditedEvent`.
 pub(super) fn name_kinds(schemas: &mut BTreeMap<String, Value>) {
-    for name in schemas.keys().cloned().collect::<Vec<_>>() {
-        let Some(Value::Object(parent)) = schemas.get_mut(&name) else {
+    let originals = schemas.clone();
+    for name in originals.keys() {
+        let Some(Value::Object(parent)) = schemas.get_mut(name) else {
             continue;
         };
         let Some(Value::Array(variants)) = parent.remove("oneOf") else {
@@ -54,6 +54,11 @@ pub(super) fn name_kinds(schemas: &mut BTreeMap<String, Value>) {
             let text = text_of(&variant).unwrap_or_else(|| panic!("{name}: {variant} has no tag"));
             let kind = format!("{}{name}", pascal_case(&text.1));
             extend(&mut variant, &shared, &required);
+            // A kind that wraps a type takes its fields. Generators would add the tag to the type itself.
+            if let Some(Value::String(wrapped)) = variant.as_object_mut().unwrap().remove("$ref") {
+                let wrapped = &originals[wrapped.trim_start_matches("#/components/schemas/")];
+                extend(&mut variant, &wrapped["properties"], &wrapped["required"]);
+            }
             let reference = format!("#/components/schemas/{kind}");
             mapping.insert(text.1, reference.clone().into());
             tag = text.0;
@@ -83,4 +88,12 @@ fn extend(variant: &mut Value, shared: &Value, required: &Value) {
     if let (Some(own), Some(shared)) = (variant["required"].as_array_mut(), required.as_array()) {
         own.extend(shared.iter().cloned());
     }
+}
+
+fn pascal_case(text: &str) -> String {
+    let words = text.split(['-', '_']).map(|word| {
+        let (first, rest) = word.split_at(1);
+        first.to_uppercase() + rest
+    });
+    words.collect()
 }

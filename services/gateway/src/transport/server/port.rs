@@ -60,7 +60,7 @@ impl Port {
             http: http(&app.options),
             timeouts: Timeouts::new(&app.options),
             proxy_timeouts: Timeouts::for_proxy(&app.options),
-            trusted_proxies: app.trusted_proxies.clone(),
+            trusted_proxies: TrustedProxies::clone(&app.auth.trusted_proxies),
             certificate,
             stop,
         }

@@ -3,12 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use aide::axum::ApiRouter;
 use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Version, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{delete, get, patch, post, put};
+use axum::routing::get;
 use tower_http::compression::CompressionLayer;
 use tower_http::compression::predicate::{DefaultPredicate, Predicate as _};
 use tower_http::set_header::SetResponseHeaderLayer;
@@ -16,13 +17,9 @@ use tower_http::trace::{DefaultOnResponse, TraceLayer};
 use tracing::Level;
 
 use crate::app::App;
-use crate::features::cluster::{self as status, fault_injection, slots};
-use crate::features::files::{http as files, storage, tus as uploads};
-use crate::features::integrations::http as hooks;
-use crate::features::notifications::http as notifications;
-use crate::features::notifications::mail::link;
 use crate::features::{
-    accounts, activity, audit, reminders, rooms, search, team as people, tokens,
+    accounts, activity, audit, cluster, files, integrations, jobs, notifications, reminders, rooms,
+    search, team, tokens,
 };
 use crate::shared::errors::Error;
 use crate::shared::extract::{Encrypted, peer};
@@ -31,8 +28,8 @@ use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::router::for_client;
 use crate::shared::telemetry::metrics::METRICS;
 use crate::transport::openapi;
-use crate::transport::server::page;
 use crate::transport::server::request_limits::{Group, RequestLimits, enforce};
+use crate::transport::server::{health, page};
 use crate::transport::socket::upgrade::upgrade;
 
 /// Everything that the public port serves. A route belongs into one of the groups, which gives it
@@ -40,8 +37,11 @@ use crate::transport::socket::upgrade::upgrade;
 pub(super) fn router(app: Arc<App>) -> Router {
     let groups = [
         (Group::Api, api(&app)),
-        (Group::Hooks, webhooks()),
-        (Group::Files, files()),
+        (
+            Group::Hooks,
+            with_fallback(integrations::http::incoming_routes()),
+        ),
+        (Group::Files, with_fallback(files::http::routes())),
         (Group::Sockets, Router::new().route("/ws", get(upgrade))),
         (Group::Page, page_and_health()),
     ];
@@ -86,86 +86,27 @@ fn limited(app: &Arc<App>, group: Group, routes: Router<Arc<App>>) -> Router<Arc
     }
 }
 
+/// The routes of the API, except for the content of files.
+pub(crate) fn json_routes() -> ApiRouter<Arc<App>> {
+    ApiRouter::new()
+        .merge(accounts::routes())
+        .merge(activity::routes())
+        .merge(audit::routes())
+        .merge(cluster::routes())
+        .merge(files::storage::routes())
+        .merge(integrations::http::routes())
+        .merge(jobs::routes())
+        .merge(notifications::http::routes())
+        .merge(reminders::routes())
+        .merge(rooms::routes())
+        .merge(search::routes())
+        .merge(team::routes())
+        .merge(tokens::routes())
+        .merge(openapi::routes())
+}
+
 fn api(app: &Arc<App>) -> Router<Arc<App>> {
-    Router::new()
-        .route("/api/v1/sign-up", post(accounts::sign_up))
-        .route("/api/v1/sign-in", post(accounts::sign_in))
-        .route("/api/v1/sign-out", post(accounts::sign_out))
-        .route("/api/v1/me", get(accounts::me).patch(accounts::change_me))
-        .route("/api/v1/me/password", post(accounts::change_password))
-        .route("/api/v1/me/deactivate", post(accounts::deactivate))
-        .route("/api/v1/me/sessions", get(accounts::sessions))
-        .route("/api/v1/me/tokens", post(tokens::create))
-        .route("/api/v1/bots", get(tokens::bots).post(tokens::create_bot))
-        .route("/api/v1/me/sessions/{id}", delete(accounts::revoke_session))
-        .route(
-            "/api/v1/me/notifications",
-            get(notifications::get).put(notifications::change),
-        )
-        .route(
-            "/api/v1/me/push",
-            put(notifications::subscribe).delete(notifications::unsubscribe),
-        )
-        .route(
-            "/api/v1/me/email",
-            put(notifications::set_email).delete(notifications::remove_email),
-        )
-        .route(
-            "/api/v1/reminders",
-            get(reminders::list).post(reminders::add),
-        )
-        .route("/api/v1/reminders/{id}", delete(reminders::delete))
-        .route("/api/v1/hooks", get(hooks::list).post(hooks::create))
-        .route("/api/v1/hooks/{id}", delete(hooks::delete))
-        .route(
-            "/api/v1/outgoing-hooks",
-            get(hooks::outgoing::list).post(hooks::outgoing::create),
-        )
-        .route("/api/v1/commands", get(hooks::commands::list))
-        .route("/api/v1/mail/{link}", get(link::show).post(link::follow))
-        .route("/api/v1/people", get(people::list))
-        .route("/api/v1/people/{id}", patch(people::change))
-        .route("/api/v1/people/{id}/password", post(people::reset_password))
-        .route(
-            "/api/v1/settings",
-            get(people::settings).patch(people::change_settings),
-        )
-        .route(
-            "/api/v1/invitations",
-            get(people::invitations).post(people::create_invitation),
-        )
-        .route(
-            "/api/v1/invitations/{id}",
-            delete(people::revoke_invitation),
-        )
-        .route("/api/v1/audit", get(audit::list))
-        .route("/api/v1/audit.csv", get(audit::download))
-        .route("/api/v1/storage", get(storage::get))
-        .route("/api/v1/rooms", get(rooms::list))
-        .route("/api/v1/rooms/{room}/events", get(rooms::events))
-        .route("/api/v1/rooms/{room}/members", get(rooms::members))
-        .route("/api/v1/rooms/{room}/pins", get(rooms::pins))
-        .route("/api/v1/rooms/{room}/files", get(rooms::files))
-        .route("/api/v1/rooms/{room}/messages", post(rooms::post))
-        .route("/api/v1/rooms/{room}/commands", post(hooks::commands::run))
-        .route(
-            "/api/v1/rooms/{room}/messages/{seq}/replies",
-            get(rooms::replies),
-        )
-        .route(
-            "/api/v1/rooms/{room}/messages/{seq}/versions",
-            get(rooms::versions),
-        )
-        .route("/api/v1/unread", get(rooms::unread))
-        .route("/api/v1/search", get(search::search))
-        .route("/api/v1/mentions", get(activity::mentions))
-        .route("/api/v1/threads", get(activity::threads))
-        .route("/api/v1/cluster", get(status::cluster))
-        .route("/api/v1/slots/{slot}", get(slots::slot))
-        .route("/api/v1/demo/{node}", post(fault_injection::inject_fault))
-        .route("/api/v1/openapi.json", get(openapi::openapi))
-        .route("/api/v1/docs", get(page::api_docs))
-        .method_not_allowed_fallback(method_not_allowed)
+    with_fallback(json_routes())
         // Answers depend on the user and the moment, so no cache may keep them.
         .layer(SetResponseHeaderLayer::overriding(
             header::CACHE_CONTROL,
@@ -182,54 +123,19 @@ fn shown_path(path: &str) -> &str {
     begin.copied().unwrap_or(path)
 }
 
-/// The routes for the content of files.
-fn files() -> Router<Arc<App>> {
-    Router::new()
-        .route(
-            "/api/v1/uploads",
-            post(uploads::post_to_all).options(uploads::options),
-        )
-        .route(
-            "/api/v1/uploads/",
-            post(uploads::post_to_all).options(uploads::options),
-        )
-        .route(
-            "/api/v1/uploads/{id}",
-            patch(uploads::resume)
-                .post(uploads::post_to_one)
-                .head(uploads::progress)
-                .delete(uploads::end)
-                .options(uploads::options),
-        )
-        .route(
-            "/api/v1/files/{id}",
-            get(files::download).put(files::upload),
-        )
-        .route("/api/v1/files/{id}/{name}", get(files::download))
-        .method_not_allowed_fallback(method_not_allowed)
-}
-
-/// The routes at which other programs post.
-fn webhooks() -> Router<Arc<App>> {
-    Router::new()
-        .route("/hooks/{secret}", post(hooks::post))
-        .route("/hooks/{secret}/", post(hooks::post))
-        .route("/hooks/{secret}/{dialect}", post(hooks::post))
-        .route("/hooks/commands/{token}", post(hooks::commands::answer))
-        .method_not_allowed_fallback(method_not_allowed)
-}
-
 fn page_and_health() -> Router<Arc<App>> {
     Router::new()
-        .route("/health/live", get(status::live))
-        .route("/health/ready", get(status::ready))
+        .route("/health/live", get(health::live))
+        .route("/health/ready", get(health::ready))
         .fallback(page::serve)
 }
 
-/// axum adds the allowed methods.
-async fn method_not_allowed() -> Response {
-    let error = Error::bad_request("method not allowed here");
-    (StatusCode::METHOD_NOT_ALLOWED, error).into_response()
+/// Answers other methods with an error of our protocol. axum adds the allowed methods.
+fn with_fallback(routes: impl Into<Router<Arc<App>>>) -> Router<Arc<App>> {
+    routes.into().method_not_allowed_fallback(async || {
+        let error = Error::bad_request("method not allowed here");
+        (StatusCode::METHOD_NOT_ALLOWED, error).into_response()
+    })
 }
 
 /// Files are sent as they are: most are compressed already, and a part of one has no meaning in a
@@ -249,8 +155,8 @@ async fn limit_rate(
     next: Next,
 ) -> Response {
     // Not for every request: the health checks of a proxy are its own and name no client.
-    if client.shared && app.proxy_warnings.unnamed.due() {
-        let header = &app.trusted_proxies.header;
+    if client.shared && app.auth.proxy_warnings.unnamed.due() {
+        let header = &app.auth.trusted_proxies.header;
         // Collected, because the iterator prints all headers of the request, with their secrets.
         let values: Vec<_> = request.headers().get_all(header).iter().collect();
         tracing::warn!(
@@ -263,7 +169,7 @@ async fn limit_rate(
         );
     }
     let answer = async {
-        match app.rate_limiter.request_from(client) {
+        match app.auth.rate_limiter.request_from(client) {
             Ok(()) => next.run(request).await,
             Err(error) => error.into_response(),
         }
@@ -277,14 +183,15 @@ async fn limit_connections(
     next: Next,
 ) -> Response {
     let peer = peer(request.extensions());
-    if !app.trusted_proxies.contains(peer) {
-        let header = &app.trusted_proxies.header;
-        app.proxy_warnings
+    if !app.auth.trusted_proxies.contains(peer) {
+        let header = &app.auth.trusted_proxies.header;
+        app.auth
+            .proxy_warnings
             .check_unlisted(peer, request.headers(), header);
         // The client's connection has a permit already.
         return next.run(request).await;
     }
-    let client = app.trusted_proxies.client(peer, request.headers());
+    let client = app.auth.trusted_proxies.client(peer, request.headers());
     match app.connection_limiter.acquire_for_request(client) {
         Ok(permit) => {
             let permit = Arc::new(permit);

@@ -9,7 +9,7 @@ use crate::shared::limits::{CLUSTER_FRAME_INTERVAL, CLUSTER_SLOTS_INTERVAL};
 use frames::{Cluster, ServerFrame};
 
 pub(crate) async fn run(app: Arc<App>) {
-    let mut view = app.cluster.watch();
+    let mut view = app.replicas.cluster.watch();
     let mut sent: Option<Cluster> = None;
     let mut sent_at = Instant::now();
     loop {

@@ -1,9 +1,12 @@
 //! A connection: the handle through which the rest of the gateway reaches a socket and its session.
 
+use std::collections::BTreeMap;
+
 use tokio::sync::mpsc;
 
+use crate::features::presence::Watcher;
 use frames::ids::{RoomId, UserId, UserSeq};
-use frames::{Joined, NotificationSettings, ReadMarker};
+use frames::{Joined, NotificationSettings, PersonEntry, Presence, ReadMarker};
 
 use super::CloseReason;
 use super::outbox::Outbox;
@@ -47,6 +50,28 @@ impl Connection {
     pub(super) fn report_lag(&self) {
         tracing::debug!(user = %self.user, "a client reads too slowly and lags");
         self.notify(SessionEvent::Lags);
+    }
+}
+
+impl Watcher for Connection {
+    fn id(&self) -> u64 {
+        self.id
+    }
+
+    fn user(&self) -> UserId {
+        self.user
+    }
+
+    fn watch(&self, people: BTreeMap<UserId, Presence>) {
+        self.outbox.watch(people);
+    }
+
+    fn push_presence(&self, user: UserId, presence: Presence) {
+        self.outbox.push_presence(user, presence);
+    }
+
+    fn push_profile(&self, presence: Presence, profile: PersonEntry) {
+        self.outbox.push_profile(presence, profile);
     }
 }
 

@@ -14,13 +14,16 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use axum::extract::ws::Utf8Bytes;
+use futures_util::future::BoxFuture;
 use proto::v1::{RoomEvent, UserEvent, effect, room_event, user_event};
 use tokio::sync::{Notify, watch};
 use tokio::time::timeout;
 
+use crate::features::presence::Sockets;
 use crate::shared::auth::session_cache::SessionCache;
 use crate::shared::convert;
 use crate::shared::replicas::seen::SeenSlot;
+use crate::shared::replicas::tail::LogConsumer;
 use frames::ids::{RoomId, Seq, Slot, UserId, UserSeq};
 use frames::{ReadMarker, ServerFrame};
 
@@ -81,65 +84,14 @@ impl Hub {
 
     // --- Called by the log follower ---
 
-    /// The slot up to which the log has been followed.
-    pub(crate) fn position(&self) -> Option<Slot> {
-        self.lock().position
-    }
-
     /// Changes with each slot.
     pub(crate) fn watch_position(&self) -> watch::Receiver<Option<Slot>> {
         self.positions.subscribe()
     }
 
-    /// The same for display.
+    /// The slot up to which the log has been followed, for display.
     pub(crate) fn position_or_zero(&self) -> Slot {
         self.position().unwrap_or_default()
-    }
-
-    /// Sets the position from which the log is followed, unless there is one.
-    pub(crate) fn start_at(&self, slot: Slot) {
-        let mut state = self.lock();
-        if state.position.is_none() {
-            // Sessions that were cached at an older slot may have ended since, unnoticed.
-            self.sessions.clear();
-        }
-        let position = *state.position.get_or_insert(slot);
-        drop(state);
-        self.publish_position(position);
-    }
-
-    /// Distributes the effects of all slots up to and including `slot`.
-    pub(crate) fn apply(&self, slot: Slot, effects: impl Iterator<Item = effect::Kind>) {
-        // The iterator reads the position, so it must not run while the lock is held.
-        let effects: Vec<effect::Kind> = effects.collect();
-        // Raised first: a lookup that begins after a session ended must not reach a replica that
-        // still has it.
-        self.seen.raise(slot);
-        let mut state = self.lock();
-        for effect in effects {
-            match effect {
-                effect::Kind::Room(event) => state.room_event(event),
-                effect::Kind::User(event) => self.user_event(&mut state, event),
-            }
-        }
-        let position = state.position.map_or(slot, |position| position.max(slot));
-        state.position = Some(position);
-        drop(state);
-        self.publish_position(position);
-    }
-
-    /// Called when the log cannot be continued. All clients reconnect and start again.
-    pub(crate) fn reset(&self) {
-        let mut state = self.lock();
-        state.position = None;
-        state.rooms.clear();
-        // The missing part of the log may have ended sessions.
-        self.sessions.clear();
-        for subscription in state.subscriptions.values().flatten() {
-            subscription.connection.outbox.close(CloseReason::Behind);
-        }
-        drop(state);
-        self.positions.send_replace(None);
     }
 
     fn publish_position(&self, position: Slot) {
@@ -212,17 +164,6 @@ impl Hub {
         self.changed_profiles
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Waits for a user whose profile changed. Changes of the same user in the meantime are one.
-    pub(crate) async fn next_profile_change(&self) -> (UserId, Slot) {
-        loop {
-            let next = self.changed_profiles().pop_first();
-            match next {
-                Some(change) => return change,
-                None => self.profile_changed.notified().await,
-            }
-        }
     }
 
     // --- Called by sessions ---
@@ -337,18 +278,6 @@ impl Hub {
 
     // --- Broadcasts ---
 
-    /// Sends a typing notification to the other members of a room.
-    pub(crate) fn send_typing(&self, room: RoomId, user: UserId, text: &Utf8Bytes) {
-        if let Some(entry) = self.lock().rooms.get(&room) {
-            for connection in entry
-                .connections()
-                .filter(|connection| connection.user != user)
-            {
-                connection.outbox.push_typing(room, user, text.clone());
-            }
-        }
-    }
-
     /// Sends the state of the cluster to all connections.
     pub(crate) fn broadcast_cluster(&self, text: &Utf8Bytes) {
         for UserSubscription { connection, .. } in self.lock().subscriptions.values().flatten() {
@@ -443,5 +372,80 @@ impl State {
         if self.rooms.get(&room).is_some_and(Room::is_empty) {
             self.rooms.remove(&room);
         }
+    }
+}
+
+impl LogConsumer for Hub {
+    fn position(&self) -> Option<Slot> {
+        self.lock().position
+    }
+
+    fn start_at(&self, slot: Slot) {
+        let mut state = self.lock();
+        if state.position.is_none() {
+            // Sessions that were cached at an older slot may have ended since, unnoticed.
+            self.sessions.clear();
+        }
+        let position = *state.position.get_or_insert(slot);
+        drop(state);
+        self.publish_position(position);
+    }
+
+    fn apply(&self, slot: Slot, effects: impl Iterator<Item = effect::Kind>) {
+        // The iterator reads the position, so it must not run while the lock is held.
+        let effects: Vec<effect::Kind> = effects.collect();
+        // Raised first: a lookup that begins after a session ended must not reach a replica that
+        // still has it.
+        self.seen.raise(slot);
+        let mut state = self.lock();
+        for effect in effects {
+            match effect {
+                effect::Kind::Room(event) => state.room_event(event),
+                effect::Kind::User(event) => self.user_event(&mut state, event),
+            }
+        }
+        let position = state.position.map_or(slot, |position| position.max(slot));
+        state.position = Some(position);
+        drop(state);
+        self.publish_position(position);
+    }
+
+    /// All clients reconnect and start again.
+    fn reset(&self) {
+        let mut state = self.lock();
+        state.position = None;
+        state.rooms.clear();
+        // The missing part of the log may have ended sessions.
+        self.sessions.clear();
+        for subscription in state.subscriptions.values().flatten() {
+            subscription.connection.outbox.close(CloseReason::Behind);
+        }
+        drop(state);
+        self.positions.send_replace(None);
+    }
+}
+
+impl Sockets for Hub {
+    fn send_typing(&self, room: RoomId, user: UserId, text: &Utf8Bytes) {
+        if let Some(entry) = self.lock().rooms.get(&room) {
+            for connection in entry
+                .connections()
+                .filter(|connection| connection.user != user)
+            {
+                connection.outbox.push_typing(room, user, text.clone());
+            }
+        }
+    }
+
+    fn next_profile_change(&self) -> BoxFuture<'_, (UserId, Slot)> {
+        Box::pin(async {
+            loop {
+                let next = self.changed_profiles().pop_first();
+                match next {
+                    Some(change) => return change,
+                    None => self.profile_changed.notified().await,
+                }
+            }
+        })
     }
 }

@@ -97,7 +97,7 @@ impl Session {
         }
         let (app, user) = (Arc::clone(&self.app), self.user.id);
         self.presence.lookup = Some(Box::pin(async move {
-            let people = app.reads.people(user).await?;
+            let people = app.replicas.reads.people(user).await?;
             let known: BTreeSet<UserId> = people.iter().map(|person| person.id).collect();
             let requested = requested.into_iter();
             Ok(requested.filter(|user| known.contains(user)).collect())

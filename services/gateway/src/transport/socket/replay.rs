@@ -14,6 +14,7 @@ use crate::app::App;
 use crate::shared::errors::Error;
 use crate::shared::limits::{REPLAY_EVENTS_MAX, REPLAY_NEWEST, REPLAY_PAGE};
 use crate::shared::replicas::reads::Page;
+use crate::shared::replicas::tail::LogConsumer as _;
 use frames::ids::{RoomId, Seq, Slot};
 use frames::{EventsAnswer, ServerFrame};
 
@@ -122,6 +123,7 @@ async fn read_page(
         // The state contains at least this slot, and the hub has everything above it.
         let as_of: Slot = app.hub.position()?;
         match app
+            .replicas
             .reads
             .history(connection.user, room, page, limit, as_of)
             .await

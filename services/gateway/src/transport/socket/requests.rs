@@ -3,15 +3,15 @@
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{
     AddMember, AddReaction, ArchiveRoom, CreateRoom, DeleteMessage, EditMessage, JoinRoom,
-    LeaveRoom, MarkRead, OpenDirectRoom, Outcome, PinMessage, PostMessage, RemoveMember,
-    RemoveReaction, RenameRoom, SetRoomWishes, SetTopic, TakeAwayMessage, UnpinMessage, command,
-    command::Body,
+    LeaveRoom, MarkRead, OpenDirectRoom, Outcome, PinMessage, RemoveMember, RemoveReaction,
+    RenameRoom, SetRoomWishes, SetTopic, TakeAwayMessage, UnpinMessage, command, command::Body,
 };
 
+use crate::features::rooms::post_command;
 use crate::shared::convert;
 use crate::shared::errors::Error;
 use crate::shared::validate;
-use frames::ids::{Cid, FileId, MsgNo, RoomId, Seq, Slot};
+use frames::ids::{Cid, MsgNo, RoomId, Seq, Slot};
 use frames::{ClientFrame, ServerFrame};
 
 /// A request that becomes a command.
@@ -38,7 +38,7 @@ pub(super) fn from_frame(frame: ClientFrame) -> Option<Result<Request, (Cid, Err
             files,
         } => {
             trace_context = traceparent;
-            (cid, post(room, body, reply_to, &files))
+            (cid, post_command(room, body, reply_to, &files))
         }
         ClientFrame::Edit {
             cid,
@@ -150,26 +150,6 @@ fn from_room_frame(frame: ClientFrame) -> Option<(Cid, Result<Body, Error>)> {
         }
         _ => return None,
     })
-}
-
-/// Checks a new message. Also for the HTTP API.
-pub(crate) fn post(
-    room: RoomId,
-    body: String,
-    reply_to: Option<Seq>,
-    files: &[FileId],
-) -> Result<command::Body, Error> {
-    if files.is_empty() || !body.is_empty() {
-        validate::body(&body)?;
-    }
-    let reply_to = reply_to.map_or(0, |seq| seq.0);
-    Ok(command::Body::PostMessage(PostMessage {
-        room: room.0,
-        body,
-        reply_to,
-        files: files.iter().map(|file| file.0).collect(),
-        ..PostMessage::default()
-    }))
 }
 
 fn edit(room: RoomId, seq: Seq, body: String) -> Result<command::Body, Error> {

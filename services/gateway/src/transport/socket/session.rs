@@ -16,7 +16,8 @@ use futures_util::stream::SplitStream;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, Sleep, sleep, sleep_until, timeout};
 
-use crate::app::{App, Identity};
+use crate::app::App;
+use crate::shared::auth::Identity;
 use crate::shared::config::Options;
 use crate::shared::errors::Error;
 use crate::shared::limits::token_bucket::{Rate, TokenBucket};
@@ -184,7 +185,7 @@ impl Session {
         tokio::select! {
             message = stream.next(), if drained.is_none() => {
                 self.pinged = false;
-                self.app.token_uses.note(&self.user, self.connection.token_hash);
+                self.app.auth.token_uses.note(&self.user, self.connection.token_hash);
                 idle.as_mut().reset(Instant::now() + PING_AFTER);
                 if let Some(frame) = self.parse(message)? {
                     self.on_frame(frame)?;
@@ -214,7 +215,7 @@ impl Session {
 
     fn hello(&self) -> ServerFrame {
         let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
-        let view = self.app.cluster.view();
+        let view = self.app.replicas.cluster.view();
         ServerFrame::Hello {
             v: VERSION,
             cluster: view.cluster_id.clone(),
@@ -353,7 +354,7 @@ impl Session {
         }
         self.permit.count_request()?;
         let author = self.user.id;
-        self.app.router.submit(Submission {
+        self.app.replicas.router.submit(Submission {
             key: (author, request.cid),
             command: command(author, request.cid, request.body),
             progress: request.progress,

@@ -74,6 +74,7 @@ impl Session {
     async fn check_session(&mut self, position: Slot) -> Result<(), CloseReason> {
         match self
             .app
+            .auth
             .find_session(self.connection.token_hash, position)
             .await
         {
@@ -88,6 +89,7 @@ impl Session {
 
     async fn read_state(&mut self, min_slot: Slot) -> Result<UserState, CloseReason> {
         self.app
+            .replicas
             .reads
             .user_state(self.user.id, min_slot)
             .await

@@ -10,7 +10,8 @@ use axum::response::{IntoResponse, Response};
 use futures_util::StreamExt as _;
 use tokio::time::timeout;
 
-use crate::app::{App, Identity};
+use crate::app::App;
+use crate::shared::auth::Identity;
 use crate::shared::errors::Error;
 use crate::shared::limits::{
     CLOSE_TIMEOUT, FLUSH_BYTES_MAX, FRAME_BYTES_MAX, OUTBOX_BYTES_MAX, SOCKET_READ_BUFFER_BYTES,
@@ -42,7 +43,9 @@ pub(crate) async fn upgrade(
         Err(rejection) => {
             // Proxies remove `Upgrade` and `Connection` unless configured otherwise, but keep this
             // header.
-            if headers.contains_key(header::SEC_WEBSOCKET_KEY) && app.proxy_warnings.upgrade.due() {
+            if headers.contains_key(header::SEC_WEBSOCKET_KEY)
+                && app.auth.proxy_warnings.upgrade.due()
+            {
                 tracing::warn!(
                     reason = rejection.body_text(),
                     "rejected a WebSocket. If a proxy is in front, configure it to use HTTP/1.1 \
@@ -56,7 +59,7 @@ pub(crate) async fn upgrade(
             return Error::bad_request(message).into_response();
         }
     };
-    if let Err(error) = app.check_origin(&headers) {
+    if let Err(error) = app.auth.check_origin(&headers) {
         return error.into_response();
     }
     if app.stopping.is_cancelled() {
@@ -96,6 +99,7 @@ type Admitted = (Identity, SocketPermit);
 /// Browsers do not show the status of a rejected upgrade, so rejections are sent as close codes.
 async fn admit(app: &App, headers: &HeaderMap) -> Result<Admitted, CloseReason> {
     let identity = app
+        .auth
         .authenticate(headers)
         .await
         .map_err(|error| match error.code {
@@ -107,6 +111,7 @@ async fn admit(app: &App, headers: &HeaderMap) -> Result<Admitted, CloseReason> 
         return Err(CloseReason::Unauthenticated);
     }
     let permit = app
+        .auth
         .user_limiter
         .open_socket(identity.user.id)
         .ok_or(CloseReason::TooManySockets)?;

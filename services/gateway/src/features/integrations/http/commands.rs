@@ -2,30 +2,47 @@
 
 use std::sync::Arc;
 
+use aide::axum::ApiRouter;
 use axum::Json;
 use axum::body::Bytes;
-use axum::extract::{Path, State};
+use axum::extract::{FromRef, Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 
-use crate::app::App;
+use crate::features::integrations::Integrations;
 use crate::features::integrations::programs::answer::from_payload;
 use crate::features::integrations::programs::{hooks, late_answers, slash_commands};
-use crate::features::rooms::room_id;
+use crate::features::rooms::{room_id, summaries};
+use crate::shared::describe::{Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Caller, JsonBody, TrustedOrigin};
+use crate::shared::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE};
 use crate::shared::limits::MESSAGE_BYTES_MAX;
+use crate::shared::replicas::Replicas;
+use crate::shared::state::SharedState;
+use frames::ErrorCode::{NotMember, RoomArchived};
 use frames::ids::{Slot, UserId};
 use frames::{CommandAnswer, CommandEntry, CommandsAnswer, ErrorCode, RunCommand};
 
 use super::{Refused, read_body};
 
-/// `GET /api/v1/commands`.
-pub(crate) async fn list(
-    State(app): State<Arc<App>>,
-    Caller(_): Caller,
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
+where
+    Integrations: FromRef<S>,
+{
+    api_routes! {
+        tag "workspace";
+        get "/api/v1/commands" => list, "getCommands", "The slash commands of other programs";
+        post "/api/v1/rooms/{room}/commands" => run,
+            "createRoomCommand", "Uses a slash command of another program",
+            |op| op.tag("rooms").fails(&[NotMember, RoomArchived]);
+    }
+}
+
+async fn list(
+    State(replicas): State<Replicas>,
+    Caller(_): Caller<READ>,
 ) -> Result<Json<CommandsAnswer>, Error> {
-    let hooks = hooks(&app.replicas, UserId(0)).await?.into_iter();
+    let hooks = hooks(&replicas, UserId(0)).await?.into_iter();
     let mut commands: Vec<CommandEntry> = hooks
         .filter(|hook| !hook.command.is_empty())
         .map(|hook| CommandEntry {
@@ -37,23 +54,24 @@ pub(crate) async fn list(
     Ok(Json(CommandsAnswer { commands }))
 }
 
-/// `POST /api/v1/rooms/{room}/commands`.
-pub(crate) async fn run(
-    State(app): State<Arc<App>>,
+async fn run(
+    State(integrations): State<Integrations>,
     _: TrustedOrigin,
-    Caller(caller): Caller,
+    Caller(caller): Caller<WRITE>,
     Path(room): Path<String>,
     JsonBody(RunCommand { text }): JsonBody<RunCommand>,
 ) -> Result<Json<CommandAnswer>, Error> {
     let room = room_id(&room)?;
-    app.user_limiter.count_request(caller.user.id)?;
+    integrations.user_limiter.count_request(caller.user.id)?;
     if text.len() > MESSAGE_BYTES_MAX {
         return Err(Error::new(ErrorCode::TooLarge, "text: is too long"));
     }
     let text = text.trim();
     let (name, text) = text.split_once(char::is_whitespace).unwrap_or((text, ""));
-    let hook = slash_commands::find(&app, &slash_commands::name(name)).await?;
-    let mut rooms = app.reads.rooms(caller.user.id, Slot(0)).await?.into_iter();
+    let hook = slash_commands::find(&integrations, &slash_commands::name(name)).await?;
+    let mut rooms = summaries(&integrations.replicas, caller.user.id, Slot(0))
+        .await?
+        .into_iter();
     let room = rooms.find(|found| found.id == room);
     let room = room.ok_or_else(|| Error::new(ErrorCode::NotFound, "there is no such room"))?;
     if !room.joined {
@@ -63,7 +81,7 @@ pub(crate) async fn run(
         return Err(Error::new(ErrorCode::RoomArchived, "the room is archived"));
     }
     // Programs that do not answer must not take the place of other requests.
-    let Ok(permit) = Arc::clone(&app.slash_commands).try_acquire_owned() else {
+    let Ok(permit) = Arc::clone(&integrations.slash_commands).try_acquire_owned() else {
         return Err(Error::overloaded(
             "too many commands wait for their programs",
             3000,
@@ -73,7 +91,7 @@ pub(crate) async fn run(
     // The room gets its answer even if the caller closes the page.
     let running = tokio::spawn(async move {
         let _permit = permit;
-        slash_commands::run(app, hook, caller.user, room, text).await
+        slash_commands::run(integrations, hook, caller.user, room, text).await
     });
     let answer = running
         .await
@@ -83,13 +101,13 @@ pub(crate) async fn run(
 
 /// `POST /hooks/commands/{token}`: a later answer, as to the `response_url` of Slack.
 pub(crate) async fn answer(
-    State(app): State<Arc<App>>,
+    State(replicas): State<Replicas>,
     Path(token): Path<String>,
     headers: HeaderMap,
     body: Bytes,
 ) -> Response {
     let expired = Refused(StatusCode::NOT_FOUND, "expired_url");
-    let command_use = match late_answers::verify(&app, &token).await {
+    let command_use = match late_answers::verify(&replicas, &token).await {
         Ok(Some(command_use)) => command_use,
         Ok(None) => return expired.into_response(),
         Err(error) => return Refused::from_error(&error).into_response(),
@@ -99,7 +117,7 @@ pub(crate) async fn answer(
         Ok(None) => return Refused(StatusCode::BAD_REQUEST, "no_text").into_response(),
         Err(refused) => return refused.into_response(),
     };
-    match late_answers::receive(&app, command_use, answer).await {
+    match late_answers::receive(&replicas, command_use, answer).await {
         Ok(true) => (StatusCode::OK, "ok").into_response(),
         Ok(false) => expired.into_response(),
         // The user who ran the command is deactivated.

@@ -1,29 +1,43 @@
 //! Slash commands and outgoing webhooks, as admins manage them.
 
-use std::sync::Arc;
-
+use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::State;
-use axum::http::StatusCode;
+use axum::extract::{FromRef, State};
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{self, command};
 use reqwest::Url;
 
-use crate::app::App;
+use crate::features::integrations::Integrations;
 use crate::features::integrations::programs::{hooks, slash_commands};
+use crate::shared::describe::{Created, Describe as _, api_routes};
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, JsonBody, TrustedOrigin};
-use crate::shared::replicas::router::accepted;
+use crate::shared::replicas::Replicas;
+use crate::shared::state::SharedState;
 use crate::shared::validate;
+use frames::ErrorCode::{NameTaken, NotFound, NotMember, RoomArchived};
 use frames::ids::{RoomId, UserId};
 use frames::{CreateOutgoingHook, ErrorCode, HookAnswer, OutgoingHookEntry, OutgoingHooksAnswer};
 
-/// `GET /api/v1/outgoing-hooks`.
-pub(crate) async fn list(
-    State(app): State<Arc<App>>,
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
+where
+    Integrations: FromRef<S>,
+{
+    api_routes! {
+        tag "workspace";
+        get "/api/v1/outgoing-hooks" => list,
+            "getOutgoingHooks", "The slash commands of other programs, and the outgoing webhooks";
+        post "/api/v1/outgoing-hooks" => create,
+            "createOutgoingHook", "Creates a slash command or an outgoing webhook",
+            |op| op.fails(&[NameTaken, NotFound, NotMember, RoomArchived]);
+    }
+}
+
+async fn list(
+    State(replicas): State<Replicas>,
     Admin(admin): Admin,
 ) -> Result<Json<OutgoingHooksAnswer>, Error> {
-    let hooks = hooks(&app.replicas, admin.user.id).await?.into_iter();
+    let hooks = hooks(&replicas, admin.user.id).await?.into_iter();
     let hooks = hooks.map(|hook| OutgoingHookEntry {
         id: UserId(hook.hook),
         name: hook.name,
@@ -41,13 +55,12 @@ pub(crate) async fn list(
     Ok(Json(OutgoingHooksAnswer { hooks }))
 }
 
-/// `POST /api/v1/outgoing-hooks`.
-pub(crate) async fn create(
-    State(app): State<Arc<App>>,
+async fn create(
+    State(integrations): State<Integrations>,
     _: TrustedOrigin,
     Admin(admin): Admin,
     JsonBody(request): JsonBody<CreateOutgoingHook>,
-) -> Result<(StatusCode, Json<HookAnswer>), Error> {
+) -> Result<Created<HookAnswer>, Error> {
     let command = match (&request.command, request.room) {
         (Some(command), None) => command_name(command)?,
         (None, Some(_)) => String::new(),
@@ -55,17 +68,21 @@ pub(crate) async fn create(
     };
     let body = command::Body::CreateOutgoingHook(v1::CreateOutgoingHook {
         name: validate::person_name(&request.name)?.to_owned(),
-        url: url(&app, &request.url)?,
+        url: url(&integrations, &request.url)?,
         secret: request.secret,
         command,
         description: request.description.trim().to_owned(),
         room: request.room.unwrap_or_default().0,
         words: request.words,
     });
-    match accepted(app.router.execute(admin.user.id, request.cid, body).await?)? {
+    match integrations
+        .replicas
+        .submit(admin.user.id, request.cid, body)
+        .await?
+    {
         CommandResult::AccountCreated(created) => {
             let id = UserId(created.user);
-            Ok((StatusCode::CREATED, Json(HookAnswer { id })))
+            Ok(Created(HookAnswer { id }))
         }
         _ => Err(Error::bad_request(
             "cid: already used for another kind of request",
@@ -85,11 +102,11 @@ fn command_name(typed: &str) -> Result<String, Error> {
     Ok(name)
 }
 
-fn url(app: &App, typed: &str) -> Result<String, Error> {
+fn url(integrations: &Integrations, typed: &str) -> Result<String, Error> {
     let url: Url = typed.trim().parse().map_err(|_| {
         Error::bad_request("url: must be an address such as https://deploy.example.org/chat")
     })?;
-    if let Some(outgoing) = &app.outgoing {
+    if let Some(outgoing) = &integrations.outgoing {
         outgoing.check(&url).map_err(|error| {
             let remedy = "An operator can allow its network with the setting outgoing_networks";
             Error::bad_request(format!("url: {error}. {remedy}"))

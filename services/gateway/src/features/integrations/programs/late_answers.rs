@@ -12,11 +12,12 @@ use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{MessagePosted, OpenDirectRoom, OutgoingHook, PostMessage, command};
 use tokio::time::Instant;
 
-use crate::app::App;
+use crate::features::integrations::Integrations;
 use crate::features::notifications::preferences::private_key;
 use crate::features::notifications::push;
 use crate::shared::errors::Error;
 use crate::shared::limits::{HOOK_WAIT_MAX, LATE_ANSWER_VALIDITY, LATE_ANSWERS_MAX};
+use crate::shared::replicas::Replicas;
 use crate::shared::replicas::reads::Page;
 use crate::shared::replicas::router::accepted;
 use frames::ids::{Cid, RoomId, Seq, Slot, UserId};
@@ -75,12 +76,12 @@ impl Use {
 
 /// The address for answers to a command that is used now. `None`: the settings do not name that of this chat.
 pub(super) async fn address(
-    app: &App,
+    integrations: &Integrations,
     hook: &OutgoingHook,
     room: RoomId,
     user: UserId,
 ) -> Result<Option<String>, Error> {
-    let Some(page) = app.options.page_address() else {
+    let Some(page) = integrations.config.page_address() else {
         return Ok(None);
     };
     let validity_ms = u64::try_from(LATE_ANSWER_VALIDITY.as_millis()).unwrap_or_default();
@@ -91,7 +92,7 @@ pub(super) async fn address(
         until_ms: now_ms() + validity_ms,
         number: rand::random(),
     };
-    let key = private_key(&app.replicas, user).await?;
+    let key = private_key(&integrations.replicas, user).await?;
     let content = one.to_bytes();
     let signature = push::sign(&key, &[SIGNED, &content].concat());
     let signature =
@@ -101,7 +102,7 @@ pub(super) async fn address(
 }
 
 /// The use that an address names. `None`: it has expired, or was never valid.
-pub(crate) async fn verify(app: &App, token: &str) -> Result<Option<Use>, Error> {
+pub(crate) async fn verify(replicas: &Replicas, token: &str) -> Result<Option<Use>, Error> {
     let bytes = BASE64.decode(token).unwrap_or_default();
     let Some((content, signature)) = bytes.split_at_checked(size_of::<Use>()) else {
         return Ok(None);
@@ -109,29 +110,29 @@ pub(crate) async fn verify(app: &App, token: &str) -> Result<Option<Use>, Error>
     let Some(one) = Use::from_bytes(content) else {
         return Ok(None);
     };
-    let key = private_key(&app.replicas, UserId(one.user)).await?;
+    let key = private_key(replicas, UserId(one.user)).await?;
     let is_genuine = push::is_signed(&key, &[SIGNED, content].concat(), signature);
     Ok(Some(one).filter(|one| is_genuine && one.until_ms > now_ms()))
 }
 
 /// Posts an answer: into the room, or as a direct message of the bot. `false`: the address is used up, or the
 /// command was deleted.
-pub(crate) async fn receive(app: &App, one: Use, answer: Answer) -> Result<bool, Error> {
-    let hooks = hooks(&app.replicas, UserId(0)).await?;
+pub(crate) async fn receive(replicas: &Replicas, one: Use, answer: Answer) -> Result<bool, Error> {
+    let hooks = hooks(replicas, UserId(0)).await?;
     let Some(hook) = hooks.iter().find(|hook| hook.hook == one.hook) else {
         return Ok(false);
     };
     let until = Instant::now() + HOOK_WAIT_MAX;
-    let (room, slot) = place(app, hook, one, answer.is_for_room, until).await?;
+    let (room, slot) = place(replicas, hook, one, answer.is_for_room, until).await?;
     let parts = answer.message.posts(&hook.name, room, false);
     let Some(first) = parts.first() else {
         return Ok(true);
     };
     for number in 0..LATE_ANSWERS_MAX {
-        if is_posted(app, one.cid(number, 0), first, hook, slot, until).await? {
+        if is_posted(replicas, one.cid(number, 0), first, hook, slot, until).await? {
             let rest = parts.into_iter().skip(1);
             let cid = |part| one.cid(number, part + 1);
-            posts::post(&app.replicas, hook, rest, cid, until).await?;
+            posts::post(replicas, hook, rest, cid, until).await?;
             return Ok(true);
         }
     }
@@ -140,7 +141,7 @@ pub(crate) async fn receive(app: &App, one: Use, answer: Answer) -> Result<bool,
 
 /// The room for an answer, and a slot after all earlier answers that were acknowledged.
 async fn place(
-    app: &App,
+    replicas: &Replicas,
     hook: &OutgoingHook,
     one: Use,
     is_for_room: bool,
@@ -148,7 +149,7 @@ async fn place(
 ) -> Result<(RoomId, Slot), Error> {
     let (room, user) = (RoomId(one.room), UserId(one.user));
     if is_for_room {
-        match posts::join(&app.replicas, hook, room, user, until).await {
+        match posts::join(replicas, hook, room, user, until).await {
             Ok(slot) => return Ok((room, slot)),
             Err(error) if error.is_temporary() => return Err(error),
             // The user sees it at least.
@@ -157,7 +158,7 @@ async fn place(
     }
     let people = vec![hook.hook];
     let body = command::Body::OpenDirectRoom(OpenDirectRoom { people });
-    let outcome = app
+    let outcome = replicas
         .router
         .execute_until(user, new_cid(), body, until)
         .await?;
@@ -175,7 +176,7 @@ async fn place(
 
 /// Posts an answer under a number, unless an earlier one has it.
 async fn is_posted(
-    app: &App,
+    replicas: &Replicas,
     cid: Cid,
     post: &PostMessage,
     hook: &OutgoingHook,
@@ -183,7 +184,7 @@ async fn is_posted(
     until: Instant,
 ) -> Result<bool, Error> {
     let body = command::Body::PostMessage(post.clone());
-    let outcome = app
+    let outcome = replicas
         .router
         .execute_until(UserId(hook.hook), cid, body, until)
         .await?;
@@ -194,14 +195,14 @@ async fn is_posted(
         Ok(_) if !is_known => Ok(true),
         // The router repeats commands, for example after an election. So the known message may be this one.
         Ok(CommandResult::MessagePosted(posted)) if slot > after => {
-            has_text(app, &posted, slot, &post.body).await
+            has_text(replicas, &posted, slot, &post.body).await
         }
         Ok(_) => Ok(false),
     }
 }
 
 async fn has_text(
-    app: &App,
+    replicas: &Replicas,
     posted: &MessagePosted,
     slot: Slot,
     text: &str,
@@ -210,7 +211,10 @@ async fn has_text(
         RoomId(posted.room),
         Page::After(Seq(posted.seq.saturating_sub(1))),
     );
-    let found = app.reads.history(UserId(0), room, page, 1, slot).await?;
+    let found = replicas
+        .reads
+        .history(UserId(0), room, page, 1, slot)
+        .await?;
     let is_same =
         |kind: &EventKind| matches!(kind, EventKind::Message { body, .. } if body == text);
     Ok(found

@@ -1,6 +1,6 @@
 //! Posts answers of programs as their bots.
 
-use proto::v1::{AddMember, OutgoingHook, PostMessage, command};
+use proto::v1::{AddMember, ListMembersRequest, OutgoingHook, PostMessage, command};
 use tokio::time::Instant;
 
 use crate::shared::errors::Error;
@@ -36,8 +36,12 @@ pub(super) async fn join(
     if refusal.code == ErrorCode::Unauthenticated {
         return Err(refusal);
     }
-    let members = replicas.reads.members(UserId(0), room, slot).await?;
-    let is_member = |id: u64| members.iter().any(|member| member.id.0 == id);
+    let request = ListMembersRequest {
+        room: room.0,
+        ..Default::default()
+    };
+    let members = replicas.reads.query_at(slot, request).await?.members;
+    let is_member = |id: u64| members.iter().any(|member| member.user == id);
     match is_member(hook.hook) && is_member(user.0) {
         true => Ok(slot),
         false => Err(refusal),

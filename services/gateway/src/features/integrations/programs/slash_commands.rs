@@ -1,12 +1,10 @@
 //! Runs a slash command of another program: sends it, and shows or posts the answer.
 
-use std::sync::Arc;
-
 use proto::v1::OutgoingHook;
 use tokio::time::Instant;
 use uuid::Uuid;
 
-use crate::app::App;
+use crate::features::integrations::Integrations;
 use crate::shared::errors::Error;
 use crate::shared::limits::{HOOK_WAIT_MAX, SLASH_COMMAND_TIMEOUT};
 use frames::ids::{Slot, UserId};
@@ -29,28 +27,31 @@ pub(crate) fn is_built_in(name: &str) -> bool {
 }
 
 /// The command of this name, with its secret.
-pub(crate) async fn find(app: &App, name: &str) -> Result<OutgoingHook, Error> {
-    let mut hooks = hooks(&app.replicas, UserId(0)).await?.into_iter();
+pub(crate) async fn find(integrations: &Integrations, name: &str) -> Result<OutgoingHook, Error> {
+    let mut hooks = hooks(&integrations.replicas, UserId(0)).await?.into_iter();
     let found = hooks.find(|hook| !hook.command.is_empty() && hook.command == name);
     found.ok_or_else(|| Error::new(ErrorCode::NotFound, format!("there is no command /{name}")))
 }
 
 /// Sends the command once: a second time could do its work twice.
 pub(crate) async fn run(
-    app: Arc<App>,
+    integrations: Integrations,
     hook: OutgoingHook,
     caller: Me,
     room: RoomSummary,
     text: String,
 ) -> Result<CommandAnswer, Error> {
-    let Some(outgoing) = &app.outgoing else {
+    let Some(outgoing) = &integrations.outgoing else {
         return Err(Error::internal(
             "this gateway cannot send requests: it has no certificates",
         ));
     };
     let mut fields: Vec<Field> = vec![
-        ("team_id", app.cluster.view().cluster_id.clone()),
-        ("team_domain", team_domain(&app.replicas).await?),
+        (
+            "team_id",
+            integrations.replicas.cluster.view().cluster_id.clone(),
+        ),
+        ("team_domain", team_domain(&integrations.replicas).await?),
         ("channel_id", room.id.to_string()),
         ("channel_name", channel_name(&room)),
         ("user_id", caller.id.to_string()),
@@ -59,13 +60,15 @@ pub(crate) async fn run(
         ("text", text),
         ("trigger_id", Uuid::new_v4().to_string()),
     ];
-    if let Some(address) = late_answers::address(&app, &hook, room.id, caller.id).await? {
+    if let Some(address) = late_answers::address(&integrations, &hook, room.id, caller.id).await? {
         fields.push(("response_url", address));
     }
     let reply = send(outgoing, &hook, &fields, SLASH_COMMAND_TIMEOUT).await;
     match reply.and_then(|reply| to_command(&reply)) {
         Ok(None) => Ok(shown(&hook, None)),
-        Ok(Some(answer)) if answer.is_for_room => post(&app, &hook, &caller, &room, answer).await,
+        Ok(Some(answer)) if answer.is_for_room => {
+            post(&integrations, &hook, &caller, &room, answer).await
+        }
         Ok(Some(answer)) => Ok(shown(&hook, Some(answer))),
         Err(failure) => Ok(CommandAnswer {
             failure: Some(kind(&failure)),
@@ -87,7 +90,7 @@ fn channel_name(room: &RoomSummary) -> String {
 }
 
 async fn post(
-    app: &App,
+    integrations: &Integrations,
     hook: &OutgoingHook,
     caller: &Me,
     room: &RoomSummary,
@@ -95,8 +98,8 @@ async fn post(
 ) -> Result<CommandAnswer, Error> {
     let until = Instant::now() + HOOK_WAIT_MAX;
     let posts = answer.message.clone().posts(&hook.name, room.id, false);
-    let posted = match posts::join(&app.replicas, hook, room.id, caller.id, until).await {
-        Ok(Slot(_)) => posts::post(&app.replicas, hook, posts, |_| new_cid(), until).await,
+    let posted = match posts::join(&integrations.replicas, hook, room.id, caller.id, until).await {
+        Ok(Slot(_)) => posts::post(&integrations.replicas, hook, posts, |_| new_cid(), until).await,
         Err(refusal) => Err(refusal),
     };
     Ok(match posted {

@@ -8,8 +8,7 @@
 //! of the profile, the password or the address. Otherwise the owner of a mailbox that the user has
 //! removed could subscribe to the user's messages again.
 
-use std::sync::Arc;
-
+use aide::axum::ApiRouter;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::{Html, IntoResponse as _, Response};
@@ -20,14 +19,33 @@ use proto::v1::{MailAddress, SetMailAddress, command};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::app::{App, Identity};
 use crate::features::notifications::preferences::{private_key, read_with_key};
 use crate::features::notifications::push;
+use crate::shared::auth::{Auth, Identity};
+use crate::shared::describe::{ANY_TEXT, Describe as _, api_routes};
 use crate::shared::errors::Error;
 use crate::shared::limits::MAIL_LINK_VALIDITY;
-use crate::shared::replicas::router::accepted;
+use crate::shared::replicas::Replicas;
+use crate::shared::state::SharedState;
 use frames::ErrorCode;
+use frames::ErrorCode::{ForbiddenOrigin, NoQuorum, NoSpace};
 use frames::ids::{Cid, Slot, UserId};
+
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+    api_routes! {
+        tag "workspace";
+        get "/api/v1/mail/{link}" => show, "showMailLink", "Shows what a link in a mail does",
+            |op| op.path_text("link", ANY_TEXT)
+                .responds(200, "A page", &["text/html"])
+                .responds(404, "The link is not valid", &["text/html"]);
+        post "/api/v1/mail/{link}" => follow, "followMailLink", "Does what a link in a mail is for",
+            |op| op.path_text("link", ANY_TEXT)
+                .responds(200, "A page", &["text/html"])
+                .responds(404, "The link is not valid", &["text/html"])
+                .responds(409, "The account is deactivated", &["text/html"])
+                .fails(&[ForbiddenOrigin, NoQuorum, NoSpace]);
+    }
+}
 
 const DEACTIVATED: &str = "<p>Nothing was changed, because this account is deactivated. It gets no mails. \
     If it is reactivated, they can resume: then use the link in the next mail.</p>\
@@ -73,12 +91,12 @@ struct Followed {
 
 /// The link that confirms an address of the caller, below the address of the page.
 pub(crate) async fn confirm(
-    app: &App,
+    replicas: &Replicas,
     caller: &Identity,
     address: &str,
     language: &str,
 ) -> Result<String, Error> {
-    let settings = read_with_key(&app.replicas, caller.user.id).await?;
+    let settings = read_with_key(replicas, caller.user.id).await?;
     let content = Content {
         action: Action::Confirm,
         user: caller.user.id.0,
@@ -94,8 +112,8 @@ pub(crate) async fn confirm(
 }
 
 /// The link that ends the mails to an address, below the address of the page.
-pub(super) async fn stop(app: &App, to: &MailAddress) -> Result<String, Error> {
-    let key = private_key(&app.replicas, UserId(to.user)).await?;
+pub(super) async fn stop(replicas: &Replicas, to: &MailAddress) -> Result<String, Error> {
+    let key = private_key(replicas, UserId(to.user)).await?;
     let content = Content {
         action: Action::Stop,
         user: to.user,
@@ -127,11 +145,11 @@ fn parse(link: &str) -> Option<(&str, Content, Vec<u8>)> {
 }
 
 /// `None`: the link is not valid. An error: the replicas cannot tell at present.
-async fn read(app: &App, link: &str) -> Result<Option<Followed>, Error> {
+async fn read(auth: &Auth, link: &str) -> Result<Option<Followed>, Error> {
     let Some((signed, content, proof)) = parse(link) else {
         return Ok(None);
     };
-    let settings = read_with_key(&app.replicas, UserId(content.user)).await?;
+    let settings = read_with_key(&auth.replicas, UserId(content.user)).await?;
     let is_genuine = push::is_signed(&settings.private_key, signed.as_bytes(), &proof);
     if !is_genuine || content.until <= now_ms() / 1000 {
         return Ok(None);
@@ -145,7 +163,7 @@ async fn read(app: &App, link: &str) -> Result<Option<Followed>, Error> {
                 return Ok(None);
             };
             let is_unchanged = origin.profile_version == settings.profile_version;
-            let is_valid = is_unchanged && has_session(app, origin).await?;
+            let is_valid = is_unchanged && has_session(auth, origin).await?;
             // A second press of the button is no error.
             if !is_valid && !is_current {
                 return Ok(None);
@@ -156,20 +174,16 @@ async fn read(app: &App, link: &str) -> Result<Option<Followed>, Error> {
     Ok(Some(Followed { content, changes }))
 }
 
-async fn has_session(app: &App, origin: &Origin) -> Result<bool, Error> {
+async fn has_session(auth: &Auth, origin: &Origin) -> Result<bool, Error> {
     let token_hash = BASE64.decode(&origin.session).unwrap_or_default();
     let Ok(token_hash) = <[u8; 32]>::try_from(token_hash) else {
         return Ok(false);
     };
-    Ok(app.find_session(token_hash, Slot(0)).await?.is_some())
+    Ok(auth.find_session(token_hash, Slot(0)).await?.is_some())
 }
 
-/// `GET /api/v1/mail/{link}`.
-pub(crate) async fn show(
-    State(app): State<Arc<App>>,
-    Path(link): Path<String>,
-) -> Result<Response, Error> {
-    let Some(Followed { content, .. }) = read(&app, &link).await? else {
+async fn show(State(auth): State<Auth>, Path(link): Path<String>) -> Result<Response, Error> {
+    let Some(Followed { content, .. }) = read(&auth, &link).await? else {
         return Ok(invalid());
     };
     let (question, button) = match content.action {
@@ -187,16 +201,13 @@ pub(crate) async fn show(
 }
 
 /// `POST /api/v1/mail/{link}`, by the button or by a mail program.
-pub(crate) async fn follow(
-    State(app): State<Arc<App>>,
-    Path(link): Path<String>,
-) -> Result<Response, Error> {
-    let Some(Followed { content, changes }) = read(&app, &link).await? else {
+async fn follow(State(auth): State<Auth>, Path(link): Path<String>) -> Result<Response, Error> {
+    let Some(Followed { content, changes }) = read(&auth, &link).await? else {
         return Ok(invalid());
     };
     let user = UserId(content.user);
     // The replicas hide the address of a deactivated account, and refuse to remove it.
-    if !changes && is_deactivated(&app, user).await? {
+    if !changes && is_deactivated(&auth.replicas, user).await? {
         return Ok(page(StatusCode::CONFLICT, DEACTIVATED));
     }
     let address = match content.action {
@@ -208,13 +219,15 @@ pub(crate) async fn follow(
         language: content.language,
     });
     if changes {
-        accepted(app.router.execute(user, Cid(Uuid::now_v7()), body).await?)?;
+        auth.replicas
+            .submit(user, Cid(Uuid::now_v7()), body)
+            .await?;
     }
     Ok(page(StatusCode::OK, "<p>Done. / Erledigt.</p>"))
 }
 
-async fn is_deactivated(app: &App, user: UserId) -> Result<bool, Error> {
-    match app.reads.user_state(user, Slot(0)).await {
+async fn is_deactivated(replicas: &Replicas, user: UserId) -> Result<bool, Error> {
+    match replicas.reads.user_state(user, Slot(0)).await {
         Ok(_) => Ok(false),
         Err(error) if error.code == ErrorCode::NotFound => Ok(true),
         Err(error) => Err(error),

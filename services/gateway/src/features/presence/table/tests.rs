@@ -6,6 +6,7 @@ use tokio::sync::mpsc;
 
 use super::*;
 use crate::shared::limits::SESSION_EVENTS_MAX;
+use crate::transport::socket::connection::Connection;
 
 const ALICE: UserId = UserId(1);
 const OTHER_GATEWAY: u64 = 77;

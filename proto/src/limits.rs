@@ -1,0 +1,47 @@
+//! The limits of the fields that clients fill in. The state machine enforces them, and the description of
+//! the API states them.
+//!
+//! Changing one changes what the log means, and needs a new batch version.
+
+/// Two hundred lines of text. Longer texts belong in files.
+pub const MESSAGE_BYTES_MAX: usize = 16 * 1024;
+/// What a message can show without hiding the others.
+pub const FILES_PER_MESSAGE_MAX: usize = 10;
+/// Twice the chunks of the largest file, because each request of an upload ends one.
+pub const FILE_CHUNKS_MAX: usize = 8192;
+/// In UTF-8. The longest emoji sequences have 35 bytes.
+pub const EMOJI_BYTES_MAX: usize = 64;
+/// What a message list can show on a phone.
+pub const PERSON_NAME_CHARS_MAX: usize = 32;
+/// The size of the page's palette.
+pub const COLOUR_MAX: i64 = 12;
+/// The text of a status: one line of a member list.
+pub const STATUS_CHARS_MAX: usize = 100;
+/// One line at the top of the sidebar.
+pub const TEAM_NAME_CHARS_MAX: usize = 64;
+/// Accounts that one invitation can create.
+pub const INVITATION_USES_MAX: u32 = 1000;
+/// Words that notify a user. Every message is searched for those of all users.
+pub const KEYWORDS_MAX: usize = 20;
+/// Each keyword of a user.
+pub const KEYWORD_CHARS_MAX: usize = 32;
+/// The longest name in the time zone database has 32.
+pub const TIME_ZONE_BYTES_MAX: usize = 64;
+/// The address of a browser at a push service.
+pub const PUSH_ENDPOINT_BYTES_MAX: usize = 1024;
+/// By RFC 5321.
+pub const MAIL_ADDRESS_BYTES_MAX: usize = 254;
+/// A language tag, such as `de`.
+pub const LANGUAGE_BYTES_MAX: usize = 16;
+/// The address of a slash command or an outgoing webhook.
+pub const HOOK_URL_BYTES_MAX: usize = 1024;
+/// A secret that cannot be guessed, and one that fits every form.
+pub const HOOK_SECRET_BYTES: std::ops::RangeInclusive<usize> = 16..=128;
+/// The name of a slash command, without the slash.
+pub const SLASH_COMMAND_BYTES_MAX: usize = 32;
+/// One line of the list of commands.
+pub const HOOK_DESCRIPTION_CHARS_MAX: usize = 100;
+/// The words that trigger one outgoing webhook.
+pub const TRIGGER_WORDS_MAX: usize = 20;
+/// Each trigger word.
+pub const TRIGGER_WORD_CHARS_MAX: usize = 32;

@@ -1,0 +1,48 @@
+//! What every handler can take from the state of its router, without knowing what else is in it.
+
+use std::ops::Deref;
+use std::sync::Arc;
+
+use axum::extract::FromRef;
+
+use crate::shared::auth::Auth;
+use crate::shared::config::Options;
+use crate::shared::replicas::Replicas;
+
+/// A state from which handlers can take `State<Replicas>`, `State<Auth>` and `State<Config>`. A feature
+/// with a state of its own also requires `Own: FromRef<S>`.
+pub(crate) trait SharedState: Clone + Send + Sync + 'static {
+    fn replicas(&self) -> &Replicas;
+    fn auth(&self) -> &Auth;
+    fn config(&self) -> &Config;
+}
+
+/// The validated settings. They do not change while the process runs.
+#[derive(Clone, Debug)]
+pub(crate) struct Config(pub(crate) Arc<Options>);
+
+impl Deref for Config {
+    type Target = Options;
+
+    fn deref(&self) -> &Options {
+        &self.0
+    }
+}
+
+impl<S: SharedState> FromRef<S> for Replicas {
+    fn from_ref(state: &S) -> Self {
+        state.replicas().clone()
+    }
+}
+
+impl<S: SharedState> FromRef<S> for Auth {
+    fn from_ref(state: &S) -> Self {
+        state.auth().clone()
+    }
+}
+
+impl<S: SharedState> FromRef<S> for Config {
+    fn from_ref(state: &S) -> Self {
+        state.config().clone()
+    }
+}

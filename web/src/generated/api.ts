@@ -1,0 +1,1998 @@
+// Generated from the gateway's openapi.json by `node tests/lint/api-types.mjs`; do not edit.
+export type paths = Record<string, never>;
+export type webhooks = Record<string, never>;
+export interface components {
+    schemas: {
+        /**
+         * @description The role of an account: docs/protocol.md, section 1.2, has the permissions. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
+         * @enum {string}
+         */
+        AccountRole: "owner" | "admin" | "moderator" | "member" | "guest" | "bot";
+        AccountStorage: {
+            id: components["schemas"]["UserId"];
+            name: string;
+            used: number;
+        };
+        /** @description A message is committed and applied. */
+        AckServerFrame: {
+            cid: components["schemas"]["Cid"];
+            /** @description The message had been committed before; these are its first numbers. */
+            dup: boolean;
+            /** @description Its number among the room's messages. */
+            msg_no: components["schemas"]["MsgNo"];
+            room: components["schemas"]["RoomId"];
+            /** @description The number of its event in the room. */
+            seq: components["schemas"]["Seq"];
+            slot: components["schemas"]["Slot"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "ack";
+            /** @description The leader's clock in milliseconds since 1970. */
+            ts: number;
+        };
+        /** @description `POST /api/v1/reminders`. */
+        AddReminder: {
+            /** @description Milliseconds since 1970. */
+            at_ms: number;
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            text: string;
+        };
+        /** @description Another member added `author` to the room. */
+        AddedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            by: components["schemas"]["UserId"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "added";
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description Makes a room read-only, or restores it. */
+        ArchiveClientFrame: {
+            archived: boolean;
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "archive";
+        };
+        /** @description The room is read-only. */
+        ArchivedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "archived";
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /**
+         * @description What an entry of the audit log is about. `other`: A later version of the replicas has recorded it.
+         * @enum {string}
+         */
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_restored" | "member_removed" | "message_removed" | "other";
+        /** @description Answers `GET /api/v1/audit`. */
+        AuditAnswer: {
+            /** @description The newest first. Can be empty although there are older ones. */
+            entries: components["schemas"]["AuditEntry"][];
+            /** @description The `before` of the next page. Left out at the end of the log. */
+            next?: string;
+        };
+        AuditEntry: {
+            action: components["schemas"]["AuditAction"];
+            /** @description The IP address of the client. Left out if it is unknown. */
+            address?: string;
+            /** @description Who did it, with the name of today. */
+            author: components["schemas"]["Person"];
+            id: string;
+            /** @description The role that was granted. */
+            role?: components["schemas"]["AccountRole"];
+            /** @description Left out for a private room that the caller is not in. */
+            room?: components["schemas"]["RoomId"];
+            /** @description Empty for a private room that the caller is not in, and left out without a room. */
+            room_name?: string;
+            /** @description Milliseconds since 1970. */
+            ts: number;
+            /** @description The account that it concerned. */
+            user?: components["schemas"]["Person"];
+        };
+        /** @description The user went idle on this device, or is active again. There is no answer. */
+        AwayClientFrame: {
+            /** @description `true` when idle. */
+            away: boolean;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "away";
+        };
+        /** @description An active bot with an access token. */
+        BotEntry: {
+            created_ms: number;
+            id: components["schemas"]["UserId"];
+            name: string;
+            /** @description As in `SessionEntry`. */
+            used_ms?: number;
+        };
+        /** @description Answers `GET /api/v1/bots`. */
+        BotsAnswer: {
+            bots: components["schemas"]["BotEntry"][];
+        };
+        /**
+         * @description Why the gateway says good-bye. `drain`: It is shutting down.
+         * @enum {string}
+         */
+        ByeReason: "drain";
+        /** @description The gateway is shutting down. */
+        ByeServerFrame: {
+            /** @description When to reconnect, to any gateway. */
+            after_ms: number;
+            reason: components["schemas"]["ByeReason"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "bye";
+        };
+        /** @description `PATCH /api/v1/me`. Missing fields stay unchanged. */
+        ChangeMe: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description 0 to 12, as in `Me`. */
+            colour?: number | null;
+            name?: string | null;
+            /** @description An empty one removes the status. */
+            status?: {
+                /** @description One emoji, or empty. */
+                emoji?: string;
+                /** @description At most 100 characters. */
+                text?: string;
+                /** @description When it ends, in milliseconds since 1970; 0 if it has no end. */
+                until_ms?: number;
+            } | null;
+        };
+        /** @description `PUT /api/v1/me/notifications`. */
+        ChangeNotifications: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description A user's preferences for all notifications. */
+            preferences: {
+                /** @description Notifications do not show who wrote what. */
+                hide_text?: boolean;
+                /** @description Messages with one of these words notify like mentions. */
+                keywords?: string[];
+                /** @description No notifications before this time, in milliseconds since 1970. */
+                paused_until_ms?: number;
+                /** @description No notifications from this minute of each day … */
+                quiet_from?: number;
+                /** @description … until this one. The same for both: there is no such time. */
+                quiet_until?: number;
+                /** @description Of these minutes, such as `Europe/Berlin`. */
+                time_zone?: string;
+            };
+        };
+        /** @description `POST /api/v1/me/password`. */
+        ChangePassword: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The current password, if the account has one. */
+            current?: string | null;
+            /** @description The new password. */
+            password: string;
+        };
+        /** @description `PATCH /api/v1/people/{id}`, with either `role` or `active`. */
+        ChangePerson: {
+            /** @description `false` deactivates the account, `true` reactivates it. */
+            active?: boolean | null;
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            role?: ("owner" | "admin" | "moderator" | "member" | "guest" | "bot") | null;
+        };
+        /** @description `PATCH /api/v1/settings`. At least one setting; absent ones stay. */
+        ChangeSettings: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            sign_up?: ("closed" | "open" | "invitation") | null;
+            /** @description The name of the team: 1 to 64 characters, or empty for none. */
+            team?: string | null;
+        };
+        /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+        Cid: string;
+        /** @description A frame from a client. */
+        ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
+        Cluster: {
+            /** @description The name that the operator gave the cluster. */
+            cluster: string;
+            /** @description Fault injection is enabled: owners and admins can break replicas on purpose. */
+            demo: boolean;
+            /** @description The number of the current set of voters. */
+            epoch: number;
+            gateway: string;
+            leader?: components["schemas"]["NodeId"];
+            /** @description The membership service answers this gateway. */
+            membership: boolean;
+            /** @description Messages can be committed: a leader reaches a majority. */
+            quorum: boolean;
+            /** @description Sorted by node. */
+            replicas: components["schemas"]["Replica"][];
+            /** @description The number of the Paxos group. */
+            shard: number;
+            /** @description The number of voters that answer this gateway. */
+            up: number;
+            /** @description The number of voters. */
+            voters: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript (enum property replaced by openapi-typescript)
+             * @enum {string}
+             */
+            t: "cluster";
+        };
+        /** @description Something that happened in the cluster. */
+        ClusterEvent: components["schemas"]["ElectedClusterEvent"] | components["schemas"]["SilentClusterEvent"] | components["schemas"]["HeardClusterEvent"] | components["schemas"]["VotersClusterEvent"] | components["schemas"]["SkippedClusterEvent"] | components["schemas"]["FindingClusterEvent"];
+        ClusterServerFrame: components["schemas"]["Cluster"];
+        /** @description Answers `POST /api/v1/rooms/{room}/commands` with what the caller alone sees. */
+        CommandAnswer: {
+            /** @description The emoji that it shows as its picture. */
+            emoji?: string;
+            /** @description Why there is no answer. */
+            failure?: components["schemas"]["ProgramFailure"];
+            /** @description Of the program. */
+            name: string;
+            /** @description Why `text` was not posted, although it is for everyone in the room. */
+            not_posted?: components["schemas"]["ErrorCode"];
+            /** @description The HTTP status of a refusal. */
+            status?: number;
+            /** @description Left out if there is nothing to show: the program posted its answer, or has none. */
+            text?: string;
+        };
+        /** @description A slash command of another program. */
+        CommandEntry: {
+            description: string;
+            /** @description Without the slash. */
+            name: string;
+        };
+        /** @description Answers `GET /api/v1/commands`. */
+        CommandsAnswer: {
+            /** @description In the order of their names. */
+            commands: components["schemas"]["CommandEntry"][];
+        };
+        /**
+         * @description Whether a replica holds an entry of the log. `here`: The entry is in its log on disk. `compacted`: The entry was removed from its log after it had been applied. `missing`: The replica has not received the entry. `silent`: The replica does not answer.
+         * @enum {string}
+         */
+        CopyState: "here" | "compacted" | "missing" | "silent";
+        /** @description `POST /api/v1/bots`. */
+        CreateBot: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            name: string;
+            /** @description As in `CreateToken`. */
+            secret: string;
+        };
+        /** @description Creates a room and joins it. */
+        CreateClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            name: string;
+            /** @description Only members can see the room, and they add the others. */
+            private?: boolean;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "create";
+        };
+        /** @description `POST /api/v1/hooks`. */
+        CreateHook: {
+            /** @description Whether its messages may notify everyone in the room. */
+            calls_room?: boolean;
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description Of the bot that posts the messages. */
+            name: string;
+            /** @description The id of a room. */
+            room: number;
+            /** @description 32 to 128 random characters, the end of the webhook's address. Only its hash is stored. */
+            secret: string;
+        };
+        /** @description `POST /api/v1/invitations`. */
+        CreateInvitation: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /**
+             * @description The role of these accounts: member or guest. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
+             * @enum {string}
+             */
+            role: "member" | "guest";
+            /** @description A room that they join. The caller must be a member. */
+            room?: number | null;
+            /** @description 32 to 128 random characters, created by the client. The link is `#/invitation/SECRET`. */
+            secret: string;
+            /** @description How many accounts can be created with it: 1 to 1000. */
+            uses: number;
+        };
+        /** @description `POST /api/v1/outgoing-hooks`: a slash command, or a webhook for the messages of a room. */
+        CreateOutgoingHook: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The slash command. Either this or `room`. */
+            command?: string | null;
+            /** @description What the command does. */
+            description?: string;
+            /** @description Of the bot that posts the answers. */
+            name: string;
+            /** @description Whose messages are sent. */
+            room?: number | null;
+            /** @description 16 to 128 characters that sign the requests: new ones, or those that the program knows already. */
+            secret: string;
+            /** @description Where the program receives requests. */
+            url: string;
+            /** @description Only messages that begin with one of these words; empty: all. */
+            words?: string[];
+        };
+        /** @description `POST /api/v1/me/tokens`. */
+        CreateToken: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description What it is for. */
+            name: string;
+            /**
+             * @description What an access token allows. `read`: Reading rooms, messages and files. `write`: Also messages, files and reminders. `all`: All that the account may do.
+             * @enum {string}
+             */
+            scope: "read" | "write" | "all";
+            /** @description 32 to 128 random characters. A repeated request gets the same token. */
+            secret: string;
+            /** @description Milliseconds since 1970; without it, the token never ends. */
+            until_ms?: number;
+        };
+        CreatedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "created";
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description `POST /api/v1/me/deactivate`. */
+        Deactivate: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The current password, if the account has one. */
+            current?: string | null;
+        };
+        /** @description Deletes an own message. */
+        DeleteClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            seq: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "delete";
+        };
+        /** @description A message was deleted by its author, or removed by a moderator. */
+        DeletedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "deleted";
+            of: components["schemas"]["Seq"];
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description Opens the direct room of the user and these people; creates it if necessary. */
+        DirectClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description 1 to 7 users, without the caller. */
+            people: number[];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "direct";
+        };
+        /** @description Any other request is committed and applied. */
+        DoneServerFrame: {
+            cid: components["schemas"]["Cid"];
+            /** @description The request had been committed before. */
+            dup: boolean;
+            room: components["schemas"]["RoomId"];
+            slot: components["schemas"]["Slot"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "done";
+        };
+        /** @description The edit that gave a message its text. */
+        Edit: {
+            /** @description The number of its event. */
+            seq: components["schemas"]["Seq"];
+            /** @description The leader's clock in milliseconds since 1970. */
+            ts: number;
+        };
+        /** @description Replaces the text of an own message. */
+        EditClientFrame: {
+            /** @description The new text. */
+            body: string;
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            seq: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "edit";
+        };
+        /** @description A message was edited. */
+        EditedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /** @description The new text; empty if the message was deleted later. */
+            body: string;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "edited";
+            /** @description The mentioned users, unless a later edit replaced them. */
+            mentions?: components["schemas"]["UserId"][];
+            /** @description The `seq` of the message, here and in the variants below. */
+            of: components["schemas"]["Seq"];
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description A new leader was elected. */
+        ElectedClusterEvent: {
+            /** @description Its ballot, as `round.node`. */
+            ballot: string;
+            /** @description The number of the set of voters. */
+            epoch: number;
+            /** @description Milliseconds from the last sign of the previous leader until this one accepted commands. */
+            gap_ms?: number;
+            node: components["schemas"]["NodeId"];
+            /** @description The leader before it, if known. */
+            previous?: components["schemas"]["NodeId"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            what: "elected";
+        };
+        /** @description A request failed. */
+        ErrServerFrame: {
+            code: components["schemas"]["ErrorCode"];
+            /** @description Text for people. Programs use the code. */
+            message: string;
+            /** @description The `cid` of the request, if the frame had one. */
+            ref?: components["schemas"]["Cid"];
+            /** @description How long to wait before trying again. */
+            retry_ms?: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "err";
+            /** @description The same request, with the same `cid`, may succeed later. */
+            temporary: boolean;
+        };
+        /** @description The body of an HTTP error. */
+        ErrorAnswer: {
+            error: components["schemas"]["ErrorBody"];
+        };
+        /** @description An error over HTTP. The fields are those of an `err` frame. */
+        ErrorBody: {
+            code: components["schemas"]["ErrorCode"];
+            /** @description Text for people. Programs use the code. */
+            message: string;
+            /** @description How long to wait before trying again. */
+            retry_ms?: number;
+            /** @description The same request may succeed later. */
+            temporary: boolean;
+        };
+        /**
+         * @description Why a request failed. docs/protocol.md, section 5, has the HTTP status of each code. `bad_request`: The message names the field and what is allowed. `unauthenticated`: No session, or one that has ended. `forbidden_origin`: The request comes from another website. `forbidden`: The user's role, or the kind of room, does not allow it. `not_found`: It does not exist, or the user may not know of it. `sign_up_closed`: Sign-up is closed, or needs a valid invitation. `room_archived`: The room is read-only. `too_large`: Above a size limit. `rate_limited`: Above a limit on rate or number. `no_quorum`: A majority of the replicas is unreachable. `overloaded`: The gateway or the leader has too much to do. `behind`: No replica has applied the slot that the client has seen. `no_space`: The disks of the replicas are full. `internal`: A bug, or an outage between gateway and replicas.
+         * @enum {string}
+         */
+        ErrorCode: "not_member" | "name_taken" | "wrong_credentials" | "bad_request" | "unauthenticated" | "forbidden_origin" | "forbidden" | "not_found" | "sign_up_closed" | "room_archived" | "too_large" | "rate_limited" | "no_quorum" | "overloaded" | "behind" | "no_space" | "internal";
+        /** @description An event of a room, in the order of `seq`. */
+        EvServerFrame: {
+            ev: components["schemas"]["Event"];
+            room: components["schemas"]["RoomId"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "ev";
+        };
+        /** @description An event of a room. Replicas keep all of them. */
+        Event: components["schemas"]["MessageEvent"] | components["schemas"]["EditedEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["ReactionAddedEvent"] | components["schemas"]["ReactionRemovedEvent"] | components["schemas"]["PinnedEvent"] | components["schemas"]["UnpinnedEvent"] | components["schemas"]["CreatedEvent"] | components["schemas"]["JoinedEvent"] | components["schemas"]["LeftEvent"] | components["schemas"]["AddedEvent"] | components["schemas"]["RemovedEvent"] | components["schemas"]["RenamedEvent"] | components["schemas"]["TopicEvent"] | components["schemas"]["ArchivedEvent"] | components["schemas"]["RestoredEvent"] | components["schemas"]["NoticeEvent"];
+        /** @description Answers `GET /api/v1/rooms/{room}/events`. */
+        EventsAnswer: {
+            /** @description Ascending, without gaps. */
+            events: components["schemas"]["Event"][];
+            /** @description The highest `seq` of the room. */
+            head: components["schemas"]["Seq"];
+            /** @description The slot at which the replica read this. A client that sends it as `min_slot` from then on  gets no older state from any gateway. */
+            slot: components["schemas"]["Slot"];
+        };
+        /** @description A file in a message. Its content is at `files/{id}`. */
+        File: {
+            /** @description Shown until the picture is there: <https://blurha.sh>. */
+            blurhash?: string;
+            height?: number;
+            id: components["schemas"]["FileId"];
+            name: string;
+            /** @description In bytes. */
+            size: number;
+            /** @description Its MIME type, from a short list; `application/octet-stream` for all others. */
+            type: string;
+            /** @description Of a picture or video, in pixels, if its author's client reported it. */
+            width?: number;
+        };
+        /** @description Answers `PUT /api/v1/files/{name}`. */
+        FileAnswer: {
+            /** @description Its `id` belongs into `send`. */
+            file: components["schemas"]["File"];
+        };
+        /** @description The id of a file. A text in JSON, because it can exceed what JavaScript can represent as a number. */
+        FileId: string;
+        /** @description A check reports damage in data that a majority has alike. */
+        FindingClusterEvent: {
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            what: "finding";
+        };
+        /** @description These events are not replayed. The client loads them by HTTP when it needs them. */
+        GapServerFrame: {
+            /** @description The first missing event. */
+            from: components["schemas"]["Seq"];
+            room: components["schemas"]["RoomId"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "gap";
+            /** @description The last missing event. */
+            to: components["schemas"]["Seq"];
+        };
+        /** @description The leader hears from a voter again. */
+        HeardClusterEvent: {
+            /** @description How long the voter was unreachable, in milliseconds. */
+            after_ms?: number;
+            node: components["schemas"]["NodeId"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            what: "heard";
+        };
+        /** @description The first frame: names the gateway and its limits. */
+        HelloServerFrame: {
+            /** @description The id of the cluster. Clients drop what they have cached from another one. */
+            cluster: string;
+            /** @description The restore generation: it grows when the cluster is restored from a backup, and clients  drop their cache. */
+            epoch: number;
+            /** @description The gateway's name. */
+            gateway: string;
+            /** @description The slot up to which this gateway has followed the log. */
+            head_slot: components["schemas"]["Slot"];
+            /** @description Clients send a frame at least this often. */
+            heartbeat_ms: number;
+            /** @description Maximum bytes of a file; 0: this gateway accepts none. */
+            max_file?: number;
+            /** @description Maximum bytes of a frame. */
+            max_frame: number;
+            /** @description Maximum number of unanswered requests. */
+            max_inflight: number;
+            /** @description Maximum bytes of a message. */
+            max_message: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "hello";
+            /** @description How many messages per million the client should trace, with a sampled `traceparent`.  Absent: none. */
+            trace_ppm?: number;
+            /** @description Version of the protocol. */
+            v: number;
+        };
+        /** @description Answers `POST /api/v1/hooks`. */
+        HookAnswer: {
+            id: components["schemas"]["UserId"];
+        };
+        HookEntry: {
+            calls_room: boolean;
+            created_by: string;
+            created_ms: number;
+            /** @description The account of its bot. */
+            id: components["schemas"]["UserId"];
+            name: string;
+            /** @description Left out for a private room that the caller is not in. */
+            room?: components["schemas"]["RoomId"];
+            room_name: string;
+            /** @description It does not work, because its creator or its bot has lost a right that it needs. */
+            suspended?: boolean;
+        };
+        /** @description Answers `GET /api/v1/hooks`. */
+        HooksAnswer: {
+            /** @description The newest first. */
+            hooks: components["schemas"]["HookEntry"][];
+        };
+        /** @description `POST /api/v1/demo/{node}`: breaks a replica on purpose. */
+        InjectFault: {
+            /**
+             * @description A fault to inject into a replica. `kill`: The process is killed as by `kill -9`, and started again. `pause`: The replica pauses. `cut_off`: The replica is cut off from the others.
+             * @enum {string}
+             */
+            fault: "kill" | "pause" | "cut_off";
+        };
+        /** @description Answers `POST /api/v1/invitations`. */
+        InvitationAnswer: {
+            /** @description The id for `DELETE /api/v1/invitations/{id}`. */
+            id: number;
+        };
+        /** @description An invitation that is still valid. */
+        InvitationEntry: {
+            /** @description The name of the user who created it. */
+            created_by: string;
+            /** @description The leader's clock in milliseconds since 1970. */
+            created_ms: number;
+            id: number;
+            /** @description The role of these accounts. */
+            role: components["schemas"]["AccountRole"];
+            /** @description The room that they join. */
+            room?: components["schemas"]["RoomId"];
+            /** @description How many accounts can still be created with it. */
+            uses_left: number;
+        };
+        /** @description Answers `GET /api/v1/invitations`. */
+        InvitationsAnswer: {
+            /** @description Newest first. */
+            invitations: components["schemas"]["InvitationEntry"][];
+        };
+        /** @description Adds a member to a room. */
+        InviteClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "invite";
+            /** @description The id of an account. */
+            user: number;
+        };
+        /** @description How the latest attempts of a job have ended. Times are milliseconds since 1970. */
+        JobEntry: {
+            /** @description `false` if the gateway lacks a mail server or certificates for this job. */
+            enabled: boolean;
+            /** @description The reason for the last failure. A later success keeps it. */
+            error?: string;
+            failed_ms?: number;
+            kind: components["schemas"]["JobKind"];
+            succeeded_ms?: number;
+        };
+        /**
+         * @description Work that one gateway does for all.
+         * @enum {string}
+         */
+        JobKind: "push" | "mail" | "webhook" | "reminder";
+        /** @description Answers `GET /api/v1/jobs`. */
+        JobsAnswer: {
+            jobs: components["schemas"]["JobEntry"][];
+        };
+        /** @description Joins a public room. */
+        JoinClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "join";
+        };
+        /** @description A room that the user is a member of. */
+        Joined: {
+            /** @description The room is read-only. */
+            archived?: boolean;
+            favourite?: boolean;
+            /** @description The highest `seq` of its events. */
+            head: components["schemas"]["Seq"];
+            id: components["schemas"]["RoomId"];
+            /** @description `public` if it is missing. */
+            kind: components["schemas"]["RoomKind"];
+            /** @description Which messages notify the user. */
+            level?: components["schemas"]["NotificationLevel"];
+            members: number;
+            /** @description Unread messages that mention the user or the whole room: at most 100. */
+            mentions?: number;
+            /** @description No notifications from the room before this time, in milliseconds since 1970. */
+            muted_until_ms?: number;
+            name: string;
+            /** @description The members of a direct room, ascending. */
+            people?: components["schemas"]["UserId"][];
+            /** @description The user's read marker. */
+            read?: components["schemas"]["Seq"];
+            /** @description The cluster room: all users read it, and none can write into it or leave it. */
+            system?: boolean;
+            topic?: string;
+            /** @description Messages of others after the read marker that are not deleted: at most 100. */
+            unread?: number;
+            /** @description There may be more than `unread`. */
+            unread_more?: boolean;
+        };
+        /** @description `author` joined the room. */
+        JoinedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "joined";
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description The client reads too slowly and missed events: see `resume`. */
+        LagServerFrame: {
+            /** @description The highest `seq` of each room. */
+            rooms: components["schemas"]["RoomSeqs"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "lag";
+        };
+        LastReply: {
+            author: components["schemas"]["Person"];
+            seq: components["schemas"]["Seq"];
+            /** @description The leader's clock in milliseconds since 1970. */
+            ts: number;
+        };
+        LeaveClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "leave";
+        };
+        /** @description `author` left the room. */
+        LeftEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "left";
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description The replay of a room is complete; new events follow. */
+        LiveServerFrame: {
+            /** @description The last event of the replay. */
+            head: components["schemas"]["Seq"];
+            room: components["schemas"]["RoomId"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "live";
+        };
+        /** @description The signed-in user. */
+        Me: {
+            /** @description 1 to 12, or 0 for the colour that follows from the id. */
+            colour: number;
+            /** @description An account without a password is lost with its last session. */
+            has_password: boolean;
+            id: components["schemas"]["UserId"];
+            name: string;
+            role: components["schemas"]["AccountRole"];
+            /** @description Of the access token that made the request. Left out for the session of a device. */
+            scope?: components["schemas"]["TokenScope"];
+            status?: components["schemas"]["UserStatus"];
+            /** @description When this access token ends, in milliseconds since 1970. Left out if it never does. */
+            until_ms?: number;
+        };
+        /** @description Answers `sign-up`, `sign-in` and `me`. */
+        MeAnswer: {
+            user: components["schemas"]["Me"];
+        };
+        /** @description Answers `GET /api/v1/rooms/{room}/members`. */
+        MembersAnswer: {
+            members: components["schemas"]["Person"][];
+        };
+        /** @description Answers `GET /api/v1/mentions`. */
+        MentionsAnswer: {
+            /** @description Newest first. The mention is the match in the snippet. */
+            hits: components["schemas"]["SearchHit"][];
+            /** @description The `cursor` of the next page, if there may be one. */
+            next?: number;
+        };
+        /** @description A message was posted. */
+        MessageEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /** @description The text. From history it is the latest version; empty if the message was deleted. */
+            body: string;
+            /** @description The id that its author's client gave it. */
+            cid: components["schemas"]["Cid"];
+            deleted?: boolean;
+            /** @description The edit that `body` comes from. */
+            edited?: components["schemas"]["Edit"];
+            /** @description In the order in which its author attached them. */
+            files?: components["schemas"]["File"][];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "message";
+            /** @description The mentioned users; 0 stands for the whole room. */
+            mentions?: components["schemas"]["UserId"][];
+            /** @description Its number among the room's messages. */
+            msg_no: components["schemas"]["MsgNo"];
+            /** @description The event that pinned it. */
+            pinned?: components["schemas"]["Seq"];
+            /** @description In the order in which each emoji was first used. */
+            reactions?: components["schemas"]["Reaction"][];
+            /** @description The number of replies. */
+            replies?: number;
+            /** @description The message that it replies to. */
+            reply_to?: components["schemas"]["Seq"];
+            /** @description The latest event that this version of the message includes. Only later ones change it. */
+            rev?: components["schemas"]["Seq"];
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description The emoji that it shows as its picture. */
+            shown_emoji?: string;
+            /** @description The name that a program gave itself, to be shown instead of the author's. */
+            shown_name?: string;
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The moderator who removed the message, if one did. */
+            taken_away_by?: components["schemas"]["UserId"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description Answers `GET /api/v1/rooms/{room}/pins`, `…/messages/{seq}/replies` and  `…/messages/{seq}/versions`. */
+        MessagesAnswer: {
+            /** @description Pins: latest first. Replies and versions: ascending. */
+            events: components["schemas"]["Event"][];
+            more: boolean;
+        };
+        /** @description Numbers the messages of a room: 1, 2, 3 … */
+        MsgNo: number;
+        /** @description `POST /api/v1/rooms/{room}/messages`. */
+        NewMessage: {
+            body?: string;
+            /** @description A retry with the same one posts nothing new. */
+            cid: string;
+            /** @description Complete uploads. */
+            files?: string[];
+            /** @description The message that it replies to. */
+            reply_to?: number | null;
+        };
+        /** @description The id of a replica. */
+        NodeId: number;
+        /** @description Something happened in the cluster. Only the cluster room has these events. */
+        NoticeEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "notice";
+            notice: components["schemas"]["ClusterEvent"];
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /**
+         * @description Which messages of a room notify a user. `mentions`: Those that mention the user or the whole room; in a direct room all.
+         * @enum {string}
+         */
+        NotificationLevel: "all" | "nothing" | "mentions";
+        /** @description A user's preferences for all notifications. */
+        NotificationPreferences: {
+            /** @description Notifications do not show who wrote what. */
+            hide_text: boolean;
+            /** @description Messages with one of these words notify like mentions. */
+            keywords: string[];
+            /** @description No notifications before this time, in milliseconds since 1970. */
+            paused_until_ms: number;
+            /** @description No notifications from this minute of each day … */
+            quiet_from: number;
+            /** @description … until this one. The same for both: there is no such time. */
+            quiet_until: number;
+            /** @description Of these minutes, such as `Europe/Berlin`. */
+            time_zone: string;
+        };
+        /** @description A user's settings for a room. */
+        NotificationSettings: {
+            favourite: boolean;
+            level: components["schemas"]["NotificationLevel"];
+            /** @description No notifications from the room before this time, in milliseconds since 1970. */
+            muted_until_ms?: number;
+            room: components["schemas"]["RoomId"];
+        };
+        /** @description Answers `GET /api/v1/me/notifications`. */
+        NotificationsAnswer: {
+            /** @description Whether this chat sends mails. */
+            can_mail: boolean;
+            /** @description Gets mails about unread messages. */
+            email?: string;
+            preferences: components["schemas"]["NotificationPreferences"];
+            /** @description For `PushManager.subscribe`; left out if this gateway cannot reach push services. */
+            push_key?: string;
+            /** @description Whether this session's browser receives notifications. */
+            subscribed: boolean;
+        };
+        /** @description A slash command or an outgoing webhook. */
+        OutgoingHookEntry: {
+            command?: string;
+            created_by: string;
+            created_ms: number;
+            description: string;
+            /** @description The account of its bot. */
+            id: components["schemas"]["UserId"];
+            name: string;
+            /** @description Left out for a command, and for a private room that the caller is not in. */
+            room?: components["schemas"]["RoomId"];
+            room_name: string;
+            /** @description It does not work, because its creator or its bot has lost a right that it needs. */
+            suspended?: boolean;
+            url: string;
+            words: string[];
+        };
+        /** @description Answers `GET /api/v1/outgoing-hooks`. */
+        OutgoingHooksAnswer: {
+            /** @description The newest first. */
+            hooks: components["schemas"]["OutgoingHookEntry"][];
+        };
+        /** @description Answers `GET /api/v1/people`. */
+        PeopleAnswer: {
+            /** @description Sorted by id. */
+            people: components["schemas"]["PersonEntry"][];
+        };
+        /** @description A user, with the name that they had at that time. */
+        Person: {
+            id: components["schemas"]["UserId"];
+            name: string;
+        };
+        /** @description A user in the directory. */
+        PersonEntry: {
+            /** @description `false` if the account is deactivated. */
+            active: boolean;
+            /** @description As in `Me`. */
+            colour: number;
+            id: components["schemas"]["UserId"];
+            /** @description The current name. */
+            name: string;
+            role: components["schemas"]["AccountRole"];
+            status?: components["schemas"]["UserStatus"];
+        };
+        PersonPresence: {
+            id: components["schemas"]["UserId"];
+            presence: components["schemas"]["Presence"];
+            /** @description The new profile, if the user has changed it. */
+            profile?: components["schemas"]["PersonEntry"];
+        };
+        /** @description Pins or unpins a message. */
+        PinClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description `false` unpins the message. */
+            on: boolean;
+            /** @description The id of a room. */
+            room: number;
+            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            seq: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "pin";
+        };
+        /** @description Keeps the connection open. */
+        PingClientFrame: {
+            /** @description Returned in the `pong`. */
+            n: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "ping";
+        };
+        PinnedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "pinned";
+            of: components["schemas"]["Seq"];
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        PongServerFrame: {
+            /** @description The slot up to which this gateway has followed the log. */
+            head_slot: components["schemas"]["Slot"];
+            /** @description Copied from the `ping`. */
+            n: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "pong";
+        };
+        /** @description Answers `POST /api/v1/rooms/{room}/messages`, as the frame `ack` does. */
+        Posted: {
+            dup: boolean;
+            msg_no: components["schemas"]["MsgNo"];
+            seq: components["schemas"]["Seq"];
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970. */
+            ts: number;
+        };
+        /**
+         * @description The presence of a user, on the most active of all devices. `online`: At least one device is active. `away`: All connected devices are idle. `offline`: No device is connected.
+         * @enum {string}
+         */
+        Presence: "online" | "away" | "offline";
+        /** @description The presence of the users that the client watches: of all of them at first, then of those  who changed. */
+        PresenceServerFrame: {
+            people: components["schemas"]["PersonPresence"][];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "presence";
+        };
+        /**
+         * @description How a program failed to answer. `unreachable`: It did not receive the command. `timed_out`: It received the command, and may be working on it. `refused`: It answered with a status other than success. `unreadable`: Its answer is too long, or is no text.
+         * @enum {string}
+         */
+        ProgramFailure: "unreachable" | "timed_out" | "refused" | "unreadable";
+        /** @description Adds or removes an own reaction. */
+        ReactClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            emoji: string;
+            /** @description `false` removes the reaction. */
+            on: boolean;
+            /** @description The id of a room. */
+            room: number;
+            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            seq: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "react";
+        };
+        /** @description All reactions to a message with the same emoji. */
+        Reaction: {
+            emoji: string;
+            /** @description In the order in which they reacted. */
+            people: components["schemas"]["Person"][];
+        };
+        /** @description `author` reacted to a message. */
+        ReactionAddedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            emoji: string;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "reaction_added";
+            of: components["schemas"]["Seq"];
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description `author` removed a reaction. */
+        ReactionRemovedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            emoji: string;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "reaction_removed";
+            of: components["schemas"]["Seq"];
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description Moves the user's read marker. */
+        ReadClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /** @description The last event that the user has read. */
+            seq: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "read";
+            /** @description Marks everything after `seq` as unread: the marker moves back. */
+            unread?: boolean;
+        };
+        /** @description How far a user has read a room. */
+        ReadMarker: {
+            room: components["schemas"]["RoomId"];
+            /** @description The last event that the user has read. */
+            seq: components["schemas"]["Seq"];
+            /** @description The user marked later events as unread: the marker moved back. */
+            unread?: boolean;
+        };
+        /** @description Answers `start`. */
+        ReadyServerFrame: {
+            rooms: components["schemas"]["Joined"][];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "ready";
+            /** @description The name of the team. */
+            team?: string;
+            /** @description The last user event that `rooms` includes. */
+            useq: components["schemas"]["UserSeq"];
+            user: components["schemas"]["Me"];
+        };
+        ReminderEntry: {
+            at_ms: number;
+            id: string;
+            text: string;
+        };
+        /** @description Answers `GET /api/v1/reminders`. */
+        RemindersAnswer: {
+            /** @description The next one first. */
+            reminders: components["schemas"]["ReminderEntry"][];
+        };
+        /** @description Removes a member from a room. */
+        RemoveClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "remove";
+            /** @description The id of an account. */
+            user: number;
+        };
+        /** @description Another member removed `author` from the room. */
+        RemovedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            by: components["schemas"]["UserId"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "removed";
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description Renames a room. */
+        RenameClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            name: string;
+            /** @description The id of a room. */
+            room: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "rename";
+        };
+        /** @description The room was renamed. */
+        RenamedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "renamed";
+            name: string;
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        Replica: {
+            /** @description The last slot that its state machine has applied. */
+            applied?: components["schemas"]["Slot"];
+            /** @description The ballot that it has promised, as `round.node`. */
+            ballot?: string;
+            /** @description The highest slot that it knows to be decided. */
+            decided?: components["schemas"]["Slot"];
+            /** @description Microseconds that its disk takes for a write to the log, smoothed. */
+            disk_us?: number;
+            /** @description How many slots it is behind the highest decided slot that any replica knows. */
+            lag?: number;
+            /** @description Size of its log on disk. */
+            log_bytes?: number;
+            /** @description Its display name, such as `r1`. */
+            name: string;
+            node: components["schemas"]["NodeId"];
+            role: components["schemas"]["Role"];
+            /** @description The membership service has not heard from it. */
+            suspected: boolean;
+            /** @description Milliseconds since its process started. */
+            uptime_ms?: number;
+        };
+        /** @description `POST /api/v1/people/{id}/password`: replaces a forgotten password. */
+        ResetPassword: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The new password, which the caller passes on to the user. */
+            password: string;
+        };
+        /** @description The room is writable again. */
+        RestoredEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "restored";
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description Replays the rooms again after `lag`. */
+        ResumeClientFrame: {
+            /** @description The last `seq` of each room that the client has. */
+            rooms: {
+                [key: string]: number;
+            };
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "resume";
+        };
+        /**
+         * @description The role of a replica, as far as this gateway knows. `leader`: It orders all commands. `follower`: It follows a leader, or waits for one. `candidate`: It is trying to become the leader. `unreachable`: It does not answer this gateway.
+         * @enum {string}
+         */
+        Role: "leader" | "follower" | "candidate" | "unreachable";
+        /** @description The id of a room. */
+        RoomId: number;
+        /**
+         * @description Who can see and join a room. It never changes. `public`: Everyone except guests and bots can join. `private`: Members add others. For everyone else the room does not exist. `direct`: Between 2 and 8 people, who never change.
+         * @enum {string}
+         */
+        RoomKind: "public" | "private" | "direct";
+        /** @description A `seq` per room. JSON has only strings as keys. */
+        RoomSeqs: {
+            [key: string]: components["schemas"]["Seq"];
+        };
+        /** @description A room that the user is a member of or can join. */
+        RoomSummary: {
+            /** @description The room is read-only. */
+            archived?: boolean;
+            /** @description The highest `seq` of its events. */
+            head: components["schemas"]["Seq"];
+            id: components["schemas"]["RoomId"];
+            /** @description Whether the user is a member. */
+            joined: boolean;
+            /** @description `public` if it is missing. */
+            kind: components["schemas"]["RoomKind"];
+            members: number;
+            name: string;
+            /** @description The members of a direct room, ascending. */
+            people?: components["schemas"]["UserId"][];
+            topic?: string;
+        };
+        /** @description Answers `GET /api/v1/rooms`. */
+        RoomsAnswer: {
+            /** @description Sorted by name. */
+            rooms: components["schemas"]["RoomSummary"][];
+        };
+        /** @description `POST /api/v1/rooms/{room}/commands`. */
+        RunCommand: {
+            /** @description As typed: `/deploy web`. */
+            text: string;
+        };
+        /** @description Answers `GET /api/v1/search`. */
+        SearchAnswer: {
+            /** @description Newest first. */
+            hits: components["schemas"]["SearchHit"][];
+            /** @description The index is behind: the latest messages may be missing. */
+            lags: boolean;
+            /** @description The `cursor` of the next page, if there is one. */
+            next?: number;
+        };
+        /** @description A message that matches a search. */
+        SearchHit: {
+            author: components["schemas"]["Person"];
+            room: components["schemas"]["RoomId"];
+            room_name: string;
+            seq: components["schemas"]["Seq"];
+            /** @description The parts of its text around the matches, in order. */
+            snippet: components["schemas"]["SnippetPiece"][];
+            /** @description The leader's clock in milliseconds since 1970. */
+            ts: number;
+        };
+        /** @description Posts a message. */
+        SendClientFrame: {
+            body: string;
+            /** @description The id of the request, and of the message. */
+            cid: string;
+            /** @description Complete uploads, at most 10. With files, `body` may be empty. */
+            files?: string[];
+            /** @description The message that it replies to. */
+            reply_to?: number | null;
+            /** @description The id of a room. */
+            room: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "send";
+            /** @description The trace that the message belongs to, as a W3C `traceparent`. The gateway ignores  invalid ones. */
+            traceparent?: string | null;
+        };
+        /**
+         * @description The progress of a message that the client sent. `proposed`: The leader has assigned a slot. `chosen`: A majority of the replicas has it on disk.
+         * @enum {string}
+         */
+        SendState: "proposed" | "chosen";
+        /** @description `POST /api/v1/jobs/test-mail`. */
+        SendTestMail: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            email: string;
+            /** @description The language of the mail, such as `de`. */
+            language?: string;
+        };
+        /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+        Seq: number;
+        /** @description A frame to the client. */
+        ServerFrame: components["schemas"]["HelloServerFrame"] | components["schemas"]["ReadyServerFrame"] | components["schemas"]["EvServerFrame"] | components["schemas"]["GapServerFrame"] | components["schemas"]["LiveServerFrame"] | components["schemas"]["UevServerFrame"] | components["schemas"]["StateServerFrame"] | components["schemas"]["AckServerFrame"] | components["schemas"]["DoneServerFrame"] | components["schemas"]["ErrServerFrame"] | components["schemas"]["LagServerFrame"] | components["schemas"]["ClusterServerFrame"] | components["schemas"]["TypingServerFrame"] | components["schemas"]["PresenceServerFrame"] | components["schemas"]["PongServerFrame"] | components["schemas"]["ByeServerFrame"];
+        /** @description An entry in the user's list of sessions. */
+        SessionEntry: {
+            /** @description The leader's clock in milliseconds since 1970. */
+            created_ms: number;
+            /** @description It is the session of this request. */
+            current: boolean;
+            /** @description Browser and system, such as `Firefox, Linux`; may be empty. */
+            device: string;
+            /** @description The id for `DELETE /api/v1/me/sessions/{id}`. It cannot be used to sign in. */
+            id: string;
+            /** @description Only for access tokens. */
+            scope?: components["schemas"]["TokenScope"];
+            /** @description When an access token ends, in milliseconds since 1970; 0: never. */
+            until_ms?: number;
+            /** @description When an access token was last used, with a delay of some minutes; left out if it never was. */
+            used_ms?: number;
+        };
+        /** @description Answers `GET /api/v1/me/sessions`. */
+        SessionsAnswer: {
+            /** @description Newest first. */
+            sessions: components["schemas"]["SessionEntry"][];
+        };
+        /** @description `PUT /api/v1/me/email`. */
+        SetEmail: {
+            email: string;
+            /** @description Of the mails: `en` or `de`. */
+            language?: string;
+        };
+        /** @description Answers `GET /api/v1/settings`. */
+        SettingsAnswer: {
+            /** @description There are accounts. The first one becomes the owner. */
+            has_accounts: boolean;
+            sign_up: components["schemas"]["SignUpMode"];
+            /** @description The name of the team. */
+            team?: string;
+        };
+        /** @description `POST /api/v1/sign-in`. */
+        SignIn: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            name: string;
+            /** @description A password in clear text. `Debug` does not print it, so that it cannot get into a log. */
+            password: string;
+            /** @description As in `SignUp`. */
+            secret?: string | null;
+        };
+        /** @description `POST /api/v1/sign-up`. */
+        SignUp: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The secret from the link of an invitation. */
+            invitation?: string | null;
+            name: string;
+            /** @description At least 8 characters. An account without a password is lost with its last session. */
+            password?: string | null;
+            /** @description 32 to 128 random characters. The client creates them with the `cid` and keeps both until the  answer arrives: a retry with the same two gets the same session. */
+            secret?: string | null;
+        };
+        /**
+         * @description Who can sign up. `open`: Everyone who reaches the page. `invitation`: Only people with an invitation.
+         * @enum {string}
+         */
+        SignUpMode: "closed" | "open" | "invitation";
+        /** @description The leader does not hear from a voter. */
+        SilentClusterEvent: {
+            /** @description How long already, in milliseconds. */
+            for_ms: number;
+            node: components["schemas"]["NodeId"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            what: "silent";
+        };
+        /** @description A request, or other work for a slot, failed alike on a majority and was left out. */
+        SkippedClusterEvent: {
+            slot: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            what: "skipped";
+        };
+        /** @description A position in the replicated log. */
+        Slot: number;
+        /** @description Answers `GET /api/v1/slots/{slot}`: which replicas hold this entry of the log. */
+        SlotAnswer: {
+            /** @description One per replica, sorted by node. */
+            copies: components["schemas"]["SlotCopy"][];
+            slot: components["schemas"]["Slot"];
+        };
+        /** @description What one replica has of a slot. */
+        SlotCopy: {
+            /** @description Its state machine has applied the slot. */
+            applied: boolean;
+            /** @description The ballot at which it accepted the entry, as `round.node`. */
+            ballot?: string;
+            /** @description Its display name, such as `r1`. */
+            name: string;
+            node: components["schemas"]["NodeId"];
+            state: components["schemas"]["CopyState"];
+        };
+        SnippetPiece: {
+            /** @description This part matches the search. */
+            hit?: boolean;
+            text: string;
+        };
+        /** @description The first frame: tells the gateway where to resume. */
+        StartClientFrame: {
+            /** @description The room on the screen, which is replayed first. */
+            focus?: number | null;
+            /** @description The highest slot that the client has seen. */
+            min_slot: number;
+            /** @description The last `seq` of each room that the client has seen. */
+            rooms: {
+                [key: string]: number;
+            };
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "start";
+            /** @description The last user event that the client has seen. */
+            useq: number;
+        };
+        /** @description The progress of a message that the client sent. */
+        StateServerFrame: {
+            cid: components["schemas"]["Cid"];
+            slot: components["schemas"]["Slot"];
+            state: components["schemas"]["SendState"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "state";
+        };
+        /** @description Answers `GET /api/v1/storage`. Sizes are in bytes; a limit that is left out does not exist. */
+        StorageAnswer: {
+            /** @description The limit for the files of an account. */
+            account_limit?: number;
+            /** @description The accounts that use most, at most 100. */
+            accounts: components["schemas"]["AccountStorage"][];
+            /** @description The limit for a file; 0: no files can be sent. */
+            file_limit: number;
+            /** @description The limit for all files. */
+            limit?: number;
+            /** @description Of all files, uploads included. */
+            used: number;
+        };
+        /** @description `PUT /api/v1/me/push`: a `PushSubscription` as browsers write it. */
+        SubscribePush: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            endpoint: string;
+            /** @description In base64url. */
+            keys: {
+                auth: string;
+                p256dh: string;
+            };
+        };
+        /** @description Removes another user's message, as a moderator. */
+        TakeAwayClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            seq: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "take_away";
+        };
+        /** @description Answers `POST /api/v1/jobs/test-mail`. */
+        TestMailAnswer: {
+            /** @description Why the mail was not sent. */
+            error?: string;
+            /** @description The mail server has accepted the mail. */
+            sent: boolean;
+        };
+        /** @description A message and its replies. */
+        Thread: {
+            /** @description The latest reply. */
+            last: components["schemas"]["LastReply"];
+            /** @description The message that began the thread. */
+            message: components["schemas"]["Event"];
+            /** @description The number of replies. */
+            replies: number;
+            room: components["schemas"]["RoomId"];
+            room_name: string;
+        };
+        /** @description Answers `GET /api/v1/threads`. */
+        ThreadsAnswer: {
+            /** @description The `cursor` of the next page, if there may be one. */
+            next?: number;
+            /** @description The one with the latest reply first. */
+            threads: components["schemas"]["Thread"][];
+        };
+        /** @description Answers `POST /api/v1/me/tokens` and `POST /api/v1/bots`. The token is not shown again. */
+        TokenAnswer: {
+            token: string;
+        };
+        /**
+         * @description What an access token allows. `read`: Reading rooms, messages and files. `write`: Also messages, files and reminders. `all`: All that the account may do.
+         * @enum {string}
+         */
+        TokenScope: "read" | "write" | "all";
+        /** @description Sets the topic of a room. */
+        TopicClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "topic";
+            /** @description Empty for none. */
+            topic: string;
+        };
+        /** @description The topic changed. */
+        TopicEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "topic";
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description Empty if it was removed. */
+            topic: string;
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description The user is typing. There is no answer. */
+        TypingClientFrame: {
+            /** @description The id of a room. */
+            room: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "typing";
+        };
+        /** @description Another member is typing. Valid for 5 s, or until that user's next message. */
+        TypingServerFrame: {
+            person: components["schemas"]["Person"];
+            room: components["schemas"]["RoomId"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "typing";
+        };
+        /** @description A user event, sent to all devices of the user. */
+        UevServerFrame: {
+            /** @description The user joined this room. */
+            joined?: components["schemas"]["Joined"];
+            /** @description The user left this room. */
+            left?: components["schemas"]["RoomId"];
+            /** @description The user's name, colour, role or password changed: `GET /me` has the new profile. */
+            profile?: boolean;
+            /** @description The user's read marker moved. */
+            read?: components["schemas"]["ReadMarker"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "uev";
+            useq: components["schemas"]["UserSeq"];
+            /** @description The user's notification settings for a room changed. */
+            wishes?: components["schemas"]["NotificationSettings"];
+        };
+        UnpinnedEvent: {
+            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            author: components["schemas"]["Person"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            kind: "unpinned";
+            of: components["schemas"]["Seq"];
+            /** @description Its number in the room, without gaps. */
+            seq: components["schemas"]["Seq"];
+            /** @description Its position in the replicated log. */
+            slot: components["schemas"]["Slot"];
+            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            ts: number;
+        };
+        /** @description Answers `GET /api/v1/unread`. */
+        UnreadAnswer: {
+            /** @description The same as in `ready`, with fresh counts. */
+            rooms: components["schemas"]["Joined"][];
+        };
+        /** @description The id of an account. */
+        UserId: number;
+        /** @description Numbers the events of a user, such as joining a room: 1, 2, 3 … */
+        UserSeq: number;
+        /** @description What a user is doing, such as "🌴 On holiday until Monday". */
+        UserStatus: {
+            /** @description One emoji, or empty. */
+            emoji: string;
+            /** @description At most 100 characters. */
+            text: string;
+            /** @description When it ends, in milliseconds since 1970; 0 if it has no end. */
+            until_ms: number;
+        };
+        /** @description The set of voters changed. */
+        VotersClusterEvent: {
+            added: components["schemas"]["NodeId"][];
+            /** @description The number of the new set. */
+            epoch: number;
+            removed: components["schemas"]["NodeId"][];
+            /** @description All voters of the new set. */
+            voters: components["schemas"]["NodeId"][];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            what: "voters";
+        };
+        /** @description Replaces the list of users whose presence the client receives. There is no answer. */
+        WatchClientFrame: {
+            /** @description At most 500. */
+            people: number[];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "watch";
+        };
+        /** @description Changes the user's notification settings for a room. */
+        WishClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            favourite: boolean;
+            /**
+             * @description Which messages of a room notify a user. `mentions`: Those that mention the user or the whole room; in a direct room all.
+             * @enum {string}
+             */
+            level: "all" | "nothing" | "mentions";
+            /** @description No notifications from the room before this time, in milliseconds since 1970. */
+            muted_until_ms?: number;
+            /** @description The id of a room. */
+            room: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "wish";
+        };
+    };
+    responses: never;
+    parameters: never;
+    requestBodies: never;
+    headers: never;
+    pathItems: never;
+}
+export type $defs = Record<string, never>;
+export type operations = Record<string, never>;
+export type AccountRole = components["schemas"]["AccountRole"];
+export type AccountStorage = components["schemas"]["AccountStorage"];
+export type AckServerFrame = components["schemas"]["AckServerFrame"];
+export type AddReminder = components["schemas"]["AddReminder"];
+export type AddedEvent = components["schemas"]["AddedEvent"];
+export type ArchiveClientFrame = components["schemas"]["ArchiveClientFrame"];
+export type ArchivedEvent = components["schemas"]["ArchivedEvent"];
+export type AuditAction = components["schemas"]["AuditAction"];
+export type AuditAnswer = components["schemas"]["AuditAnswer"];
+export type AuditEntry = components["schemas"]["AuditEntry"];
+export type AwayClientFrame = components["schemas"]["AwayClientFrame"];
+export type BotEntry = components["schemas"]["BotEntry"];
+export type BotsAnswer = components["schemas"]["BotsAnswer"];
+export type ByeReason = components["schemas"]["ByeReason"];
+export type ByeServerFrame = components["schemas"]["ByeServerFrame"];
+export type ChangeMe = components["schemas"]["ChangeMe"];
+export type ChangeNotifications = components["schemas"]["ChangeNotifications"];
+export type ChangePassword = components["schemas"]["ChangePassword"];
+export type ChangePerson = components["schemas"]["ChangePerson"];
+export type ChangeSettings = components["schemas"]["ChangeSettings"];
+export type Cid = components["schemas"]["Cid"];
+export type ClientFrame = components["schemas"]["ClientFrame"];
+export type Cluster = components["schemas"]["Cluster"];
+export type ClusterEvent = components["schemas"]["ClusterEvent"];
+export type ClusterServerFrame = components["schemas"]["ClusterServerFrame"];
+export type CommandAnswer = components["schemas"]["CommandAnswer"];
+export type CommandEntry = components["schemas"]["CommandEntry"];
+export type CommandsAnswer = components["schemas"]["CommandsAnswer"];
+export type CopyState = components["schemas"]["CopyState"];
+export type CreateBot = components["schemas"]["CreateBot"];
+export type CreateClientFrame = components["schemas"]["CreateClientFrame"];
+export type CreateHook = components["schemas"]["CreateHook"];
+export type CreateInvitation = components["schemas"]["CreateInvitation"];
+export type CreateOutgoingHook = components["schemas"]["CreateOutgoingHook"];
+export type CreateToken = components["schemas"]["CreateToken"];
+export type CreatedEvent = components["schemas"]["CreatedEvent"];
+export type Deactivate = components["schemas"]["Deactivate"];
+export type DeleteClientFrame = components["schemas"]["DeleteClientFrame"];
+export type DeletedEvent = components["schemas"]["DeletedEvent"];
+export type DirectClientFrame = components["schemas"]["DirectClientFrame"];
+export type DoneServerFrame = components["schemas"]["DoneServerFrame"];
+export type Edit = components["schemas"]["Edit"];
+export type EditClientFrame = components["schemas"]["EditClientFrame"];
+export type EditedEvent = components["schemas"]["EditedEvent"];
+export type ElectedClusterEvent = components["schemas"]["ElectedClusterEvent"];
+export type ErrServerFrame = components["schemas"]["ErrServerFrame"];
+export type ErrorAnswer = components["schemas"]["ErrorAnswer"];
+export type ErrorBody = components["schemas"]["ErrorBody"];
+export type ErrorCode = components["schemas"]["ErrorCode"];
+export type EvServerFrame = components["schemas"]["EvServerFrame"];
+export type Event = components["schemas"]["Event"];
+export type EventsAnswer = components["schemas"]["EventsAnswer"];
+export type File = components["schemas"]["File"];
+export type FileAnswer = components["schemas"]["FileAnswer"];
+export type FileId = components["schemas"]["FileId"];
+export type FindingClusterEvent = components["schemas"]["FindingClusterEvent"];
+export type GapServerFrame = components["schemas"]["GapServerFrame"];
+export type HeardClusterEvent = components["schemas"]["HeardClusterEvent"];
+export type HelloServerFrame = components["schemas"]["HelloServerFrame"];
+export type HookAnswer = components["schemas"]["HookAnswer"];
+export type HookEntry = components["schemas"]["HookEntry"];
+export type HooksAnswer = components["schemas"]["HooksAnswer"];
+export type InjectFault = components["schemas"]["InjectFault"];
+export type InvitationAnswer = components["schemas"]["InvitationAnswer"];
+export type InvitationEntry = components["schemas"]["InvitationEntry"];
+export type InvitationsAnswer = components["schemas"]["InvitationsAnswer"];
+export type InviteClientFrame = components["schemas"]["InviteClientFrame"];
+export type JobEntry = components["schemas"]["JobEntry"];
+export type JobKind = components["schemas"]["JobKind"];
+export type JobsAnswer = components["schemas"]["JobsAnswer"];
+export type JoinClientFrame = components["schemas"]["JoinClientFrame"];
+export type Joined = components["schemas"]["Joined"];
+export type JoinedEvent = components["schemas"]["JoinedEvent"];
+export type LagServerFrame = components["schemas"]["LagServerFrame"];
+export type LastReply = components["schemas"]["LastReply"];
+export type LeaveClientFrame = components["schemas"]["LeaveClientFrame"];
+export type LeftEvent = components["schemas"]["LeftEvent"];
+export type LiveServerFrame = components["schemas"]["LiveServerFrame"];
+export type Me = components["schemas"]["Me"];
+export type MeAnswer = components["schemas"]["MeAnswer"];
+export type MembersAnswer = components["schemas"]["MembersAnswer"];
+export type MentionsAnswer = components["schemas"]["MentionsAnswer"];
+export type MessageEvent = components["schemas"]["MessageEvent"];
+export type MessagesAnswer = components["schemas"]["MessagesAnswer"];
+export type MsgNo = components["schemas"]["MsgNo"];
+export type NewMessage = components["schemas"]["NewMessage"];
+export type NodeId = components["schemas"]["NodeId"];
+export type NoticeEvent = components["schemas"]["NoticeEvent"];
+export type NotificationLevel = components["schemas"]["NotificationLevel"];
+export type NotificationPreferences = components["schemas"]["NotificationPreferences"];
+export type NotificationSettings = components["schemas"]["NotificationSettings"];
+export type NotificationsAnswer = components["schemas"]["NotificationsAnswer"];
+export type OutgoingHookEntry = components["schemas"]["OutgoingHookEntry"];
+export type OutgoingHooksAnswer = components["schemas"]["OutgoingHooksAnswer"];
+export type PeopleAnswer = components["schemas"]["PeopleAnswer"];
+export type Person = components["schemas"]["Person"];
+export type PersonEntry = components["schemas"]["PersonEntry"];
+export type PersonPresence = components["schemas"]["PersonPresence"];
+export type PinClientFrame = components["schemas"]["PinClientFrame"];
+export type PingClientFrame = components["schemas"]["PingClientFrame"];
+export type PinnedEvent = components["schemas"]["PinnedEvent"];
+export type PongServerFrame = components["schemas"]["PongServerFrame"];
+export type Posted = components["schemas"]["Posted"];
+export type Presence = components["schemas"]["Presence"];
+export type PresenceServerFrame = components["schemas"]["PresenceServerFrame"];
+export type ProgramFailure = components["schemas"]["ProgramFailure"];
+export type ReactClientFrame = components["schemas"]["ReactClientFrame"];
+export type Reaction = components["schemas"]["Reaction"];
+export type ReactionAddedEvent = components["schemas"]["ReactionAddedEvent"];
+export type ReactionRemovedEvent = components["schemas"]["ReactionRemovedEvent"];
+export type ReadClientFrame = components["schemas"]["ReadClientFrame"];
+export type ReadMarker = components["schemas"]["ReadMarker"];
+export type ReadyServerFrame = components["schemas"]["ReadyServerFrame"];
+export type ReminderEntry = components["schemas"]["ReminderEntry"];
+export type RemindersAnswer = components["schemas"]["RemindersAnswer"];
+export type RemoveClientFrame = components["schemas"]["RemoveClientFrame"];
+export type RemovedEvent = components["schemas"]["RemovedEvent"];
+export type RenameClientFrame = components["schemas"]["RenameClientFrame"];
+export type RenamedEvent = components["schemas"]["RenamedEvent"];
+export type Replica = components["schemas"]["Replica"];
+export type ResetPassword = components["schemas"]["ResetPassword"];
+export type RestoredEvent = components["schemas"]["RestoredEvent"];
+export type ResumeClientFrame = components["schemas"]["ResumeClientFrame"];
+export type Role = components["schemas"]["Role"];
+export type RoomId = components["schemas"]["RoomId"];
+export type RoomKind = components["schemas"]["RoomKind"];
+export type RoomSeqs = components["schemas"]["RoomSeqs"];
+export type RoomSummary = components["schemas"]["RoomSummary"];
+export type RoomsAnswer = components["schemas"]["RoomsAnswer"];
+export type RunCommand = components["schemas"]["RunCommand"];
+export type SearchAnswer = components["schemas"]["SearchAnswer"];
+export type SearchHit = components["schemas"]["SearchHit"];
+export type SendClientFrame = components["schemas"]["SendClientFrame"];
+export type SendState = components["schemas"]["SendState"];
+export type SendTestMail = components["schemas"]["SendTestMail"];
+export type Seq = components["schemas"]["Seq"];
+export type ServerFrame = components["schemas"]["ServerFrame"];
+export type SessionEntry = components["schemas"]["SessionEntry"];
+export type SessionsAnswer = components["schemas"]["SessionsAnswer"];
+export type SetEmail = components["schemas"]["SetEmail"];
+export type SettingsAnswer = components["schemas"]["SettingsAnswer"];
+export type SignIn = components["schemas"]["SignIn"];
+export type SignUp = components["schemas"]["SignUp"];
+export type SignUpMode = components["schemas"]["SignUpMode"];
+export type SilentClusterEvent = components["schemas"]["SilentClusterEvent"];
+export type SkippedClusterEvent = components["schemas"]["SkippedClusterEvent"];
+export type Slot = components["schemas"]["Slot"];
+export type SlotAnswer = components["schemas"]["SlotAnswer"];
+export type SlotCopy = components["schemas"]["SlotCopy"];
+export type SnippetPiece = components["schemas"]["SnippetPiece"];
+export type StartClientFrame = components["schemas"]["StartClientFrame"];
+export type StateServerFrame = components["schemas"]["StateServerFrame"];
+export type StorageAnswer = components["schemas"]["StorageAnswer"];
+export type SubscribePush = components["schemas"]["SubscribePush"];
+export type TakeAwayClientFrame = components["schemas"]["TakeAwayClientFrame"];
+export type TestMailAnswer = components["schemas"]["TestMailAnswer"];
+export type Thread = components["schemas"]["Thread"];
+export type ThreadsAnswer = components["schemas"]["ThreadsAnswer"];
+export type TokenAnswer = components["schemas"]["TokenAnswer"];
+export type TokenScope = components["schemas"]["TokenScope"];
+export type TopicClientFrame = components["schemas"]["TopicClientFrame"];
+export type TopicEvent = components["schemas"]["TopicEvent"];
+export type TypingClientFrame = components["schemas"]["TypingClientFrame"];
+export type TypingServerFrame = components["schemas"]["TypingServerFrame"];
+export type UevServerFrame = components["schemas"]["UevServerFrame"];
+export type UnpinnedEvent = components["schemas"]["UnpinnedEvent"];
+export type UnreadAnswer = components["schemas"]["UnreadAnswer"];
+export type UserId = components["schemas"]["UserId"];
+export type UserSeq = components["schemas"]["UserSeq"];
+export type UserStatus = components["schemas"]["UserStatus"];
+export type VotersClusterEvent = components["schemas"]["VotersClusterEvent"];
+export type WatchClientFrame = components["schemas"]["WatchClientFrame"];
+export type WishClientFrame = components["schemas"]["WishClientFrame"];
+export type Author = components["schemas"]["Person"];
+export type BreakReplica = components["schemas"]["InjectFault"];
+export type DemoFault = components["schemas"]["ReplicaFault"];
+export type Notice = components["schemas"]["ClusterEvent"];
+export type RoomWishes = components["schemas"]["NotificationSettings"];
