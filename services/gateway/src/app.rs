@@ -11,11 +11,11 @@ use tokio_util::task::TaskTracker;
 
 use crate::features::files::Files;
 use crate::features::integrations::Integrations;
-use crate::features::notifications::Notifier;
 use crate::features::notifications::http::Senders;
 use crate::features::presence::PresenceService;
 use crate::shared::auth::Auth;
 use crate::shared::config::{Options, parse_network};
+use crate::shared::jobs::Jobs;
 use crate::shared::outgoing::Outgoing;
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::channels::Channels;
@@ -45,6 +45,8 @@ pub(crate) struct App {
     pub(crate) files: Files,
     /// The ways out, for mails and for requests to other servers.
     pub(crate) senders: Senders,
+    /// The work that one gateway does for all.
+    pub(crate) jobs: Jobs,
     /// Webhooks and slash commands.
     pub(crate) integrations: Integrations,
     /// Typing notifications and presence, of this gateway's users and of those elsewhere. Losing it
@@ -57,16 +59,6 @@ pub(crate) struct App {
     pub(crate) stopping: Stop,
     /// Tracks the tasks of all sockets, so that a shutdown can wait for the last one.
     pub(crate) sockets: TaskTracker,
-}
-
-/// Push services want an address in any case.
-fn push_contact(options: &Options) -> String {
-    let origins = options.public_origins.iter();
-    let own = std::iter::once(&options.push_contact).chain(origins);
-    let mut own = own.filter(|one| !one.is_empty() && !one.contains('*'));
-    own.find(|one| one.starts_with("https://") || one.starts_with("mailto:"))
-        .cloned()
-        .unwrap_or_else(|| "mailto:admin@example.org".to_owned())
 }
 
 impl App {
@@ -85,7 +77,7 @@ impl App {
         };
         let auth = Auth::new(options.clone(), replicas.clone(), connections);
         let hub = Arc::new(Hub::new(seen, Arc::clone(&auth.sessions)));
-        tokio::spawn(Tail::new(&replicas, Arc::clone(&hub), options.name.clone()).run());
+
         let presence = PresenceService::start(&replicas, hub.clone());
         let networks = options.outgoing_networks.iter();
         let networks: Vec<_> = networks.filter_map(|one| parse_network(one)).collect();
@@ -93,30 +85,27 @@ impl App {
             tracing::warn!(%error, "no notifications for closed pages: TLS is not possible");
         });
         let outgoing = outgoing.ok();
-        if let Some(outgoing) = outgoing.clone() {
-            let notifier = Notifier {
-                reads: replicas.reads.clone(),
-                router: replicas.router.clone(),
-                hub: Arc::clone(&hub),
-                presence: Arc::clone(&presence),
-                outgoing,
-                contact: push_contact(&options),
-            };
-            tokio::spawn(notifier.run());
-        }
+        let mailer = options.mailer().and_then(Result::ok);
+        let jobs = crate::jobs::start(
+            &options,
+            &replicas,
+            &presence,
+            outgoing.as_ref(),
+            mailer.as_ref(),
+        );
+        let name = options.name.clone();
+        tokio::spawn(Tail::new(&replicas, Arc::clone(&hub), jobs.clone(), name).run());
         Arc::new(Self {
             files: Files::new(replicas.clone(), options.clone()),
             integrations: Integrations::new(&auth, options.clone(), outgoing.clone()),
-            senders: Senders {
-                mailer: options.mailer().and_then(Result::ok),
-                outgoing,
-            },
+            senders: Senders { mailer, outgoing },
             connection_limiter: Arc::new(ConnectionLimiter::new(&options)),
             options,
             replicas,
             auth,
             hub,
             presence,
+            jobs,
             stopping: Stop::new(),
             sockets: TaskTracker::new(),
         })

@@ -6,9 +6,11 @@
 //! restart, and never decides the order of messages. docs/protocol.md describes what clients see.
 //!
 //! The code has three floors, and each imports only those below it: `transport` receives a request, one
-//! of the `features` handles it, and `shared` takes it to the replicas. `app` and `service` wire them.
+//! of the `features` handles it, and `shared` takes it to the replicas. `app`, `jobs` and `service`
+//! wire them.
 
 mod app;
+mod jobs;
 mod service;
 
 mod features;

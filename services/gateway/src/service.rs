@@ -12,9 +12,6 @@ use tokio::time::timeout;
 
 use crate::app::App;
 use crate::features::files::preview::process as preview_process;
-use crate::features::integrations::programs::delivery;
-use crate::features::notifications::mail;
-use crate::features::reminders::job as reminders;
 use crate::shared::config::Options;
 use crate::shared::limits::{CLOSE_TIMEOUT, DRAIN_TIMEOUT};
 use crate::shared::telemetry::metrics::{self, Snapshot};
@@ -101,13 +98,7 @@ pub async fn run(options: Options, listener: TcpListener, stop: Stop) -> Result<
 /// Starts the work that no request triggers.
 fn start_jobs(app: &Arc<App>) {
     tokio::spawn(cluster_updates::run(Arc::clone(app)));
-    tokio::spawn(reminders::run(Arc::clone(app)));
-    if let Some(mailer) = app.senders.mailer.clone() {
-        tokio::spawn(mail::run(Arc::clone(app), mailer));
-    }
-    if app.senders.outgoing.is_some() {
-        tokio::spawn(delivery::run(Arc::clone(app)));
-    }
+
     let app = Arc::clone(app);
     tokio::spawn(async move { app.auth.token_uses.run(&app.replicas.router).await });
 }
@@ -132,7 +123,8 @@ async fn drain(app: &App) {
     app.hub.drain();
     app.sockets.close();
     tracing::info!(sockets = app.sockets.len(), "draining connections");
-    let (_, closed) = tokio::join!(
+    let (_, _, closed) = tokio::join!(
+        timeout(DRAIN_TIMEOUT, app.jobs.stop()),
         timeout(
             DRAIN_TIMEOUT,
             app.auth.token_uses.report(&app.replicas.router)

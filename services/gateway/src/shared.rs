@@ -6,6 +6,7 @@ pub(crate) mod convert;
 pub(crate) mod describe;
 pub(crate) mod errors;
 pub(crate) mod extract;
+pub(crate) mod jobs;
 pub(crate) mod limits;
 pub(crate) mod outgoing;
 pub(crate) mod proxies;

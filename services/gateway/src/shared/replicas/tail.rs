@@ -12,6 +12,7 @@ use proto::v1::{TailRequest, TailResponse, effect};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 use tonic::{Code, Status, Streaming};
 
+use crate::shared::jobs::{Jobs, News};
 use crate::shared::limits::{
     CONNECT_TIMEOUT, REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_FIRST_LEADER_TIMEOUT,
     TAIL_LEADER_SETTLED, TAIL_STALL_TIMEOUT,
@@ -42,6 +43,7 @@ pub(crate) struct Tail<C> {
     cluster: Cluster,
     channels: Arc<Channels>,
     consumer: Arc<C>,
+    jobs: Jobs,
     /// The name of this gateway, for traces.
     gateway: String,
     /// The replica that was left last. Another one is preferred until the log advances again.
@@ -51,11 +53,12 @@ pub(crate) struct Tail<C> {
 }
 
 impl<C: LogConsumer> Tail<C> {
-    pub(crate) fn new(replicas: &Replicas, consumer: Arc<C>, gateway: String) -> Self {
+    pub(crate) fn new(replicas: &Replicas, consumer: Arc<C>, jobs: Jobs, gateway: String) -> Self {
         Self {
             cluster: replicas.cluster.clone(),
             channels: Arc::clone(&replicas.channels),
             consumer,
+            jobs,
             gateway,
             avoid: None,
             leader: None,
@@ -131,6 +134,7 @@ impl<C: LogConsumer> Tail<C> {
         };
         let mut log = self.open(node, after).await?;
         self.consumer.start_at(after);
+        self.jobs.announce(News::EVERYTHING);
         tracing::info!(node = %node.id, after = %after, "following a log");
         let mut check = interval(TAIL_CHECK_INTERVAL);
         check.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -172,6 +176,7 @@ impl<C: LogConsumer> Tail<C> {
     fn handle(&mut self, response: TailResponse) {
         self.avoid = None;
         let fan_out = FanOut::begin(&response.traces, self.position());
+        let news = self.jobs.news(&response);
         let effects = response
             .effects
             .into_iter()
@@ -180,6 +185,7 @@ impl<C: LogConsumer> Tail<C> {
         self.consumer
             .apply(slot, effects.filter(|kind| self.is_new(kind)));
         fan_out.end(&self.gateway);
+        self.jobs.announce(news);
     }
 
     /// A response covers a range of slots. The range may begin below the slot up to which another

@@ -84,11 +84,6 @@ impl Hub {
 
     // --- Called by the log follower ---
 
-    /// Changes with each slot.
-    pub(crate) fn watch_position(&self) -> watch::Receiver<Option<Slot>> {
-        self.positions.subscribe()
-    }
-
     /// The slot up to which the log has been followed, for display.
     pub(crate) fn position_or_zero(&self) -> Slot {
         self.position().unwrap_or_default()
