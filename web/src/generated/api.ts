@@ -1,4 +1,4 @@
-// Generated from the gateway's openapi.json by `node tests/lint/api-types.mjs`; do not edit.
+// Generated from the gateway's openapi.json by `node tests/api-types.mjs`; do not edit.
 export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
 export interface components {
@@ -241,15 +241,36 @@ export interface components {
             up: number;
             /** @description The number of voters. */
             voters: number;
-            /**
-             * @description discriminator enum property added by openapi-typescript (enum property replaced by openapi-typescript)
-             * @enum {string}
-             */
-            t: "cluster";
         };
         /** @description Something that happened in the cluster. */
         ClusterEvent: components["schemas"]["ElectedClusterEvent"] | components["schemas"]["SilentClusterEvent"] | components["schemas"]["HeardClusterEvent"] | components["schemas"]["VotersClusterEvent"] | components["schemas"]["SkippedClusterEvent"] | components["schemas"]["FindingClusterEvent"];
-        ClusterServerFrame: components["schemas"]["Cluster"];
+        ClusterServerFrame: {
+            /** @description The name that the operator gave the cluster. */
+            cluster: string;
+            /** @description Fault injection is enabled: owners and admins can break replicas on purpose. */
+            demo: boolean;
+            /** @description The number of the current set of voters. */
+            epoch: number;
+            gateway: string;
+            leader?: components["schemas"]["NodeId"];
+            /** @description The membership service answers this gateway. */
+            membership: boolean;
+            /** @description Messages can be committed: a leader reaches a majority. */
+            quorum: boolean;
+            /** @description Sorted by node. */
+            replicas: components["schemas"]["Replica"][];
+            /** @description The number of the Paxos group. */
+            shard: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "cluster";
+            /** @description The number of voters that answer this gateway. */
+            up: number;
+            /** @description The number of voters. */
+            voters: number;
+        };
         /** @description Answers `POST /api/v1/rooms/{room}/commands` with what the caller alone sees. */
         CommandAnswer: {
             /** @description The emoji that it shows as its picture. */
@@ -260,7 +281,10 @@ export interface components {
             name: string;
             /** @description Why `text` was not posted, although it is for everyone in the room. */
             not_posted?: components["schemas"]["ErrorCode"];
-            /** @description The HTTP status of a refusal. */
+            /**
+             * Format: uint16
+             * @description The HTTP status of a refusal.
+             */
             status?: number;
             /** @description Left out if there is nothing to show: the program posted its answer, or has none. */
             text?: string;
@@ -1991,8 +2015,8 @@ export type UserStatus = components["schemas"]["UserStatus"];
 export type VotersClusterEvent = components["schemas"]["VotersClusterEvent"];
 export type WatchClientFrame = components["schemas"]["WatchClientFrame"];
 export type WishClientFrame = components["schemas"]["WishClientFrame"];
-export type Author = components["schemas"]["Person"];
-export type BreakReplica = components["schemas"]["InjectFault"];
-export type DemoFault = components["schemas"]["ReplicaFault"];
-export type Notice = components["schemas"]["ClusterEvent"];
-export type RoomWishes = components["schemas"]["NotificationSettings"];
+export type Author = Person;
+export type BreakReplica = InjectFault;
+export type DemoFault = InjectFault["fault"];
+export type Notice = ClusterEvent;
+export type RoomWishes = NotificationSettings;
