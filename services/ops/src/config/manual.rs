@@ -17,7 +17,7 @@ const END: &str = "<!-- End of the generated table -->";
 pub fn check_manual<T: Settings>() -> io::Result<()> {
     let program = T::PROGRAM;
     let update = format!("UPDATE=1 cargo test -p {program} --lib config");
-    let start = format!("<!-- Generated from services/{program}/src/config.rs: {update} -->");
+    let start = format!("<!-- Generated from config.rs of {program}: {update} -->");
     let committed = std::fs::read_to_string(MANUAL)?;
     let around = committed.split_once(&start).and_then(|(before, rest)| {
         let (_, after) = rest.split_once(END)?;

@@ -242,22 +242,37 @@ pub(super) fn file(path: &Path, errors: &mut ConfigErrors) -> Vec<RawSetting> {
     }
 }
 
-/// The possible meanings of a text: a string, a literal such as a number, a list of either.
+/// The possible meanings of a text: a string, a literal such as a number, a list of either, a switch.
+///
+/// systemd and `docker run --env-file` leave a comment at the end of a line in the value. Only a string
+/// that is no URL keeps it, and its spaces: `/srv/chat #2` may be the directory with the data.
 pub(super) fn interpretations(text: &str) -> Vec<Value> {
+    let comment = [" #", "\t#"]
+        .iter()
+        .filter_map(|sign| text.find(sign))
+        .min();
+    let bare = unquoted(text[..comment.unwrap_or(text.len())].trim());
+    let is_url = bare.contains("://") || bare.starts_with("mailto:");
     let literal = |text: &str| text.parse::<Value>().unwrap_or_else(|_| Value::from(text));
     let items = || {
-        text.split(',')
+        bare.split(',')
             .map(str::trim)
             .filter(|item| !item.is_empty())
     };
     let words = items().map(Value::from).collect();
     let literals = items().map(literal).collect();
-    vec![
-        Value::from(text),
-        literal(text.trim()),
+    let mut meanings = vec![
+        Value::from(if is_url { bare } else { text }),
+        literal(bare),
         Value::Array(Tag::Default, words),
         Value::Array(Tag::Default, literals),
-    ]
+    ];
+    match bare.to_ascii_lowercase().as_str() {
+        "true" | "yes" | "on" | "1" => meanings.push(Value::from(true)),
+        "false" | "no" | "off" | "0" => meanings.push(Value::from(false)),
+        _ => {}
+    }
+    meanings
 }
 
 fn flag(key: &str) -> String {

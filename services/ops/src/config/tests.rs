@@ -174,6 +174,44 @@ fn removes_quotes_and_carriage_returns_of_variables() {
     }
 }
 
+#[test]
+fn reads_switches_in_every_common_spelling() {
+    let verbose = |value| {
+        run(&[], &[("CHATTERBOX_SAMPLE_VERBOSE", value)])
+            .settings
+            .verbose
+    };
+    for on in ["TRUE", "True ", "yes", "on", "1", "true # for now"] {
+        assert!(verbose(on), "{on}");
+    }
+    for off in ["FALSE", "No", "off", "0", "\"false\"\t# for now"] {
+        assert!(!verbose(off), "{off}");
+    }
+    assert!(errors(&["--verbose=maybe"], &[]).contains("verbose: `maybe`"));
+}
+
+#[test]
+fn drops_comments_and_spaces_except_from_names_and_directories() {
+    let env = [
+        ("CHATTERBOX_SAMPLE_FILE", "https://chat.example.org/ # ours"),
+        ("CHATTERBOX_SAMPLE_TOKEN", "smtps://a:b@mail.example.org "),
+        ("CHATTERBOX_SAMPLE_TIMEOUT_MS", "7  # short"),
+        ("CHATTERBOX_SAMPLE_PEERS", "a:1, b:2 # c:3, later"),
+        ("CHATTERBOX_SAMPLE_NAME", "gateway #2"),
+        ("CHATTERBOX_SAMPLE_DATA", "/srv/chat #2 "),
+    ];
+    let expected = Sample {
+        file: Some("https://chat.example.org/".to_owned()),
+        token: "smtps://a:b@mail.example.org".to_owned(),
+        timeout_ms: 7,
+        peers: vec!["a:1".to_owned(), "b:2".to_owned()],
+        name: "gateway #2".to_owned(),
+        data: PathBuf::from("/srv/chat #2 "),
+        ..Sample::default()
+    };
+    assert_eq!(run(&[], &env).into_settings(), expected);
+}
+
 /// A service must not start on its default directory because the name of another one is skipped.
 #[test]
 fn refuses_variables_that_are_not_utf8() {
