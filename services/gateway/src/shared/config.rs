@@ -5,9 +5,10 @@ use std::path::PathBuf;
 
 use axum::http::HeaderName;
 use ipnet::IpNet;
+use lettre::message::Mailbox;
+use lettre::{AsyncSmtpTransport, Tokio1Executor};
 use ops::config::{ConfigErrors, Settings};
-
-use crate::features::notifications::mail::mailer::Mailer;
+use reqwest::Url;
 
 ops::settings! {
     pub struct Options {
@@ -136,6 +137,10 @@ ops::settings! {
         /// Networks besides the public internet that the gateway may send requests to for users, such
         /// as 10.1.2.0/24 for a program with slash commands, or a push service of your own.
         pub outgoing_networks: Vec<String> = Vec::new(),
+        /// Proxy for push, outgoing webhooks and slash commands, such as
+        /// `http://USER:PASSWORD@proxy.example.org:3128`; none when empty. Requests to `outgoing_networks`
+        /// bypass it.
+        pub outgoing_proxy: String = String::new(),
         /// Lets owners and admins kill, pause and isolate replicas that have the same setting. Not
         /// for production.
         pub demo: bool = false,
@@ -150,12 +155,42 @@ impl Options {
         let is_web = |address: &&str| address.starts_with("http") && !address.contains('*');
         addresses.find(is_web).map(|address| format!("{address}/"))
     }
+
+    /// `None`: `outgoing_proxy` is empty or invalid.
+    pub(crate) fn proxy(&self) -> Option<Url> {
+        // An unescaped `/`, `?` or `#` in a password makes the user's name the host.
+        let is_bare =
+            |url: &Url| url.path() == "/" && url.query().is_none() && url.fragment().is_none();
+        web_url(&self.outgoing_proxy).filter(is_bare)
+    }
+
+    fn validate_mail(&self, errors: &mut ConfigErrors) {
+        // The error of the library may contain the password.
+        errors.check(
+            AsyncSmtpTransport::<Tokio1Executor>::from_url(&self.smtp_url).is_ok(),
+            "smtp_url",
+            "must be smtps://USER:PASSWORD@HOST or smtp://HOST?tls=required",
+        );
+        let (from, page) = (&self.mail_from, &self.public_url);
+        errors.check(
+            from.parse::<Mailbox>().is_ok(),
+            "mail_from",
+            format!("`{from}` must be the sender of mails, such as `Chat <chat@example.org>`"),
+        );
+        errors.check(
+            web_url(page).is_some(),
+            "public_url",
+            format!(
+                "`{page}` must be the address for links in mails, such as https://chat.example.org/"
+            ),
+        );
+    }
 }
 
 impl Settings for Options {
     const PROGRAM: &'static str = "gateway";
     const PREFIX: &'static str = "CHATTERBOX_GATEWAY_";
-    const SECRETS: &'static [&'static str] = &["smtp_url"];
+    const SECRETS: &'static [&'static str] = &["smtp_url", "outgoing_proxy"];
     const ABOUT: &'static str =
         "Serves the page, its API and its WebSocket. Stores nothing itself.";
 
@@ -233,8 +268,20 @@ impl Settings for Options {
                 );
             }
         }
-        if let Some(Err(error)) = self.mailer() {
-            errors.check(false, "smtp_url", error);
+        errors.check(
+            self.outgoing_proxy.is_empty() || self.proxy().is_some(),
+            "outgoing_proxy",
+            "must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, or the same with https; \
+             write special characters of the password as %XX",
+        );
+        let page = &self.public_url;
+        errors.check(
+            !page.contains(|c: char| c.is_whitespace() || c == '#' || c == '?'),
+            "public_url",
+            format!("`{page}` must have no space, ? or #, such as https://chat.example.org/"),
+        );
+        if !self.smtp_url.is_empty() {
+            self.validate_mail(errors);
         }
         let contact = &self.push_contact;
         errors.check(
@@ -247,12 +294,9 @@ impl Settings for Options {
     }
 }
 
-impl Options {
-    /// `None`: this chat sends no mails.
-    pub(crate) fn mailer(&self) -> Option<Result<Mailer, String>> {
-        let is_set = !self.smtp_url.is_empty();
-        is_set.then(|| Mailer::new(&self.smtp_url, &self.mail_from, &self.public_url))
-    }
+fn web_url(text: &str) -> Option<Url> {
+    let is_web = text.starts_with("http://") || text.starts_with("https://");
+    text.parse().ok().filter(|_| is_web)
 }
 
 /// Parses a network such as `10.0.0.0/8`, or a single address.
@@ -302,6 +346,25 @@ mod tests {
         ] {
             assert!(report.contains(key), "{key}: {report}");
         }
+    }
+
+    #[test]
+    fn reports_each_setting_under_its_own_name_without_passwords() {
+        let report = errors(&Options {
+            smtp_url: "imap://ann:hunter2@mail.example.org".to_owned(),
+            mail_from: "Chat".to_owned(),
+            outgoing_proxy: "http://ann:1/hunter2@proxy.example.org".to_owned(),
+            ..Options::default()
+        });
+        for key in ["smtp_url", "mail_from", "public_url", "outgoing_proxy"] {
+            assert!(report.contains(&format!("- {key}: ")), "{key}: {report}");
+        }
+        assert!(!report.contains("hunter2"), "{report}");
+        let report = errors(&Options {
+            public_url: "https://chat.example.org/ ".to_owned(),
+            ..Options::default()
+        });
+        assert!(report.contains("- public_url: "), "{report}");
     }
 
     #[test]

@@ -2,6 +2,9 @@
 //!
 //! Must hold: they reach the public internet and `outgoing_networks`, nothing else. So the address is
 //! checked after the name is resolved, and the connection goes to that address. No redirect is followed.
+//! A proxy resolves the name once more, so with `outgoing_proxy` the last check is the proxy's.
+
+mod proxy;
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -10,14 +13,23 @@ use std::sync::Arc;
 use ipnet::IpNet;
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 use reqwest::redirect::Policy;
-use reqwest::{Client, RequestBuilder, Url};
+use reqwest::{Client, ClientBuilder, RequestBuilder, Url};
+use tokio::net::lookup_host;
+use tokio::time::timeout;
 
+use crate::shared::config::{Options, parse_network};
 use crate::shared::limits::{OUTGOING_CONNECT_TIMEOUT, OUTGOING_TIMEOUT};
 
+/// Web application firewalls refuse requests without one.
+const USER_AGENT: &str = concat!("Chatterbox/", env!("CARGO_PKG_VERSION"));
+
+/// Each scheme has a client, because a resolver does not learn the scheme of a request.
 #[derive(Clone, Debug)]
 pub(crate) struct Outgoing {
-    client: Client,
+    https: Client,
+    http: Client,
     networks: Arc<[IpNet]>,
+    proxy_name: Option<String>,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -31,57 +43,120 @@ pub(crate) enum Refused {
 impl Outgoing {
     /// # Errors
     /// When the certificates of the system cannot be read.
-    pub(crate) fn new(networks: &[IpNet]) -> Result<Self, reqwest::Error> {
-        let networks: Arc<[IpNet]> = networks.into();
-        let resolver = Arc::new(Resolver(Arc::clone(&networks)));
-        let client = Client::builder()
-            .dns_resolver(resolver)
-            .redirect(Policy::none())
-            // It would resolve the name itself.
-            .no_proxy()
-            .connect_timeout(OUTGOING_CONNECT_TIMEOUT)
-            .timeout(OUTGOING_TIMEOUT)
-            .build()?;
-        Ok(Self { client, networks })
+    pub(crate) fn new(options: &Options) -> Result<Self, reqwest::Error> {
+        let networks = options.outgoing_networks.iter();
+        let networks: Arc<[IpNet]> = networks.filter_map(|one| parse_network(one)).collect();
+        let proxy = options.proxy();
+        let proxy_name = proxy.as_ref().and_then(Url::domain).map(str::to_owned);
+        let builder = |reach| client_builder(Arc::clone(&networks), reach);
+        let https = match proxy {
+            Some(proxy) => {
+                let builder = builder(Reach::BesideProxy(proxy_name.clone()));
+                proxy::route(builder, proxy, Arc::clone(&networks))
+            }
+            None => builder(Reach::Https),
+        };
+        Ok(Self {
+            https: https.build()?,
+            http: builder(Reach::Http)
+                .tls_built_in_root_certs(false)
+                .build()?,
+            networks,
+            proxy_name,
+        })
     }
 
     /// A POST request, to be completed and sent.
     pub(crate) fn post(&self, url: &Url) -> Result<RequestBuilder, Refused> {
         self.check(url)?;
-        Ok(self.client.post(url.clone()))
+        Ok(match url.scheme() {
+            "http" => self.http.post(url.clone()),
+            _ => self.https.post(url.clone()),
+        })
     }
 
     /// Names are checked when they are resolved.
     pub(crate) fn check(&self, url: &Url) -> Result<(), Refused> {
         let host = url.host_str().unwrap_or_default();
         let address: Option<IpAddr> = host.trim_matches(['[', ']']).parse().ok();
-        let is_named = address.is_some_and(|address| contains(&self.networks, address));
-        match url.scheme() {
-            "https" => {}
-            // Without TLS only where the operator allows it.
-            "http" if is_named => {}
-            _ => return Err(Refused::Scheme),
+        match (url.scheme(), address) {
+            ("http" | "https", Some(address)) if contains(&self.networks, address) => Ok(()),
+            ("http", None) if !self.networks.is_empty() => Ok(()),
+            ("https", Some(address)) if !is_public(address) => Err(Refused::Network),
+            // The resolver lets this name pass, whatever its address is.
+            ("https", None) if self.proxy_name.as_deref() == Some(host) => Err(Refused::Network),
+            ("https", _) => Ok(()),
+            _ => Err(Refused::Scheme),
         }
-        match address {
-            Some(address) if !is_named && !is_public(address) => Err(Refused::Network),
-            _ => Ok(()),
+    }
+
+    /// Like [`Outgoing::check`], and also refuses `http://` with a name that leads elsewhere, so that an
+    /// admin learns it at once. A name without an address passes: its container may not run yet.
+    pub(crate) async fn check_resolved(&self, url: &Url) -> Result<(), Refused> {
+        self.check(url)?;
+        let ("http", Some(name)) = (url.scheme(), url.domain()) else {
+            return Ok(());
+        };
+        let found = timeout(OUTGOING_CONNECT_TIMEOUT, lookup_host((name, 0))).await;
+        let Ok(Ok(mut found)) = found else {
+            return Ok(());
+        };
+        match found.any(|found| Reach::Http.allows(&self.networks, name, found.ip())) {
+            true => Ok(()),
+            false => Err(Refused::Scheme),
         }
     }
 }
 
-#[derive(Debug)]
-struct Resolver(Arc<[IpNet]>);
+fn client_builder(networks: Arc<[IpNet]>, reach: Reach) -> ClientBuilder {
+    Client::builder()
+        .dns_resolver(Arc::new(Resolver { networks, reach }))
+        .user_agent(USER_AGENT)
+        .redirect(Policy::none())
+        // A proxy of the environment would get requests whose names were never checked.
+        .no_proxy()
+        .connect_timeout(OUTGOING_CONNECT_TIMEOUT)
+        .timeout(OUTGOING_TIMEOUT)
+}
+
+/// Which addresses of a name a client may connect to.
+#[derive(Clone, Debug)]
+enum Reach {
+    /// Private ones in `outgoing_networks`.
+    Http,
+    /// Public ones, and those in `outgoing_networks`.
+    Https,
+    /// Those in `outgoing_networks`, and those of the proxy, if it has this name.
+    BesideProxy(Option<String>),
+}
+
+impl Reach {
+    fn allows(&self, networks: &[IpNet], name: &str, address: IpAddr) -> bool {
+        let is_listed = contains(networks, address);
+        match self {
+            Self::Http => is_listed && !is_public(address),
+            Self::Https => is_listed || is_public(address),
+            Self::BesideProxy(proxy) => is_listed || proxy.as_deref() == Some(name),
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+struct Resolver {
+    networks: Arc<[IpNet]>,
+    reach: Reach,
+}
 
 impl Resolve for Resolver {
     fn resolve(&self, name: Name) -> Resolving {
-        let networks = Arc::clone(&self.0);
+        let Self { networks, reach } = self.clone();
         Box::pin(async move {
-            let found = tokio::net::lookup_host((name.as_str(), 0)).await?;
-            let may_reach =
-                |found: &SocketAddr| is_public(found.ip()) || contains(&networks, found.ip());
+            let found = lookup_host((name.as_str(), 0)).await?;
+            let may_reach = |found: &SocketAddr| reach.allows(&networks, name.as_str(), found.ip());
             let addresses: Vec<SocketAddr> = found.filter(may_reach).collect();
             if addresses.is_empty() {
-                return Err(Box::new(io::Error::other(Refused::Network)) as Box<_>);
+                let message = "the name has no address that outgoing_networks allows";
+                return Err(Box::new(io::Error::other(message)) as Box<_>);
             }
             Ok(Box::new(addresses.into_iter()) as Addrs)
         })
@@ -169,8 +244,13 @@ mod tests {
 
     #[test]
     fn refuses_other_addresses_before_a_connection() {
-        let networks = ["127.0.0.2/32".parse().expect("a network")];
-        let outgoing = Outgoing::new(&networks).expect("a client");
+        let options = Options {
+            outgoing_networks: vec!["127.0.0.2".to_owned()],
+            outgoing_proxy: "http://ann:hunter2@proxy.example.org:3128".to_owned(),
+            ..Options::default()
+        };
+        let outgoing = Outgoing::new(&options).expect("a client");
+        assert!(!format!("{outgoing:?}").contains("hunter2"));
         let check = |url: &str| outgoing.check(&url.parse().expect("a URL")).is_ok();
         for allowed in [
             "https://push.example.org/x",
@@ -180,22 +260,38 @@ mod tests {
             assert!(check(allowed), "{allowed}");
         }
         for refused in [
-            "http://push.example.org/x",
+            "http://8.8.8.8/x",
+            "https://PROXY.example.org:8443/x",
             "https://127.0.0.1/x",
             "https://[::1]/x",
             "https://2130706433/x",
             "https://0x7f.1/x",
             "file:///etc/passwd",
-            "http://localhost/x",
         ] {
             assert!(!check(refused), "{refused}");
         }
+        let without_networks = Outgoing::new(&Options::default()).expect("a client");
+        for refused in ["http://push.example.org/x", "http://localhost/x"] {
+            let url = refused.parse().expect("a URL");
+            assert!(without_networks.check(&url).is_err(), "{refused}");
+        }
+    }
+
+    #[test]
+    fn reaches_no_public_address_of_a_name_by_plain_http() {
+        let everything = ["0.0.0.0/0".parse().expect("a network")];
+        let allows = |address: [u8; 4]| Reach::Http.allows(&everything, "name", address.into());
+        assert!(allows([10, 0, 0, 1]));
+        assert!(!allows([8, 8, 8, 8]));
     }
 
     /// A name is no way around the check.
     #[tokio::test]
     async fn refuses_names_of_private_addresses() {
-        let resolver = Resolver([].into());
+        let resolver = Resolver {
+            networks: [].into(),
+            reach: Reach::Https,
+        };
         let name: Name = "localhost".parse().expect("a name");
         assert!(resolver.resolve(name).await.is_err());
     }
