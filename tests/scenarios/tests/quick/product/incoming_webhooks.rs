@@ -80,6 +80,65 @@ async fn posts_what_programs_send_and_refuses_mistakes_as_slack_does() -> Result
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn reads_bodies_as_windows_shells_and_cut_strings_send_them() -> Result<()> {
+    let chat = Chat::start().await?;
+    let hook = json!({"name": "Script", "room": GENERAL});
+    let (_, url) = create(&chat, &chat.owner, hook).await?;
+    let json = |text: &[u8]| [br#"{"text":""#, text, br#""}"#].concat();
+    let utf16 = "\u{feff}{\"text\":\"Größe\"}".encode_utf16();
+    let form = b"payload=%7B%22text%22%3A%22Gr%F6%DFe+%80%22%7D".to_vec();
+    let cases = [
+        ("", json(b"Gr\xc3\xb6\xc3\x9fe \xc3"), "Größe \u{fffd}"),
+        ("", json(b"failed \xf0\x9f\x94"), "failed \u{fffd}"),
+        ("", json(b"5 \x80 \x96 ok"), "5 € – ok"),
+        ("", json(b"\x84Gru\xdf\x93"), "„Gruß“"),
+        ("; charset=utf-8", json(b"Gr\xf6\xdfe"), "Größe"),
+        ("; charset=ISO-8859-1", json("Größe".as_bytes()), "Größe"),
+        ("; charset=windows-1251", json(b"\xe4\xe0"), "да"),
+        ("", utf16.flat_map(u16::to_le_bytes).collect(), "Größe"),
+        ("", form, "Größe €"),
+        ("", json(br"\ud83d\udd25 \ud83d"), "🔥 \u{fffd}"),
+        ("", json(br"\udd25 \u00e4"), "\u{fffd} ä"),
+        ("", json(br"C:\users\tom a\nb"), "C:\\users\\tom a\nb"),
+    ];
+    for (charset, body, text) in &cases {
+        let request = chat.gateway.http.post(&url).body(body.clone());
+        let request = request.header("content-type", format!("application/json{charset}"));
+        assert_eq!(status_and_body(request).await?, "200 ok", "{text}");
+    }
+    let texts = cases.map(|(_, _, text)| text);
+    assert_eq!(chat.owner.texts(GENERAL).await?, json!(texts));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn shows_texts_in_the_markup_that_their_sender_means() -> Result<()> {
+    let chat = Chat::start().await?;
+    let hook = json!({"name": "Script", "room": GENERAL});
+    let (_, url) = create(&chat, &chat.owner, hook).await?;
+    let rich = json!({"type": "rich_text_section", "elements": [
+        {"type": "text", "text": "ask "}, {"type": "user", "user_id": "U1"},
+        {"type": "text", "text": " in "}, {"type": "channel", "channel_id": "C1"},
+    ]});
+    let blocks = json!({"blocks": [{"type": "rich_text", "elements": [rich]}]});
+    let plain = json!({"text": "*a* b_c 2 * 3 <!here>", "mrkdwn": false});
+    let markdown = json!({"text": "*it*\n```sh\nls\n```"});
+    let cases = [
+        ("curl", blocks, "ask @U1 in #C1"),
+        ("curl", plain, "`*a*` b_c 2 * 3 @room"),
+        ("Apprise", markdown, "*it*\n```sh\nls\n```"),
+    ];
+    for (client, payload, text) in &cases {
+        let request = chat.gateway.http.post(&url).header("user-agent", *client);
+        let response = status_and_body(request.json(payload)).await?;
+        assert_eq!(response, "200 ok", "{text}");
+    }
+    let texts = cases.map(|(_, _, text)| text);
+    assert_eq!(chat.owner.texts(GENERAL).await?, json!(texts));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn lets_admins_manage_webhooks_that_last_until_they_are_deleted() -> Result<()> {
     let mut chat = Chat::start().await?;
     let admin = chat.user_with_role("Ada", "admin").await?;

@@ -1,5 +1,7 @@
 //! Users run commands of other programs, which answer at once or later.
 
+mod networks;
+
 use anyhow::{Context as _, Result};
 use scenarios::client::GENERAL;
 use serde_json::{Value, json};
@@ -75,6 +77,27 @@ async fn shows_the_answer_to_the_caller_or_posts_it_for_the_room() -> Result<()>
     let messages = guest.messages(GENERAL).await?;
     assert_eq!(column(&messages, "body"), json!(["Deploying **web**"]));
     assert_eq!(column(&messages, "shown_name"), json!(["Deploy bot"]));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn gives_each_extra_response_to_its_own_audience() -> Result<()> {
+    let chat = Chat::start().await?;
+    let guest = chat.user_with_role("Gus", "guest").await?;
+    let mut program = register(&chat).await?;
+    let answer = json!({"response_type": "in_channel", "text": "*one* `**`", "extra_responses": [
+        {"text": "secret"}, {"response_type": "in_channel", "text": "two"},
+    ]});
+    // A guest cannot add the bot to the room, and so sees everything alone.
+    for (user, private) in [
+        (&guest, "**one** `**`\ntwo\nsecret"),
+        (&chat.owner, "secret"),
+    ] {
+        let running = run(user, "/deploy");
+        program.next(&chat).await?.reply(&answer)?;
+        assert_eq!(running.await??["text"], private);
+    }
+    assert_eq!(guest.texts(GENERAL).await?, json!(["**one** `**`", "two"]));
     Ok(())
 }
 

@@ -1,10 +1,11 @@
 //! The JSON in the body of a request, which senders pack in several ways.
 
+use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
 use serde_json::Value;
 
 /// `None`: there is no JSON object in it.
 pub(crate) fn json(content_type: &str, body: &[u8]) -> Option<Value> {
-    let body = text(body);
+    let body = text(content_type, body);
     let body = body.trim();
     // What `curl -d` sends is called a form, whatever it is.
     if body.starts_with('{') {
@@ -15,14 +16,41 @@ pub(crate) fn json(content_type: &str, body: &[u8]) -> Option<Value> {
     }
     // A form in which nothing is escaped ends at the first `&` of a text.
     let raw = || parsed(body.strip_prefix("payload=")?);
-    parsed(&form_field(body, "payload")?).or_else(raw)
+    parsed(&text(content_type, &form_field(body, "payload")?)).or_else(raw)
 }
 
-/// Scripts on Windows send Latin-1, or begin with a byte order mark.
-pub(crate) fn text(body: &[u8]) -> String {
-    let latin = || body.iter().map(|byte| char::from(*byte)).collect();
-    let body = str::from_utf8(body).map_or_else(|_| latin(), str::to_owned);
-    body.trim_start_matches('\u{feff}').to_owned()
+/// Decodes a body. A byte order mark decides first. Valid UTF-8 counts before the declared character
+/// set, because some clients declare Latin-1 whatever they send.
+pub(crate) fn text(content_type: &str, body: &[u8]) -> String {
+    let encoding = match declared_encoding(content_type) {
+        Some(declared) if declared != UTF_8 && str::from_utf8(body).is_err() => declared,
+        _ if is_mostly_utf8(body) => UTF_8,
+        _ => WINDOWS_1252,
+    };
+    encoding.decode(body).0.into_owned()
+}
+
+fn declared_encoding(content_type: &str) -> Option<&'static Encoding> {
+    let content_type = content_type.to_ascii_lowercase();
+    let label = content_type.split_once("charset=")?.1.split(';').next()?;
+    Encoding::for_label_no_replacement(label.trim_matches(['"', ' ']).as_bytes())
+}
+
+/// Distinguishes UTF-8 that a script has cut within a character from the code page of Windows, in
+/// which a pair of bytes such as `ß“` is valid UTF-8 only by chance.
+fn is_mostly_utf8(body: &[u8]) -> bool {
+    let (mut pro, mut contra) = (0, 0);
+    for chunk in body.utf8_chunks() {
+        pro += chunk.valid().chars().filter(|c| !c.is_ascii()).count();
+        match chunk.invalid() {
+            [] => {}
+            // A cut at the end of a text leaves no such byte: it continues a character.
+            [0x80..=0xbf] => contra += 2,
+            [_] => contra += 1,
+            _ => pro += 1,
+        }
+    }
+    pro >= contra
 }
 
 fn parsed(json: &str) -> Option<Value> {
@@ -37,32 +65,57 @@ fn part<'b>(body: &'b str, wanted: &str) -> Option<&'b str> {
     Some(content.split_once("\r\n--")?.0)
 }
 
-fn form_field(body: &str, wanted: &str) -> Option<String> {
+fn form_field(body: &str, wanted: &str) -> Option<Vec<u8>> {
     let mut fields = body.split('&').filter_map(|field| field.split_once('='));
     let (_, value) = fields.find(|(name, _)| *name == wanted)?;
-    let value = value.replace('+', " ");
-    let decoded = percent_encoding::percent_decode_str(&value);
-    Some(decoded.decode_utf8_lossy().into_owned())
+    Some(percent_encoding::percent_decode_str(&value.replace('+', " ")).collect())
 }
 
-/// What shell scripts leave as it is in strings is escaped: line breaks, tabs and single backslashes.
+/// Escapes what shell scripts leave as it is in strings: line breaks, tabs and single backslashes.
+/// Replaces half a surrogate pair, which JavaScript writes for a cut emoji and serde_json refuses.
 fn mended(json: &str) -> String {
+    const UNIT: usize = r"\u0000".len();
     let mut mended = String::with_capacity(json.len());
-    let (mut is_string, mut is_escaped) = (false, false);
-    for c in json.chars() {
-        match c {
-            '\n' if is_string => mended.push_str("\\n"),
-            '\t' if is_string => mended.push_str("\\t"),
-            c if is_string && c.is_ascii_control() => {}
-            c if is_escaped && !"\"\\/bfnrtu".contains(c) => mended.extend(['\\', c]),
-            _ => mended.push(c),
-        }
-        if c == '"' && !is_escaped {
-            is_string = !is_string;
-        }
-        is_escaped = c == '\\' && !is_escaped;
+    // After `\u` in `C:\users\tom`, the `\t` of the same word is no tab.
+    let (mut is_string, mut is_path) = (false, false);
+    let mut rest = json;
+    while let Some(c) = rest.chars().next() {
+        let (length, replacement) = match c {
+            _ if !is_string => (c.len_utf8(), None),
+            '\n' => (1, Some(r"\n")),
+            '\t' => (1, Some(r"\t")),
+            _ if c.is_ascii_control() => (1, Some("")),
+            '\\' => match (code_unit(rest, 0), rest.chars().nth(1)) {
+                (Some(0xd800..=0xdbff), _)
+                    if matches!(code_unit(rest, UNIT), Some(0xdc00..=0xdfff)) =>
+                {
+                    (2 * UNIT, None)
+                }
+                (Some(0xd800..=0xdfff), _) => (UNIT, Some("\u{fffd}")),
+                (Some(_), _) => (UNIT, None),
+                (_, Some('"' | '\\' | '/')) => (2, None),
+                (_, Some('b' | 'f' | 'n' | 'r' | 't')) if !is_path => (2, None),
+                (_, next) => {
+                    is_path |= next.is_some_and(char::is_alphanumeric);
+                    (1, Some(r"\\"))
+                }
+            },
+            _ => (c.len_utf8(), None),
+        };
+        is_string ^= c == '"';
+        is_path &= c != '"' && !c.is_whitespace();
+        let (taken, after) = rest.split_at(length);
+        mended.push_str(replacement.unwrap_or(taken));
+        rest = after;
     }
     mended
+}
+
+/// The value of the escape `\uXXXX` at this offset, if there is one.
+fn code_unit(json: &str, at: usize) -> Option<u32> {
+    let digits = json.get(at..)?.strip_prefix(r"\u")?.get(..4)?;
+    let mut digits = digits.chars();
+    digits.try_fold(0, |value, digit| Some(value * 16 + digit.to_digit(16)?))
 }
 
 #[cfg(test)]

@@ -15,7 +15,11 @@ pub(super) const ATOM: char = '\u{fdd0}';
 pub(super) fn to_markdown(text: &str, dialect: Dialect) -> String {
     let (text, atoms) = without_atoms(&text.replace(ATOM, ""), dialect);
     let mut atoms = atoms.iter();
-    if dialect == Dialect::Markdown {
+    if dialect != Dialect::Mrkdwn {
+        let text = match dialect {
+            Dialect::Plain => unformatted(&text),
+            _ => text,
+        };
         let lines = text.split('\n').map(|line| with_atoms(line, &mut atoms));
         return lines.collect::<Vec<String>>().join("\n");
     }
@@ -42,6 +46,37 @@ pub(super) fn to_markdown(text: &str, dialect: Dialect) -> String {
 /// Text without formatting, as in titles. Links and mentions count there, too.
 pub(super) fn plain(text: &str) -> String {
     to_markdown(text, Dialect::Markdown)
+}
+
+/// Text whose `*`, `_` and `~` must be seen as they are. The page has no escape character, so a word
+/// in which they could format becomes code.
+fn unformatted(text: &str) -> String {
+    let is_mark = |c: char| MARKS.iter().any(|(mark, _)| *mark == c);
+    let words = text.split_inclusive(char::is_whitespace).map(|spaced| {
+        let word = spaced.trim_end();
+        let core = word.trim_matches(|c: char| !c.is_alphanumeric() && !is_mark(c));
+        let is_marked = core.starts_with(is_mark) || core.ends_with(is_mark) || core.contains("**");
+        let is_text = core.contains(char::is_alphanumeric) && !word.contains(['`', ATOM]);
+        match is_marked && is_text {
+            true => spaced.replacen(word, &format!("`{word}`"), 1),
+            false => spaced.to_owned(),
+        }
+    });
+    words.collect()
+}
+
+/// Whether a text has, outside of code and addresses, formatting that only Markdown has.
+pub(super) fn is_markdown(text: &str) -> bool {
+    let (text, _) = without_atoms(text, Dialect::Markdown);
+    let encloses = |sign: &str| {
+        text.match_indices(sign).any(|(at, _)| {
+            let (before, after) = (&text[..at], &text[at + sign.len()..]);
+            !before.ends_with(char::is_alphanumeric)
+                && after.starts_with(|c: char| !c.is_whitespace() && !sign.contains(c))
+                && after.contains(sign)
+        })
+    };
+    encloses("**") || encloses("~~") || text.contains(&format!("]({ATOM}"))
 }
 
 /// Replaces what must not be formatted by [`ATOM`], and returns it converted.
@@ -94,7 +129,7 @@ fn with_atoms<'a>(line: &str, atoms: &mut impl Iterator<Item = &'a String>) -> S
 /// Code at the beginning of the text, and what follows it.
 fn code(text: &str, dialect: Dialect) -> Option<(String, &str)> {
     let literal = |code: &str| match dialect {
-        Dialect::Mrkdwn => unescaped(code),
+        Dialect::Mrkdwn | Dialect::Plain => unescaped(code),
         Dialect::Markdown => code.to_owned(),
     };
     if let Some(inner) = text.strip_prefix(FENCE) {

@@ -53,7 +53,10 @@ pub(crate) fn read(payload: &Value, dialect: Dialect) -> Result<Message, &'stati
     let own_text = text(payload, "text");
     // With blocks, the text is what Slack shows in notifications.
     if parts.concat().is_empty() && !is_repeated(&own_text, attachments) {
-        parts.push(to_markdown(&own_text, dialect));
+        parts.push(match text(payload, "mrkdwn").as_str() {
+            "false" => to_markdown(&own_text, Dialect::Plain),
+            _ => to_markdown(&own_text, dialect),
+        });
     }
     let attachments = attachments.iter().map(|one| attachment(one, dialect));
     let attachments: Vec<String> = attachments.filter(|text| !text.is_empty()).collect();
@@ -376,6 +379,10 @@ fn rich(value: &Value, is_quoted: bool) -> String {
         "link" => link(&text(value, "text"), &text(value, "url")),
         "emoji" => plain(&format!(":{}:", text(value, "name"))),
         "broadcast" => "@room".to_owned(),
+        "user" => format!("@{}", text(value, "user_id")),
+        "usergroup" => format!("@{}", text(value, "usergroup_id")),
+        "channel" => format!("#{}", text(value, "channel_id")),
+        "color" => text(value, "value"),
         "date" => text(value, "fallback"),
         "rich_text_list" => {
             let is_ordered = text(value, "style") == "ordered";

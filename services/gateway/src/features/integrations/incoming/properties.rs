@@ -8,7 +8,7 @@ use super::{Dialect, Message, body, read};
 use crate::shared::limits::{EMOJI_BYTES_MAX, HOOK_MESSAGES_MAX};
 use crate::shared::validate;
 
-const DIALECTS: [Dialect; 2] = [Dialect::Mrkdwn, Dialect::Markdown];
+const DIALECTS: [Dialect; 3] = [Dialect::Mrkdwn, Dialect::Markdown, Dialect::Plain];
 /// The Markdown of a text is at most this many times as long, so the size of a body bounds the memory.
 const GROWTH_MAX: usize = 8;
 

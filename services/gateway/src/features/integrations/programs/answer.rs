@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::features::integrations::incoming::{Dialect, Message, body, read};
+use crate::shared::limits::HOOK_MESSAGES_MAX;
 
 use super::request::{Failure, Reply};
 
@@ -13,11 +14,24 @@ pub(crate) struct Answer {
     pub(crate) is_for_room: bool,
     /// A reply to the message that triggered a webhook, as Mattermost has it.
     pub(super) is_comment: bool,
+    /// Texts for the user of the slash command alone, beside a message for the room.
+    aside: Vec<String>,
+}
+
+impl Answer {
+    /// What the user of the command alone sees. It includes the room's message if that was not posted.
+    pub(super) fn for_caller(mut self, is_posted: bool) -> Option<Self> {
+        if is_posted {
+            self.message.texts.clear();
+        }
+        self.message.texts.append(&mut self.aside);
+        Some(self).filter(|answer| !answer.message.texts.is_empty())
+    }
 }
 
 /// The answer to a slash command. `None`: the program has nothing to say.
 pub(super) fn to_command(reply: &Reply) -> Result<Option<Answer>, Failure> {
-    let text = body::text(&reply.body);
+    let text = body::text(&reply.content_type, &reply.body);
     let text = text.trim();
     if text.starts_with('{')
         && let Some(payload) = body::json(&reply.content_type, &reply.body)
@@ -46,12 +60,39 @@ pub(super) fn to_command(reply: &Reply) -> Result<Option<Answer>, Failure> {
 /// The answer to a message. Any other text than JSON only confirms it.
 pub(super) fn to_message(reply: &Reply) -> Option<Answer> {
     let payload = body::json(&reply.content_type, &reply.body)?;
-    from_payload(&payload).ok()?
+    from_response(&payload).ok()?
 }
 
-/// An error is the word by which Slack's clients know it.
+/// The answer to a slash command, with Mattermost's `extra_responses`, each of which names its own
+/// audience. An error is the word by which Slack's clients know it.
 pub(crate) fn from_payload(payload: &Value) -> Result<Option<Answer>, &'static str> {
-    let message = match read(payload, dialect(payload)) {
+    let extra = payload["extra_responses"].as_array().into_iter().flatten();
+    let (mut for_room, mut for_caller) = (None::<Answer>, None::<Answer>);
+    for response in std::iter::once(payload).chain(extra) {
+        let Some(answer) = from_response(response)? else {
+            continue;
+        };
+        let collected = match answer.is_for_room {
+            true => &mut for_room,
+            false => &mut for_caller,
+        };
+        match collected {
+            Some(first) => {
+                first.message.texts.extend(answer.message.texts);
+                first.message.texts.truncate(HOOK_MESSAGES_MAX);
+            }
+            None => *collected = Some(answer),
+        }
+    }
+    let Some(mut answer) = for_room else {
+        return Ok(for_caller);
+    };
+    answer.aside = for_caller.map_or_else(Vec::new, |aside| aside.message.texts);
+    Ok(Some(answer))
+}
+
+fn from_response(payload: &Value) -> Result<Option<Answer>, &'static str> {
+    let message = match read(payload, Dialect::guess(payload)) {
         Ok(message) => message,
         Err("no_text") => return Ok(None),
         Err(word) => return Err(word),
@@ -60,20 +101,12 @@ pub(crate) fn from_payload(payload: &Value) -> Result<Option<Answer>, &'static s
         message,
         is_for_room: payload["response_type"] == "in_channel",
         is_comment: payload["response_type"] == "comment",
+        aside: Vec::new(),
     }))
 }
 
 fn from_text(text: &str) -> Option<Answer> {
     from_payload(&json!({ "text": text })).ok()?
-}
-
-/// No answer says for which chat it is written. These signs have no meaning in the markup of Slack.
-fn dialect(payload: &Value) -> Dialect {
-    let payload = payload.to_string();
-    match ["**", "](", "~~"].iter().any(|sign| payload.contains(sign)) {
-        true => Dialect::Markdown,
-        false => Dialect::Mrkdwn,
-    }
 }
 
 #[cfg(test)]
@@ -137,6 +170,22 @@ mod tests {
         ] {
             let read = to_command(&reply(kind, unreadable));
             assert_eq!(read, Err(Failure::Unreadable), "{unreadable}");
+        }
+    }
+
+    #[test]
+    fn reads_markdown_only_where_it_formats() {
+        for (text, shown) in [
+            ("*a* `2**8` `b[0](c)`", "**a** `2**8` `b[0](c)`"),
+            ("*a* 2**8 + 2**9, b[0](c)", "**a** 2**8 + 2**9, b[0](c)"),
+            ("*a*\n```**b**```", "**a**\n```\n**b**\n```"),
+            ("*a* ~~b~~", "*a* ~~b~~"),
+            (
+                "*a* [b](https://c.example)",
+                "*a* [b](https://c.example) (c.example)",
+            ),
+        ] {
+            assert_eq!(from_text(text).expect(text).message.texts, [shown]);
         }
     }
 

@@ -16,7 +16,9 @@ pub(crate) fn check_answer(content_type: &str, bytes: &[u8]) {
     for answer in answers.iter().flatten() {
         check_message(&answer.message);
         // What is meant for the user of a command must not reach the room.
-        assert!(!answer.is_for_room || payload["response_type"] == "in_channel");
+        let extra = payload["extra_responses"].as_array().into_iter().flatten();
+        let mut responses = std::iter::once(&payload).chain(extra);
+        assert!(!answer.is_for_room || responses.any(|one| one["response_type"] == "in_channel"));
     }
 }
 
