@@ -4,6 +4,7 @@
 
 #![warn(missing_docs)]
 
+pub mod limits;
 mod query;
 
 pub use query::Query;

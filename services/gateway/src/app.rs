@@ -12,9 +12,10 @@ use tokio_util::task::TaskTracker;
 use crate::features::files::Files;
 use crate::features::integrations::Integrations;
 use crate::features::notifications::http::Senders;
+use crate::features::notifications::mail::mailer::Mailer;
 use crate::features::presence::PresenceService;
 use crate::shared::auth::Auth;
-use crate::shared::config::{Options, parse_network};
+use crate::shared::config::Options;
 use crate::shared::jobs::Jobs;
 use crate::shared::outgoing::Outgoing;
 use crate::shared::replicas::Replicas;
@@ -25,6 +26,7 @@ use crate::shared::replicas::router::Router;
 use crate::shared::replicas::seen::SeenSlot;
 use crate::shared::replicas::tail::LogConsumer as _;
 use crate::shared::replicas::tail::Tail;
+use crate::shared::smtp::Smtp;
 use crate::shared::state::{Config, SharedState};
 use crate::transport::server::port::connection_limiter::ConnectionLimiter;
 use crate::transport::socket::hub::Hub;
@@ -79,13 +81,12 @@ impl App {
         let hub = Arc::new(Hub::new(seen, Arc::clone(&auth.sessions)));
 
         let presence = PresenceService::start(&replicas, hub.clone());
-        let networks = options.outgoing_networks.iter();
-        let networks: Vec<_> = networks.filter_map(|one| parse_network(one)).collect();
-        let outgoing = Outgoing::new(&networks).inspect_err(|error| {
+        let outgoing = Outgoing::new(&options).inspect_err(|error| {
             tracing::warn!(%error, "no notifications for closed pages: TLS is not possible");
         });
         let outgoing = outgoing.ok();
-        let mailer = options.mailer().and_then(Result::ok);
+        let smtp = Smtp::new(&options.smtp_url, &options.mail_from, &options.public_url);
+        let mailer = smtp.map(Mailer::new);
         let jobs = crate::jobs::start(
             &options,
             &replicas,

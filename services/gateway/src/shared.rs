@@ -11,6 +11,7 @@ pub(crate) mod limits;
 pub(crate) mod outgoing;
 pub(crate) mod proxies;
 pub(crate) mod replicas;
+pub(crate) mod smtp;
 pub(crate) mod state;
 pub(crate) mod telemetry;
 pub(crate) mod validate;

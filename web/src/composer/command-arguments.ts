@@ -1,6 +1,6 @@
 // What follows the name of a slash command: people, or a status. Tests: test/composer/commands.test.ts
 
-import type { UserId } from "../generated/frames.ts";
+import type { UserId } from "../generated/api.ts";
 import { indexNames, mentions } from "../markdown/mentions.ts";
 
 const NO_ROOMS = new Map<string, undefined>();

@@ -4,6 +4,7 @@ import { gemoji } from "gemoji";
 
 import type { Suggestion } from "./completion.ts";
 import { bestMatches } from "./rank.ts";
+import { SLACK_NAMES } from "./slack-emoji.ts";
 
 export const emoji: readonly Suggestion[] = gemoji.flatMap(({ emoji: symbol, names }) =>
   names.map((name) => ({ name, insert: symbol, symbol })),
@@ -23,7 +24,7 @@ export function findEmoji(typed: string): string[] {
   return bestMatches(wanted, described, ({ words }) => words, FOUND_MAX).map(({ symbol }) => symbol);
 }
 
-const by_name = new Map(emoji.map(({ name, insert }) => [name, insert]));
+const by_name = new Map([...SLACK_NAMES, ...emoji.map(({ name, insert }) => [name, insert] as const)]);
 
 /** Code and addresses, which stay as typed, or names in colons that are not part of a word. */
 const CODE_OR_NAMES =

@@ -5,7 +5,7 @@
 // the tab in which it was attached, and another one takes over when that is closed. Tests:
 // test/files/attachments.test.ts
 
-import type { FileId } from "../generated/frames.ts";
+import type { FileId } from "../generated/api.ts";
 import type { NewFile } from "../http/uploads.ts";
 import type { Failure, ItemStorage, SentFile, StoredItem } from "../outbox/storage.ts";
 import { TabItems } from "../outbox/tab-items.ts";

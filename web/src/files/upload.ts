@@ -2,7 +2,7 @@
 // reload of the page. Tests: test/files/upload.test.ts
 
 import type { Clock, Random } from "../clock/clock.ts";
-import type { FileId } from "../generated/frames.ts";
+import type { FileId } from "../generated/api.ts";
 import { type NewFile, OtherOffset, PartTooLarge } from "../http/uploads.ts";
 import { backoffMs } from "../socket/backoff.ts";
 import { RequestFailed } from "../sync/history.ts";

@@ -19,7 +19,7 @@ import type {
   SessionsAnswer,
   SettingsAnswer,
   SignIn,
-} from "../generated/frames.ts";
+} from "../generated/api.ts";
 import { get, request, withBody } from "./api.ts";
 
 /** A retry with the same `cid` and `secret` gets the same session. */

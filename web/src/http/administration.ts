@@ -7,8 +7,8 @@ import type {
   BotsAnswer,
   StorageAnswer,
   UserId,
-} from "../generated/frames.ts";
-import type { JobEntry, JobsAnswer, SendTestMail, TestMailAnswer } from "../generated/http.ts";
+} from "../generated/api.ts";
+import type { JobEntry, JobsAnswer, SendTestMail, TestMailAnswer } from "../generated/api.ts";
 import { get, request, withBody } from "./api.ts";
 
 export interface AuditFilter {

@@ -16,7 +16,7 @@ import type {
   SignUp,
   SlotAnswer,
   UnreadAnswer,
-} from "../generated/frames.ts";
+} from "../generated/api.ts";
 import type { RoomId, Seq } from "../sync/event.ts";
 import { type History, type Page, RequestFailed } from "../sync/history.ts";
 

@@ -1,6 +1,6 @@
 // Webhooks over HTTP (docs/protocol.md, section 1).
 
-import type { CreateHook, HookEntry, HooksAnswer } from "../generated/http.ts";
+import type { CreateHook, HookEntry, HooksAnswer } from "../generated/api.ts";
 import { get, request, withBody } from "./api.ts";
 
 export async function hooks(): Promise<HookEntry[]> {

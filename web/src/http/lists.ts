@@ -1,6 +1,6 @@
 // The user's mentions and threads.
 
-import type { MentionsAnswer, ThreadsAnswer } from "../generated/http.ts";
+import type { MentionsAnswer, ThreadsAnswer } from "../generated/api.ts";
 import { get } from "./api.ts";
 
 const PAGE_ITEMS = 30;

@@ -5,7 +5,7 @@ import type {
   NotificationsAnswer,
   SetEmail,
   SubscribePush,
-} from "../generated/frames.ts";
+} from "../generated/api.ts";
 import { get, request, withBody } from "./api.ts";
 
 export function notifications(): Promise<NotificationsAnswer> {

@@ -7,7 +7,7 @@ import type {
   CreateOutgoingHook,
   OutgoingHookEntry,
   OutgoingHooksAnswer,
-} from "../generated/http.ts";
+} from "../generated/api.ts";
 import type { RoomId } from "../sync/event.ts";
 import { get, request, withBody } from "./api.ts";
 

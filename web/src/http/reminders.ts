@@ -1,6 +1,6 @@
 // Reminders: a bot sends the user a direct message at a chosen time.
 
-import type { AddReminder } from "../generated/http.ts";
+import type { AddReminder } from "../generated/api.ts";
 import { request, withBody } from "./api.ts";
 
 /** A retry with the same `cid` does not add a second reminder. */

@@ -1,6 +1,6 @@
 // Access tokens and bots over HTTP (docs/protocol.md, section 1.6). Both functions return a token.
 
-import type { CreateBot, CreateToken, TokenAnswer } from "../generated/http.ts";
+import type { CreateBot, CreateToken, TokenAnswer } from "../generated/api.ts";
 import { request, withBody } from "./api.ts";
 
 export async function createToken(body: CreateToken): Promise<string> {

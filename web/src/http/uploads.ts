@@ -1,6 +1,6 @@
 // Uploads in parts, by the protocol tus 1.0.0 (docs/protocol.md, section 1.4).
 
-import type { ErrorAnswer, FileId } from "../generated/frames.ts";
+import type { ErrorAnswer, FileId } from "../generated/api.ts";
 import { RequestFailed } from "../sync/history.ts";
 
 /** For a part of some megabytes on a slow line. */

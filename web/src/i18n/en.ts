@@ -1,6 +1,6 @@
 // English texts. This table defines the keys of all languages.
 
-import type { ErrorCode } from "../generated/frames.ts";
+import type { ErrorCode } from "../generated/api.ts";
 import { counter } from "./counter.ts";
 
 const NUMBERS = ["none", "one", "two", "three", "four"];

@@ -5,7 +5,7 @@
 // without accents. Addresses contain no mentions. The state machine finds the people to notify by
 // the same rules (commands/mentions.rs); the cases in tests/cases/text.json hold for both.
 
-import type { RoomId, UserId } from "../generated/frames.ts";
+import type { RoomId, UserId } from "../generated/api.ts";
 import { foldForSearch, foldName } from "../text/fold.ts";
 
 /** Ids by folded name. */

@@ -1,6 +1,6 @@
 // The snippet of a search hit without its notation. Tests: test/markdown/snippet.test.ts
 
-import type { SnippetPiece } from "../generated/frames.ts";
+import type { SnippetPiece } from "../generated/api.ts";
 import { plainText } from "./plain-text.ts";
 
 /** Signs whose counterpart is outside of the snippet. */

@@ -1,7 +1,7 @@
 // Whether a message notifies the user while the page is open. The state machine has the same rules for a
 // closed page (queries/notifications.rs). Tests: test/notifications/reason.test.ts
 
-import type { NotificationPreferences } from "../generated/frames.ts";
+import type { NotificationPreferences } from "../generated/api.ts";
 import type { MessageEvent, RoomEvent } from "../sync/event.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
 import { ROOM_MENTION } from "../sync/unread.ts";

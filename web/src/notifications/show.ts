@@ -2,7 +2,7 @@
 
 import { effect } from "@preact/signals";
 
-import type { NotificationPreferences } from "../generated/frames.ts";
+import type { NotificationPreferences } from "../generated/api.ts";
 import { notifications } from "../http/notifications.ts";
 import { words } from "../i18n/language.ts";
 import { plainText } from "../markdown/plain-text.ts";

@@ -6,7 +6,7 @@
 // deduplication in the state machine. Tests: test/sync/engine.test.ts
 
 import type { Cancel, Clock, Random } from "../clock/clock.ts";
-import type { ClientFrame, FileId } from "../generated/frames.ts";
+import type { ClientFrame, FileId } from "../generated/api.ts";
 import { backoffMs } from "../socket/backoff.ts";
 import type { Cid, RoomId, Seq } from "../sync/event.ts";
 import { ANSWER_MS_MAX } from "../sync/limits.ts";

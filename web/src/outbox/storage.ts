@@ -1,6 +1,6 @@
 // Persistent storage of what waits to be sent: it survives reloads, crashes and long outages.
 
-import type { ErrorCode } from "../generated/frames.ts";
+import type { ErrorCode } from "../generated/api.ts";
 import type { NewFile } from "../http/uploads.ts";
 import type { Cid, RoomId, Seq } from "../sync/event.ts";
 

@@ -5,7 +5,7 @@
 // Tests: test/socket/connection.test.ts
 
 import type { Cancel, Clock, Random } from "../clock/clock.ts";
-import type { ClientFrame, ServerFrame } from "../generated/frames.ts";
+import type { ClientFrame, ServerFrame } from "../generated/api.ts";
 import { backoffMs } from "./backoff.ts";
 import {
   CLOSE_ABNORMAL,

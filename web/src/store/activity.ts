@@ -4,7 +4,7 @@
 import { signal } from "@preact/signals";
 
 import { browserClock } from "../clock/clock.ts";
-import type { Person, Presence, UserId } from "../generated/frames.ts";
+import type { Person, Presence, UserId } from "../generated/api.ts";
 import type { BestEffortFrame, RoomId } from "../sync/event.ts";
 import { PresenceTracker } from "../sync/presence.ts";
 import { TypingNotifications } from "../sync/typing.ts";

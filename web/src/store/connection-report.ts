@@ -4,7 +4,7 @@
 import { batch, computed, effect, type ReadonlySignal, signal, untracked } from "@preact/signals";
 
 import type { Cancel, Clock } from "../clock/clock.ts";
-import type { Cluster } from "../generated/frames.ts";
+import type { Cluster } from "../generated/api.ts";
 import type { OutboxEntry } from "../outbox/outbox.ts";
 import type { ConnectionStatus } from "../socket/connection.ts";
 

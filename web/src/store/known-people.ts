@@ -3,7 +3,7 @@
 
 import { signal } from "@preact/signals";
 
-import type { Person } from "../generated/frames.ts";
+import type { Person } from "../generated/api.ts";
 
 /** By id. */
 export const knownPeople = signal<ReadonlyMap<number, Person>>(new Map());

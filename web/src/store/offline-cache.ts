@@ -1,7 +1,7 @@
 // The last user of this device and their rooms, in localStorage: what the page shows when it is
 // opened without a network.
 
-import type { Joined, Me } from "../generated/frames.ts";
+import type { Joined, Me } from "../generated/api.ts";
 import type { RoomId } from "../sync/event.ts";
 import { accountName, storedName } from "./stored-name.ts";
 

@@ -1,7 +1,7 @@
 // The invitation link that the user shares. The gateway keeps only a hash of its secret, so this device
 // remembers it: who opens the dialog again gets the same link, not one more.
 
-import type { UserId } from "../generated/frames.ts";
+import type { UserId } from "../generated/api.ts";
 import * as accounts from "../http/accounts.ts";
 import { invitationAddress } from "./route.ts";
 import { makeSecret, newCid } from "./session.ts";

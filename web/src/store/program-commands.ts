@@ -2,7 +2,7 @@
 
 import { signal } from "@preact/signals";
 
-import type { CommandEntry } from "../generated/http.ts";
+import type { CommandEntry } from "../generated/api.ts";
 import { programCommands } from "../http/programs.ts";
 
 /** An admin may have added one since. */

@@ -2,7 +2,7 @@
 
 import { signal } from "@preact/signals";
 
-import type { FileId, UserId } from "../generated/frames.ts";
+import type { FileId, UserId } from "../generated/api.ts";
 import type { MessageEvent, RoomId, Seq } from "../sync/event.ts";
 
 export type Panel =

@@ -3,7 +3,7 @@
 import { batch, computed, type ReadonlySignal, signal, type Signal } from "@preact/signals";
 
 import { browserClock, type Cancel } from "../clock/clock.ts";
-import type { Cluster, ErrorCode, Me, Person, PersonEntry, UserId, UserStatus } from "../generated/frames.ts";
+import type { Cluster, ErrorCode, Me, Person, PersonEntry, UserId, UserStatus } from "../generated/api.ts";
 import { people } from "../http/accounts.ts";
 import { history, me, unread } from "../http/api.ts";
 import { browserRandomBytes, makeCid } from "../outbox/cid.ts";

@@ -3,7 +3,7 @@
 // A message from history already contains its changes up to the event `rev` (docs/protocol.md 2.6).
 // Only later events of the log are applied, in order. Tests: test/sync/current-message.test.ts
 
-import type { Edit, File, Person, Reaction, UserId } from "../generated/frames.ts";
+import type { Edit, File, Person, Reaction, UserId } from "../generated/api.ts";
 import type { MessageEvent, RoomEvent, Seq } from "./event.ts";
 import { isSameEmoji } from "../text/fold.ts";
 import { perLog } from "./per-log.ts";

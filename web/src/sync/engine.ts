@@ -12,7 +12,7 @@ import type {
   Me,
   RoomSeqs,
   ServerFrame,
-} from "../generated/frames.ts";
+} from "../generated/api.ts";
 import { makeCid, type RandomBytes } from "../outbox/cid.ts";
 import { type MessageFiles, Outbox } from "../outbox/outbox.ts";
 import type { ItemStorage, OutboxStorage, SentFile } from "../outbox/storage.ts";

@@ -1,8 +1,8 @@
 // Names for parts of the generated protocol types.
 
-import type { ClientFrame, Event } from "../generated/frames.ts";
+import type { ClientFrame, Event } from "../generated/api.ts";
 
-export type { Cid, RoomId, Seq } from "../generated/frames.ts";
+export type { Cid, RoomId, Seq } from "../generated/api.ts";
 
 /** Not called `Event`, which is a type of the DOM. */
 export type RoomEvent = Event;

@@ -1,6 +1,6 @@
 // Pages of a room's events. The browser loads them over HTTP; tests replace this interface.
 
-import type { ErrorCode, EventsAnswer } from "../generated/frames.ts";
+import type { ErrorCode, EventsAnswer } from "../generated/api.ts";
 import type { RoomId, Seq } from "./event.ts";
 
 export type PagePosition = { after: Seq } | { before: Seq };

@@ -1,7 +1,7 @@
 // Commit latency, measured on the messages that this page sends. Repeated messages are left out,
 // because the answer may belong to any of the attempts. Tests: test/sync/latency.test.ts
 
-import type { Cid, Slot } from "../generated/frames.ts";
+import type { Cid, Slot } from "../generated/api.ts";
 
 /** Milliseconds from sending a message to each stage that it has reached. */
 export interface SendTimes {

@@ -4,7 +4,7 @@
 // and a call when the view changes. Tests: test/sync/presence.test.ts
 
 import type { Cancel, Clock } from "../clock/clock.ts";
-import type { ClientFrame, Presence, ServerFrame, UserId } from "../generated/frames.ts";
+import type { ClientFrame, Presence, ServerFrame, UserId } from "../generated/api.ts";
 
 /** Without input for this long, the user counts as away. */
 export const AWAY_AFTER_MS = 5 * 60_000;

@@ -6,7 +6,7 @@
 // Tests: test/sync/unread.test.ts
 
 import type { Cancel, Clock } from "../clock/clock.ts";
-import type { Joined } from "../generated/frames.ts";
+import type { Joined } from "../generated/api.ts";
 import type { RoomId, Seq } from "./event.ts";
 import { READ_INTERVAL_MS } from "./limits.ts";
 import type { RoomSync } from "./room-sync.ts";

@@ -2,7 +2,7 @@
 // cancelled, also after a reload: they are stored like messages. Tests: test/sync/requests.test.ts
 
 import type { Cancel, Clock, Random } from "../clock/clock.ts";
-import type { ClientFrame, ErrorCode } from "../generated/frames.ts";
+import type { ClientFrame, ErrorCode } from "../generated/api.ts";
 import type { ItemStorage, StoredItem } from "../outbox/storage.ts";
 import { TabItems } from "../outbox/tab-items.ts";
 import type { Tabs } from "../outbox/tabs.ts";

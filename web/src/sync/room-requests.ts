@@ -1,6 +1,6 @@
 // One method per request that changes a room or a message: docs/protocol.md 2.2.
 
-import type { NotificationLevel, UserId } from "../generated/frames.ts";
+import type { NotificationLevel, UserId } from "../generated/api.ts";
 import type { RoomId, Seq } from "./event.ts";
 import type { RequestFrame } from "./requests.ts";
 

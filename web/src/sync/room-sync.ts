@@ -5,7 +5,7 @@
 // Tests: test/sync/engine.test.ts
 
 import type { Clock, Random } from "../clock/clock.ts";
-import type { Joined, NotificationLevel, RoomKind, UserId } from "../generated/frames.ts";
+import type { Joined, NotificationLevel, RoomKind, UserId } from "../generated/api.ts";
 import { backoffMs } from "../socket/backoff.ts";
 import type { RoomEvent, RoomId, Seq } from "./event.ts";
 import type { Page, PagePosition } from "./history.ts";

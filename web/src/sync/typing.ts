@@ -4,7 +4,7 @@
 // call when the view changes. Tests: test/sync/typing.test.ts
 
 import type { Cancel, Clock } from "../clock/clock.ts";
-import type { ClientFrame, Person, ServerFrame, UserId } from "../generated/frames.ts";
+import type { ClientFrame, Person, ServerFrame, UserId } from "../generated/api.ts";
 import type { RoomId } from "./event.ts";
 
 /** Shorter than `TYPING_SHOWN_MS`, so that the notification does not flicker while a user types. */

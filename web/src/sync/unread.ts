@@ -2,7 +2,7 @@
 // counters that could become wrong (claim C5 of docs/consensus.md). For events that are not loaded,
 // the gateway's count is used. Tests: test/sync/unread.test.ts
 
-import type { NotificationLevel } from "../generated/frames.ts";
+import type { NotificationLevel } from "../generated/api.ts";
 import { changesOf, currentMessage } from "./current-message.ts";
 import type { RoomEvent, Seq } from "./event.ts";
 import type { Piece } from "./room-log.ts";

@@ -1,6 +1,6 @@
 // A cluster in memory: numbers the events of each room, and deduplicates by `(author, cid)`.
 
-import type { Author, Joined } from "../../src/generated/frames.ts";
+import type { Author, Joined } from "../../src/generated/api.ts";
 import type { MessageEvent, RoomEvent, RoomId } from "../../src/sync/event.ts";
 import { type History, type PagePosition, RequestFailed } from "../../src/sync/history.ts";
 

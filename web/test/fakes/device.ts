@@ -1,6 +1,6 @@
 // A simulated browser: its storage survives reloads. Connected to a fake gateway and cluster.
 
-import type { Me } from "../../src/generated/frames.ts";
+import type { Me } from "../../src/generated/api.ts";
 import type { ItemStorage, StoredItem, StoredMessage } from "../../src/outbox/storage.ts";
 import type { Tabs } from "../../src/outbox/tabs.ts";
 import { Engine, type EngineEvents } from "../../src/sync/engine.ts";

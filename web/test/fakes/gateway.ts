@@ -1,7 +1,7 @@
 // A fake gateway and the network to it. Tests inject faults with `mangle`: it gets each frame of
 // the gateway and returns what arrives instead, such as nothing, two copies or a late one.
 
-import type { ClientFrame, Cluster, Me, ServerFrame } from "../../src/generated/frames.ts";
+import type { ClientFrame, Cluster, Me, ServerFrame } from "../../src/generated/api.ts";
 import type { OpenTransport, TransportEvents } from "../../src/socket/transport.ts";
 import type { FakeClock } from "./clock.ts";
 import type { FakeCluster } from "./cluster.ts";

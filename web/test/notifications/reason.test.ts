@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import type { NotificationPreferences } from "../../src/generated/frames.ts";
+import type { NotificationPreferences } from "../../src/generated/api.ts";
 import { isQuiet, notifies, type Room } from "../../src/notifications/reason.ts";
 import type { MessageEvent } from "../../src/sync/event.ts";
 

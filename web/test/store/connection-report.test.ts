@@ -5,7 +5,7 @@ import test from "node:test";
 
 import { signal } from "@preact/signals";
 
-import type { Cluster } from "../../src/generated/frames.ts";
+import type { Cluster } from "../../src/generated/api.ts";
 import type { OutboxEntry } from "../../src/outbox/outbox.ts";
 import type { ConnectionStatus } from "../../src/socket/connection.ts";
 import {

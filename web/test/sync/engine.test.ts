@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import type { ServerFrame } from "../../src/generated/frames.ts";
+import type { ServerFrame } from "../../src/generated/api.ts";
 import { FakeClock } from "../fakes/clock.ts";
 import { Device, ME } from "../fakes/device.ts";
 import type { Arrival } from "../fakes/gateway.ts";

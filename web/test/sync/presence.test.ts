@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import type { ClientFrame } from "../../src/generated/frames.ts";
+import type { ClientFrame } from "../../src/generated/api.ts";
 import {
   AWAY_AFTER_MS,
   PresenceTracker,

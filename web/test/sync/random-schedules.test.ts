@@ -8,7 +8,7 @@ import test from "node:test";
 
 import fc from "fast-check";
 
-import type { ServerFrame } from "../../src/generated/frames.ts";
+import type { ServerFrame } from "../../src/generated/api.ts";
 import { FakeClock, seededRandom } from "../fakes/clock.ts";
 import { Device, ME } from "../fakes/device.ts";
 import type { Arrival } from "../fakes/gateway.ts";

@@ -7,7 +7,7 @@ import test from "node:test";
 
 import fc from "fast-check";
 
-import type { Joined } from "../../src/generated/frames.ts";
+import type { Joined } from "../../src/generated/api.ts";
 import { ReadMarkers } from "../../src/sync/read-markers.ts";
 import { RoomSync } from "../../src/sync/room-sync.ts";
 import { computeUnread, forNotificationLevel, type GatewayCount } from "../../src/sync/unread.ts";

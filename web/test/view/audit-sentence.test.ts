@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import type { AuditAction, AuditEntry } from "../../src/generated/frames.ts";
+import type { AuditAction, AuditEntry } from "../../src/generated/api.ts";
 
 const fake = (name: string, value: unknown) =>
   Object.defineProperty(globalThis, name, { value, configurable: true });

@@ -6,7 +6,6 @@ use std::path::PathBuf;
 use axum::http::HeaderName;
 use ipnet::IpNet;
 use lettre::message::Mailbox;
-use lettre::{AsyncSmtpTransport, Tokio1Executor};
 use ops::config::{ConfigErrors, Settings};
 use reqwest::Url;
 
@@ -165,9 +164,8 @@ impl Options {
     }
 
     fn validate_mail(&self, errors: &mut ConfigErrors) {
-        // The error of the library may contain the password.
         errors.check(
-            AsyncSmtpTransport::<Tokio1Executor>::from_url(&self.smtp_url).is_ok(),
+            super::smtp::is_url(&self.smtp_url),
             "smtp_url",
             "must be smtps://USER:PASSWORD@HOST or smtp://HOST?tls=required",
         );

@@ -8,30 +8,22 @@ pub(crate) mod token_bucket;
 
 use std::time::Duration;
 
+pub(crate) use frames::limits::{
+    EMOJI_BYTES_MAX, MESSAGE_BYTES_MAX, PASSWORD_BYTES_MAX, PASSWORD_CHARS_MIN,
+    PERSON_NAME_CHARS_MAX, SECRET_CHARS,
+};
+
 use crate::shared::jobs::Pace;
 
 /// A frame from a client. It is larger than a message, since JSON may write a character as
 /// `\u0000`.
 pub(crate) const FRAME_BYTES_MAX: usize = 64 * 1024;
-pub(crate) const MESSAGE_BYTES_MAX: usize = 16 * 1024;
 /// The text in the search field.
 pub(crate) const SEARCH_CHARS_MAX: usize = 256;
 pub(crate) const SEARCH_PAGE_MAX: u32 = 50;
 pub(crate) const SEARCH_PAGE_DEFAULT: u32 = 20;
-/// The emoji of a reaction; some consist of many code points.
-pub(crate) const EMOJI_BYTES_MAX: usize = 64;
-/// After trimming.
-pub(crate) const PERSON_NAME_CHARS_MAX: usize = 32;
 pub(crate) const ROOM_NAME_CHARS_MAX: usize = 64;
-/// The secret of a sign-up or an invitation. 32 random characters cannot be guessed.
-pub(crate) const SECRET_CHARS: std::ops::RangeInclusive<usize> = 32..=128;
 
-/// The minimum of NIST SP 800-63B, third revision. The fourth one asks for 15 where nothing but a
-/// password protects an account, but clients of the first release accept 8. The limits for attempts
-/// per account and address make up for it.
-pub(crate) const PASSWORD_CHARS_MIN: usize = 8;
-/// Enough for a sentence in any script.
-pub(crate) const PASSWORD_BYTES_MAX: usize = 512;
 /// Passwords that wait for a thread. At 25 ms each, the last one waits for a second.
 pub(crate) const PASSWORDS_WAITING_MAX: usize = 64;
 /// Threads that hash passwords, however many cores there are. Each keeps the memory of a hash, 19

@@ -3,6 +3,8 @@
 //! Limits on names, messages and counts are part of the state machine: changing one changes what
 //! the log means, and needs a new batch version.
 
+pub use proto::limits::*;
+
 /// The oldest SQLite that this program accepts. Earlier ones can corrupt a WAL that several
 /// connections use (the WAL-reset bug, fixed in 3.51.3).
 pub const SQLITE_VERSION_MIN: i32 = 3_051_003;
@@ -40,10 +42,6 @@ pub const NODE_ADDRESS_BYTES_MAX: usize = 253 + 1 + 5;
 /// Disks that can ever register: one a day for 44 years. The list of all fits one response.
 pub const NODES_MAX: usize = 16 * 1024;
 
-/// Two hundred lines of text. Longer texts belong in files.
-pub const MESSAGE_BYTES_MAX: usize = 16 * 1024;
-/// In UTF-8. The longest emoji sequences have 35 bytes.
-pub const EMOJI_BYTES_MAX: usize = 64;
 /// Over all users and emoji: every reader of the message receives all of them.
 pub const REACTIONS_PER_MESSAGE_MAX: u64 = 500;
 /// It takes 25 users to reach the limit per message.
@@ -92,21 +90,13 @@ pub const SEARCH_SNIPPET_CHARS: usize = 160;
 pub const PAGE_EXAMINED_MAX: usize = 1000;
 /// Words in a search request, and as many excluded ones.
 pub const SEARCH_WORDS_MAX: usize = 16;
-/// What a message list can show on a phone.
-pub const PERSON_NAME_CHARS_MAX: usize = 32;
 pub const ROOM_NAME_CHARS_MAX: usize = 64;
-pub const TEAM_NAME_CHARS_MAX: usize = 64;
 /// As file systems allow it, so that a file can be saved under its name.
 pub const FILE_NAME_BYTES_MAX: usize = 255;
 /// Gateways have a lower limit. This one bounds the work of a deletion: 4,096 chunks.
 pub const FILE_BYTES_MAX: u64 = 4 * 1024 * 1024 * 1024;
-/// Twice the chunks of the largest file, for uploads that were interrupted often. Deleting them takes
-/// some milliseconds.
-pub const FILE_CHUNKS_MAX: usize = 8192;
 /// A quarter of gRPC's default limit.
 pub const FILE_CHUNK_BYTES_MAX: usize = 1024 * 1024;
-/// What a message can show without hiding the others.
-pub const FILES_PER_MESSAGE_MAX: usize = 10;
 /// Files of one account that no message contains yet.
 pub const UPLOADS_MAX: u64 = 100;
 /// How long an upload can wait for its message. Long enough for a night without a network.
@@ -126,12 +116,6 @@ pub const PASSWORD_BYTES_MAX: usize = 256;
 pub const DEVICE_BYTES_MAX: usize = 64;
 /// More devices than anyone uses. One more ends the oldest session.
 pub const SESSIONS_MAX: i64 = 64;
-/// The size of the page's palette.
-pub const COLOUR_MAX: u32 = 12;
-/// The text of a status: one line of a member list.
-pub const STATUS_CHARS_MAX: usize = 100;
-/// Accounts that one invitation can create.
-pub const INVITATION_USES_MAX: u32 = 1000;
 pub const INVITATIONS_LISTED_MAX: usize = 1000;
 
 /// Open producer sessions per author: every tab of every device. One more closes the oldest.
@@ -215,13 +199,6 @@ const _: () = assert!(
 /// The placeholder of a picture (<https://blurha.sh>). One of 5 × 5 components has 54.
 pub const BLURHASH_BYTES_MAX: usize = 64;
 
-/// Words that notify a user. Every message is searched for those of all users.
-pub const KEYWORDS_MAX: usize = 20;
-pub const KEYWORD_CHARS_MAX: usize = 32;
-/// The longest name in the time zone database has 32.
-pub const TIME_ZONE_BYTES_MAX: usize = 64;
-/// The address of a browser at a push service.
-pub const PUSH_ENDPOINT_BYTES_MAX: usize = 1024;
 pub const PUSH_KEY_BYTES: usize = 65;
 pub const PUSH_SECRET_BYTES: usize = 16;
 /// The key of the cluster, PKCS #8.
@@ -233,9 +210,6 @@ pub const NOTIFICATION_EVENTS_MAX: usize = 1000;
 pub const NOTIFICATIONS_LISTED_MAX: usize = 500;
 /// Of a message, in a notification. Push services take 4096 bytes, some only 2700.
 pub const NOTIFICATION_TEXT_CHARS: usize = 200;
-/// By RFC 5321.
-pub const MAIL_ADDRESS_BYTES_MAX: usize = 254;
-pub const LANGUAGE_BYTES_MAX: usize = 16;
 
 /// Access tokens of a user, and of the bots that these have created. Their list is read at once,
 /// together with the sessions, and one command may end them all.
@@ -248,14 +222,6 @@ pub const REMINDERS_PER_PERSON_MAX: i64 = 100;
 pub const HOOKS_MAX: i64 = 1000;
 /// Slash commands and outgoing webhooks. Gateways read them after each message.
 pub const OUTGOING_HOOKS_MAX: i64 = 100;
-pub const HOOK_URL_BYTES_MAX: usize = 1024;
-/// A secret that cannot be guessed, and one that fits every form.
-pub const HOOK_SECRET_BYTES: std::ops::RangeInclusive<usize> = 16..=128;
-pub const SLASH_COMMAND_BYTES_MAX: usize = 32;
-/// One line of the list of commands.
-pub const HOOK_DESCRIPTION_CHARS_MAX: usize = 100;
-pub const TRIGGER_WORDS_MAX: usize = 20;
-pub const TRIGGER_WORD_CHARS_MAX: usize = 32;
 /// How long a gateway may keep a webhook for itself. It claims it again while it waits to retry.
 pub const DELIVERY_CLAIM_MS_MAX: u32 = 60_000;
 /// The random id of a gateway's process.

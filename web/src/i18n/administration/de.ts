@@ -1,6 +1,6 @@
 // German texts of the administration.
 
-import type { AccountRole, AuditAction } from "../../generated/frames.ts";
+import type { AccountRole, AuditAction } from "../../generated/api.ts";
 import { counter } from "../counter.ts";
 import type { AdministrationWords, Subjects } from "./en.ts";
 

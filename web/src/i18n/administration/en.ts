@@ -1,6 +1,6 @@
 // English texts of the administration. This table defines the keys of all languages.
 
-import type { AuditAction, AuditEntry, AccountRole } from "../../generated/frames.ts";
+import type { AuditAction, AuditEntry, AccountRole } from "../../generated/api.ts";
 import { counter } from "../counter.ts";
 
 const many = counter("en");

@@ -1,6 +1,6 @@
 // The state of the servers below the name of the team: one linked dot per voter, and its meaning.
 
-import type { Cluster } from "../../generated/frames.ts";
+import type { Cluster } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { summary } from "./summary.ts";
 

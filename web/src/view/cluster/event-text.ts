@@ -1,6 +1,6 @@
 // Describes cluster events in words. Tests: test/view/event-text.test.ts
 
-import type { NodeId } from "../../generated/frames.ts";
+import type { NodeId } from "../../generated/api.ts";
 import type { Words } from "../../i18n/en.ts";
 import type { Language } from "../../i18n/language.ts";
 import type { ClusterEvent } from "../../sync/event.ts";

@@ -2,7 +2,7 @@
 
 import { useSignal } from "@preact/signals";
 
-import type { Cluster, Replica } from "../../generated/frames.ts";
+import type { Cluster, Replica } from "../../generated/api.ts";
 import { injectFault, type ReplicaFault } from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
 

@@ -3,7 +3,7 @@
 import { type Signal, useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
-import type { Cluster, Replica } from "../../generated/frames.ts";
+import type { Cluster, Replica } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
 import { language, words } from "../../i18n/language.ts";
 import { CloseIcon } from "../elements/icons.tsx";

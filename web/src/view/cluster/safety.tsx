@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 
-import type { Cluster, Replica } from "../../generated/frames.ts";
+import type { Cluster, Replica } from "../../generated/api.ts";
 import { language, words } from "../../i18n/language.ts";
 import { dayName } from "../elements/dates.ts";
 import { CheckIcon, CloseIcon, NextIcon } from "../elements/icons.tsx";

@@ -1,6 +1,6 @@
 // Describes the state of the cluster in words.
 
-import type { Cluster } from "../../generated/frames.ts";
+import type { Cluster } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 
 /** How many more replicas can fail; negative without a quorum. */

@@ -14,7 +14,7 @@ import {
   suggestionsFor,
 } from "../../composer/completion.ts";
 import { type CommandName, commandIn } from "../../composer/commands.ts";
-import type { Person } from "../../generated/frames.ts";
+import type { Person } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
 import { ROOM_MENTION } from "../../markdown/mentions.ts";

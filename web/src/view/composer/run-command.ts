@@ -8,7 +8,7 @@ import { peopleIn, statusIn } from "../../composer/command-arguments.ts";
 import type { Draft } from "../../composer/drafts.ts";
 import { replaceEmojiNames } from "../../composer/emoji.ts";
 import { reminderIn } from "../../composer/reminder.ts";
-import type { ErrorCode } from "../../generated/frames.ts";
+import type { ErrorCode } from "../../generated/api.ts";
 import * as accounts from "../../http/accounts.ts";
 import * as api from "../../http/api.ts";
 import { addReminder } from "../../http/reminders.ts";

@@ -1,7 +1,7 @@
 // Runs the slash commands of other programs. Loaded on demand.
 
 import type { Draft } from "../../composer/drafts.ts";
-import type { CommandAnswer } from "../../generated/http.ts";
+import type { CommandAnswer } from "../../generated/api.ts";
 import { runProgramCommand } from "../../http/programs.ts";
 import { words } from "../../i18n/language.ts";
 import { addNote } from "../../store/private-notes.ts";

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import type { RefObject } from "preact";
 import { useRef } from "preact/hooks";
 
-import type { UserStatus } from "../../generated/frames.ts";
+import type { UserStatus } from "../../generated/api.ts";
 import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { newCid } from "../../store/session.ts";

@@ -4,7 +4,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
-import type { CopyState, SlotCopy } from "../../generated/frames.ts";
+import type { CopyState, SlotCopy } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
 import { language, words } from "../../i18n/language.ts";
 import type { MessageEvent } from "../../sync/event.ts";

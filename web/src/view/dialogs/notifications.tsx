@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
-import type { NotificationPreferences, NotificationsAnswer } from "../../generated/frames.ts";
+import type { NotificationPreferences, NotificationsAnswer } from "../../generated/api.ts";
 import {
   changeNotifications,
   notifications,

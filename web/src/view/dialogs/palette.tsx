@@ -4,7 +4,7 @@ import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useId } from "preact/hooks";
 
 import { bestMatches } from "../../composer/rank.ts";
-import type { RoomSummary } from "../../generated/frames.ts";
+import type { RoomSummary } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
 import { language, LANGUAGES, nameOf, words } from "../../i18n/language.ts";
 import { unreadRooms } from "../../store/overview.ts";

@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
-import type { PersonEntry, UserId } from "../../generated/frames.ts";
+import type { PersonEntry, UserId } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { showRoom } from "../../store/route.ts";
 import { Avatar } from "../elements/avatar.tsx";

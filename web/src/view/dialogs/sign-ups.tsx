@@ -3,7 +3,7 @@
 import { type Signal, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
-import type { InvitationEntry } from "../../generated/frames.ts";
+import type { InvitationEntry } from "../../generated/api.ts";
 import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { createInvitation, type OwnInvitation, ownInvitation } from "../../store/own-invitation.ts";

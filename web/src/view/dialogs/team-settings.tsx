@@ -2,7 +2,7 @@
 
 import { useEffect, useId, useRef } from "preact/hooks";
 
-import type { SignUpMode } from "../../generated/frames.ts";
+import type { SignUpMode } from "../../generated/api.ts";
 import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { newCid, settings } from "../../store/session.ts";

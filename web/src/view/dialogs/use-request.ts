@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
-import type { ErrorCode } from "../../generated/frames.ts";
+import type { ErrorCode } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { RequestFailed } from "../../sync/history.ts";
 import { RequestCancelled } from "../../sync/requests.ts";

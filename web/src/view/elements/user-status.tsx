@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
-import type { UserId } from "../../generated/frames.ts";
+import type { UserId } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { fullDate } from "./dates.ts";

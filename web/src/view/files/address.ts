@@ -1,4 +1,4 @@
-import type { FileId } from "../../generated/frames.ts";
+import type { FileId } from "../../generated/api.ts";
 
 /** Relative, because a proxy may serve the page below a path. The name is for people. */
 export function fileAddress(id: FileId, name: string): string {

@@ -5,7 +5,7 @@ import { useSignal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { drawBlur } from "../../files/blur.ts";
-import type { File } from "../../generated/frames.ts";
+import type { File } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { shown_image } from "../../store/view-state.ts";
 import { FileIcon } from "../elements/icons.tsx";

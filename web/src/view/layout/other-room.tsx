@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
-import type { RoomSummary } from "../../generated/frames.ts";
+import type { RoomSummary } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
 import { showFromSidebar } from "../../store/open-list.ts";

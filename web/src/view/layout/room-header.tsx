@@ -1,6 +1,6 @@
 // The header of the open room: its name and topic, its members, and what can be done with it.
 
-import type { Person } from "../../generated/frames.ts";
+import type { Person } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { leaveRoom } from "../../store/open-list.ts";
 import { panel } from "../../store/view-state.ts";

@@ -5,7 +5,7 @@ import { useComputed, useSignal } from "@preact/signals";
 import { Suspense } from "preact/compat";
 import { useEffect, useLayoutEffect } from "preact/hooks";
 
-import type { UserId } from "../../generated/frames.ts";
+import type { UserId } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { plainText } from "../../markdown/plain-text.ts";
 import { openList } from "../../store/open-list.ts";

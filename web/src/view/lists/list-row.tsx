@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 
-import type { Person } from "../../generated/frames.ts";
+import type { Person } from "../../generated/api.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { dayName, fullDate, timeOfDay } from "../elements/dates.ts";

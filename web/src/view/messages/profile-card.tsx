@@ -2,7 +2,7 @@
 
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 
-import type { UserId } from "../../generated/frames.ts";
+import type { UserId } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { knownPeople } from "../../store/known-people.ts";
 import { showRoom } from "../../store/route.ts";

@@ -4,7 +4,7 @@ import { type Signal, useSignal } from "@preact/signals";
 import { useEffect, useId, useLayoutEffect, useRef } from "preact/hooks";
 
 import { bestMatches } from "../../composer/rank.ts";
-import type { SearchAnswer, SearchHit } from "../../generated/frames.ts";
+import type { SearchAnswer, SearchHit } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
 import { plainSnippet } from "../../markdown/snippet.ts";

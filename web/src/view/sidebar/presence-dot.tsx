@@ -2,7 +2,7 @@
 
 import { useEffect } from "preact/hooks";
 
-import type { UserId } from "../../generated/frames.ts";
+import type { UserId } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { UserStatus } from "../elements/user-status.tsx";
 import "../styles/on-demand/presence.css";

@@ -6,7 +6,6 @@
 
 pub(crate) mod link;
 pub(crate) mod mailer;
-mod smtp_url;
 mod text;
 mod unread;
 
@@ -106,7 +105,7 @@ impl MailJob {
         unread: &Unread,
         hide_text: bool,
     ) -> Result<Attempt, Error> {
-        let page = &self.mailer.page;
+        let page = &self.mailer.smtp.page;
         let stop = format!("{page}{}", link::stop(&self.replicas, to).await?);
         let words = text::of(&to.language);
         let count: u32 = unread.rooms.iter().map(|room| room.count).sum();

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { Fragment } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
-import type { AuditAction, AuditEntry, PersonEntry } from "../../../generated/frames.ts";
+import type { AuditAction, AuditEntry, PersonEntry } from "../../../generated/api.ts";
 import { type AuditFilter, auditFile, auditLog } from "../../../http/administration.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 import { dayName, dayOf, exactDate, timeOfDay } from "../../elements/dates.ts";

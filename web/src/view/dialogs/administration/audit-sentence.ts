@@ -1,6 +1,6 @@
 // An entry of the audit log as a sentence. Tests: test/view/audit-sentence.test.ts
 
-import type { AuditEntry } from "../../../generated/frames.ts";
+import type { AuditEntry } from "../../../generated/api.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 
 export function sentenceOf({ author, action, user, room_name, role }: AuditEntry): string {

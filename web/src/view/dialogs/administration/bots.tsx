@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
-import type { BotEntry } from "../../../generated/frames.ts";
+import type { BotEntry } from "../../../generated/api.ts";
 import { changePerson } from "../../../http/accounts.ts";
 import { bots } from "../../../http/administration.ts";
 import { administration } from "../../../i18n/administration/words.ts";

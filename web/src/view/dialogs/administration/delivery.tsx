@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
-import type { JobEntry } from "../../../generated/http.ts";
+import type { JobEntry } from "../../../generated/api.ts";
 import { jobs, sendTestMail } from "../../../http/administration.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 import { language, words } from "../../../i18n/language.ts";

@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
 
-import type { PersonEntry } from "../../../generated/frames.ts";
+import type { PersonEntry } from "../../../generated/api.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 import { language, words } from "../../../i18n/language.ts";
 import { useWorkspace } from "../../use-workspace.ts";

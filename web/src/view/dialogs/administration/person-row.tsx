@@ -2,7 +2,7 @@
 
 import { useSignal } from "@preact/signals";
 
-import type { AccountRole, PersonEntry } from "../../../generated/frames.ts";
+import type { AccountRole, PersonEntry } from "../../../generated/api.ts";
 import * as accounts from "../../../http/accounts.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 import { words } from "../../../i18n/language.ts";

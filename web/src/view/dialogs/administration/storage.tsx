@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
-import type { StorageAnswer } from "../../../generated/frames.ts";
+import type { StorageAnswer } from "../../../generated/api.ts";
 import { storage } from "../../../http/administration.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 import { Avatar } from "../../elements/avatar.tsx";

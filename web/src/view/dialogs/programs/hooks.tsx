@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
-import type { HookEntry } from "../../../generated/http.ts";
+import type { HookEntry } from "../../../generated/api.ts";
 import { createHook, hooks } from "../../../http/hooks.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";

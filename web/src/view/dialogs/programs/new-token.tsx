@@ -2,7 +2,7 @@
 
 import { useSignal } from "@preact/signals";
 
-import type { TokenScope } from "../../../generated/frames.ts";
+import type { TokenScope } from "../../../generated/api.ts";
 import { createToken } from "../../../http/tokens.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";

@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
-import type { CreateOutgoingHook, OutgoingHookEntry } from "../../../generated/http.ts";
+import type { CreateOutgoingHook, OutgoingHookEntry } from "../../../generated/api.ts";
 import { createOutgoingHook, outgoingHooks } from "../../../http/programs.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";

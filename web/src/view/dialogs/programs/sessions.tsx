@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
-import type { SessionEntry } from "../../../generated/frames.ts";
+import type { SessionEntry } from "../../../generated/api.ts";
 import * as accounts from "../../../http/accounts.ts";
 import { words } from "../../../i18n/language.ts";
 import { shortDate } from "../../elements/dates.ts";

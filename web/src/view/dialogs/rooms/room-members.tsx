@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
-import type { Person } from "../../../generated/frames.ts";
+import type { Person } from "../../../generated/api.ts";
 import * as api from "../../../http/api.ts";
 import { words } from "../../../i18n/language.ts";
 import { Avatar } from "../../elements/avatar.tsx";

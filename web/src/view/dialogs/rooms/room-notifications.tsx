@@ -1,6 +1,6 @@
 // What the user is notified about in a room, and whether it is a favourite. Saved at once.
 
-import type { NotificationLevel } from "../../../generated/frames.ts";
+import type { NotificationLevel } from "../../../generated/api.ts";
 import { words } from "../../../i18n/language.ts";
 import type { RoomSync } from "../../../sync/room-sync.ts";
 import { tell } from "../../elements/toast.tsx";

@@ -68,7 +68,7 @@ async fn create(
     };
     let body = command::Body::CreateOutgoingHook(v1::CreateOutgoingHook {
         name: validate::person_name(&request.name)?.to_owned(),
-        url: url(&integrations, &request.url)?,
+        url: url(&integrations, &request.url).await?,
         secret: request.secret,
         command,
         description: request.description.trim().to_owned(),
@@ -102,12 +102,12 @@ fn command_name(typed: &str) -> Result<String, Error> {
     Ok(name)
 }
 
-fn url(integrations: &Integrations, typed: &str) -> Result<String, Error> {
+async fn url(integrations: &Integrations, typed: &str) -> Result<String, Error> {
     let url: Url = typed.trim().parse().map_err(|_| {
         Error::bad_request("url: must be an address such as https://deploy.example.org/chat")
     })?;
     if let Some(outgoing) = &integrations.outgoing {
-        outgoing.check(&url).map_err(|error| {
+        outgoing.check_resolved(&url).await.map_err(|error| {
             let remedy = "An operator can allow its network with the setting outgoing_networks";
             Error::bad_request(format!("url: {error}. {remedy}"))
         })?;

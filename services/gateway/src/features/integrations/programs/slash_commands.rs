@@ -103,10 +103,10 @@ async fn post(
         Err(refusal) => Err(refusal),
     };
     Ok(match posted {
-        Ok(()) => shown(hook, None),
+        Ok(()) => shown(hook, answer.for_caller(true)),
         Err(error) => CommandAnswer {
             not_posted: Some(error.code),
-            ..shown(hook, Some(answer))
+            ..shown(hook, answer.for_caller(false))
         },
     })
 }

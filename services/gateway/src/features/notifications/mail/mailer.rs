@@ -4,35 +4,25 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use lettre::AsyncTransport as _;
 use lettre::message::header::{HeaderName, HeaderValue};
 use lettre::message::{Mailbox, Message, SinglePart};
 use lettre::transport::smtp;
-use lettre::{AsyncSmtpTransport, AsyncTransport as _, Tokio1Executor};
 use sha2::{Digest as _, Sha256};
 use tokio::time::{Instant, timeout};
 use uuid::Uuid;
 
-use crate::features::notifications::mail::{smtp_url, text};
+use crate::features::notifications::mail::text;
 use crate::shared::limits::{MAIL_QUESTION_PAUSE, MAIL_QUESTION_TIMEOUT};
+use crate::shared::smtp::Smtp;
 use frames::ids::UserId;
 
 /// Sends mails of this installation.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) struct Mailer {
-    transport: AsyncSmtpTransport<Tokio1Executor>,
-    /// The password in the forms that errors must not show.
-    secrets: Vec<String>,
-    from: Mailbox,
-    /// Ends with a slash.
-    pub(super) page: String,
+    pub(super) smtp: Smtp,
     /// When a user last had a mail sent to an address that is not confirmed.
     asked: Arc<Mutex<HashMap<UserId, Instant>>>,
-}
-
-impl std::fmt::Debug for Mailer {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.debug_struct("Mailer").finish_non_exhaustive()
-    }
 }
 
 /// A mail in plain text.
@@ -57,37 +47,11 @@ pub(crate) struct Failure {
 }
 
 impl Mailer {
-    /// The error names the setting that is wrong, and says what it must be.
-    pub(crate) fn new(
-        smtp_url: &str,
-        mail_from: &str,
-        public_url: &str,
-    ) -> Result<Self, (&'static str, &'static str)> {
-        // The error of the library may contain the password.
-        let invalid = (
-            "smtp_url",
-            "must be smtps://USER:PASSWORD@HOST or smtp://HOST?tls=required",
-        );
-        let url = smtp_url::parse(smtp_url).ok_or(invalid)?;
-        let transport = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str());
-        let transport = transport.map_err(|_| invalid)?;
-        let from = mail_from.parse().map_err(|_| {
-            let problem = "must be a sender such as `Chat <chat@example.org>` when smtp_url is set";
-            ("mail_from", problem)
-        })?;
-        let page = public_url.trim_end_matches('/');
-        if !page.starts_with("https://") && !page.starts_with("http://") {
-            let problem =
-                "must be an address such as https://chat.example.org/ when smtp_url is set";
-            return Err(("public_url", problem));
-        }
-        Ok(Self {
-            transport: transport.build(),
-            secrets: smtp_url::secrets(&url),
-            from,
-            page: format!("{page}/"),
+    pub(crate) fn new(smtp: Smtp) -> Self {
+        Self {
+            smtp,
             asked: Arc::default(),
-        })
+        }
     }
 
     /// `limit` is for the whole mail. The timeout of the transport covers only the setup of the TCP
@@ -97,7 +61,7 @@ impl Mailer {
             error: "The recipient is not an email address.".to_owned(),
             is_temporary: false,
         })?;
-        match timeout(limit, self.transport.send(message)).await {
+        match timeout(limit, self.smtp.transport.send(message)).await {
             Ok(sent) => sent.map(drop).map_err(|error| self.explain(&error)),
             Err(_) => Err(Failure {
                 error: format!(
@@ -118,8 +82,8 @@ impl Mailer {
         };
         let header = |name, value| HeaderValue::new(HeaderName::new_from_ascii_str(name), value);
         let mut message = Message::builder()
-            .message_id(Some(format!("<{id}@{}>", self.from.email.domain())))
-            .from(self.from.clone())
+            .message_id(Some(format!("<{id}@{}>", self.smtp.from.email.domain())))
+            .from(self.smtp.from.clone())
             .to(Mailbox::new(None, mail.to.parse().ok()?))
             .subject(mail.subject)
             // Out-of-office replies skip such mails (RFC 3834).
@@ -137,7 +101,7 @@ impl Mailer {
 
     fn explain(&self, error: &smtp::Error) -> Failure {
         let mut cause = error.to_string();
-        for secret in &self.secrets {
+        for secret in &self.smtp.secrets {
             cause = cause.replace(secret, "***");
         }
         let remedy = match error.status().map(u16::from) {
@@ -173,7 +137,7 @@ impl Mailer {
     /// Sends a mail that shows whether the settings work. The error is for an admin.
     pub(crate) async fn send_test(&self, to: &str, language: &str) -> Result<(), String> {
         let words = text::of(language);
-        let body = format!("{}\n\n{}\n", words.test, self.page);
+        let body = format!("{}\n\n{}\n", words.test, self.smtp.page);
         let sent = self.send_now(to, words.test_subject, body).await;
         sent.map_err(|failure| failure.error)
     }
@@ -196,7 +160,7 @@ impl Mailer {
         link: &str,
     ) -> Result<(), Failure> {
         let words = text::of(language);
-        let body = (words.confirm)(&format!("{}{link}", self.page));
+        let body = (words.confirm)(&format!("{}{link}", self.smtp.page));
         self.send_now(to, words.confirm_subject, body).await
     }
 }
@@ -213,7 +177,8 @@ mod tests {
         // The kernel completes the connection, although nothing accepts it.
         let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("smtp://{}", silent.local_addr().unwrap());
-        let mailer = Mailer::new(&url, "chat@example.org", "http://chat.example.org").unwrap();
+        let mailer =
+            Mailer::new(Smtp::new(&url, "chat@example.org", "http://chat.example.org").unwrap());
         let mail = Mail {
             to: "ann@example.org",
             ..Mail::default()
@@ -237,9 +202,9 @@ mod tests {
     fn names_the_setting_that_is_wrong() {
         let (url, from, page) = ("smtp://mail", "chat@example.org", "https://example.org");
         for (mailer, setting) in [
-            (Mailer::new("smtp://mail?tls=yes", from, page), "smtp_url"),
-            (Mailer::new(url, "Chat", page), "mail_from"),
-            (Mailer::new(url, from, ""), "public_url"),
+            (Smtp::new("smtp://mail?tls=yes", from, page), "smtp_url"),
+            (Smtp::new(url, "Chat", page), "mail_from"),
+            (Smtp::new(url, from, ""), "public_url"),
         ] {
             assert_eq!(mailer.unwrap_err().0, setting);
         }

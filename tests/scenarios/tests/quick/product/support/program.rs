@@ -43,6 +43,7 @@ impl Program {
     pub(crate) async fn next(&mut self, chat: &Chat) -> Result<Call> {
         let request = self.receiver.next().await?;
         assert_eq!(request.path, "/chat/?team=gr%C3%B6%C3%9Fe");
+        assert!(request.header("user-agent").starts_with("Chatterbox/"));
         let content_type = request.header("content-type");
         assert_eq!(content_type, "application/x-www-form-urlencoded");
         let form = std::str::from_utf8(&request.body)?;

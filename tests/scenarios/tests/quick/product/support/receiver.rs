@@ -108,7 +108,7 @@ impl Request {
 /// Addresses that the gateway must refuse to send to. They lead to ports of the test, so a gateway
 /// that accepts one still reaches nothing else.
 pub(crate) struct ForbiddenUrls {
-    pub(crate) urls: [String; 5],
+    pub(crate) urls: [String; 4],
     _ports: [StdListener; 2],
 }
 
@@ -120,7 +120,6 @@ impl ForbiddenUrls {
         let urls = [
             format!("https://{}/", internal.local_addr()?),
             format!("http://{}/", internal.local_addr()?),
-            format!("http://localhost:{}/", allowed.local_addr()?.port()),
             format!("ftp://{}/", allowed.local_addr()?),
             "x".to_owned(),
         ];

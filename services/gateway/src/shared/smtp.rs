@@ -1,4 +1,4 @@
-//! Reads the setting `smtp_url`.
+//! Reads the settings for mails.
 //!
 //! Must hold: a password leaves this machine only inside TLS (RFC 8314, section 3), unless the
 //! operator writes `tls=none`.
@@ -7,12 +7,53 @@ use std::net::IpAddr;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
+use lettre::message::Mailbox;
 use lettre::transport::smtp::SMTP_PORT;
+use lettre::{AsyncSmtpTransport, Tokio1Executor};
 use percent_encoding::percent_decode_str;
 use reqwest::Url;
 
+/// The mail server, and what each mail says about this installation.
+#[derive(Clone)]
+pub(crate) struct Smtp {
+    pub(crate) transport: AsyncSmtpTransport<Tokio1Executor>,
+    /// The password in the forms that errors must not show.
+    pub(crate) secrets: Vec<String>,
+    pub(crate) from: Mailbox,
+    /// Ends with a slash.
+    pub(crate) page: String,
+}
+
+impl std::fmt::Debug for Smtp {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.debug_struct("Smtp").finish_non_exhaustive()
+    }
+}
+
+/// Whether a text can be the setting `smtp_url`. The error of the library may contain the password.
+pub(crate) fn is_url(text: &str) -> bool {
+    parse(text)
+        .is_some_and(|url| AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str()).is_ok())
+}
+
+impl Smtp {
+    /// `None`: this chat sends no mails. The validation of the settings reports those that are wrong.
+    pub(crate) fn new(smtp_url: &str, mail_from: &str, public_url: &str) -> Option<Self> {
+        let url = parse(smtp_url)?;
+        let transport = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str()).ok()?;
+        let from = mail_from.parse().ok()?;
+        let page = public_url.trim_end_matches('/');
+        Some(Self {
+            transport: transport.build(),
+            secrets: secrets(&url),
+            from,
+            page: format!("{page}/"),
+        })
+    }
+}
+
 /// The URL with the parameter `tls` that the mail library needs. `None`: it is no URL of a server.
-pub(super) fn parse(setting: &str) -> Option<Url> {
+fn parse(setting: &str) -> Option<Url> {
     let mut url: Url = setting.parse().ok()?;
     let host = url.host_str()?.trim_matches(['[', ']']);
     let is_loopback = host.eq_ignore_ascii_case("localhost")
@@ -39,7 +80,7 @@ pub(super) fn parse(setting: &str) -> Option<Url> {
 }
 
 /// The forms of the password that a server could quote in an error.
-pub(super) fn secrets(url: &Url) -> Vec<String> {
+fn secrets(url: &Url) -> Vec<String> {
     let decode = |text| percent_decode_str(text).decode_utf8_lossy().into_owned();
     let Some(password) = url.password().map(decode) else {
         return Vec::new();
