@@ -81,9 +81,32 @@ pub(crate) fn secret(secret: &str) -> Result<(), Error> {
     )))
 }
 
+/// The name of a time zone. An empty one stands for none.
+pub(crate) fn time_zone(name: &str) -> Result<(), Error> {
+    // The library also knows a zone that stands for "unknown", which no browser accepts.
+    match name.is_empty() || jiff::tz::TimeZone::get(name).is_ok_and(|zone| !zone.is_unknown()) {
+        true => Ok(()),
+        false => Err(Error::bad_request(
+            "time_zone: must be a name such as Europe/Berlin",
+        )),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn accepts_only_known_time_zones() {
+        for (name, is_valid) in [
+            ("", true),
+            ("Europe/Berlin", true),
+            ("Berlin", false),
+            ("Etc/Unknown", false),
+        ] {
+            assert_eq!(time_zone(name).is_ok(), is_valid, "{name}");
+        }
+    }
 
     #[test]
     fn checks_names_of_users() {

@@ -13,7 +13,7 @@ use uuid::Uuid;
 use crate::features::notifications::mail::link;
 use crate::features::notifications::mail::mailer::Mailer;
 use crate::features::notifications::preferences::read_with_key;
-use crate::features::notifications::{push, schedule};
+use crate::features::notifications::push;
 use crate::shared::auth::tokens::require_no_end;
 use crate::shared::describe::api_routes;
 use crate::shared::errors::Error;
@@ -22,6 +22,7 @@ use crate::shared::limits::MAIL_QUESTION_PAUSE;
 use crate::shared::outgoing::Outgoing;
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
+use crate::shared::validate;
 use frames::ids::Cid;
 use frames::{ChangeNotifications, NotificationsAnswer, SetEmail, SubscribePush};
 
@@ -79,10 +80,7 @@ async fn change(
     JsonBody(request): JsonBody<ChangeNotifications>,
 ) -> Result<NoContent, Error> {
     let preferences = request.preferences;
-    if !preferences.time_zone.is_empty() && !schedule::is_zone(&preferences.time_zone) {
-        let message = "time_zone: must be a name such as Europe/Berlin";
-        return Err(Error::bad_request(message));
-    }
+    validate::time_zone(&preferences.time_zone)?;
     let body = command::Body::ChangeNotifications(v1::ChangeNotifications {
         preferences: Some(preferences.into()),
     });

@@ -4,11 +4,6 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use proto::v1::NotificationPreferences;
 
-/// Whether the time zone is known.
-pub(crate) fn is_zone(name: &str) -> bool {
-    TimeZone::get(name).is_ok()
-}
-
 pub(super) fn is_quiet(preferences: &NotificationPreferences, now_ms: u64) -> bool {
     quiet_until_ms(preferences, now_ms).is_some()
 }
@@ -62,7 +57,6 @@ mod tests {
         ));
         let end = quiet_until_ms(&berlin(12, 22), winter);
         assert_eq!(end, Some(winter + 30 * 60_000));
-        assert!(is_zone("Europe/Berlin") && !is_zone("Berlin"));
     }
 
     #[test]

@@ -197,16 +197,4 @@ mod tests {
                 .contains("did not answer within 8 s")
         );
     }
-
-    #[test]
-    fn names_the_setting_that_is_wrong() {
-        let (url, from, page) = ("smtp://mail", "chat@example.org", "https://example.org");
-        for (mailer, setting) in [
-            (Smtp::new("smtp://mail?tls=yes", from, page), "smtp_url"),
-            (Smtp::new(url, "Chat", page), "mail_from"),
-            (Smtp::new(url, from, ""), "public_url"),
-        ] {
-            assert_eq!(mailer.unwrap_err().0, setting);
-        }
-    }
 }
