@@ -11,7 +11,7 @@ import { promisify } from "node:util";
 
 import { findings } from "../src/axe.mjs";
 import { expect } from "../src/expect.mjs";
-import { PASSWORD, Person } from "../src/page.mjs";
+import { Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const ROOT = path.resolve(import.meta.dirname, "../../..");
@@ -103,28 +103,6 @@ test("replies with ping-bot.mjs, also after the gateway was killed", async (t) =
   await cluster.kill("gateway-1");
   await ann.send("PING");
   await expectReply(/PING/, "pong");
-});
-
-test("lets a guest into one room with invite-guest.sh", async (t) => {
-  await ann.createRoom("supplier");
-  const [, room] = /#\/rooms\/(\d+)$/.exec(ann.page.url());
-  await ann.id("account").click();
-  await ann.id("new-token").click();
-  await ann.id("token-name").fill("Guests");
-  await ann.id("token-scope").selectOption("all");
-  await ann.id("token-create").click();
-  const env = { ...process.env, CHATTERBOX_TOKEN: await ann.id("token").inputValue() };
-  await ann.page.keyboard.press("Escape");
-  const invite = (to) => run("sh", [path.join(ROOT, "docs/admin/invite-guest.sh"), cluster.url, to], { env });
-  await assert.rejects(invite("999"), /not_found/);
-
-  const guest = await Person.visit(browser, cluster, (await invite(room)).stdout.trim());
-  t.after(() => guest.close());
-  await guest.id("sign-up-name").fill("gus");
-  await guest.id("sign-up-password").fill(PASSWORD);
-  await guest.id("sign-up-submit").click();
-  await guest.room("supplier").waitFor();
-  await expect(guest.id("room-item")).toHaveCount(1);
 });
 
 test("serves every page of the user guide, readable on a phone in the dark", async (t) => {

@@ -43,6 +43,7 @@ const IN_MENU = {
   account: "open-account-menu",
   notifications: "open-account-menu",
   administration: "open-account-menu",
+  "open-invitations": "administration",
   "open-hooks": "administration",
   "open-bots": "administration",
   "open-audit": "administration",

@@ -109,7 +109,6 @@ export const de: Words = {
       allowLink: "Mit Link erlauben",
       create: "Link erstellen",
       uses: "Für wie viele Personen",
-      role: "Rolle",
       link: "Einladungslink",
       lead: (team) =>
         team === undefined
@@ -126,8 +125,8 @@ export const de: Words = {
       copied: "Kopiert",
       list: "Aktive Einladungen",
       none: "Keine aktiven Einladungen.",
-      entry: (left, by, role) =>
-        `Für ${many(left, { one: "weitere Person", other: "weitere Personen" })} · von ${by}${role === undefined ? "" : ` · ${role}`}`,
+      entry: (left, by) =>
+        `Für ${many(left, { one: "weitere Person", other: "weitere Personen" })} · von ${by}`,
       revoke: "Zurückziehen",
       revoked: "Einladung zurückgezogen",
       revokeOne: (entry) => `Einladung zurückziehen: ${entry}`,

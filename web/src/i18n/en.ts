@@ -110,7 +110,6 @@ export const en = {
       allowLink: "Allow people with the link",
       create: "Create link",
       uses: "Number of people",
-      role: "Role",
       link: "Invitation link",
       lead: (team: string | undefined) =>
         `Anyone with this link can join ${team ?? "your team's chat"}.`,
@@ -125,8 +124,8 @@ export const en = {
       copied: "Copied",
       list: "Active invitations",
       none: "No active invitations.",
-      entry: (left: number, by: string, role: string | undefined) =>
-        `For ${many(left, { one: "more person", other: "more people" })} · by ${by}${role === undefined ? "" : ` · ${role}`}`,
+      entry: (left: number, by: string) =>
+        `For ${many(left, { one: "more person", other: "more people" })} · by ${by}`,
       revoke: "Revoke",
       revoked: "Invitation revoked",
       revokeOne: (entry: string) => `Revoke invitation: ${entry}`,

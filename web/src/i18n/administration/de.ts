@@ -91,6 +91,13 @@ export const de: AdministrationWords = {
     ownRoleWarning: "Nur ein anderer Admin kann sie dir zurückgeben.",
     ownRoleAction: "Ändern",
   },
+  invitations: {
+    role: "Rolle",
+    roles: { member: "Mitglied", guest: "Gast (sieht nur eigene Räume)" },
+    noRoom: "Kein bestimmter Raum",
+    roomRequired: "Wähle einen Raum für den Gast.",
+    caption: (roleAndRoom) => `Link für: ${roleAndRoom}`,
+  },
   bots: {
     none: "Noch keine Bots.",
     remove: "Deaktivieren",

@@ -117,6 +117,13 @@ export const en = {
     ownRoleWarning: "Only another admin can give it back to you.",
     ownRoleAction: "Change",
   },
+  invitations: {
+    role: "Role",
+    roles: { member: "Member", guest: "Guest (sees only their rooms)" },
+    noRoom: "No particular room",
+    roomRequired: "Choose a room for the guest.",
+    caption: (roleAndRoom: string) => `Link for: ${roleAndRoom}`,
+  },
   bots: {
     none: "No bots yet.",
     remove: "Deactivate",

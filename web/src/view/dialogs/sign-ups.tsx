@@ -1,10 +1,12 @@
 // Inviting people, for owners and admins: the link to share comes first, everything else on demand.
 
 import { type Signal, useSignal } from "@preact/signals";
+import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
-import type { InvitationEntry } from "../../generated/frames.ts";
+import type { InvitationEntry, RoomSummary } from "../../generated/frames.ts";
 import * as accounts from "../../http/accounts.ts";
+import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
 import { createInvitation, type OwnInvitation, ownInvitation } from "../../store/own-invitation.ts";
 import { settings } from "../../store/session.ts";
@@ -76,7 +78,7 @@ export function SignUps({ close, openDialog }: SignUpsProps) {
       <LinkNote />
       {is_changing.value && (
         <>
-          <NewLink link={link} />
+          <NewLink link={link} create={(uses) => createInvitation(workspace.user.id, uses)} />
           {is_owner && (
             <section class="dialog-part">
               <Failure of={settings_failure} />
@@ -131,10 +133,13 @@ export function InvitationLink({ link }: { link: Signal<OwnInvitation | undefine
 
 interface NewLinkProps {
   link: Signal<OwnInvitation | undefined>;
+  /** Resolves to `undefined` if it refuses what was entered in `children`. */
+  create(uses: number, event: SubmitEvent): Promise<OwnInvitation | undefined>;
+  /** Further fields, above the number of people. */
+  children?: ComponentChildren;
 }
 
-export function NewLink({ link }: NewLinkProps) {
-  const workspace = useWorkspace();
+export function NewLink({ link, create, children }: NewLinkProps) {
   const text = words.value.people.signUps;
   const uses = useRef<HTMLInputElement>(null);
   const { busy, failure, send, refuse } = useRequest();
@@ -146,8 +151,9 @@ export function NewLink({ link }: NewLinkProps) {
       return;
     }
     void send(
-      () => createInvitation(workspace.user.id, count),
+      () => create(count, event),
       (created) => {
+        if (created === undefined) return;
         link.value = created;
         tell(text.created);
       },
@@ -155,6 +161,7 @@ export function NewLink({ link }: NewLinkProps) {
   };
   return (
     <form class="dialog-part" noValidate onSubmit={submit}>
+      {children}
       <Field
         label={text.uses}
         testid="invitation-uses"
@@ -174,13 +181,23 @@ export function NewLink({ link }: NewLinkProps) {
   );
 }
 
+/** What the people who use a link become, such as "guest · #supplier". */
+export function roleAndRoom(role: InvitationEntry["role"], roomName: string | undefined): string {
+  const name = words.value.people.account.roles[role];
+  return roomName === undefined ? name : `${name} · #${roomName}`;
+}
+
 /** All valid invitations; loaded again when the user has created another link. */
 export function ActiveInvitations({ link }: { link: Signal<OwnInvitation | undefined> }) {
-  const { signUps: text, account } = words.value.people;
+  const text = words.value.people.signUps;
   const found = useSignal<readonly InvitationEntry[]>([]);
+  const rooms = useSignal<readonly RoomSummary[]>([]);
   const { failure, send } = useRequest();
   const load = () =>
-    send(accounts.invitations, (invitations) => {
+    send(async () => {
+      const invitations = await accounts.invitations();
+      // Another admin's link may lead to a public room that this user is not in.
+      if (invitations.some(({ room }) => room !== undefined)) rooms.value = await api.rooms();
       found.value = invitations;
     });
   useEffect(() => void load(), [link.value]);
@@ -198,11 +215,8 @@ export function ActiveInvitations({ link }: { link: Signal<OwnInvitation | undef
       <Failure of={failure} />
       <ul class="browse-list" data-testid="invitations">
         {found.value.map((one) => {
-          const entry = text.entry(
-            one.uses_left,
-            one.created_by,
-            one.role === "member" ? undefined : account.roles[one.role],
-          );
+          const room = rooms.value.find(({ id }) => id === one.room);
+          const entry = `${text.entry(one.uses_left, one.created_by)} · ${roleAndRoom(one.role, room?.name)}`;
           return (
             <li key={one.id}>
               <span class="browse-name">{entry}</span>

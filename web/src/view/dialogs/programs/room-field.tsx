@@ -1,16 +1,22 @@
-// Chooses the room of a webhook among the user's rooms that can have one.
+// Chooses the room of a webhook or an invitation among the user's rooms that can have one.
 
 import { words } from "../../../i18n/language.ts";
 import { openRoom } from "../../../store/route.ts";
 import { SelectField } from "../../elements/field.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
 
-export function RoomField({ testid }: { testid: string }) {
-  const options = useWorkspace()
+interface RoomFieldProps {
+  testid: string;
+  /** The text of a first, preselected option with an empty value. Without it, the open room is preselected. */
+  none?: string;
+}
+
+export function RoomField({ testid, none }: RoomFieldProps) {
+  const rooms = useWorkspace()
     .rooms.value.filter(({ kind, is_system, archived }) => kind !== "direct" && !is_system && !archived)
     .map(({ id, name }) => [id, name] as const);
   const label = words.value.hooks.room;
-  return (
-    <SelectField label={label} testid={testid} name="room" options={options} selected={openRoom.value} />
-  );
+  const options = none === undefined ? rooms : [["", none] as const, ...rooms];
+  const selected = none === undefined ? openRoom.value : "";
+  return <SelectField label={label} testid={testid} name="room" options={options} selected={selected} />;
 }
