@@ -14,9 +14,13 @@ pub const EMOJI_BYTES_MAX: usize = 64;
 /// What a message list can show on a phone.
 pub const PERSON_NAME_CHARS_MAX: usize = 32;
 /// The size of the page's palette.
-pub const COLOUR_MAX: i64 = 12;
+pub const COLOUR_MAX: u32 = 12;
 /// The text of a status: one line of a member list.
 pub const STATUS_CHARS_MAX: usize = 100;
+/// "What I do": two lines of a profile's card.
+pub const TITLE_CHARS_MAX: usize = 100;
+/// Pronouns stand beside the name on a profile's card.
+pub const PRONOUNS_CHARS_MAX: usize = 40;
 /// One line at the top of the sidebar.
 pub const TEAM_NAME_CHARS_MAX: usize = 64;
 /// Accounts that one invitation can create.

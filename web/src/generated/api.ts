@@ -161,6 +161,8 @@ export interface components {
             /** @description 0 to 12, as in `Me`. */
             colour?: number | null;
             name?: string | null;
+            /** @description Such as `they/them`. An empty text removes it. */
+            pronouns?: string | null;
             /** @description An empty one removes the status. */
             status?: {
                 /** @description One emoji, or empty. */
@@ -170,6 +172,10 @@ export interface components {
                 /** @description When it ends, in milliseconds since 1970; 0 if it has no end. */
                 until_ms?: number;
             } | null;
+            /** @description Such as `Europe/Berlin`. An empty text removes it. */
+            time_zone?: string | null;
+            /** @description What the user does. An empty text removes it. */
+            title?: string | null;
         };
         /** @description `PUT /api/v1/me/notifications`. */
         ChangeNotifications: {
@@ -877,10 +883,15 @@ export interface components {
             has_password: boolean;
             id: components["schemas"]["UserId"];
             name: string;
+            pronouns?: string;
             role: components["schemas"]["AccountRole"];
             /** @description Of the access token that made the request. Left out for the session of a device. */
             scope?: components["schemas"]["TokenScope"];
             status?: components["schemas"]["UserStatus"];
+            /** @description A name such as `Europe/Berlin`. */
+            time_zone?: string;
+            /** @description What the user does, such as `Release manager`. */
+            title?: string;
             /** @description When this access token ends, in milliseconds since 1970. Left out if it never does. */
             until_ms?: number;
         };
@@ -1062,8 +1073,13 @@ export interface components {
             id: components["schemas"]["UserId"];
             /** @description The current name. */
             name: string;
+            pronouns?: string;
             role: components["schemas"]["AccountRole"];
             status?: components["schemas"]["UserStatus"];
+            /** @description A name such as `Europe/Berlin`. */
+            time_zone?: string;
+            /** @description What the user does, such as `Release manager`. */
+            title?: string;
         };
         PersonPresence: {
             id: components["schemas"]["UserId"];

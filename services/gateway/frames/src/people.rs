@@ -98,6 +98,29 @@ impl From<UserStatus> for v1::Status {
     }
 }
 
+/// What a profile says about the person. Empty texts are left out.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct PersonDetails {
+    /// What the user does, such as `Release manager`.
+    #[serde(skip_serializing_if = "String::is_empty", default)]
+    pub title: String,
+    #[serde(skip_serializing_if = "String::is_empty", default)]
+    pub pronouns: String,
+    /// A name such as `Europe/Berlin`.
+    #[serde(skip_serializing_if = "String::is_empty", default)]
+    pub time_zone: String,
+}
+
+impl From<v1::ProfileDetails> for PersonDetails {
+    fn from(details: v1::ProfileDetails) -> Self {
+        Self {
+            title: details.title,
+            pronouns: details.pronouns,
+            time_zone: details.time_zone,
+        }
+    }
+}
+
 /// The signed-in user.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Me {
@@ -110,6 +133,8 @@ pub struct Me {
     pub has_password: bool,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub status: Option<UserStatus>,
+    #[serde(flatten)]
+    pub details: PersonDetails,
     /// Of the access token that made the request. Left out for the session of a device.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub scope: Option<TokenScope>,
@@ -162,6 +187,7 @@ impl Me {
             colour: profile.colour,
             has_password: profile.has_password,
             status: profile.status.map(UserStatus::from),
+            details: profile.details.unwrap_or_default().into(),
         }
     }
 
@@ -198,15 +224,31 @@ pub struct ChangeMe {
     /// An empty one removes the status.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub status: Option<UserStatus>,
+    /// What the user does. An empty text removes it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(max = limits::TITLE_CHARS_MAX))]
+    pub title: Option<String>,
+    /// Such as `they/them`. An empty text removes it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(max = limits::PRONOUNS_CHARS_MAX))]
+    pub pronouns: Option<String>,
+    /// Such as `Europe/Berlin`. An empty text removes it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(max = limits::TIME_ZONE_BYTES_MAX))]
+    pub time_zone: Option<String>,
 }
 
 impl ChangeMe {
     /// `name`: the valid form of the requested name; empty if it stays.
     pub fn to_wire(&self, name: &str) -> v1::ChangeProfile {
+        let trimmed = |text: &Option<String>| text.as_ref().map(|text| text.trim().to_owned());
         v1::ChangeProfile {
             name: name.to_owned(),
             colour: self.colour,
             status: self.status.clone().map(v1::Status::from),
+            title: trimmed(&self.title),
+            pronouns: trimmed(&self.pronouns),
+            time_zone: self.time_zone.clone(),
         }
     }
 }
@@ -306,6 +348,8 @@ pub struct PersonEntry {
     pub active: bool,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub status: Option<UserStatus>,
+    #[serde(flatten)]
+    pub details: PersonDetails,
 }
 
 impl PersonEntry {
@@ -317,6 +361,7 @@ impl PersonEntry {
             colour: person.colour,
             active: person.active,
             status: person.status.map(UserStatus::from),
+            details: person.details.unwrap_or_default().into(),
         }
     }
 }
@@ -331,6 +376,7 @@ impl From<Me> for PersonEntry {
             colour: me.colour,
             active: true,
             status: me.status,
+            details: me.details,
         }
     }
 }

@@ -233,6 +233,7 @@ async fn change_me(
         .as_deref()
         .map(validate::person_name)
         .transpose()?;
+    validate::time_zone(request.time_zone.as_deref().unwrap_or_default())?;
     let body = command::Body::ChangeProfile(request.to_wire(name.unwrap_or_default()));
     submit(&auth, &caller, request.cid, body).await
 }

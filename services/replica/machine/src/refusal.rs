@@ -110,6 +110,12 @@ command_refusals! {
     TooManyOwnPins = 44, BadRequest,
         "you have reached the limit of {} pinned messages in this room: unpin one first",
         limits::PINS_PER_PERSON_MAX;
+    TitleInvalid = 82, BadRequest,
+        "title: must have at most {} characters and no control characters", limits::TITLE_CHARS_MAX;
+    PronounsInvalid = 83, BadRequest,
+        "pronouns: must have at most {} characters and no control characters",
+        limits::PRONOUNS_CHARS_MAX;
+    TimeZoneInvalid = 84, BadRequest, "time_zone: must be a name such as Europe/Berlin";
     StatusInvalid = 45, BadRequest,
         "status: must have at most {} characters and no control characters",
         limits::STATUS_CHARS_MAX;

@@ -56,6 +56,8 @@ impl Rule {
     pub(crate) const MAIL_TIMES: Self = Self(12);
     /// A reminder for a time beyond `i64::MAX` is never due.
     pub(crate) const FAR_REMINDERS: Self = Self(12);
+    /// A profile has a title, pronouns and a time zone.
+    pub(crate) const PERSON_DETAILS: Self = Self(12);
 }
 
 /// All rules up to a batch version.

@@ -107,12 +107,20 @@ impl Draw<'_> {
                     until_ms: self.time(),
                     ..Default::default()
                 });
+                let title = self
+                    .chance(300)
+                    .then(|| self.word(&["", "Baker", "Baker", "a\nb"]));
+                let pronouns = self.chance(300).then(|| self.word(&["", "they/them"]));
+                let time_zone = self.chance(300).then(|| self.word(&["", "Asia/Tokyo"]));
                 (
                     self.account(anyone),
                     body!(ChangeProfile {
                         name,
                         colour,
-                        status
+                        status,
+                        title,
+                        pronouns,
+                        time_zone
                     }),
                 )
             }

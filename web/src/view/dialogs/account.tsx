@@ -1,4 +1,4 @@
-// The user's account: name, colour, password, sessions, deactivation.
+// The user's account: profile, password, sessions, deactivation.
 
 import { useSignal } from "@preact/signals";
 import type { RefObject } from "preact";
@@ -9,7 +9,7 @@ import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { newCid } from "../../store/session.ts";
 import { COLOURS, hueOf } from "../elements/avatar.tsx";
-import { Field } from "../elements/field.tsx";
+import { entered, Field, SelectField } from "../elements/field.tsx";
 import { isLongEnough, PasswordField } from "../elements/password-field.tsx";
 import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
@@ -55,6 +55,9 @@ function Profile() {
       ...(wanted !== me.name && { name: wanted }),
       colour: colour.value,
       status: enteredStatus(status.current),
+      title: entered(event, "title"),
+      pronouns: entered(event, "pronouns"),
+      time_zone: entered(event, "time_zone"),
     };
     void send(
       () => accounts.changeMe(request),
@@ -78,6 +81,28 @@ function Profile() {
         maxLength={32}
         defaultValue={me.name}
         failure={failure.value}
+      />
+      <Field
+        label={text.personTitle}
+        testid="account-title"
+        name="title"
+        placeholder={text.personTitleExample}
+        maxLength={100}
+        defaultValue={me.title}
+      />
+      <Field
+        label={text.pronouns}
+        testid="account-pronouns"
+        name="pronouns"
+        maxLength={40}
+        defaultValue={me.pronouns}
+      />
+      <SelectField
+        label={text.timeZone}
+        testid="account-time-zone"
+        name="time_zone"
+        options={[["", text.noTimeZone], ...timeZones(me.time_zone)]}
+        selected={me.time_zone ?? ""}
       />
       <fieldset class="colours">
         <legend>{text.colour}</legend>
@@ -109,6 +134,13 @@ function Profile() {
       </button>
     </form>
   );
+}
+
+/** The device's zone comes first. Browsers list different names, so the stored one may be missing. */
+function timeZones(stored: string | undefined): [string, string][] {
+  const ofDevice = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const names = new Set([ofDevice, stored ?? ofDevice, "UTC", ...Intl.supportedValuesOf("timeZone")]);
+  return [...names].map((name) => [name, name.replaceAll("_", " ")]);
 }
 
 interface StatusFieldsProps {

@@ -27,8 +27,9 @@ export function dateOf(ts: number, has_year = true): string {
   });
 }
 
-export function timeOfDay(ts: number): string {
-  return format(ts, { hour: "2-digit", minute: "2-digit" });
+/** In the user's own zone, unless `timeZone` names another. */
+export function timeOfDay(ts: number, timeZone?: string): string {
+  return format(ts, { hour: "2-digit", minute: "2-digit", timeZone });
 }
 
 /** For lists. */

@@ -1,5 +1,6 @@
 // The profile of a person, opened by a click on their face or name.
 
+import { useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 
 import type { UserId } from "../../generated/api.ts";
@@ -9,6 +10,7 @@ import { showRoom } from "../../store/route.ts";
 import { profile } from "../../store/view-state.ts";
 import { composerField } from "../composer/composer-field.ts";
 import { Avatar } from "../elements/avatar.tsx";
+import { timeOfDay } from "../elements/dates.ts";
 import { UserStatus } from "../elements/user-status.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { attempt } from "./message-requests.ts";
@@ -29,6 +31,7 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
   const { presence, account } = words.value.people;
   const person = workspace.people.value.find((one) => one.id === id);
   const name = person?.name ?? knownPeople.value.get(id)?.name ?? "";
+  const details = id === workspace.user.id ? workspace.me.value : person;
   const activity = workspace.activity.value;
   const facts = [
     person && account.roles[person.role],
@@ -100,7 +103,10 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
         <Avatar id={id} name={name} colour={workspace.colourOf(id)} />
         <div>
           <h2 dir="auto">{name}</h2>
+          {details?.pronouns && <ProfileText testid="profile-pronouns" text={details.pronouns} />}
+          {details?.title && <ProfileText testid="profile-title" text={details.title} />}
           <p>{facts.filter((fact) => fact !== undefined).join(" · ")}</p>
+          {details?.time_zone && <LocalTime zone={details.time_zone} />}
           <UserStatus id={id} />
         </div>
       </div>
@@ -128,4 +134,28 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
       )}
     </div>
   );
+}
+
+function ProfileText({ testid, text }: { testid: string; text: string }) {
+  return (
+    <div class="profile-text" dir="auto" data-testid={testid}>
+      {text}
+    </div>
+  );
+}
+
+const MINUTE_MS = 60_000;
+
+function LocalTime({ zone }: { zone: string }) {
+  const now = useSignal(Date.now());
+  useEffect(() => {
+    const timer = setTimeout(() => (now.value = Date.now()), MINUTE_MS - (now.value % MINUTE_MS));
+    return () => clearTimeout(timer);
+  }, [now.value]);
+  try {
+    return <p data-testid="profile-time">{words.value.profile.localTime(timeOfDay(now.value, zone))}</p>;
+  } catch {
+    // The gateway knows zones that an older browser does not.
+    return null;
+  }
 }

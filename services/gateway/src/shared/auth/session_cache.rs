@@ -110,6 +110,7 @@ mod tests {
             name: "alice".to_owned(),
             role: AccountRole::Member,
             colour: 0,
+            details: frames::PersonDetails::default(),
             has_password: true,
             status: None,
             scope: None,

@@ -1,4 +1,4 @@
-//! Commands on an account: password, name, colour, status, role, deactivation.
+//! Commands on an account: password, name, profile, role, deactivation.
 //!
 //! Must hold: no command contains a password, only the hash that a gateway computed. A gateway
 //! verifies against a state that may be older than the log. So the command names the slot at which
@@ -287,18 +287,39 @@ fn changed_details(
         require_status(status)?;
         details.status = (*status != Status::default()).then(|| status.clone());
     }
+    if rules.has(Rule::PERSON_DETAILS) {
+        if let Some(title) = &command.title {
+            details.title = line(title, limits::TITLE_CHARS_MAX, CommandRefusal::TitleInvalid)?;
+        }
+        if let Some(pronouns) = &command.pronouns {
+            let refusal = CommandRefusal::PronounsInvalid;
+            details.pronouns = line(pronouns, limits::PRONOUNS_CHARS_MAX, refusal)?;
+        }
+        // Whether the zone exists depends on the version of the program, so only the gateway asks.
+        if let Some(zone) = &command.time_zone {
+            let refusal = CommandRefusal::TimeZoneInvalid;
+            details.time_zone = line(zone, limits::TIME_ZONE_BYTES_MAX, refusal)?;
+        }
+    }
     Ok(details)
+}
+
+/// A text of a profile, if it is one line of at most `chars_max` characters.
+fn line(text: &str, chars_max: usize, refusal: CommandRefusal) -> Result<String, CommandError> {
+    match text.chars().count() <= chars_max && !text.chars().any(char::is_control) {
+        true => Ok(text.to_owned()),
+        false => Err(refusal.into()),
+    }
 }
 
 fn require_status(status: &Status) -> Result<(), CommandError> {
     if !status.emoji.is_empty() {
         require_emoji(&status.emoji)?;
     }
-    let is_valid = status.text.chars().count() <= limits::STATUS_CHARS_MAX
-        && !status.text.chars().any(char::is_control);
-    if is_valid {
-        Ok(())
-    } else {
-        Err(CommandRefusal::StatusInvalid.into())
-    }
+    line(
+        &status.text,
+        limits::STATUS_CHARS_MAX,
+        CommandRefusal::StatusInvalid,
+    )
+    .map(drop)
 }

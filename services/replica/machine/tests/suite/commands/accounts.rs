@@ -470,3 +470,56 @@ fn ignores_a_status_in_released_batches() {
     f.machine.apply(&[sign_up, status]).unwrap();
     assert_eq!(status_of_ann(&f), None);
 }
+
+fn set_details(number: u64, [title, pronouns, time_zone]: [Option<&str>; 3]) -> Command {
+    let body = ChangeProfile {
+        title: title.map(str::to_owned),
+        pronouns: pronouns.map(str::to_owned),
+        time_zone: time_zone.map(str::to_owned),
+        ..ChangeProfile::default()
+    };
+    command(number, 1, Body::ChangeProfile(body))
+}
+
+fn details_of_ann(f: &Fixture) -> [String; 3] {
+    let details = f.machine.reader().unwrap().people(UserId(1)).unwrap().value[0]
+        .details
+        .clone()
+        .unwrap();
+    [details.title, details.pronouns, details.time_zone]
+}
+
+#[test]
+fn changes_title_pronouns_and_time_zone_one_by_one() {
+    let mut f = Fixture::new();
+    f.one(sign_up(1, "Ann", 1));
+    let longest = "ü".repeat(100);
+    f.one(set_details(
+        2,
+        [Some(&longest), Some("she/her"), Some("Asia/Tokyo")],
+    ));
+    f.one(set_details(3, [None, Some(""), None]));
+    assert_eq!(details_of_ann(&f), [&*longest, "", "Asia/Tokyo"]);
+    let long = "a".repeat(101);
+    for (number, details) in [
+        (4, [Some(&*long), None, None]),
+        (5, [Some("a\nb"), None, None]),
+        (6, [Some("Baker"), Some(&long[..41]), None]),
+        (7, [Some("Baker"), None, Some(&long[..65])]),
+    ] {
+        let refusal = f.refused(set_details(number, details));
+        assert_eq!(code(&refusal), RefusalCode::BadRequest);
+    }
+    assert_eq!(details_of_ann(&f), [&*longest, "", "Asia/Tokyo"]);
+}
+
+#[test]
+fn ignores_a_title_in_released_batches() {
+    let mut f = Fixture::new();
+    let sign_up = f.log.released_batch(vec![sign_up(1, "Ann", 1)]);
+    let title = f
+        .log
+        .released_batch(vec![set_details(2, [Some("Baker"), None, None])]);
+    f.machine.apply(&[sign_up, title]).unwrap();
+    assert_eq!(details_of_ann(&f), ["", "", ""]);
+}
