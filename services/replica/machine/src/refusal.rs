@@ -243,7 +243,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=81).collect();
+        let expected: Vec<u64> = (1..=84).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -252,7 +252,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 82] {
+        for unknown in [0, 85] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }
