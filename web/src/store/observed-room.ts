@@ -33,13 +33,14 @@ export class ObservedRoom {
   private read(key: Key): unknown {
     const value = this.source[key];
     if (CONSTANT.has(key)) return value;
-    if (typeof value === "function") return value.bind(this.source);
-    // An object such as the log changes in place, so its readers follow every change of the room.
-    if (typeof value === "object") void this.revision.value;
+    // An object such as the log changes in place, and a method may read any property, so their readers
+    // follow every change of the room.
+    if (typeof value === "object" || typeof value === "function") void this.revision.value;
     else {
       if (!this.values.has(key)) this.values.set(key, signal(value));
       void this.values.get(key)?.value;
     }
-    return value;
+    // The engine must get its own room from a method, not the proxy.
+    return typeof value === "function" ? value.bind(this.source) : value;
   }
 }

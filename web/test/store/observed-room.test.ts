@@ -70,6 +70,15 @@ test("notifies the readers of the log and of the gaps being loaded, which change
   assert.deepEqual(filling, [0, 1, 0]);
 });
 
+test("notifies the caller of a method, whose own reads bypass the proxy", () => {
+  const { source, room } = observedRoom();
+  const addition = { hasTopic: () => source.topic !== "" };
+  Object.assign(source, addition);
+  const seen = renders(() => (room as RoomSync & typeof addition).hasTopic());
+  source.event(topicEvent(1, "tea"));
+  assert.deepEqual(seen, [false, true]);
+});
+
 test("leaves the readers of other properties and of other rooms alone", () => {
   const { source, room } = observedRoom();
   const other = observedRoom().room;
