@@ -5,10 +5,13 @@ import type {
   AuditAnswer,
   BotEntry,
   BotsAnswer,
+  JobEntry,
+  JobsAnswer,
+  SendTestMail,
   StorageAnswer,
+  TestMailAnswer,
   UserId,
 } from "../generated/api.ts";
-import type { JobEntry, JobsAnswer, SendTestMail, TestMailAnswer } from "../generated/api.ts";
 import { get, request, withBody } from "./api.ts";
 
 export interface AuditFilter {

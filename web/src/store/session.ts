@@ -3,8 +3,7 @@
 import { effect, signal } from "@preact/signals";
 
 import { browserClock } from "../clock/clock.ts";
-import type { Cluster, Me, SignUp } from "../generated/api.ts";
-import type { SettingsAnswer } from "../generated/api.ts";
+import type { Cluster, Me, SettingsAnswer, SignUp } from "../generated/api.ts";
 import * as accounts from "../http/accounts.ts";
 import * as api from "../http/api.ts";
 import { browserRandomBytes, makeCid } from "../outbox/cid.ts";

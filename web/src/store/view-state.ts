@@ -1,9 +1,35 @@
-// What is open on the page, apart from the room (route.ts) and the dialogs (shell.tsx).
+// What is open on the page, apart from the room (route.ts).
 
 import { signal } from "@preact/signals";
 
 import type { FileId, UserId } from "../generated/api.ts";
 import type { MessageEvent, RoomId, Seq } from "../sync/event.ts";
+
+export type DialogName =
+  | "new-room"
+  | "browse-rooms"
+  | "sign-out"
+  | "palette"
+  | "help"
+  | "account"
+  | "sign-ups"
+  | "administration"
+  | "new-direct"
+  | "notifications"
+  | "room-notifications"
+  | "room-members"
+  | "room-settings";
+
+/** The dialog that the shell shows. There is one at a time. */
+export const dialog = signal<DialogName | undefined>(undefined);
+
+export function openDialog(name: DialogName): void {
+  dialog.value = name;
+}
+
+export function closeDialog(): void {
+  dialog.value = undefined;
+}
 
 export type Panel =
   | { kind: "thread"; room: RoomId; seq: Seq }

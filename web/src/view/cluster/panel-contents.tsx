@@ -19,11 +19,7 @@ import { meaning, summary } from "./summary.ts";
 /** The gateway does not check the replicas more often either. */
 const POLL_INTERVAL_MS = 500;
 
-interface PanelContentsProps {
-  is_detailed: Signal<boolean>;
-}
-
-export function PanelContents({ is_detailed }: PanelContentsProps) {
+export function PanelContents({ is_detailed }: { is_detailed: Signal<boolean> }) {
   const workspace = useWorkspace();
   const polled = useSignal<Cluster | undefined>(undefined);
   useEffect(() => {

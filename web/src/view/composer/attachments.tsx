@@ -22,11 +22,7 @@ export function AttachmentList({ place }: { place: string }) {
   );
 }
 
-interface AttachmentItemProps {
-  attachment: Attachment;
-}
-
-function AttachmentItem({ attachment }: AttachmentItemProps) {
+function AttachmentItem({ attachment }: { attachment: Attachment }) {
   const workspace = useWorkspace();
   const { cid, file, content, original, sent, is_complete, failure } = attachment;
   const { files } = workspace;

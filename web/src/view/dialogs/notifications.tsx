@@ -23,11 +23,7 @@ import { Failure } from "./failure.tsx";
 import { PauseButtons } from "./pause-buttons.tsx";
 import { useRequest } from "./use-request.ts";
 
-interface NotificationsProps {
-  close(): void;
-}
-
-export function Notifications({ close }: NotificationsProps) {
+export function Notifications({ close }: { close(): void }) {
   const text = words.value.notifications;
   const found = useSignal<NotificationPreferences | undefined>(undefined);
   const mail = useSignal<Pick<NotificationsAnswer, "email" | "can_mail">>({ can_mail: false });

@@ -9,20 +9,14 @@ import * as api from "../../http/api.ts";
 import { language, LANGUAGES, nameOf, words } from "../../i18n/language.ts";
 import { unreadRooms } from "../../store/overview.ts";
 import { showRoom } from "../../store/route.ts";
-import { panel } from "../../store/view-state.ts";
+import { openDialog, panel } from "../../store/view-state.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import { CLUSTER_PANEL_ID } from "../cluster/cluster-chip.tsx";
 import { changeLanguage } from "../elements/language-switch.tsx";
 import { attempt } from "../messages/message-requests.ts";
 import { roomSymbol } from "../sidebar/room-item.tsx";
 import { useWorkspace } from "../use-workspace.ts";
-import type { DialogName } from "./dialog-name.ts";
 import { Dialog } from "./dialog.tsx";
-
-interface PaletteProps {
-  close(): void;
-  openDialog(name: DialogName): void;
-}
 
 interface Entry {
   key: string;
@@ -35,7 +29,7 @@ interface Entry {
 
 const SHOWN_MAX = 12;
 
-export function Palette({ close, openDialog }: PaletteProps) {
+export function Palette({ close }: { close(): void }) {
   const workspace = useWorkspace();
   const text = words.value.palette;
   const typed = useSignal("");
@@ -56,7 +50,7 @@ export function Palette({ close, openDialog }: PaletteProps) {
   // Not built again for each letter that is typed: there may be thousands of rooms.
   const all = useComputed(() => [
     ...rooms(workspace),
-    ...commands(workspace, openDialog),
+    ...commands(workspace),
     ...people(workspace),
     ...joinableRooms(workspace, public_rooms.value),
   ]).value;
@@ -189,7 +183,7 @@ function people(workspace: Workspace): Entry[] {
     }));
 }
 
-function commands(workspace: Workspace, openDialog: (name: DialogName) => void): Entry[] {
+function commands(workspace: Workspace): Entry[] {
   const text = words.value;
   const command = (key: string, name: string, run: () => void, note = text.palette.command) => ({
     key,

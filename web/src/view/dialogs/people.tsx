@@ -6,10 +6,10 @@ import { useEffect, useRef } from "preact/hooks";
 import type { PersonEntry, UserId } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { showRoom } from "../../store/route.ts";
+import { openDialog } from "../../store/view-state.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { PresenceDot } from "../sidebar/presence-dot.tsx";
 import { useWorkspace } from "../use-workspace.ts";
-import type { DialogName } from "./dialog-name.ts";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
 import { FindField, HiddenCount, useFind } from "./find.tsx";
@@ -76,12 +76,7 @@ export function ChoosePerson({ without, everyone = false, choose, finish }: Choo
   );
 }
 
-interface NewDirectProps {
-  close(): void;
-  openDialog(name: DialogName): void;
-}
-
-export function NewDirect({ close, openDialog }: NewDirectProps) {
+export function NewDirect({ close }: { close(): void }) {
   const workspace = useWorkspace();
   const text = words.value.people.direct;
   const chosen = useSignal<readonly PersonEntry[]>([]);

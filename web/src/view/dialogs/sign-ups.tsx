@@ -10,11 +10,11 @@ import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
 import { createInvitation, type OwnInvitation, ownInvitation } from "../../store/own-invitation.ts";
 import { settings } from "../../store/session.ts";
+import { openDialog } from "../../store/view-state.ts";
 import { copyToClipboard } from "../elements/clipboard.ts";
 import { Field } from "../elements/field.tsx";
 import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
-import type { DialogName } from "./dialog-name.ts";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
 import { LinkNote, SignUpModes, TeamName, useSettings } from "./team-settings.tsx";
@@ -22,12 +22,7 @@ import { useRequest } from "./use-request.ts";
 
 const USES_MAX = 1000;
 
-interface SignUpsProps {
-  close(): void;
-  openDialog(name: DialogName): void;
-}
-
-export function SignUps({ close, openDialog }: SignUpsProps) {
+export function SignUps({ close }: { close(): void }) {
   const workspace = useWorkspace();
   const text = words.value.people.signUps;
   const link = useSignal<OwnInvitation | undefined>(undefined);

@@ -6,22 +6,22 @@ import { entersText } from "../../composer/text-keys.ts";
 import { showFromSidebar } from "../../store/open-list.ts";
 import { inSidebar } from "../../store/overview.ts";
 import { openRoom } from "../../store/route.ts";
+import { openDialog } from "../../store/view-state.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import { toggleClusterPanel } from "../cluster/cluster-panel.tsx";
 import { composerField } from "../composer/composer-field.ts";
-import type { DialogName } from "../dialogs/dialog-name.ts";
 import { useWorkspace } from "../use-workspace.ts";
 
 const IS_MAC = /^(?:Mac|iP)/.test(navigator.platform);
 const REGIONS = ["rooms", "history", "composer", "panel"];
 
-export function useKeyboard(openDialog: (name: DialogName) => void): void {
+export function useKeyboard(): void {
   const workspace = useWorkspace();
   useEffect(() => {
     const listener = (event: KeyboardEvent) => {
       // Dialogs handle their own keys.
       if (event.defaultPrevented || document.querySelector("dialog[open]") !== null) return;
-      if (runShortcut(event, workspace, openDialog)) {
+      if (runShortcut(event, workspace)) {
         event.preventDefault();
         return;
       }
@@ -35,11 +35,7 @@ export function useKeyboard(openDialog: (name: DialogName) => void): void {
 }
 
 /** Returns false if the key is not a shortcut. */
-function runShortcut(
-  event: KeyboardEvent,
-  workspace: Workspace,
-  openDialog: (name: DialogName) => void,
-): boolean {
+function runShortcut(event: KeyboardEvent, workspace: Workspace): boolean {
   const { key, altKey, ctrlKey, metaKey, shiftKey } = event;
   const is_command = (ctrlKey || metaKey) && !altKey;
   if (is_command && !shiftKey && key.toLowerCase() === "k") {

@@ -3,10 +3,9 @@
 import type { Person } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { leaveRoom } from "../../store/open-list.ts";
-import { panel } from "../../store/view-state.ts";
+import { openDialog, panel } from "../../store/view-state.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { summary } from "../cluster/summary.ts";
-import type { DialogName } from "../dialogs/dialog-name.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { BackIcon, BellIcon, BellOffIcon, MoreIcon, PinIcon, SearchIcon } from "../elements/icons.tsx";
 import { onDemand } from "../elements/on-demand.ts";
@@ -18,12 +17,7 @@ const RoomMenu = onDemand(() => import("./room-menu.tsx"), "RoomMenu");
 
 const FACES_MAX = 3;
 
-interface RoomHeaderProps {
-  room: RoomSync;
-  openDialog(name: DialogName): void;
-}
-
-export function RoomHeader({ room, openDialog }: RoomHeaderProps) {
+export function RoomHeader({ room }: { room: RoomSync }) {
   const workspace = useWorkspace();
   const text = words.value;
   const about = [
@@ -116,7 +110,7 @@ export function RoomHeader({ room, openDialog }: RoomHeaderProps) {
         </button>
       )}
       <Popover id="room-menu" label={text.header.more}>
-        {() => <RoomMenu room={room} openDialog={openDialog} />}
+        {() => <RoomMenu room={room} />}
       </Popover>
     </header>
   );

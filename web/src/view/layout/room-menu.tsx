@@ -2,19 +2,13 @@
 
 import { words } from "../../i18n/language.ts";
 import { roomLink } from "../../store/open-list.ts";
-import { panel } from "../../store/view-state.ts";
+import { openDialog, panel } from "../../store/view-state.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
-import type { DialogName } from "../dialogs/dialog-name.ts";
 import { BellIcon, FileIcon, LinkIcon, PeopleIcon, PinIcon, SettingsIcon } from "../elements/icons.tsx";
 import { copy } from "../elements/clipboard.ts";
 import { Menu, MenuItem } from "../elements/menu.tsx";
 
-interface RoomMenuProps {
-  room: RoomSync;
-  openDialog(name: DialogName): void;
-}
-
-export function RoomMenu({ room, openDialog }: RoomMenuProps) {
+export function RoomMenu({ room }: { room: RoomSync }) {
   const text = words.value;
   return (
     <Menu>

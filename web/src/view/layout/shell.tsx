@@ -1,7 +1,7 @@
 // The page of a signed-in user: the sidebar, the open room and the dialogs. A phone shows
 // either the sidebar or the room.
 
-import { useComputed, useSignal } from "@preact/signals";
+import { useComputed } from "@preact/signals";
 import { Suspense } from "preact/compat";
 import { useEffect, useLayoutEffect } from "preact/hooks";
 
@@ -12,14 +12,13 @@ import { openList } from "../../store/open-list.ts";
 import { inSidebar } from "../../store/overview.ts";
 import { openRoom, showRoom } from "../../store/route.ts";
 import { newEvents, team } from "../../store/session.ts";
-import { inspecting, panel, shown_image } from "../../store/view-state.ts";
+import { closeDialog, dialog, inspecting, openDialog, panel, shown_image } from "../../store/view-state.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import type { RoomEvent, RoomId } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { ROOM_MENTION } from "../../sync/unread.ts";
 import { ClusterPanel } from "../cluster/cluster-panel.tsx";
 import { summary } from "../cluster/summary.ts";
-import type { DialogName } from "../dialogs/dialog-name.ts";
 import { Dialog } from "../dialogs/dialog.tsx";
 import { announce } from "../elements/announcer.tsx";
 import { Logo } from "../elements/icons.tsx";
@@ -66,7 +65,6 @@ const TWO_PANES = "(min-width: 720px)";
 
 export function Shell() {
   const workspace = useWorkspace();
-  const dialog = useSignal<DialogName | undefined>(undefined);
   const open = useComputed(() => workspace.room(openRoom.value));
   const room = open.value;
   const list = openList.value;
@@ -75,20 +73,16 @@ export function Shell() {
   const panel_room_id = shown !== undefined && "room" in shown ? shown.room : undefined;
   const panel_room = workspace.room(panel_room_id);
   const has_panel = shown?.kind === "search" || panel_room !== undefined;
-  const openDialog = (name: DialogName) => {
-    dialog.value = name;
-  };
-  const close = () => {
-    dialog.value = undefined;
-  };
 
   const closeAll = () => {
-    close();
+    closeDialog();
     inspecting.value = undefined;
   };
 
   useEffect(() => loadAll(HANDLERS), []);
-  useKeyboard(openDialog);
+  // The dialog for signing out must not greet the next user.
+  useLayoutEffect(() => closeDialog, []);
+  useKeyboard();
   useDefaultRoom();
   useTitle(room);
   useIconBadge();
@@ -113,10 +107,10 @@ export function Shell() {
       data-view={room !== undefined ? "room" : list !== undefined || other !== undefined ? "list" : "rooms"}
       data-panel={has_panel}
     >
-      <Sidebar open_id={room?.id} openDialog={openDialog} />
+      <Sidebar open_id={room?.id} />
       <div class="sheet">
         <main class="pane" data-region="room" aria-label={room?.name ?? words.value.regions.room}>
-          {room !== undefined && <RoomHeader room={room} openDialog={openDialog} />}
+          {room !== undefined && <RoomHeader room={room} />}
           <Banner banner={workspace.report.banner.value} />
           <Suspense fallback={null}>
             <PendingRequests />
@@ -126,11 +120,11 @@ export function Shell() {
             <RoomPane key={room.id} room={room} addPeople={() => openDialog("room-members")} />
           )}
           <Suspense fallback={null}>
-            {list !== undefined && <ListPane key={list} name={list} openDialog={openDialog} />}
+            {list !== undefined && <ListPane key={list} name={list} />}
             {other !== undefined && <OtherRoom key={other} id={other} />}
           </Suspense>
           {(room ?? list ?? other) === undefined && workspace.is_loaded.value && (
-            <NoRoom openDialog={openDialog} />
+            <NoRoom />
           )}
         </main>
         <Suspense fallback={null}>
@@ -141,9 +135,9 @@ export function Shell() {
       <ClusterPanel />
       {/* Takes the focus: what is typed while a dialog is loading must not become a message. */}
       <Suspense fallback={<Dialog title={words.value.loading} close={closeAll}>{null}</Dialog>}>
-        {dialog.value === "palette" && <Palette close={close} openDialog={openDialog} />}
-        {dialog.value === "new-room" && <NewRoom close={close} />}
-        {dialog.value === "browse-rooms" && <BrowseRooms close={close} />}
+        {dialog.value === "palette" && <Palette close={closeDialog} />}
+        {dialog.value === "new-room" && <NewRoom close={closeDialog} />}
+        {dialog.value === "browse-rooms" && <BrowseRooms close={closeDialog} />}
         {inspecting.value !== undefined && (
           <MessageDetails
             event={inspecting.value}
@@ -153,22 +147,22 @@ export function Shell() {
           />
         )}
         {shown_image.value !== undefined && <ImageViewer />}
-        {dialog.value === "help" && <Help close={close} />}
-        {dialog.value === "account" && <Account close={close} />}
-        {dialog.value === "notifications" && <Notifications close={close} />}
-        {dialog.value === "sign-ups" && <SignUps close={close} openDialog={openDialog} />}
-        {dialog.value === "administration" && <Administration close={close} />}
-        {dialog.value === "new-direct" && <NewDirect close={close} openDialog={openDialog} />}
+        {dialog.value === "help" && <Help close={closeDialog} />}
+        {dialog.value === "account" && <Account close={closeDialog} />}
+        {dialog.value === "notifications" && <Notifications close={closeDialog} />}
+        {dialog.value === "sign-ups" && <SignUps close={closeDialog} />}
+        {dialog.value === "administration" && <Administration close={closeDialog} />}
+        {dialog.value === "new-direct" && <NewDirect close={closeDialog} />}
         {dialog.value === "room-members" && room !== undefined && (
-          <RoomMembers key={room.id} room={room} close={close} />
+          <RoomMembers key={room.id} room={room} close={closeDialog} />
         )}
         {dialog.value === "room-notifications" && room !== undefined && (
-          <RoomNotifications key={room.id} room={room} close={close} />
+          <RoomNotifications key={room.id} room={room} close={closeDialog} />
         )}
         {dialog.value === "room-settings" && room !== undefined && (
-          <RoomSettings key={room.id} room={room} close={close} />
+          <RoomSettings key={room.id} room={room} close={closeDialog} />
         )}
-        {dialog.value === "sign-out" && <SignOut close={close} />}
+        {dialog.value === "sign-out" && <SignOut close={closeDialog} />}
       </Suspense>
     </div>
   );
@@ -198,12 +192,8 @@ function announceCall(workspace: Workspace, room: RoomSync, event: RoomEvent): v
   announce(`${where}, ${event.author.name}: ${plainText(event.body)}`);
 }
 
-interface NoRoomProps {
-  openDialog(name: DialogName): void;
-}
-
 /** Shown while no room is open. */
-function NoRoom({ openDialog }: NoRoomProps) {
+function NoRoom() {
   const workspace = useWorkspace();
   const text = words.value.rooms;
   const has_rooms = workspace.rooms.value.length > 0;
@@ -230,8 +220,7 @@ function NoRoom({ openDialog }: NoRoomProps) {
 /** The room in the address, if the user is not in it. After leaving a room, another one opens. */
 function otherRoom(workspace: Workspace): RoomId | undefined {
   const id = openRoom.value;
-  const is_other =
-    id !== workspace.storage.lastRoom && !workspace.rooms.value.some((room) => room.id === id);
+  const is_other = id !== workspace.storage.lastRoom && workspace.room(id) === undefined;
   return is_other ? id : undefined;
 }
 
@@ -245,7 +234,7 @@ function useDefaultRoom(): void {
   const has_place =
     openList.value !== undefined ||
     otherRoom(workspace) !== undefined ||
-    workspace.rooms.value.some((room) => room.id === openRoom.value);
+    workspace.room(openRoom.value) !== undefined;
   const rooms = inSidebar(workspace.overview.value);
   const wanted = has_place ? undefined : (rooms.find(({ id }) => id === lastRoom) ?? rooms[0])?.id;
   useLayoutEffect(() => {

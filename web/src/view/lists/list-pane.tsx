@@ -2,7 +2,7 @@
 
 import { words } from "../../i18n/language.ts";
 import type { ListName } from "../../store/open-list.ts";
-import type { DialogName } from "../dialogs/dialog-name.ts";
+import { openDialog } from "../../store/view-state.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { InviteIcon } from "../elements/icons.tsx";
 import { MenuItem } from "../elements/menu.tsx";
@@ -14,12 +14,7 @@ import { Mentions } from "./mentions.tsx";
 import { Threads } from "./threads.tsx";
 import { UnreadRooms } from "./unread-rooms.tsx";
 
-interface ListPaneProps {
-  name: ListName;
-  openDialog(name: DialogName): void;
-}
-
-export function ListPane({ name, openDialog }: ListPaneProps) {
+export function ListPane({ name }: { name: ListName }) {
   switch (name) {
     case "unread":
       return <UnreadRooms />;
@@ -36,11 +31,11 @@ export function ListPane({ name, openDialog }: ListPaneProps) {
         </List>
       );
     case "you":
-      return <You openDialog={openDialog} />;
+      return <You />;
   }
 }
 
-function You({ openDialog }: Omit<ListPaneProps, "name">) {
+function You() {
   const workspace = useWorkspace();
   const me = workspace.me.value;
   const text = words.value;
@@ -55,7 +50,7 @@ function You({ openDialog }: Omit<ListPaneProps, "name">) {
           {text.people.signUps.open}
         </MenuItem>
       )}
-      <AccountMenu openDialog={openDialog} />
+      <AccountMenu />
     </div>
   );
 }

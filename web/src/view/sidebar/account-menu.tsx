@@ -2,17 +2,13 @@
 
 import { words } from "../../i18n/language.ts";
 import { appearance, APPEARANCES, chooseAppearance } from "../../store/appearance.ts";
-import type { DialogName } from "../dialogs/dialog-name.ts";
+import { openDialog } from "../../store/view-state.ts";
 import { BellIcon, HelpIcon, LeaveIcon, PeopleIcon, PersonIcon } from "../elements/icons.tsx";
 import { LanguageSwitch } from "../elements/language-switch.tsx";
 import { Menu, MenuItem } from "../elements/menu.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 
-interface AccountMenuProps {
-  openDialog(name: DialogName): void;
-}
-
-export function AccountMenu({ openDialog }: AccountMenuProps) {
+export function AccountMenu() {
   const workspace = useWorkspace();
   const text = words.value;
   return (

@@ -8,11 +8,7 @@ import { words } from "../../i18n/language.ts";
 import { DownIcon } from "../elements/icons.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 
-interface MoreUnreadProps {
-  list: RefObject<HTMLElement | null>;
-}
-
-export function MoreUnread({ list }: MoreUnreadProps) {
+export function MoreUnread({ list }: { list: RefObject<HTMLElement | null> }) {
   const workspace = useWorkspace();
   const count = useSignal(0);
   const update = () => {

@@ -7,9 +7,9 @@ import { useRef } from "preact/hooks";
 import { words } from "../../i18n/language.ts";
 import { type ListName, openList, showList } from "../../store/open-list.ts";
 import { team } from "../../store/session.ts";
+import { openDialog } from "../../store/view-state.ts";
 import type { RoomId } from "../../sync/event.ts";
 import { ClusterChip } from "../cluster/cluster-chip.tsx";
-import type { DialogName } from "../dialogs/dialog-name.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import {
   AtIcon,
@@ -29,12 +29,7 @@ import { RoomSection } from "./room-section.tsx";
 const MoreUnread = onDemand(() => import("./more-unread.tsx"), "MoreUnread");
 const AccountMenu = onDemand(() => import("./account-menu.tsx"), "AccountMenu");
 
-interface SidebarProps {
-  open_id: RoomId | undefined;
-  openDialog(name: DialogName): void;
-}
-
-export function Sidebar({ open_id, openDialog }: SidebarProps) {
+export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
   const workspace = useWorkspace();
   const text = words.value;
   const me = workspace.me.value;
@@ -137,7 +132,7 @@ export function Sidebar({ open_id, openDialog }: SidebarProps) {
         )}
       </footer>
       <Popover id="account-menu" label={text.sidebar.menu}>
-        {() => <AccountMenu openDialog={openDialog} />}
+        {() => <AccountMenu />}
       </Popover>
     </nav>
   );
