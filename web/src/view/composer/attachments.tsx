@@ -4,6 +4,7 @@ import { useEffect, useMemo } from "preact/hooks";
 
 import type { Attachment } from "../../files/attachments.ts";
 import { words } from "../../i18n/language.ts";
+import { IconButton } from "../elements/buttons.tsx";
 import { CloseIcon, FileIcon } from "../elements/icons.tsx";
 import { sizeText } from "../files/size.ts";
 import "../styles/on-demand/files.css";
@@ -56,16 +57,13 @@ function AttachmentItem({ attachment }: { attachment: Attachment }) {
           </span>
         )}
       </span>
-      <button
-        type="button"
-        class="button-icon"
-        data-testid="attachment-remove"
-        aria-label={text.files.remove(file.name)}
-        title={text.files.remove(file.name)}
+      <IconButton
+        label={text.files.remove(file.name)}
+        testid="attachment-remove"
         onClick={() => files.remove(cid)}
       >
         <CloseIcon />
-      </button>
+      </IconButton>
     </li>
   );
 }

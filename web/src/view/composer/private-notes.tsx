@@ -2,6 +2,7 @@
 
 import { words } from "../../i18n/language.ts";
 import { dismissNote, private_notes } from "../../store/private-notes.ts";
+import { IconButton } from "../elements/buttons.tsx";
 import { CloseIcon } from "../elements/icons.tsx";
 import { Body } from "../messages/message-body.tsx";
 import "../styles/on-demand/private-notes.css";
@@ -18,15 +19,9 @@ export function PrivateNotes({ place }: { place: string }) {
               {note.emoji} <strong>{note.name}</strong>
             </span>
             <span class="hint">{text.onlyYou}</span>
-            <button
-              type="button"
-              class="button-icon"
-              aria-label={words.value.close}
-              title={words.value.close}
-              onClick={() => dismissNote(note)}
-            >
+            <IconButton label={words.value.close} onClick={() => dismissNote(note)}>
               <CloseIcon />
-            </button>
+            </IconButton>
           </header>
           <Body text={note.text} />
           {note.reason !== undefined && <p class="hint">{note.reason}</p>}

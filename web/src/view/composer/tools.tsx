@@ -10,6 +10,7 @@ import { continued, type Format, formatted, type Replacement } from "../../compo
 import { withEmoji } from "../../composer/with-emoji.ts";
 import { words } from "../../i18n/language.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
+import { IconButton } from "../elements/buttons.tsx";
 import { AttachIcon, SmileIcon } from "../elements/icons.tsx";
 import { EmojiPicker } from "../messages/actions/emoji-picker.tsx";
 import { useWorkspace } from "../use-workspace.ts";
@@ -147,50 +148,30 @@ export function Tools({ room, field, typing, place }: ToolsProps) {
                 currentTarget.value = "";
               }}
             />
-            <button
-              type="button"
-              class="button-icon"
-              data-testid="attach"
-              aria-label={text.files.attach}
-              title={text.files.attach}
-              onClick={() => picker.current?.click()}
-            >
+            <IconButton label={text.files.attach} testid="attach" onClick={() => picker.current?.click()}>
               <AttachIcon />
-            </button>
+            </IconButton>
           </>
         )}
-        <button
-          type="button"
-          class="button-icon"
-          data-testid="composer-format"
+        <IconButton
+          label={text.help.writing}
+          testid="composer-format"
           aria-expanded={open.value === "formats"}
-          aria-label={text.help.writing}
-          title={text.help.writing}
           onClick={() => toggle("formats")}
         >
           Aa
-        </button>
-        <button
-          type="button"
-          class="button-icon"
-          data-testid="composer-emoji"
+        </IconButton>
+        <IconButton
+          label={text.actions.emoji}
+          testid="composer-emoji"
           aria-expanded={open.value === "emoji"}
-          aria-label={text.actions.emoji}
-          title={text.actions.emoji}
           onClick={() => toggle("emoji")}
         >
           <SmileIcon />
-        </button>
-        <button
-          type="button"
-          class="button-icon"
-          data-testid="composer-mention"
-          aria-label={text.composer.mention}
-          title={text.composer.mention}
-          onClick={() => insert("@")}
-        >
+        </IconButton>
+        <IconButton label={text.composer.mention} testid="composer-mention" onClick={() => insert("@")}>
           @
-        </button>
+        </IconButton>
       </div>
       {open.value === "formats" && (
         <div class="composer-formats" role="toolbar" aria-label={text.help.writing} onPointerDown={keepFocus}>

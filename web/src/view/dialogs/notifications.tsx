@@ -15,6 +15,7 @@ import { type Ability, ability, turnOff, turnOn } from "../../notifications/devi
 import { preferencesChanged } from "../../notifications/show.ts";
 import { playSound } from "../../notifications/sound.ts";
 import { newCid } from "../../store/session.ts";
+import { SubmitButton } from "../elements/buttons.tsx";
 import { entered, Field } from "../elements/field.tsx";
 import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
@@ -198,9 +199,9 @@ function Email({ address }: { address: string | undefined }) {
         autocomplete="email"
         failure={failure.value}
       />
-      <button type="submit" class="button button-small" data-testid="email-save" aria-disabled={busy.value}>
+      <SubmitButton class="button-small" testid="email-save" isBusy={busy.value}>
         {text.emailConfirm}
-      </button>
+      </SubmitButton>
     </form>
   );
 }

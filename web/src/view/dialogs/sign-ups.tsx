@@ -11,6 +11,7 @@ import { words } from "../../i18n/language.ts";
 import { createInvitation, type OwnInvitation, ownInvitation } from "../../store/own-invitation.ts";
 import { settings } from "../../store/session.ts";
 import { openDialog } from "../../store/view-state.ts";
+import { SubmitButton } from "../elements/buttons.tsx";
 import { copyToClipboard } from "../elements/clipboard.ts";
 import { Field } from "../elements/field.tsx";
 import { tell } from "../elements/toast.tsx";
@@ -18,25 +19,16 @@ import { useWorkspace } from "../use-workspace.ts";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
 import { LinkNote, SignUpModes, TeamName, useSettings } from "./team-settings.tsx";
-import { useRequest } from "./use-request.ts";
+import { useLoaded, useRequest } from "./use-request.ts";
 
 const USES_MAX = 1000;
 
 export function SignUps({ close }: { close(): void }) {
   const workspace = useWorkspace();
   const text = words.value.people.signUps;
-  const link = useSignal<OwnInvitation | undefined>(undefined);
+  const { found: link, failure, reload } = useLoaded(() => ownInvitation(workspace.user.id));
   const is_changing = useSignal(false);
-  const { failure, send } = useRequest();
   const settings_failure = useSettings();
-  const load = () =>
-    send(
-      () => ownInvitation(workspace.user.id),
-      (own) => {
-        link.value = own;
-      },
-    );
-  useEffect(() => void load(), []);
   const is_owner = workspace.me.value.role === "owner";
   return (
     <Dialog title={text.title} close={close}>
@@ -44,7 +36,7 @@ export function SignUps({ close }: { close(): void }) {
       <InvitationLink link={link} />
       <Failure of={failure} />
       {failure.value !== undefined && (
-        <button type="button" class="button button-small" onClick={() => void load()}>
+        <button type="button" class="button button-small" onClick={reload}>
           {words.value.failed.retry}
         </button>
       )}
@@ -168,9 +160,9 @@ export function NewLink({ link, create, children }: NewLinkProps) {
         defaultValue="10"
         failure={failure.value}
       >
-        <button type="submit" class="button" data-testid="invitation-create" aria-disabled={busy.value}>
+        <SubmitButton testid="invitation-create" isBusy={busy.value}>
           {text.create}
-        </button>
+        </SubmitButton>
       </Field>
     </form>
   );

@@ -6,6 +6,7 @@ import type { SignUpMode } from "../../generated/api.ts";
 import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { newCid, settings } from "../../store/session.ts";
+import { SubmitButton } from "../elements/buttons.tsx";
 import { Field } from "../elements/field.tsx";
 import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
@@ -53,9 +54,9 @@ export function TeamName() {
         placeholder={text.example}
         failure={failure.value}
       >
-        <button type="submit" class="button" data-testid="team-save" aria-disabled={busy.value}>
+        <SubmitButton testid="team-save" isBusy={busy.value}>
           {words.value.people.account.save}
-        </button>
+        </SubmitButton>
       </Field>
     </form>
   );

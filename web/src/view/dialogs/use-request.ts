@@ -52,3 +52,15 @@ export function useRequest(texts: Partial<Record<ErrorCode, string>> = {}) {
 
   return { busy, failure, send, refuse };
 }
+
+/** Sends `request` when the component appears, and again on `reload`. `found` is the latest answer. */
+export function useLoaded<Answer>(request: () => Promise<Answer>) {
+  const found = useSignal<Answer | undefined>(undefined);
+  const { busy, failure, send } = useRequest();
+  const reload = () =>
+    void send(request, (answer) => {
+      found.value = answer;
+    });
+  useEffect(reload, []);
+  return { found, busy, failure, reload };
+}

@@ -7,6 +7,7 @@ import { openDialog, panel } from "../../store/view-state.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { summary } from "../cluster/summary.ts";
 import { Avatar } from "../elements/avatar.tsx";
+import { IconButton } from "../elements/buttons.tsx";
 import { BackIcon, BellIcon, BellOffIcon, MoreIcon, PinIcon, SearchIcon } from "../elements/icons.tsx";
 import { onDemand } from "../elements/on-demand.ts";
 import { Popover } from "../elements/popover.tsx";
@@ -60,54 +61,40 @@ export function RoomHeader({ room }: { room: RoomSync }) {
             <span aria-hidden="true">{room.members}</span>
             <span class="hidden-visually">{text.rooms.members(room.members)}</span>
           </button>
-          <button
-            type="button"
-            class="button-icon only-wide"
-            data-testid="room-notifications"
-            aria-label={`${text.header.notifications}: ${text.people.notifications.levels[room.level]}`}
-            title={`${text.header.notifications}: ${text.people.notifications.levels[room.level]}`}
+          <IconButton
+            class="only-wide"
+            label={`${text.header.notifications}: ${text.people.notifications.levels[room.level]}`}
+            testid="room-notifications"
             onClick={() => openDialog("room-notifications")}
           >
             {room.level === "nothing" ? <BellOffIcon /> : <BellIcon />}
-          </button>
-          <button
-            type="button"
-            class="button-icon only-wide"
-            data-testid="show-pins"
-            aria-label={text.panel.pins}
-            title={text.panel.pins}
+          </IconButton>
+          <IconButton
+            class="only-wide"
+            label={text.panel.pins}
+            testid="show-pins"
             onClick={() => {
               panel.value =
                 panel.value?.kind === "pins" ? undefined : { kind: "pins", room: room.id };
             }}
           >
             <PinIcon />
-          </button>
+          </IconButton>
         </>
       )}
-      <button
-        type="button"
-        class="button-icon"
-        data-testid="search"
-        aria-label={text.panel.search}
-        title={text.panel.search}
+      <IconButton
+        label={text.panel.search}
+        testid="search"
         onClick={() => {
           panel.value = panel.value?.kind === "search" ? undefined : { kind: "search" };
         }}
       >
         <SearchIcon />
-      </button>
+      </IconButton>
       {!room.is_system && (
-        <button
-          type="button"
-          class="button-icon"
-          data-testid="open-room-menu"
-          popovertarget="room-menu"
-          aria-label={text.header.more}
-          title={text.header.more}
-        >
+        <IconButton label={text.header.more} testid="open-room-menu" popovertarget="room-menu">
           <MoreIcon />
-        </button>
+        </IconButton>
       )}
       <Popover id="room-menu" label={text.header.more}>
         {() => <RoomMenu room={room} />}

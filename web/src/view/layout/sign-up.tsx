@@ -19,6 +19,7 @@ import { RequestFailed } from "../../sync/history.ts";
 import { ClusterDots } from "../cluster/cluster-chip.tsx";
 import { summary } from "../cluster/summary.ts";
 import { announce } from "../elements/announcer.tsx";
+import { SubmitButton } from "../elements/buttons.tsx";
 import { Field } from "../elements/field.tsx";
 import { Logo } from "../elements/icons.tsx";
 import { LanguageSwitch } from "../elements/language-switch.tsx";
@@ -120,14 +121,13 @@ export function SignUp({ has_expired }: { has_expired: boolean }) {
           is_new={is_sign_up}
           testid={is_sign_up ? "sign-up-password" : "sign-in-password"}
         />
-        <button
-          type="submit"
-          class="button button-primary button-wide"
-          data-testid={is_sign_up ? "sign-up-submit" : "sign-in-submit"}
-          aria-disabled={busy.value}
+        <SubmitButton
+          class="button-primary button-wide"
+          testid={is_sign_up ? "sign-up-submit" : "sign-in-submit"}
+          isBusy={busy.value}
         >
           {busy.value ? text.busy : submitText(is_sign_up)}
-        </button>
+        </SubmitButton>
         {may_sign_up && (
           <button type="button" class="button-link" data-testid="sign-up-turn" onClick={switchForm}>
             {is_sign_up ? people.signIn.to : people.signIn.toSignUp}

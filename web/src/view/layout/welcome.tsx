@@ -12,6 +12,7 @@ import { Failure } from "../dialogs/failure.tsx";
 import { NewRoom } from "../dialogs/rooms/new-room.tsx";
 import { LinkNote, TeamName, useSettings } from "../dialogs/team-settings.tsx";
 import { useRequest } from "../dialogs/use-request.ts";
+import { IconButton } from "../elements/buttons.tsx";
 import { copyToClipboard } from "../elements/clipboard.ts";
 import { CheckIcon, CloseIcon, InviteIcon, PlusIcon, SendIcon } from "../elements/icons.tsx";
 import { tell } from "../elements/toast.tsx";
@@ -74,16 +75,9 @@ function Card({ done, hide }: CardProps) {
     <section class="welcome" data-testid="welcome" aria-label={text.title(workspace.me.value.name)}>
       <header>
         <h2>{text.title(workspace.me.value.name)}</h2>
-        <button
-          type="button"
-          class="button-icon"
-          data-testid="welcome-hide"
-          aria-label={text.hide}
-          title={text.hide}
-          onClick={hide}
-        >
+        <IconButton label={text.hide} testid="welcome-hide" onClick={hide}>
           <CloseIcon />
-        </button>
+        </IconButton>
       </header>
       <p>{text.lead}</p>
       <ul>

@@ -4,6 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
 import { words } from "../../i18n/language.ts";
+import { IconButton } from "../elements/buttons.tsx";
 import { copy } from "../elements/clipboard.ts";
 import { CopyIcon } from "../elements/icons.tsx";
 import type { Segment } from "./highlighter.ts";
@@ -45,15 +46,9 @@ export function CodeBlock({ text, language }: { text: string; language: string |
           ) ?? text}
         </code>
       </pre>
-      <button
-        type="button"
-        class="button-icon code-copy"
-        aria-label={label.copyCode}
-        title={label.copyCode}
-        onClick={() => void copy(text)}
-      >
+      <IconButton class="code-copy" label={label.copyCode} onClick={() => void copy(text)}>
         <CopyIcon />
-      </button>
+      </IconButton>
     </div>
   );
 }

@@ -11,6 +11,7 @@ import { openDialog } from "../../store/view-state.ts";
 import type { RoomId } from "../../sync/event.ts";
 import { ClusterChip } from "../cluster/cluster-chip.tsx";
 import { Avatar } from "../elements/avatar.tsx";
+import { IconButton } from "../elements/buttons.tsx";
 import {
   AtIcon,
   EditIcon,
@@ -76,12 +77,9 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
         </ul>
         <RoomSection open_id={open_id} title={text.sidebar.favourites} section={favourites} />
         <RoomSection open_id={open_id} title={text.rooms.title} section={rooms} fold={text.sidebar.quiet}>
-          <SectionButton
-            icon={PlusIcon}
-            label={text.rooms.create}
-            testid="new-room"
-            run={() => openDialog("new-room")}
-          />
+          <IconButton label={text.rooms.create} testid="new-room" onClick={() => openDialog("new-room")}>
+            <PlusIcon />
+          </IconButton>
         </RoomSection>
         <button
           type="button"
@@ -97,12 +95,9 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
           section={direct}
           fold={text.sidebar.quietDirect}
         >
-          <SectionButton
-            icon={PlusIcon}
-            label={text.people.direct.title}
-            testid="new-direct"
-            run={() => openDialog("new-direct")}
-          />
+          <IconButton label={text.people.direct.title} testid="new-direct" onClick={() => openDialog("new-direct")}>
+            <PlusIcon />
+          </IconButton>
         </RoomSection>
         <Suspense fallback={null}>
           <MoreUnread list={list} />
@@ -160,27 +155,5 @@ function ListItem({ name, icon: Icon, is_new = false, children }: ListItemProps)
         {children}
       </button>
     </li>
-  );
-}
-
-interface SectionButtonProps {
-  icon: ComponentType;
-  label: string;
-  testid: string;
-  run(): void;
-}
-
-function SectionButton({ icon: Icon, label, testid, run }: SectionButtonProps) {
-  return (
-    <button
-      type="button"
-      class="button-icon"
-      data-testid={testid}
-      aria-label={label}
-      title={label}
-      onClick={run}
-    >
-      <Icon />
-    </button>
   );
 }

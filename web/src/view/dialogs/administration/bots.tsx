@@ -1,8 +1,5 @@
 // The programs that take part like members, and the user's own access tokens.
 
-import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
-
 import type { BotEntry } from "../../../generated/api.ts";
 import { changePerson } from "../../../http/accounts.ts";
 import { bots } from "../../../http/administration.ts";
@@ -14,24 +11,18 @@ import { ConfirmButton } from "../confirm.tsx";
 import { Failure } from "../failure.tsx";
 import { NewBot } from "../programs/new-bot.tsx";
 import { lastUse, Sessions } from "../programs/sessions.tsx";
-import { useRequest } from "../use-request.ts";
+import { useLoaded, useRequest } from "../use-request.ts";
 
 export function Bots() {
   const text = administration.value.bots;
-  const found = useSignal<readonly BotEntry[] | undefined>(undefined);
-  const { failure, send } = useRequest();
-  const load = () =>
-    send(bots, (all) => {
-      found.value = all;
-    });
-  useEffect(() => void load(), []);
+  const { found, failure, reload } = useLoaded(bots);
   return (
     <>
-      <NewBot onCreated={() => void load()} />
+      <NewBot onCreated={reload} />
       <Failure of={failure} />
       {found.value?.length === 0 && <p class="hint">{text.none}</p>}
       <ul class="browse-list" data-testid="bots">
-        {found.value?.map((bot) => <Bot key={bot.id} bot={bot} reload={() => void load()} />)}
+        {found.value?.map((bot) => <Bot key={bot.id} bot={bot} reload={reload} />)}
       </ul>
       <Sessions title={text.own} only_tokens />
     </>

@@ -1,16 +1,12 @@
 // How much space files take, what the limits are, and who uses most.
 
-import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
-
-import type { StorageAnswer } from "../../../generated/api.ts";
 import { storage } from "../../../http/administration.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 import { Avatar } from "../../elements/avatar.tsx";
 import { sizeText } from "../../files/size.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { Failure } from "../failure.tsx";
-import { useRequest } from "../use-request.ts";
+import { useLoaded } from "../use-request.ts";
 
 /** As many as the gateway returns. */
 const LISTED_MAX = 100;
@@ -18,13 +14,7 @@ const LISTED_MAX = 100;
 export function Storage() {
   const workspace = useWorkspace();
   const text = administration.value.storage;
-  const found = useSignal<StorageAnswer | undefined>(undefined);
-  const { failure, send } = useRequest();
-  const load = () =>
-    send(storage, (answer) => {
-      found.value = answer;
-    });
-  useEffect(() => void load(), []);
+  const { found, failure } = useLoaded(storage);
   if (found.value === undefined) return <Failure of={failure} />;
 
   const { used, limit, account_limit, file_limit, accounts } = found.value;

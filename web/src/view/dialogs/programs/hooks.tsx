@@ -1,16 +1,17 @@
 // Webhooks, for owners and admins: addresses at which programs post into a room.
 
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { useRef } from "preact/hooks";
 
 import type { HookEntry } from "../../../generated/api.ts";
 import { createHook, hooks } from "../../../http/hooks.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
+import { SubmitButton } from "../../elements/buttons.tsx";
 import { entered, Field } from "../../elements/field.tsx";
 import { Failure } from "../failure.tsx";
 import { Secret } from "../secret.tsx";
-import { useRequest } from "../use-request.ts";
+import { useLoaded, useRequest } from "../use-request.ts";
 import { DeleteHook } from "./delete-hook.tsx";
 import { OutgoingHooks } from "./outgoing-hooks.tsx";
 import { RoomField } from "./room-field.tsx";
@@ -22,14 +23,8 @@ interface Created {
 
 export function Hooks() {
   const text = words.value.hooks;
-  const found = useSignal<readonly HookEntry[]>([]);
   const created = useSignal<Created | undefined>(undefined);
-  const { failure, send } = useRequest();
-  const load = () =>
-    send(hooks, (all) => {
-      found.value = all;
-    });
-  useEffect(() => void load(), []);
+  const { found, failure, reload } = useLoaded(hooks);
   return (
     <>
       <p class="hint">{text.lead}</p>
@@ -44,13 +39,13 @@ export function Hooks() {
       <NewHook
         onCreated={(hook) => {
           created.value = hook;
-          void load();
+          reload();
         }}
       />
       <Failure of={failure} />
       <ul class="accounts-list" data-testid="hooks">
-        {found.value.map((hook) => (
-          <Entry key={hook.id} hook={hook} reload={() => void load()} />
+        {found.value?.map((hook) => (
+          <Entry key={hook.id} hook={hook} reload={reload} />
         ))}
       </ul>
       <OutgoingHooks />
@@ -102,14 +97,9 @@ function NewHook({ onCreated }: { onCreated(hook: Created): void }) {
         {text.callsRoom}
       </label>
       <div class="dialog-actions">
-        <button
-          type="submit"
-          class="button button-primary"
-          data-testid="hook-create"
-          aria-disabled={busy.value}
-        >
+        <SubmitButton class="button-primary" testid="hook-create" isBusy={busy.value}>
           {text.create}
-        </button>
+        </SubmitButton>
       </div>
     </form>
   );

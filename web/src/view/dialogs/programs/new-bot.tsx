@@ -6,6 +6,7 @@ import { useRef } from "preact/hooks";
 import { createBot } from "../../../http/tokens.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
+import { SubmitButton } from "../../elements/buttons.tsx";
 import { Field } from "../../elements/field.tsx";
 import { Secret } from "../secret.tsx";
 import { useRequest } from "../use-request.ts";
@@ -35,9 +36,9 @@ export function NewBot({ onCreated }: { onCreated(): void }) {
     <form class="dialog-part" noValidate onSubmit={submit}>
       <p class="hint">{text.botsLead}</p>
       <Field label={words.value.hooks.name} testid="bot-name" field={field} failure={failure.value}>
-        <button type="submit" class="button" data-testid="bot-create" aria-disabled={busy.value}>
+        <SubmitButton testid="bot-create" isBusy={busy.value}>
           {text.createBot}
-        </button>
+        </SubmitButton>
       </Field>
       {created.value !== undefined && (
         <Secret

@@ -6,6 +6,7 @@ import type { TokenScope } from "../../../generated/api.ts";
 import { createToken } from "../../../http/tokens.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
+import { SubmitButton } from "../../elements/buttons.tsx";
 import { entered, Field, SelectField } from "../../elements/field.tsx";
 import { Secret } from "../secret.tsx";
 import { useRequest } from "../use-request.ts";
@@ -82,14 +83,9 @@ export function NewToken({ onCreated }: { onCreated(): void }) {
       <SelectField label={text.scope} testid="token-scope" name="scope" options={scopes} />
       <SelectField label={text.ends} testid="token-days" name="days" options={days} />
       <div class="dialog-actions">
-        <button
-          type="submit"
-          class="button button-primary"
-          data-testid="token-create"
-          aria-disabled={busy.value}
-        >
+        <SubmitButton class="button-primary" testid="token-create" isBusy={busy.value}>
           {text.create}
-        </button>
+        </SubmitButton>
       </div>
     </form>
   );

@@ -1,16 +1,17 @@
 // Programs that the chat calls, for admins: for a slash command, or for the messages of a room.
 
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { useRef } from "preact/hooks";
 
 import type { CreateOutgoingHook, OutgoingHookEntry } from "../../../generated/api.ts";
 import { createOutgoingHook, outgoingHooks } from "../../../http/programs.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
+import { SubmitButton } from "../../elements/buttons.tsx";
 import { entered, Field } from "../../elements/field.tsx";
 import { Failure } from "../failure.tsx";
 import { Secret } from "../secret.tsx";
-import { useRequest } from "../use-request.ts";
+import { useLoaded, useRequest } from "../use-request.ts";
 import { DeleteHook } from "./delete-hook.tsx";
 import { RoomField } from "./room-field.tsx";
 
@@ -18,15 +19,9 @@ type Trigger = "command" | "room";
 
 export function OutgoingHooks() {
   const text = words.value.programs;
-  const found = useSignal<readonly OutgoingHookEntry[]>([]);
   const created = useSignal<{ name: string; secret: string } | undefined>(undefined);
   const trigger = useSignal<Trigger | undefined>(undefined);
-  const { failure, send } = useRequest();
-  const load = () =>
-    send(outgoingHooks, (all) => {
-      found.value = all;
-    });
-  useEffect(() => void load(), []);
+  const { found, failure, reload } = useLoaded(outgoingHooks);
   const open = (kind: Trigger) => (
     <button
       type="button"
@@ -63,13 +58,13 @@ export function OutgoingHooks() {
           onCreated={(name, secret) => {
             created.value = { name, secret };
             trigger.value = undefined;
-            void load();
+            reload();
           }}
         />
       )}
       <Failure of={failure} />
       <ul class="accounts-list" data-testid="outgoing-hooks">
-        {found.value.map((hook) => (
+        {found.value?.map((hook) => (
           <li key={hook.id} data-hook={hook.name}>
             <span class="people-name">
               {hook.name} <span class="hint">{describe(hook)}</span>
@@ -77,7 +72,7 @@ export function OutgoingHooks() {
                 <span class="hint hint-error hook-state">{words.value.hooks.suspended}</span>
               )}
             </span>
-            <DeleteHook hook={hook} reload={() => void load()} />
+            <DeleteHook hook={hook} reload={reload} />
           </li>
         ))}
       </ul>
@@ -162,14 +157,9 @@ function NewOutgoingHook({ trigger, onCreated }: NewOutgoingHookProps) {
       {field("secret", text.secret)}
       {missingField.value === undefined && <Failure of={failure} />}
       <div class="dialog-actions">
-        <button
-          type="submit"
-          class="button button-primary"
-          data-testid="outgoing-create"
-          aria-disabled={busy.value}
-        >
+        <SubmitButton class="button-primary" testid="outgoing-create" isBusy={busy.value}>
           {text.kinds[trigger]}
-        </button>
+        </SubmitButton>
       </div>
     </form>
   );

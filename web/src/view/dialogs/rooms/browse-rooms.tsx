@@ -1,8 +1,5 @@
 // The rooms that the user is in or can join.
 
-import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
-
 import type { RoomSummary } from "../../../generated/api.ts";
 import * as api from "../../../http/api.ts";
 import { words } from "../../../i18n/language.ts";
@@ -11,7 +8,7 @@ import { useWorkspace } from "../../use-workspace.ts";
 import { Dialog } from "../dialog.tsx";
 import { Failure } from "../failure.tsx";
 import { FindField, HiddenCount, useFind } from "../find.tsx";
-import { useRequest } from "../use-request.ts";
+import { useLoaded, useRequest } from "../use-request.ts";
 
 interface RoomsProps {
   /** Called when a room opens. */
@@ -29,16 +26,10 @@ export function BrowseRooms({ close }: RoomsProps) {
 export function RoomList({ close }: RoomsProps) {
   const workspace = useWorkspace();
   const text = words.value.browse;
-  const rooms = useSignal<readonly RoomSummary[]>([]);
-  const { typed, shown, hidden_count, showMore } = useFind(rooms.value, (room) => room.name);
-  const loading = useRequest();
+  const loading = useLoaded(api.rooms);
+  const rooms = loading.found.value?.filter((room) => room.kind !== "direct") ?? [];
+  const { typed, shown, hidden_count, showMore } = useFind(rooms, (room) => room.name);
   const { failure, send } = useRequest();
-
-  const load = () =>
-    loading.send(api.rooms, (found) => {
-      rooms.value = found.filter((room) => room.kind !== "direct");
-    });
-  useEffect(() => void load(), []);
 
   const open = (room: RoomSummary) => {
     showRoom(room.id);
@@ -57,7 +48,7 @@ export function RoomList({ close }: RoomsProps) {
       <Failure of={failure} />
       <Failure of={loading.failure} />
       {loading.failure.value !== undefined && (
-        <button type="button" class="button button-small" onClick={() => void load()}>
+        <button type="button" class="button button-small" onClick={loading.reload}>
           {words.value.failed.retry}
         </button>
       )}

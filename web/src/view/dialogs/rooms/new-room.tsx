@@ -4,6 +4,7 @@ import { useEffect, useRef } from "preact/hooks";
 
 import { words } from "../../../i18n/language.ts";
 import { showRoom } from "../../../store/route.ts";
+import { SubmitButton } from "../../elements/buttons.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
 import { Dialog } from "../dialog.tsx";
 import { RoomName } from "./room-name.tsx";
@@ -48,14 +49,9 @@ export function NewRoom({ close }: { close(): void }) {
           <button type="button" class="button" onClick={close}>
             {words.value.cancel}
           </button>
-          <button
-            type="submit"
-            class="button button-primary"
-            data-testid="new-room-submit"
-            aria-disabled={busy.value}
-          >
+          <SubmitButton class="button-primary" testid="new-room-submit" isBusy={busy.value}>
             {busy.value ? text.busy : text.submit}
-          </button>
+          </SubmitButton>
         </div>
       </form>
     </Dialog>

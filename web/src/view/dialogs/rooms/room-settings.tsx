@@ -5,6 +5,7 @@ import { useRef } from "preact/hooks";
 import { words } from "../../../i18n/language.ts";
 import { openRoom, showRoom } from "../../../store/route.ts";
 import type { RoomSync } from "../../../sync/room-sync.ts";
+import { SubmitButton } from "../../elements/buttons.tsx";
 import { Field } from "../../elements/field.tsx";
 import { tell } from "../../elements/toast.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
@@ -68,14 +69,13 @@ function Details({ room }: { room: RoomSync }) {
       <div class="field-row">
         <RoomName field={name} testid="room-new-name" value={room.name} failure={renaming.failure} />
       </div>
-      <button
-        type="submit"
-        class="button button-small"
-        data-testid="room-save"
-        aria-disabled={renaming.busy.value || describing.busy.value}
+      <SubmitButton
+        class="button-small"
+        testid="room-save"
+        isBusy={renaming.busy.value || describing.busy.value}
       >
         {text.account.save}
-      </button>
+      </SubmitButton>
     </form>
   );
 }

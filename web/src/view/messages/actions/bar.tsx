@@ -4,6 +4,7 @@
 
 import { words } from "../../../i18n/language.ts";
 import { menu, panel } from "../../../store/view-state.ts";
+import { IconButton } from "../../elements/buttons.tsx";
 import { MoreIcon, ReplyIcon, SmileIcon } from "../../elements/icons.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
 import { hasReacted, type MessageProps, react, threadOf } from "../message-requests.ts";
@@ -16,16 +17,9 @@ export function ActionBar(props: MessageProps) {
   const { seq } = event;
   const text = words.value.actions;
   const button = (name: string, label: string, icon: preact.VNode, run: () => void) => (
-    <button
-      type="button"
-      class="button-icon"
-      data-testid={`action-${name}`}
-      aria-label={label}
-      title={label}
-      onClick={run}
-    >
+    <IconButton label={label} testid={`action-${name}`} onClick={run}>
       {icon}
-    </button>
+    </IconButton>
   );
   return (
     <div class="message-actions" role="toolbar" aria-label={text.label} data-testid="actions">
