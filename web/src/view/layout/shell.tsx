@@ -123,9 +123,7 @@ export function Shell() {
             {list !== undefined && <ListPane key={list} name={list} />}
             {other !== undefined && <OtherRoom key={other} id={other} />}
           </Suspense>
-          {(room ?? list ?? other) === undefined && workspace.is_loaded.value && (
-            <NoRoom />
-          )}
+          {(room ?? list ?? other) === undefined && workspace.is_loaded.value && <NoRoom />}
         </main>
         <Suspense fallback={null}>
           {shown !== undefined && has_panel && <SidePanel shown={shown} room={panel_room} />}

@@ -22,16 +22,12 @@ import { useWorkspace } from "../use-workspace.ts";
 /** The room that the first account creates (ids.rs). */
 const FIRST_ROOM = 1;
 
-interface WelcomeProps {
-  room: RoomSync;
-}
-
-export function Welcome(props: WelcomeProps) {
+export function Welcome({ room }: { room: RoomSync }) {
   // The steps are looked for in the messages of all rooms, which other rooms need not do.
-  return props.room.id === FIRST_ROOM ? <FirstSteps {...props} /> : null;
+  return room.id === FIRST_ROOM ? <FirstSteps room={room} /> : null;
 }
 
-function FirstSteps({ room }: WelcomeProps) {
+function FirstSteps({ room }: { room: RoomSync }) {
   const workspace = useWorkspace();
   const { storage } = workspace;
   const done = stepsDone(workspace, room);

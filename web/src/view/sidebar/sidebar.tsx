@@ -95,7 +95,11 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
           section={direct}
           fold={text.sidebar.quietDirect}
         >
-          <IconButton label={text.people.direct.title} testid="new-direct" onClick={() => openDialog("new-direct")}>
+          <IconButton
+            label={text.people.direct.title}
+            testid="new-direct"
+            onClick={() => openDialog("new-direct")}
+          >
             <PlusIcon />
           </IconButton>
         </RoomSection>

@@ -3,7 +3,6 @@
 import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 
-import type { HookEntry } from "../../../generated/api.ts";
 import { createHook, hooks } from "../../../http/hooks.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
@@ -12,7 +11,7 @@ import { entered, Field } from "../../elements/field.tsx";
 import { Failure } from "../failure.tsx";
 import { Secret } from "../secret.tsx";
 import { useLoaded, useRequest } from "../use-request.ts";
-import { DeleteHook } from "./delete-hook.tsx";
+import { HookRow } from "./hook-row.tsx";
 import { OutgoingHooks } from "./outgoing-hooks.tsx";
 import { RoomField } from "./room-field.tsx";
 
@@ -45,7 +44,12 @@ export function Hooks() {
       <Failure of={failure} />
       <ul class="accounts-list" data-testid="hooks">
         {found.value?.map((hook) => (
-          <Entry key={hook.id} hook={hook} reload={reload} />
+          <HookRow
+            key={hook.id}
+            hook={hook}
+            note={text.inRoom(hook.room_name, hook.created_by)}
+            reload={reload}
+          />
         ))}
       </ul>
       <OutgoingHooks />
@@ -102,18 +106,5 @@ function NewHook({ onCreated }: { onCreated(hook: Created): void }) {
         </SubmitButton>
       </div>
     </form>
-  );
-}
-
-function Entry({ hook, reload }: { hook: HookEntry; reload(): void }) {
-  const text = words.value.hooks;
-  return (
-    <li data-hook={hook.name}>
-      <span class="people-name">
-        {hook.name} <span class="hint">{text.inRoom(hook.room_name, hook.created_by)}</span>
-        {hook.suspended === true && <span class="hint hint-error hook-state">{text.suspended}</span>}
-      </span>
-      <DeleteHook hook={hook} reload={reload} />
-    </li>
   );
 }

@@ -12,7 +12,7 @@ import { entered, Field } from "../../elements/field.tsx";
 import { Failure } from "../failure.tsx";
 import { Secret } from "../secret.tsx";
 import { useLoaded, useRequest } from "../use-request.ts";
-import { DeleteHook } from "./delete-hook.tsx";
+import { HookRow } from "./hook-row.tsx";
 import { RoomField } from "./room-field.tsx";
 
 type Trigger = "command" | "room";
@@ -65,15 +65,7 @@ export function OutgoingHooks() {
       <Failure of={failure} />
       <ul class="accounts-list" data-testid="outgoing-hooks">
         {found.value?.map((hook) => (
-          <li key={hook.id} data-hook={hook.name}>
-            <span class="people-name">
-              {hook.name} <span class="hint">{describe(hook)}</span>
-              {hook.suspended === true && (
-                <span class="hint hint-error hook-state">{words.value.hooks.suspended}</span>
-              )}
-            </span>
-            <DeleteHook hook={hook} reload={reload} />
-          </li>
+          <HookRow key={hook.id} hook={hook} note={describe(hook)} reload={reload} />
         ))}
       </ul>
     </section>

@@ -1,4 +1,4 @@
-// Deletes a webhook or a slash command, after a question.
+// A webhook or a slash command in a list, with the button that deletes it.
 
 import { deleteHook } from "../../../http/hooks.ts";
 import { words } from "../../../i18n/language.ts";
@@ -6,16 +6,22 @@ import { ConfirmButton } from "../confirm.tsx";
 import { Failure } from "../failure.tsx";
 import { useRequest } from "../use-request.ts";
 
-interface DeleteHookProps {
-  hook: { id: number; name: string };
+interface HookRowProps {
+  hook: { id: number; name: string; suspended?: boolean };
+  /** Where it posts or listens. */
+  note: string;
   reload(): void;
 }
 
-export function DeleteHook({ hook, reload }: DeleteHookProps) {
+export function HookRow({ hook, note, reload }: HookRowProps) {
   const text = words.value.hooks;
   const { failure, send } = useRequest();
   return (
-    <>
+    <li data-hook={hook.name}>
+      <span class="people-name">
+        {hook.name} <span class="hint">{note}</span>
+        {hook.suspended === true && <span class="hint hint-error hook-state">{text.suspended}</span>}
+      </span>
       <ConfirmButton
         action={text.remove}
         testid="hook-delete"
@@ -25,6 +31,6 @@ export function DeleteHook({ hook, reload }: DeleteHookProps) {
         run={() => void send(() => deleteHook(hook.id), reload)}
       />
       <Failure of={failure} />
-    </>
+    </li>
   );
 }
