@@ -4,6 +4,7 @@ import { useEffect, useMemo } from "preact/hooks";
 
 import type { Attachment } from "../../files/attachments.ts";
 import { words } from "../../i18n/language.ts";
+import { IconButton } from "../elements/buttons.tsx";
 import { CloseIcon, FileIcon } from "../elements/icons.tsx";
 import { sizeText } from "../files/size.ts";
 import "../styles/on-demand/files.css";
@@ -22,11 +23,7 @@ export function AttachmentList({ place }: { place: string }) {
   );
 }
 
-interface AttachmentItemProps {
-  attachment: Attachment;
-}
-
-function AttachmentItem({ attachment }: AttachmentItemProps) {
+function AttachmentItem({ attachment }: { attachment: Attachment }) {
   const workspace = useWorkspace();
   const { cid, file, content, original, sent, is_complete, failure } = attachment;
   const { files } = workspace;
@@ -60,16 +57,13 @@ function AttachmentItem({ attachment }: AttachmentItemProps) {
           </span>
         )}
       </span>
-      <button
-        type="button"
-        class="button-icon"
-        data-testid="attachment-remove"
-        aria-label={text.files.remove(file.name)}
-        title={text.files.remove(file.name)}
+      <IconButton
+        label={text.files.remove(file.name)}
+        testid="attachment-remove"
         onClick={() => files.remove(cid)}
       >
         <CloseIcon />
-      </button>
+      </IconButton>
     </li>
   );
 }

@@ -15,6 +15,7 @@ import { type Ability, ability, turnOff, turnOn } from "../../notifications/devi
 import { preferencesChanged } from "../../notifications/show.ts";
 import { playSound } from "../../notifications/sound.ts";
 import { newCid } from "../../store/session.ts";
+import { SubmitButton } from "../elements/buttons.tsx";
 import { entered, Field } from "../elements/field.tsx";
 import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
@@ -23,11 +24,7 @@ import { Failure } from "./failure.tsx";
 import { PauseButtons } from "./pause-buttons.tsx";
 import { useRequest } from "./use-request.ts";
 
-interface NotificationsProps {
-  close(): void;
-}
-
-export function Notifications({ close }: NotificationsProps) {
+export function Notifications({ close }: { close(): void }) {
   const text = words.value.notifications;
   const found = useSignal<NotificationPreferences | undefined>(undefined);
   const mail = useSignal<Pick<NotificationsAnswer, "email" | "can_mail">>({ can_mail: false });
@@ -202,9 +199,9 @@ function Email({ address }: { address: string | undefined }) {
         autocomplete="email"
         failure={failure.value}
       />
-      <button type="submit" class="button button-small" data-testid="email-save" aria-disabled={busy.value}>
+      <SubmitButton class="button-small" testid="email-save" isBusy={busy.value}>
         {text.emailConfirm}
-      </button>
+      </SubmitButton>
     </form>
   );
 }

@@ -3,11 +3,11 @@
 import type { Person } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { leaveRoom } from "../../store/open-list.ts";
-import { panel } from "../../store/view-state.ts";
+import { openDialog, panel } from "../../store/view-state.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { summary } from "../cluster/summary.ts";
-import type { DialogName } from "../dialogs/dialog-name.ts";
 import { Avatar } from "../elements/avatar.tsx";
+import { IconButton } from "../elements/buttons.tsx";
 import { BackIcon, BellIcon, BellOffIcon, MoreIcon, PinIcon, SearchIcon } from "../elements/icons.tsx";
 import { onDemand } from "../elements/on-demand.ts";
 import { Popover } from "../elements/popover.tsx";
@@ -18,12 +18,7 @@ const RoomMenu = onDemand(() => import("./room-menu.tsx"), "RoomMenu");
 
 const FACES_MAX = 3;
 
-interface RoomHeaderProps {
-  room: RoomSync;
-  openDialog(name: DialogName): void;
-}
-
-export function RoomHeader({ room, openDialog }: RoomHeaderProps) {
+export function RoomHeader({ room }: { room: RoomSync }) {
   const workspace = useWorkspace();
   const text = words.value;
   const about = [
@@ -66,57 +61,43 @@ export function RoomHeader({ room, openDialog }: RoomHeaderProps) {
             <span aria-hidden="true">{room.members}</span>
             <span class="hidden-visually">{text.rooms.members(room.members)}</span>
           </button>
-          <button
-            type="button"
-            class="button-icon only-wide"
-            data-testid="room-notifications"
-            aria-label={`${text.header.notifications}: ${text.people.notifications.levels[room.level]}`}
-            title={`${text.header.notifications}: ${text.people.notifications.levels[room.level]}`}
+          <IconButton
+            class="only-wide"
+            label={`${text.header.notifications}: ${text.people.notifications.levels[room.level]}`}
+            testid="room-notifications"
             onClick={() => openDialog("room-notifications")}
           >
             {room.level === "nothing" ? <BellOffIcon /> : <BellIcon />}
-          </button>
-          <button
-            type="button"
-            class="button-icon only-wide"
-            data-testid="show-pins"
-            aria-label={text.panel.pins}
-            title={text.panel.pins}
+          </IconButton>
+          <IconButton
+            class="only-wide"
+            label={text.panel.pins}
+            testid="show-pins"
             onClick={() => {
               panel.value =
                 panel.value?.kind === "pins" ? undefined : { kind: "pins", room: room.id };
             }}
           >
             <PinIcon />
-          </button>
+          </IconButton>
         </>
       )}
-      <button
-        type="button"
-        class="button-icon"
-        data-testid="search"
-        aria-label={text.panel.search}
-        title={text.panel.search}
+      <IconButton
+        label={text.panel.search}
+        testid="search"
         onClick={() => {
           panel.value = panel.value?.kind === "search" ? undefined : { kind: "search" };
         }}
       >
         <SearchIcon />
-      </button>
+      </IconButton>
       {!room.is_system && (
-        <button
-          type="button"
-          class="button-icon"
-          data-testid="open-room-menu"
-          popovertarget="room-menu"
-          aria-label={text.header.more}
-          title={text.header.more}
-        >
+        <IconButton label={text.header.more} testid="open-room-menu" popovertarget="room-menu">
           <MoreIcon />
-        </button>
+        </IconButton>
       )}
       <Popover id="room-menu" label={text.header.more}>
-        {() => <RoomMenu room={room} openDialog={openDialog} />}
+        {() => <RoomMenu room={room} />}
       </Popover>
     </header>
   );

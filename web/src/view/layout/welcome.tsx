@@ -12,6 +12,7 @@ import { Failure } from "../dialogs/failure.tsx";
 import { NewRoom } from "../dialogs/rooms/new-room.tsx";
 import { LinkNote, TeamName, useSettings } from "../dialogs/team-settings.tsx";
 import { useRequest } from "../dialogs/use-request.ts";
+import { IconButton } from "../elements/buttons.tsx";
 import { copyToClipboard } from "../elements/clipboard.ts";
 import { CheckIcon, CloseIcon, InviteIcon, PlusIcon, SendIcon } from "../elements/icons.tsx";
 import { tell } from "../elements/toast.tsx";
@@ -21,16 +22,12 @@ import { useWorkspace } from "../use-workspace.ts";
 /** The room that the first account creates (ids.rs). */
 const FIRST_ROOM = 1;
 
-interface WelcomeProps {
-  room: RoomSync;
-}
-
-export function Welcome(props: WelcomeProps) {
+export function Welcome({ room }: { room: RoomSync }) {
   // The steps are looked for in the messages of all rooms, which other rooms need not do.
-  return props.room.id === FIRST_ROOM ? <FirstSteps {...props} /> : null;
+  return room.id === FIRST_ROOM ? <FirstSteps room={room} /> : null;
 }
 
-function FirstSteps({ room }: WelcomeProps) {
+function FirstSteps({ room }: { room: RoomSync }) {
   const workspace = useWorkspace();
   const { storage } = workspace;
   const done = stepsDone(workspace, room);
@@ -74,16 +71,9 @@ function Card({ done, hide }: CardProps) {
     <section class="welcome" data-testid="welcome" aria-label={text.title(workspace.me.value.name)}>
       <header>
         <h2>{text.title(workspace.me.value.name)}</h2>
-        <button
-          type="button"
-          class="button-icon"
-          data-testid="welcome-hide"
-          aria-label={text.hide}
-          title={text.hide}
-          onClick={hide}
-        >
+        <IconButton label={text.hide} testid="welcome-hide" onClick={hide}>
           <CloseIcon />
-        </button>
+        </IconButton>
       </header>
       <p>{text.lead}</p>
       <ul>

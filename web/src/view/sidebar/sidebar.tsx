@@ -7,10 +7,11 @@ import { useRef } from "preact/hooks";
 import { words } from "../../i18n/language.ts";
 import { type ListName, openList, showList } from "../../store/open-list.ts";
 import { team } from "../../store/session.ts";
+import { openDialog } from "../../store/view-state.ts";
 import type { RoomId } from "../../sync/event.ts";
 import { ClusterChip } from "../cluster/cluster-chip.tsx";
-import type { DialogName } from "../dialogs/dialog-name.ts";
 import { Avatar } from "../elements/avatar.tsx";
+import { IconButton } from "../elements/buttons.tsx";
 import {
   AtIcon,
   EditIcon,
@@ -29,12 +30,7 @@ import { RoomSection } from "./room-section.tsx";
 const MoreUnread = onDemand(() => import("./more-unread.tsx"), "MoreUnread");
 const AccountMenu = onDemand(() => import("./account-menu.tsx"), "AccountMenu");
 
-interface SidebarProps {
-  open_id: RoomId | undefined;
-  openDialog(name: DialogName): void;
-}
-
-export function Sidebar({ open_id, openDialog }: SidebarProps) {
+export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
   const workspace = useWorkspace();
   const text = words.value;
   const me = workspace.me.value;
@@ -81,12 +77,9 @@ export function Sidebar({ open_id, openDialog }: SidebarProps) {
         </ul>
         <RoomSection open_id={open_id} title={text.sidebar.favourites} section={favourites} />
         <RoomSection open_id={open_id} title={text.rooms.title} section={rooms} fold={text.sidebar.quiet}>
-          <SectionButton
-            icon={PlusIcon}
-            label={text.rooms.create}
-            testid="new-room"
-            run={() => openDialog("new-room")}
-          />
+          <IconButton label={text.rooms.create} testid="new-room" onClick={() => openDialog("new-room")}>
+            <PlusIcon />
+          </IconButton>
         </RoomSection>
         <button
           type="button"
@@ -102,12 +95,13 @@ export function Sidebar({ open_id, openDialog }: SidebarProps) {
           section={direct}
           fold={text.sidebar.quietDirect}
         >
-          <SectionButton
-            icon={PlusIcon}
+          <IconButton
             label={text.people.direct.title}
             testid="new-direct"
-            run={() => openDialog("new-direct")}
-          />
+            onClick={() => openDialog("new-direct")}
+          >
+            <PlusIcon />
+          </IconButton>
         </RoomSection>
         <Suspense fallback={null}>
           <MoreUnread list={list} />
@@ -137,7 +131,7 @@ export function Sidebar({ open_id, openDialog }: SidebarProps) {
         )}
       </footer>
       <Popover id="account-menu" label={text.sidebar.menu}>
-        {() => <AccountMenu openDialog={openDialog} />}
+        {() => <AccountMenu />}
       </Popover>
     </nav>
   );
@@ -165,27 +159,5 @@ function ListItem({ name, icon: Icon, is_new = false, children }: ListItemProps)
         {children}
       </button>
     </li>
-  );
-}
-
-interface SectionButtonProps {
-  icon: ComponentType;
-  label: string;
-  testid: string;
-  run(): void;
-}
-
-function SectionButton({ icon: Icon, label, testid, run }: SectionButtonProps) {
-  return (
-    <button
-      type="button"
-      class="button-icon"
-      data-testid={testid}
-      aria-label={label}
-      title={label}
-      onClick={run}
-    >
-      <Icon />
-    </button>
   );
 }

@@ -1,17 +1,17 @@
 // Webhooks, for owners and admins: addresses at which programs post into a room.
 
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { useRef } from "preact/hooks";
 
-import type { HookEntry } from "../../../generated/api.ts";
 import { createHook, hooks } from "../../../http/hooks.ts";
 import { words } from "../../../i18n/language.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
+import { SubmitButton } from "../../elements/buttons.tsx";
 import { entered, Field } from "../../elements/field.tsx";
 import { Failure } from "../failure.tsx";
 import { Secret } from "../secret.tsx";
-import { useRequest } from "../use-request.ts";
-import { DeleteHook } from "./delete-hook.tsx";
+import { useLoaded, useRequest } from "../use-request.ts";
+import { HookRow } from "./hook-row.tsx";
 import { OutgoingHooks } from "./outgoing-hooks.tsx";
 import { RoomField } from "./room-field.tsx";
 
@@ -22,14 +22,8 @@ interface Created {
 
 export function Hooks() {
   const text = words.value.hooks;
-  const found = useSignal<readonly HookEntry[]>([]);
   const created = useSignal<Created | undefined>(undefined);
-  const { failure, send } = useRequest();
-  const load = () =>
-    send(hooks, (all) => {
-      found.value = all;
-    });
-  useEffect(() => void load(), []);
+  const { found, failure, reload } = useLoaded(hooks);
   return (
     <>
       <p class="hint">{text.lead}</p>
@@ -44,13 +38,18 @@ export function Hooks() {
       <NewHook
         onCreated={(hook) => {
           created.value = hook;
-          void load();
+          reload();
         }}
       />
       <Failure of={failure} />
       <ul class="accounts-list" data-testid="hooks">
-        {found.value.map((hook) => (
-          <Entry key={hook.id} hook={hook} reload={() => void load()} />
+        {found.value?.map((hook) => (
+          <HookRow
+            key={hook.id}
+            hook={hook}
+            note={text.inRoom(hook.room_name, hook.created_by)}
+            reload={reload}
+          />
         ))}
       </ul>
       <OutgoingHooks />
@@ -102,28 +101,10 @@ function NewHook({ onCreated }: { onCreated(hook: Created): void }) {
         {text.callsRoom}
       </label>
       <div class="dialog-actions">
-        <button
-          type="submit"
-          class="button button-primary"
-          data-testid="hook-create"
-          aria-disabled={busy.value}
-        >
+        <SubmitButton class="button-primary" testid="hook-create" isBusy={busy.value}>
           {text.create}
-        </button>
+        </SubmitButton>
       </div>
     </form>
-  );
-}
-
-function Entry({ hook, reload }: { hook: HookEntry; reload(): void }) {
-  const text = words.value.hooks;
-  return (
-    <li data-hook={hook.name}>
-      <span class="people-name">
-        {hook.name} <span class="hint">{text.inRoom(hook.room_name, hook.created_by)}</span>
-        {hook.suspended === true && <span class="hint hint-error hook-state">{text.suspended}</span>}
-      </span>
-      <DeleteHook hook={hook} reload={reload} />
-    </li>
   );
 }
