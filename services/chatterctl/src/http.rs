@@ -1,10 +1,19 @@
-//! HTTP requests to gateways.
+//! HTTP requests and sockets to gateways.
 
 use std::net::IpAddr;
 use std::time::Duration;
 
+use anyhow::Context as _;
+use reqwest::header::{AUTHORIZATION, HeaderValue, SEC_WEBSOCKET_PROTOCOL};
 use reqwest::tls::TlsInfo;
 use reqwest::{Client, ClientBuilder, Url};
+use tokio::net::TcpStream;
+use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
+use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
+
+pub(crate) type Socket = WebSocketStream<MaybeTlsStream<TcpStream>>;
+
+const SUBPROTOCOL: HeaderValue = HeaderValue::from_static("chatterbox.v1.json");
 
 /// Timeout for a readiness check.
 const READY_TIMEOUT: Duration = Duration::from_secs(1);
@@ -26,6 +35,16 @@ pub(crate) fn probe(url: &str) -> ClientBuilder {
     client(url)
         .danger_accept_invalid_certs(true)
         .tls_built_in_root_certs(false)
+}
+
+/// Opens a socket to the gateway at `url`, as the owner of `token`.
+pub(crate) async fn open_socket(url: &str, token: &str) -> anyhow::Result<Socket> {
+    let mut request = (url.replacen("http", "ws", 1) + "/ws").into_client_request()?;
+    let headers = request.headers_mut();
+    headers.insert(AUTHORIZATION, format!("Bearer {token}").parse()?);
+    headers.insert(SEC_WEBSOCKET_PROTOCOL, SUBPROTOCOL);
+    let (socket, _) = connect_async(request).await.context("open a socket")?;
+    Ok(socket)
 }
 
 /// Whether the gateway at `url` is ready for users.

@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 
 use anyhow::{Context, bail};
+use data_encoding::HEXLOWER;
 use prost::Message;
 use proto::v1::admin_client::AdminClient;
 use proto::v1::command::Body;
@@ -14,7 +15,7 @@ use crate::cli::LogArgs;
 use crate::local::state::State;
 use crate::output::Output;
 use crate::remote::{self, host_and_port};
-use crate::status::{explain, find_services};
+use crate::status::{explain, find_services, view};
 
 /// The names of `paxos::EntryKind`, by number.
 const KINDS: [&str; 6] = [
@@ -124,18 +125,12 @@ fn kind(entry: &Entry) -> &'static str {
 }
 
 fn ballot(entry: &Entry) -> String {
-    entry.ballot.as_ref().map_or_else(
-        || "-".to_owned(),
-        |ballot| format!("{}.{}@r{}", ballot.epoch, ballot.round, ballot.node),
-    )
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+    let ballot = entry.ballot.as_ref();
+    ballot.map_or_else(|| "-".to_owned(), view::ballot)
 }
 
 fn to_line(entry: &Entry, commands: usize) -> String {
-    let chain: String = hex(&entry.chain).chars().take(12).collect();
+    let chain: String = HEXLOWER.encode(&entry.chain).chars().take(12).collect();
     format!(
         "{:>10}  {:<10}  {:<15}  {:>8}  {:>7}  {chain}",
         entry.slot,
@@ -154,7 +149,7 @@ fn to_json(entry: &Entry, commands: &[Command], decode: bool) -> Value {
         "commands": commands.len(),
         "bytes": entry.payload.len(),
         "timestamp_ms": entry.timestamp_ms,
-        "chain": hex(&entry.chain),
+        "chain": HEXLOWER.encode(&entry.chain),
     });
     if decode {
         json["decoded"] = commands
@@ -162,7 +157,7 @@ fn to_json(entry: &Entry, commands: &[Command], decode: bool) -> Value {
             .map(|command| {
                 let body = body(command);
                 json!({
-                    "cid": hex(&command.cid), "author": command.author,
+                    "cid": HEXLOWER.encode(&command.cid), "author": command.author,
                     "command": body.0, "fields": body.1,
                 })
             })
@@ -435,7 +430,11 @@ mod tests {
     #[test]
     fn prints_no_other_texts_and_bytes_than_these() {
         const MARKER: &[u8] = b"marker";
-        let forms = ["marker".to_owned(), hex(MARKER), json!(MARKER).to_string()];
+        let forms = [
+            "marker".to_owned(),
+            HEXLOWER.encode(MARKER),
+            json!(MARKER).to_string(),
+        ];
         let mut printed = Vec::new();
         for number in 1..100 {
             for command in commands_with(&field(number, MARKER)) {

@@ -10,20 +10,13 @@ pub(crate) struct Output {
 
 impl Output {
     pub(crate) fn stdout() -> Self {
-        Self {
-            sink: Box::new(io::stdout()),
-            ignores_errors: false,
-        }
+        Self::to(io::stdout())
     }
 
     pub(crate) fn discard() -> Self {
-        Self {
-            sink: Box::new(io::sink()),
-            ignores_errors: false,
-        }
+        Self::to(io::sink())
     }
 
-    #[cfg(test)]
     pub(crate) fn to(sink: impl Write + Send + 'static) -> Self {
         Self {
             sink: Box::new(sink),
@@ -79,21 +72,14 @@ pub(crate) fn table(header: &[&str], rows: &[Vec<String>], right: &[usize]) -> S
     };
     let widths: Vec<usize> = (0..header.len()).map(width).collect();
     let line = |cells: Vec<&str>| {
-        let mut text = String::new();
-        for (column, cell) in cells.iter().enumerate() {
+        let padded = cells.iter().enumerate().map(|(column, cell)| {
             let pad = " ".repeat(widths[column].saturating_sub(cell.chars().count()));
-            let gap = if column == 0 { "" } else { "  " };
-            let (before, after) = if right.contains(&column) {
-                (&*pad, "")
-            } else {
-                ("", &*pad)
-            };
-            text.push_str(gap);
-            text.push_str(before);
-            text.push_str(cell);
-            text.push_str(after);
-        }
-        text.trim_end().to_owned()
+            match right.contains(&column) {
+                true => format!("{pad}{cell}"),
+                false => format!("{cell}{pad}"),
+            }
+        });
+        padded.collect::<Vec<_>>().join("  ").trim_end().to_owned()
     };
     let mut lines = vec![line(header.to_vec())];
     lines.extend(

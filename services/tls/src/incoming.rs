@@ -3,6 +3,7 @@
 //! Input: TCP connections. Output: connections after their handshake. Must hold: a slow client
 //! delays no other one; unknown clients cost a bounded amount of memory, time and log.
 
+use std::fmt::Debug;
 use std::io;
 use std::net::SocketAddr;
 use std::pin::Pin;
@@ -45,16 +46,15 @@ impl Peer {
 
 #[derive(Debug)]
 pub struct Connection {
-    stream: Transport,
+    stream: Box<dyn Transport>,
     peer: Peer,
 }
 
-#[derive(Debug)]
-enum Transport {
-    Plain(TcpStream),
-    /// Boxed, because the TLS state is large and this enum is moved often.
-    Tls(Box<TlsStream<TcpStream>>),
-}
+/// Plain TCP or TLS.
+trait Transport: AsyncRead + AsyncWrite + Debug + Send + Sync + Unpin {}
+
+impl Transport for TcpStream {}
+impl Transport for TlsStream<TcpStream> {}
 
 impl Connected for Connection {
     type ConnectInfo = Peer;
@@ -99,7 +99,7 @@ async fn accept(listener: TcpListener, trust: Option<Arc<Trust>>, ready: mpsc::S
             continue;
         };
         let Some(trust) = &trust else {
-            let stream = Transport::Plain(connection);
+            let stream = Box::new(connection);
             let peer = Peer {
                 address: Some(address),
                 identity: None,
@@ -172,7 +172,7 @@ async fn handshake(
         ));
     }
     Ok(Some(Connection {
-        stream: Transport::Tls(Box::new(stream)),
+        stream: Box::new(stream),
         peer: Peer {
             address: Some(address),
             identity: Some(identity),
@@ -216,10 +216,7 @@ impl AsyncRead for Connection {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        match &mut self.stream {
-            Transport::Plain(stream) => Pin::new(stream).poll_read(context, buffer),
-            Transport::Tls(stream) => Pin::new(stream.as_mut()).poll_read(context, buffer),
-        }
+        Pin::new(&mut self.stream).poll_read(context, buffer)
     }
 }
 
@@ -229,10 +226,7 @@ impl AsyncWrite for Connection {
         context: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        match &mut self.stream {
-            Transport::Plain(stream) => Pin::new(stream).poll_write(context, bytes),
-            Transport::Tls(stream) => Pin::new(stream.as_mut()).poll_write(context, bytes),
-        }
+        Pin::new(&mut self.stream).poll_write(context, bytes)
     }
 
     fn poll_write_vectored(
@@ -240,32 +234,18 @@ impl AsyncWrite for Connection {
         context: &mut Context<'_>,
         slices: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        match &mut self.stream {
-            Transport::Plain(stream) => Pin::new(stream).poll_write_vectored(context, slices),
-            Transport::Tls(stream) => {
-                Pin::new(stream.as_mut()).poll_write_vectored(context, slices)
-            }
-        }
+        Pin::new(&mut self.stream).poll_write_vectored(context, slices)
     }
 
     fn is_write_vectored(&self) -> bool {
-        match &self.stream {
-            Transport::Plain(stream) => stream.is_write_vectored(),
-            Transport::Tls(stream) => stream.is_write_vectored(),
-        }
+        self.stream.is_write_vectored()
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        match &mut self.stream {
-            Transport::Plain(stream) => Pin::new(stream).poll_flush(context),
-            Transport::Tls(stream) => Pin::new(stream.as_mut()).poll_flush(context),
-        }
+        Pin::new(&mut self.stream).poll_flush(context)
     }
 
     fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        match &mut self.stream {
-            Transport::Plain(stream) => Pin::new(stream).poll_shutdown(context),
-            Transport::Tls(stream) => Pin::new(stream.as_mut()).poll_shutdown(context),
-        }
+        Pin::new(&mut self.stream).poll_shutdown(context)
     }
 }

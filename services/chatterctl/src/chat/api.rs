@@ -1,6 +1,5 @@
 //! The HTTP part of the client protocol.
 
-use std::fmt;
 use std::time::Duration;
 
 use frames::ids::{RoomId, Seq};
@@ -28,9 +27,10 @@ pub(super) struct Api {
 }
 
 /// Why a request failed.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub(super) enum Failure {
     /// The gateway refused the request.
+    #[error("{message}")]
     Refused {
         status: u16,
         code: String,
@@ -38,6 +38,7 @@ pub(super) enum Failure {
         temporary: bool,
     },
     /// No response.
+    #[error("{0}")]
     Unreachable(String),
 }
 
@@ -49,17 +50,6 @@ impl Failure {
         }
     }
 }
-
-impl fmt::Display for Failure {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Refused { message, .. } => f.write_str(message),
-            Self::Unreachable(reason) => f.write_str(reason),
-        }
-    }
-}
-
-impl std::error::Error for Failure {}
 
 impl Api {
     pub(super) fn new(url: String) -> Result<Self, reqwest::Error> {

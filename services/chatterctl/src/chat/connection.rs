@@ -8,24 +8,17 @@ use frames::ids::{RoomId, Seq};
 use frames::{ClientFrame, RoomSummary, ServerFrame};
 use futures_util::{SinkExt, StreamExt};
 use rand::Rng;
-use tokio::net::TcpStream;
 use tokio::sync::mpsc::Receiver;
 use tokio::time::{Instant, sleep_until, timeout};
-use tokio_tungstenite::tungstenite::client::IntoClientRequest;
-use tokio_tungstenite::tungstenite::http::HeaderValue;
-use tokio_tungstenite::tungstenite::http::header::{AUTHORIZATION, SEC_WEBSOCKET_PROTOCOL};
 use tokio_tungstenite::tungstenite::{Error as WsError, Message};
-use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
 
 use super::api::{Api, Failure};
 use super::command::{Command, HELP, parse};
 use super::decode;
 use super::room::{Client, Step, format_event};
+use crate::http::{Socket, open_socket};
 use crate::output::Output;
 
-type Socket = WebSocketStream<MaybeTlsStream<TcpStream>>;
-
-const SUBPROTOCOL: &str = "chatterbox.v1.json";
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// A connection without any frame for this long is dead (docs/protocol.md).
 const SILENCE_MAX: Duration = Duration::from_secs(35);
@@ -70,11 +63,12 @@ pub(super) async fn run(
         input_closed: false,
         output,
     };
+    let token = api.token.as_deref().unwrap_or_default();
     let mut pause_ms = PAUSE_FIRST_MS;
     let mut lost = false;
     loop {
         let mut wait_ms = 0;
-        if let Ok(Ok(socket)) = timeout(CONNECT_TIMEOUT, connect(api)).await {
+        if let Ok(Ok(socket)) = timeout(CONNECT_TIMEOUT, open_socket(&api.url, token)).await {
             pause_ms = PAUSE_FIRST_MS;
             if lost {
                 chat.output.line("— reconnected —")?;
@@ -97,22 +91,6 @@ pub(super) async fn run(
             return Ok(());
         }
     }
-}
-
-async fn connect(api: &Api) -> anyhow::Result<Socket> {
-    let url = api.url.replacen("http", "ws", 1) + "/ws";
-    let mut request = url
-        .into_client_request()
-        .context("build the address of the socket")?;
-    let token = api.token.as_deref().unwrap_or_default();
-    let bearer = HeaderValue::from_str(&format!("Bearer {token}")).context("use the token")?;
-    request.headers_mut().insert(AUTHORIZATION, bearer);
-    request.headers_mut().insert(
-        SEC_WEBSOCKET_PROTOCOL,
-        HeaderValue::from_static(SUBPROTOCOL),
-    );
-    let (socket, _) = connect_async(request).await.context("connect")?;
-    Ok(socket)
 }
 
 impl Chat<'_> {

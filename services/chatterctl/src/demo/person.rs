@@ -1,25 +1,17 @@
 //! A user of the demo: signs up or in, and sends requests until they are answered.
 
-use std::fmt;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, bail};
 use futures_util::{SinkExt as _, StreamExt as _};
 use reqwest::header::SET_COOKIE;
 use serde_json::{Value, json};
-use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 use tokio_tungstenite::tungstenite::Message;
-use tokio_tungstenite::tungstenite::client::IntoClientRequest;
-use tokio_tungstenite::tungstenite::http::HeaderValue;
-use tokio_tungstenite::tungstenite::http::header::{AUTHORIZATION, SEC_WEBSOCKET_PROTOCOL};
-use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async};
 use uuid::Uuid;
 
 use super::seed::Seed;
-use crate::http;
-
-type Socket = WebSocketStream<MaybeTlsStream<TcpStream>>;
+use crate::http::{self, Socket};
 
 /// Timeout for HTTP requests. Hashing a password takes a second in a debug build.
 const HTTP_TIMEOUT: Duration = Duration::from_secs(10);
@@ -40,19 +32,12 @@ pub(super) struct Answer {
 }
 
 /// A permanent refusal by the gateway.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("{message} ({code})")]
 struct Refused {
     code: String,
     message: String,
 }
-
-impl fmt::Display for Refused {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} ({})", self.message, self.code)
-    }
-}
-
-impl std::error::Error for Refused {}
 
 /// Whether an error is a refusal with this code.
 pub(super) fn is_refused(error: &anyhow::Error, code: &str) -> bool {
@@ -253,17 +238,7 @@ async fn post(url: &str, path: &str, body: &Value) -> anyhow::Result<String> {
 
 /// Connects and waits for `ready`. Replayed history is ignored.
 async fn connect(url: &str, token: &str) -> anyhow::Result<Socket> {
-    let mut request = (url.replacen("http", "ws", 1) + "/ws").into_client_request()?;
-    let headers = request.headers_mut();
-    headers.insert(
-        AUTHORIZATION,
-        HeaderValue::from_str(&format!("Bearer {token}"))?,
-    );
-    headers.insert(
-        SEC_WEBSOCKET_PROTOCOL,
-        HeaderValue::from_static("chatterbox.v1.json"),
-    );
-    let (mut socket, _) = connect_async(request).await.context("open a socket")?;
+    let mut socket = http::open_socket(url, token).await?;
     let start = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": {}});
     socket.send(Message::text(start.to_string())).await?;
     while receive(&mut socket).await?["t"] != "ready" {}

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::io;
 use std::path::Path;
-use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::Context;
+use data_encoding::HEXLOWER;
+use ops::clock::now_ms;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use uuid::Uuid;
@@ -51,11 +52,9 @@ impl Seed {
     }
 
     fn create() -> Self {
-        let now = SystemTime::now().duration_since(UNIX_EPOCH);
-        let created_ms = now.map_or(0, |now| u64::try_from(now.as_millis()).unwrap_or(0));
         Self {
             secret: format!("{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple()),
-            created_ms,
+            created_ms: now_ms(),
         }
     }
 
@@ -78,12 +77,12 @@ impl Seed {
 
     /// Identifies the sign-up, so that it can be repeated.
     pub(super) fn sign_up_secret(&self, name: &str) -> String {
-        hex(&self.digest(&format!("secret of {name}")))
+        HEXLOWER.encode(&self.digest(&format!("secret of {name}")))
     }
 
     /// The shared password of the demo's users.
     pub(super) fn password(&self) -> String {
-        let digits = hex(&self.digest("password"));
+        let digits = HEXLOWER.encode(&self.digest("password"));
         [
             &digits[0..4],
             &digits[4..8],
@@ -92,10 +91,6 @@ impl Seed {
         ]
         .join("-")
     }
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 #[cfg(test)]

@@ -118,17 +118,11 @@ pub(crate) async fn wait(
 
 /// The progress, and the name of a process that it waits for.
 async fn check(state: &State) -> (Progress, String) {
-    let processes_of = |kind: Kind| {
-        state
-            .processes
-            .iter()
-            .filter(move |process| process.kind == kind)
-    };
     let mut statuses = Vec::new();
     let mut missing = "membership".to_owned();
     let mut uncounted = None;
-    let all = processes_of(Kind::Replica).count();
-    for replica in processes_of(Kind::Replica) {
+    let all = state.processes_of(Kind::Replica).count();
+    for replica in state.processes_of(Kind::Replica) {
         match remote::status(&replica.address).await {
             Ok(status) if status.phase() == Phase::Member => {
                 if is_uncounted_voter(&status) {
@@ -166,11 +160,7 @@ fn is_uncounted_voter(status: &GetStatusResponse) -> bool {
 
 /// The name of a gateway that is not ready.
 async fn unready_gateway(state: &State) -> Option<String> {
-    for gateway in state
-        .processes
-        .iter()
-        .filter(|process| process.kind == Kind::Gateway)
-    {
+    for gateway in state.processes_of(Kind::Gateway) {
         let url = format!("{}://{}", scheme(state.plan.https), gateway.address);
         if !http::is_ready(&url).await {
             return Some(gateway.name.clone());

@@ -171,6 +171,10 @@ impl State {
         write().with_context(|| format!("write {}", path.display()))
     }
 
+    pub(crate) fn processes_of(&self, kind: Kind) -> impl Iterator<Item = &Process> {
+        self.processes.iter().filter(move |one| one.kind == kind)
+    }
+
     /// Whether membership or a replica of this cluster listens at `address`.
     pub(crate) fn listens(&self, address: &str) -> bool {
         let port = |address: &str| Some(address.rsplit_once(':')?.1.to_owned());

@@ -137,12 +137,7 @@ fn locate(data: &Path, membership: Option<&str>, replicas: &[String]) -> anyhow:
         let absolute = data.canonicalize().context("find the data directory")?;
         let supervised = Lock::is_held(data)?;
         let stopped = !supervised && state.running(&absolute).is_empty();
-        let of = |kind: Kind| {
-            state
-                .processes
-                .iter()
-                .filter(move |process| process.kind == kind)
-        };
+        let of = |kind: Kind| state.processes_of(kind);
         let metrics = state.processes.iter();
         let metrics = metrics.filter_map(|one| Some((one.name.clone(), one.metrics.clone()?)));
         let mut services = Services {

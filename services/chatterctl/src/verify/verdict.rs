@@ -1,5 +1,7 @@
 //! Decides which replicas differ. Pure.
 
+use data_encoding::HEXLOWER;
+
 /// The data of one replica at the slot.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Compared {
@@ -163,10 +165,7 @@ impl Verdict {
 
 /// Abbreviates a hash.
 fn short(hash: &[u8]) -> String {
-    hash.iter()
-        .take(6)
-        .map(|byte| format!("{byte:02x}"))
-        .collect()
+    HEXLOWER.encode(hash.get(..6).unwrap_or(hash))
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, HeaderValue, header};
 use axum::response::{AppendHeaders, IntoResponse, NoContent, Response};
+use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
 use proto::v1::get_credentials_request::Of;
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{
@@ -183,7 +184,7 @@ async fn verify(
         .verify(password, phc.unwrap_or_default())
         .await?;
     found.filter(|_| is_valid).ok_or_else(|| {
-        METRICS.wrong_password();
+        METRICS.wrong_passwords.inc();
         Error::wrong_credentials()
     })
 }
@@ -289,7 +290,7 @@ async fn sessions(
     let sessions = auth.replicas.reads.query(request).await?.sessions;
     let sessions = sessions.into_iter().map(|session| SessionEntry {
         current: session.token_hash[..] == caller.token_hash[..],
-        id: hex(&session.token_hash),
+        id: HEXLOWER.encode(&session.token_hash),
         created_ms: session.created_ms,
         scope: TokenScope::from_wire(session.scope()),
         until_ms: session.until_ms,
@@ -307,9 +308,9 @@ async fn revoke_session(
     Caller(caller): Caller,
     Path(id): Path<String>,
 ) -> Result<NoContent, Error> {
-    let token_hash = unhex(&id);
-    let token_hash =
-        token_hash.ok_or_else(|| Error::new(ErrorCode::NotFound, "there is no such session"))?;
+    let token_hash = HEXLOWER_PERMISSIVE.decode(id.as_bytes()).ok();
+    let token_hash = token_hash.filter(|hash| hash.len() == caller.token_hash.len());
+    let token_hash = token_hash.ok_or_else(|| Error::no_such("session"))?;
     end_session(&auth, &caller, &token_hash).await?;
     Ok(NoContent)
 }
@@ -368,16 +369,4 @@ impl<R: OperationOutput> OperationOutput for WithCookies<R> {
     ) -> Vec<(Option<u16>, aide::openapi::Response)> {
         R::inferred_responses(context, operation)
     }
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
-fn unhex(text: &str) -> Option<Vec<u8>> {
-    if text.len() != 64 || !text.is_ascii() {
-        return None;
-    }
-    let pair = |at| u8::from_str_radix(text.get(at..at + 2)?, 16).ok();
-    (0..32).map(|index| pair(index * 2)).collect()
 }

@@ -254,5 +254,5 @@ pub(crate) fn no_space() -> Error {
 
 /// The same for a file that does not exist and for one that the user may not read.
 pub(crate) fn no_such_file() -> Error {
-    Error::new(ErrorCode::NotFound, "there is no such file")
+    Error::no_such("file")
 }

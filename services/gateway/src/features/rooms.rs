@@ -13,7 +13,9 @@ use serde::Deserialize;
 use crate::shared::auth::{Auth, Identity};
 use crate::shared::describe::{Created, Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE};
+use crate::shared::extract::{
+    Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id,
+};
 use crate::shared::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::reads::Page;
@@ -23,8 +25,8 @@ use crate::shared::{convert, validate};
 use frames::ErrorCode::{NotMember, RoomArchived};
 use frames::ids::{FileId, MsgNo, RoomId, Seq, Slot, UserId};
 use frames::{
-    ErrorCode, EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Person, Posted,
-    RoomSummary, RoomsAnswer, UnreadAnswer,
+    EventsAnswer, MembersAnswer, MessagesAnswer, NewMessage, Posted, RoomSummary, RoomsAnswer,
+    UnreadAnswer,
 };
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
@@ -69,8 +71,7 @@ struct PageQuery {
 }
 
 pub(super) fn room_id(room: &str) -> Result<RoomId, Error> {
-    let room = room.parse().ok().map(RoomId);
-    room.ok_or_else(|| Error::new(ErrorCode::NotFound, "there is no such room"))
+    path_id(room, "room").map(RoomId)
 }
 
 async fn list(
@@ -94,11 +95,10 @@ async fn members(
         ..Default::default()
     };
     let found = replicas.reads.query_at(query.min_slot, request).await?;
-    let members = found.members.into_iter().map(|member| Person {
-        id: UserId(member.user),
-        name: member.name,
-    });
-    let members = members.collect();
+    let members = found.members.into_iter();
+    let members = members
+        .map(|one| convert::person(one.user, one.name))
+        .collect();
     Ok(Json(MembersAnswer { members }))
 }
 
@@ -157,13 +157,8 @@ async fn post(
 ) -> Result<Created<Posted>, Error> {
     let room = room_id(&room)?;
     auth.user_limiter.count_request(caller.user.id)?;
-    let NewMessage {
-        cid,
-        body,
-        reply_to,
-        files,
-    } = message;
-    let body = post_command(room, body, reply_to, &files)?;
+    let cid = message.cid;
+    let body = post_command(room, message.body, message.reply_to, &message.files)?;
     let outcome = replicas.router.execute(caller.user.id, cid, body).await?;
     let (slot, dup) = (Slot(outcome.slot), outcome.duplicate);
     match accepted(outcome)? {
@@ -177,9 +172,7 @@ async fn post(
             };
             Ok(Created(posted))
         }
-        _ => Err(Error::bad_request(
-            "cid: already used for another kind of request",
-        )),
+        _ => Err(Error::reused_cid()),
     }
 }
 
@@ -190,14 +183,8 @@ async fn replies(
     Params(query): Params<PageQuery>,
 ) -> Result<Json<MessagesAnswer>, Error> {
     let room = room_id(&room)?;
-    related(
-        &replicas,
-        &caller,
-        room,
-        Which::RepliesTo(message_seq(&seq)?),
-        &query,
-    )
-    .await
+    let which = Which::RepliesTo(path_id(&seq, "message")?);
+    related(&replicas, &caller, room, which, &query).await
 }
 
 async fn versions(
@@ -207,14 +194,8 @@ async fn versions(
     Params(query): Params<PageQuery>,
 ) -> Result<Json<MessagesAnswer>, Error> {
     let room = room_id(&room)?;
-    related(
-        &replicas,
-        &caller,
-        room,
-        Which::VersionsOf(message_seq(&seq)?),
-        &query,
-    )
-    .await
+    let which = Which::VersionsOf(path_id(&seq, "message")?);
+    related(&replicas, &caller, room, which, &query).await
 }
 
 async fn unread(
@@ -227,11 +208,6 @@ async fn unread(
         .user_state(caller.user.id, query.min_slot)
         .await?;
     Ok(Json(UnreadAnswer { rooms: state.rooms }))
-}
-
-fn message_seq(seq: &str) -> Result<u64, Error> {
-    let not_found = |_| Error::new(ErrorCode::NotFound, "there is no such message");
-    seq.parse().map_err(not_found)
 }
 
 async fn related(

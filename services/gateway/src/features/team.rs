@@ -17,13 +17,13 @@ use crate::shared::auth::secret_hash;
 use crate::shared::convert;
 use crate::shared::describe::{Created, Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Admin, Caller, JsonBody, READ, TrustedOrigin};
+use crate::shared::extract::{Admin, Caller, JsonBody, READ, TrustedOrigin, path_id};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
 use frames::ErrorCode::{NotFound, NotMember, RoomArchived};
 use frames::ids::{Cid, UserId};
 use frames::{
-    ChangePerson, ChangeSettings, CreateInvitation, ErrorCode, InvitationAnswer, InvitationsAnswer,
+    ChangePerson, ChangeSettings, CreateInvitation, InvitationAnswer, InvitationsAnswer,
     PeopleAnswer, ResetPassword, SettingsAnswer, SignUpMode,
 };
 
@@ -45,12 +45,6 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     }
 }
 
-/// The user id in a path.
-fn user_id(id: &str) -> Result<u64, Error> {
-    let not_found = |_| Error::new(ErrorCode::NotFound, "there is no such person");
-    id.parse().map_err(not_found)
-}
-
 async fn list(
     State(replicas): State<Replicas>,
     Caller(caller): Caller<READ>,
@@ -67,7 +61,7 @@ async fn change(
     Path(id): Path<String>,
     JsonBody(request): JsonBody<ChangePerson>,
 ) -> Result<NoContent, Error> {
-    let user = user_id(&id)?;
+    let user = path_id(&id, "person")?;
     let body = match (request.role, request.active) {
         (Some(role), None) => command::Body::SetRole(SetRole {
             user,
@@ -91,7 +85,7 @@ async fn reset_password(
     Path(id): Path<String>,
     JsonBody(request): JsonBody<ResetPassword>,
 ) -> Result<NoContent, Error> {
-    let user = user_id(&id)?;
+    let user = path_id(&id, "person")?;
     passwords::require_strong(&request.password)?;
     let password = auth.passwords.hash(request.password).await?;
     auth.require_session(&admin).await?;
@@ -161,9 +155,7 @@ async fn create_invitation(
             let id = created.invitation;
             Ok(Created(InvitationAnswer { id }))
         }
-        _ => Err(Error::bad_request(
-            "cid: already used for another kind of request",
-        )),
+        _ => Err(Error::reused_cid()),
     }
 }
 
@@ -173,9 +165,7 @@ async fn revoke_invitation(
     Admin(admin): Admin,
     Path(id): Path<String>,
 ) -> Result<NoContent, Error> {
-    let invitation = id
-        .parse()
-        .map_err(|_| Error::new(ErrorCode::NotFound, "there is no such invitation"))?;
+    let invitation = path_id(&id, "invitation")?;
     let body = command::Body::RevokeInvitation(RevokeInvitation { invitation });
     let cid = Cid(Uuid::now_v7());
     replicas.submit(admin.user.id, cid, body).await?;

@@ -15,6 +15,8 @@ pub(crate) mod token_uses;
 pub(crate) mod tokens;
 
 use axum::http::{HeaderMap, header};
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use rand::Rng as _;
 use sha2::{Digest as _, Sha256};
 
@@ -28,7 +30,6 @@ use cookies::SessionCookies;
 
 /// 32 bytes in base64url, without padding.
 const TOKEN_CHARS: usize = 43;
-const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 /// The secret of a session. It has no `Debug`, so that it cannot get into a log.
 #[derive(Clone, PartialEq, Eq)]
@@ -38,7 +39,7 @@ impl Token {
     pub(crate) fn random() -> Self {
         let mut bytes = [0; 32];
         rand::rng().fill(&mut bytes);
-        Self(base64url(&bytes))
+        Self(URL_SAFE_NO_PAD.encode(bytes))
     }
 
     /// The token for a sign-up or sign-in with a client's secret. Repeating the request gives the
@@ -49,13 +50,13 @@ impl Token {
             .chain_update(cid.0.as_bytes())
             .chain_update(secret.as_bytes())
             .finalize();
-        Self(base64url(&digest))
+        Self(URL_SAFE_NO_PAD.encode(digest))
     }
 
     /// Parses the value of a header; `None` if it cannot be a token of ours.
     fn parse(text: &str) -> Option<Self> {
-        let is_token =
-            text.len() == TOKEN_CHARS && text.bytes().all(|byte| ALPHABET.contains(&byte));
+        let is_digit = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+        let is_token = text.len() == TOKEN_CHARS && text.bytes().all(is_digit);
         is_token.then(|| Self(text.to_owned()))
     }
 
@@ -68,20 +69,6 @@ impl Token {
     pub(crate) fn hash(&self) -> [u8; 32] {
         Sha256::digest(self.0.as_bytes()).into()
     }
-}
-
-fn base64url(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(bytes.len() * 4 / 3 + 1);
-    for chunk in bytes.chunks(3) {
-        let mut group = [0; 4];
-        group[1..=chunk.len()].copy_from_slice(chunk);
-        let group = u32::from_be_bytes(group);
-        for index in 0..=chunk.len() {
-            let six = (group >> (18 - 6 * index)) & 0x3f;
-            text.push(char::from(ALPHABET[six as usize]));
-        }
-    }
-    text
 }
 
 /// What the replicas store of the secret at the end of an address. `purpose`: so that no address serves as
@@ -186,17 +173,10 @@ mod tests {
     }
 
     #[test]
-    fn encodes_base64url_without_padding() {
-        for (bytes, text) in [
-            (&b""[..], ""),
-            (b"f", "Zg"),
-            (b"fo", "Zm8"),
-            (b"foo", "Zm9v"),
-            (b"foobar", "Zm9vYmFy"),
-            (&[0xfb, 0xff, 0xfe], "-__-"),
-        ] {
-            assert_eq!(base64url(bytes), text);
-        }
+    fn encodes_tokens_in_base64url_without_padding() {
+        let cid = Cid::parse("019aaf3e-6b7c-7a00-8000-000000000001").unwrap();
+        let token = Token::from_secret(cid, "secret").into_text();
+        assert_eq!(token, "ZnxOHI_UEK9VXLOB54PRXK3FU7GpeDr7ym71_g8V2AY");
         assert_eq!(Token::random().0.len(), TOKEN_CHARS);
     }
 

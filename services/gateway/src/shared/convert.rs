@@ -64,10 +64,7 @@ pub(crate) fn event(event: v1::RoomEvent) -> Result<Event, Error> {
         seq: Seq(seq),
         slot: Slot(event.slot),
         ts: event.timestamp_ms,
-        author: Person {
-            id: UserId(event.author),
-            name: event.author_name,
-        },
+        author: person(event.author, event.author_name),
         kind,
     })
 }
@@ -87,6 +84,7 @@ pub(crate) fn serialise(frame: &frames::ServerFrame) -> Option<axum::extract::ws
 fn message(message: v1::MessageEvent) -> Option<EventKind> {
     let state = message.state.unwrap_or_default();
     let known = |seq: u64| (seq > 0).then_some(Seq(seq));
+    let reactor = |one: v1::Reactor| person(one.user, one.name);
     let reaction = |reaction: v1::Reaction| Reaction {
         emoji: reaction.emoji,
         people: reaction.people.into_iter().map(reactor).collect(),
@@ -125,11 +123,9 @@ pub(crate) fn file(file: v1::File) -> File {
     }
 }
 
-fn reactor(person: v1::Reactor) -> Person {
-    Person {
-        id: UserId(person.user),
-        name: person.name,
-    }
+pub(crate) fn person(id: u64, name: String) -> Person {
+    let id = UserId(id);
+    Person { id, name }
 }
 
 /// `None` for a kind that a later version has added.
@@ -223,10 +219,7 @@ fn hit(hit: v1::SearchHit) -> SearchHit {
         room_name: hit.room_name,
         seq: Seq(hit.seq),
         ts: hit.timestamp_ms,
-        author: Person {
-            id: UserId(hit.author),
-            name: hit.author_name,
-        },
+        author: person(hit.author, hit.author_name),
         snippet: hit.snippet.into_iter().map(piece).collect(),
     }
 }
@@ -249,10 +242,7 @@ fn thread(thread: v1::Thread) -> Result<Thread, Error> {
         last: LastReply {
             seq: Seq(thread.last_seq),
             ts: thread.last_ms,
-            author: Person {
-                id: UserId(thread.last_author),
-                name: thread.last_author_name,
-            },
+            author: person(thread.last_author, thread.last_author_name),
         },
     })
 }

@@ -45,6 +45,20 @@ impl Error {
         Self::new(ErrorCode::BadRequest, message)
     }
 
+    /// `what` is a noun, such as `room`.
+    pub(crate) fn no_such(what: &str) -> Self {
+        Self::new(ErrorCode::NotFound, format!("there is no such {what}"))
+    }
+
+    /// A command got the outcome of an earlier one with the same `cid`.
+    pub(crate) fn reused_cid() -> Self {
+        Self::bad_request("cid: already used for another kind of request")
+    }
+
+    pub(crate) fn role_too_low() -> Self {
+        Self::new(ErrorCode::Forbidden, "your role does not allow that")
+    }
+
     pub(crate) fn unauthenticated() -> Self {
         Self::new(
             ErrorCode::Unauthenticated,
@@ -201,7 +215,7 @@ impl Error {
     pub(crate) fn from_status(status: &tonic::Status) -> Self {
         let message = || status.message().to_owned();
         match status.code() {
-            Code::NotFound => Self::new(ErrorCode::NotFound, "there is no such room"),
+            Code::NotFound => Self::no_such("room"),
             Code::PermissionDenied => Self::new(ErrorCode::NotMember, "join the room first"),
             Code::InvalidArgument => Self::bad_request(message()),
             Code::Unavailable if status.message().contains(BEHIND) => Self::behind(),
@@ -212,9 +226,7 @@ impl Error {
     /// As [`Self::from_status`], for a read that only admins may do.
     pub(crate) fn from_admin_status(status: &tonic::Status) -> Self {
         match status.code() {
-            Code::PermissionDenied => {
-                Self::new(ErrorCode::Forbidden, "your role does not allow that")
-            }
+            Code::PermissionDenied => Self::role_too_low(),
             _ => Self::from_status(status),
         }
     }

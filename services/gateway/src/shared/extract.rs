@@ -81,10 +81,7 @@ impl Admin {
         if is_admin(&user) {
             return Ok(Self(Identity { user, ..caller }));
         }
-        Err(Error::new(
-            ErrorCode::Forbidden,
-            "your role does not allow that",
-        ))
+        Err(Error::role_too_low())
     }
 }
 
@@ -195,6 +192,11 @@ impl<T: JsonSchema> OperationInput for Params<T> {
         add_parameters(context, operation, params);
         operation.fails(&[ErrorCode::BadRequest]);
     }
+}
+
+/// The id of `what` in a path. Nothing exists under a text that is no number.
+pub(crate) fn path_id(text: &str, what: &str) -> Result<u64, Error> {
+    text.parse().map_err(|_| Error::no_such(what))
 }
 
 /// The size of a page.

@@ -38,7 +38,7 @@ pub(super) async fn inject_fault(
     }
     // Checked after the setting: when that is off, the route does not exist for admins either.
     let Admin(admin) = Admin::check(&auth, caller).await?;
-    let not_found = || Error::new(ErrorCode::NotFound, "there is no such replica");
+    let not_found = || Error::no_such("replica");
     let id = NodeId(node.parse().map_err(|_| not_found())?);
     let view = replicas.cluster.view();
     let address = &view.node(id).ok_or_else(not_found)?.address;

@@ -9,6 +9,7 @@ use axum::body::Body;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
+use data_encoding::HEXLOWER;
 use futures_util::stream::BoxStream;
 use futures_util::{StreamExt as _, stream};
 use proto::v1::{FileChunk, GetFileResponse};
@@ -161,13 +162,7 @@ pub(super) fn etag(chunks: &[FileChunk]) -> String {
     for chunk in chunks {
         hash.update(&chunk.sha256);
     }
-    let hash: String = hash
-        .finalize()
-        .iter()
-        .take(16)
-        .map(|byte| format!("{byte:02x}"))
-        .collect();
-    format!("\"{hash}\"")
+    format!("\"{}\"", HEXLOWER.encode(&hash.finalize()[..16]))
 }
 
 fn header_text(request: &HeaderMap, name: header::HeaderName) -> Option<&str> {
@@ -177,12 +172,8 @@ fn header_text(request: &HeaderMap, name: header::HeaderName) -> Option<&str> {
 pub(super) fn is_known(request: &HeaderMap, tag: &str) -> bool {
     let known = header_text(request, header::IF_NONE_MATCH);
     // A proxy that compresses marks the tag as weak.
-    known.is_some_and(|known| {
-        known.split(',').any(|one| {
-            matches!(one.trim().trim_start_matches("W/"), "*")
-                || one.trim().trim_start_matches("W/") == tag
-        })
-    })
+    let matches = |one: &str| ["*", tag].contains(&one.trim().trim_start_matches("W/"));
+    known.is_some_and(|known| known.split(',').any(matches))
 }
 
 fn part(request: &HeaderMap, tag: &str, size: u64) -> Part {

@@ -7,11 +7,11 @@
 #[cfg(any(test, fuzzing))]
 pub(crate) mod properties;
 
+use jiff::civil::Date;
+
 use crate::shared::errors::Error;
 use crate::shared::limits::SEARCH_CHARS_MAX;
 use frames::ErrorCode;
-
-const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
 /// A parsed query.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -119,30 +119,20 @@ fn tokens(input: &str) -> Vec<Token> {
 
 /// The start of a day in UTC, such as `2026-11-26`, in milliseconds since 1970.
 fn day(text: &str, operator: &str) -> Result<u64, Error> {
-    let invalid = || {
+    let since_1970 = date(text).map(|date| date.duration_since(Date::constant(1970, 1, 1)));
+    let ms = since_1970.and_then(|time| u64::try_from(time.as_millis()).ok());
+    ms.ok_or_else(|| {
         Error::bad_request(format!(
             "q: {operator}: must be a date since 1970, such as 2026-11-26"
         ))
-    };
-    let mut parts = text.splitn(3, '-').map(str::parse::<u64>);
-    let (Some(Ok(year)), Some(Ok(month)), Some(Ok(day))) =
-        (parts.next(), parts.next(), parts.next())
-    else {
-        return Err(invalid());
-    };
-    if !(1970..=9999).contains(&year) || !(1..=12).contains(&month) {
-        return Err(invalid());
-    }
-    let is_leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-    let february = if is_leap { 29 } else { 28 };
-    let months = [31, february, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
-    let before: u64 = months.iter().take(month as usize - 1).sum();
-    if !(1..=months[month as usize - 1]).contains(&day) {
-        return Err(invalid());
-    }
-    let leaps = |year: u64| year / 4 - year / 100 + year / 400;
-    let days = (year - 1970) * 365 + leaps(year - 1) - leaps(1969) + before + day - 1;
-    Ok(days * DAY_MS)
+    })
+}
+
+/// Unlike the parser of the library, it accepts a month or a day with one digit.
+fn date(text: &str) -> Option<Date> {
+    let (year, rest) = text.split_once('-')?;
+    let (month, day) = rest.split_once('-')?;
+    Date::new(year.parse().ok()?, month.parse().ok()?, day.parse().ok()?).ok()
 }
 
 #[cfg(test)]

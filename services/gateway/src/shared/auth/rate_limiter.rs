@@ -73,7 +73,7 @@ impl RateLimiter {
     pub(crate) fn attempt_from(&self, client: ClientAddress) -> Result<(), Error> {
         self.take(Key::AttemptsFrom(client.prefix()))
             .inspect_err(|_| {
-                METRICS.sign_in_limited();
+                METRICS.limited_sign_ins.inc();
                 over_limit(&self.attempts_log, client, "sign_ins_per_minute_address");
             })
     }
@@ -93,7 +93,9 @@ impl RateLimiter {
             AttemptedAccount::Known(user) => Key::Account(user),
             AttemptedAccount::Unknown(name) => Key::Name(name.trim().to_lowercase()),
         };
-        self.take(key).inspect_err(|_| METRICS.sign_in_limited())
+        self.take(key).inspect_err(|_| {
+            METRICS.limited_sign_ins.inc();
+        })
     }
 
     fn rate(&self, key: &Key) -> Rate {

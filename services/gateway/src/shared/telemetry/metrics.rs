@@ -81,12 +81,12 @@ pub(crate) fn job_name(kind: JobKind) -> &'static str {
 #[derive(Debug)]
 pub(crate) struct Metrics {
     requests: Family<Label, Histogram, fn() -> Histogram>,
-    queued_events: Counter,
-    lagged_clients: Counter,
-    closed_slow_clients: Counter,
-    dropped_typing: Counter,
-    wrong_passwords: Counter,
-    limited_sign_ins: Counter,
+    pub(crate) queued_events: Counter,
+    pub(crate) lagged_clients: Counter,
+    pub(crate) closed_slow_clients: Counter,
+    pub(crate) dropped_typing: Counter,
+    pub(crate) wrong_passwords: Counter,
+    pub(crate) limited_sign_ins: Counter,
     rejections: Family<Label, Counter>,
     notifications: Family<Label, Counter>,
     job_attempts: Family<[(&'static str, &'static str); 2], Counter>,
@@ -123,22 +123,6 @@ impl Metrics {
             .observe(after.as_secs_f64());
     }
 
-    pub(crate) fn event_queued(&self) {
-        self.queued_events.inc();
-    }
-
-    pub(crate) fn client_lagged(&self) {
-        self.lagged_clients.inc();
-    }
-
-    pub(crate) fn slow_client_closed(&self) {
-        self.closed_slow_clients.inc();
-    }
-
-    pub(crate) fn typing_dropped(&self) {
-        self.dropped_typing.inc();
-    }
-
     /// `what`: `sent`, `gone`, `refused` or `dropped`.
     pub(crate) fn notification(&self, what: &'static str) {
         self.notifications.get_or_create(&[("result", what)]).inc();
@@ -153,14 +137,6 @@ impl Metrics {
     pub(crate) fn set_waiting_jobs(&self, kind: JobKind, keys: usize) {
         let waiting = self.waiting_jobs.get_or_create(&[("kind", job_name(kind))]);
         waiting.set(gauge(keys as u64));
-    }
-
-    pub(crate) fn wrong_password(&self) {
-        self.wrong_passwords.inc();
-    }
-
-    pub(crate) fn sign_in_limited(&self) {
-        self.limited_sign_ins.inc();
     }
 
     pub(crate) fn rejected(&self, why: Rejection) {

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use tokio::sync::mpsc;
 
 use crate::features::presence::Watcher;
+use crate::shared::convert;
 use frames::ids::{RoomId, UserId, UserSeq};
-use frames::{Joined, NotificationSettings, PersonEntry, Presence, ReadMarker};
+use frames::{Joined, NotificationSettings, PersonEntry, Presence, ReadMarker, ServerFrame};
 
 use super::CloseReason;
-use super::outbox::Outbox;
+use super::outbox::{Outbox, Pushed};
 
 /// An open socket with a session, as the hub and the other sessions see it.
 #[derive(Debug)]
@@ -43,6 +44,15 @@ impl Connection {
     pub(super) fn notify(&self, event: SessionEvent) {
         if self.inbox.try_send(event).is_err() {
             self.outbox.close(CloseReason::Slow);
+        }
+    }
+
+    /// Queues a frame of a room. If the queue overflows, the client lags.
+    pub(super) fn push_event(&self, frame: &ServerFrame) {
+        if let Some(text) = convert::serialise(frame)
+            && self.outbox.push_event(text) == Pushed::Overflowed
+        {
+            self.report_lag();
         }
     }
 

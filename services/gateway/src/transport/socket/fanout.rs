@@ -140,11 +140,7 @@ impl Room {
             at = *seq;
         }
         subscriber.state = Progress::Live(at);
-        if let Some(text) = crate::shared::convert::serialise(&ServerFrame::Live { room, head: at })
-            && connection.outbox.push_event(text) == Pushed::Overflowed
-        {
-            connection.report_lag();
-        }
+        connection.push_event(&ServerFrame::Live { room, head: at });
         true
     }
 

@@ -311,9 +311,7 @@ impl State {
         let Ok(event) = convert::event(event) else {
             return;
         };
-        if let Some(text) =
-            crate::shared::convert::serialise(&ServerFrame::RoomEvent { room, event })
-        {
+        if let Some(text) = convert::serialise(&ServerFrame::RoomEvent { room, event }) {
             entry.publish(seq, &text);
         }
     }

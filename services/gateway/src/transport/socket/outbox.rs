@@ -116,11 +116,11 @@ impl Outbox {
         if queue.fits(text.len()) {
             queue.push(Class::Event, text);
             drop(queue);
-            METRICS.event_queued();
+            METRICS.queued_events.inc();
             self.ready.notify_one();
             return Pushed::Queued;
         }
-        METRICS.client_lagged();
+        METRICS.lagged_clients.inc();
         queue.lagging = true;
         queue.clear_events();
         Pushed::Overflowed
@@ -161,7 +161,7 @@ impl Outbox {
         } else {
             queue.frames.clear();
             queue.bytes = 0;
-            METRICS.slow_client_closed();
+            METRICS.closed_slow_clients.inc();
             queue.close = Some(CloseReason::Slow);
         }
         drop(queue);
@@ -177,7 +177,7 @@ impl Outbox {
         if queued {
             self.ready.notify_one();
         } else {
-            METRICS.typing_dropped();
+            METRICS.dropped_typing.inc();
         }
     }
 

@@ -19,7 +19,6 @@ use frames::ids::{RoomId, Seq, Slot};
 use frames::{EventsAnswer, ServerFrame};
 
 use super::connection::Connection;
-use super::outbox::Pushed;
 
 /// Before a page is read again that no replica returned, or that had nothing new.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
@@ -59,14 +58,8 @@ pub(super) async fn replay(
         let missing = page.head.0.saturating_sub(last.0);
         if missing > REPLAY_EVENTS_MAX {
             let to = Seq(page.head.0 - REPLAY_NEWEST);
-            push(
-                &connection,
-                &ServerFrame::Gap {
-                    room,
-                    from: last.next(),
-                    to,
-                },
-            );
+            let from = last.next();
+            connection.push_event(&ServerFrame::Gap { room, from, to });
             last = to;
             continue;
         }
@@ -78,7 +71,7 @@ pub(super) async fn replay(
             // A page can be larger than the queue.
             connection.outbox.wait_until_half_empty().await;
             last = event.seq;
-            push(&connection, &ServerFrame::RoomEvent { room, event });
+            connection.push_event(&ServerFrame::RoomEvent { room, event });
         }
     }
 }
@@ -93,18 +86,12 @@ async fn send_newest(app: &App, connection: &Connection, room: RoomId) -> Option
         .map_or_else(|| page.head.next(), |event| event.seq);
     if first > Seq(1) {
         let to = Seq(first.0.saturating_sub(1));
-        push(
-            connection,
-            &ServerFrame::Gap {
-                room,
-                from: Seq(1),
-                to,
-            },
-        );
+        let from = Seq(1);
+        connection.push_event(&ServerFrame::Gap { room, from, to });
     }
     for event in page.events {
         connection.outbox.wait_until_half_empty().await;
-        push(connection, &ServerFrame::RoomEvent { room, event });
+        connection.push_event(&ServerFrame::RoomEvent { room, event });
     }
     Some(page.head)
 }
@@ -143,13 +130,5 @@ async fn read_page(
             return None;
         }
         sleep(RETRY_DELAY).await;
-    }
-}
-
-fn push(connection: &Connection, frame: &ServerFrame) {
-    if let Some(text) = crate::shared::convert::serialise(frame)
-        && connection.outbox.push_event(text) == Pushed::Overflowed
-    {
-        connection.report_lag();
     }
 }

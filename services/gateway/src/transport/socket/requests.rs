@@ -203,8 +203,7 @@ pub(super) fn reply(cid: Cid, result: Result<Outcome, Error>) -> ServerFrame {
         other => {
             // The cid belongs to a command that is not sent over sockets, such as a sign-up.
             tracing::warn!(%cid, ?other, "the outcome belongs to another kind of request");
-            let message = "cid: already used for another kind of request";
-            Error::bad_request(message).frame(Some(cid))
+            Error::reused_cid().frame(Some(cid))
         }
     }
 }

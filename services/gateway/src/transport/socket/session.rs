@@ -42,6 +42,10 @@ use crate::shared::limits::user_limiter::SocketPermit;
 
 const VERSION: u32 = 1;
 
+pub(super) const START_COMES_FIRST: CloseReason =
+    CloseReason::BadRequest("bad_request: start comes first");
+const FRAME_TOO_LARGE: CloseReason = CloseReason::BadRequest("bad_request: frame over 64 KiB");
+
 struct Replay {
     room: RoomId,
     work: Pin<Box<dyn Future<Output = ()> + Send>>,
@@ -245,9 +249,7 @@ impl Session {
                 Some(start @ ClientFrame::Start { .. }) => return Ok(start),
                 Some(ClientFrame::Ping { n }) => self.pong(n),
                 Some(_) => {
-                    return Err(Some(CloseReason::BadRequest(
-                        "bad_request: start comes first",
-                    )));
+                    return Err(Some(START_COMES_FIRST));
                 }
                 None => {}
             }
@@ -274,9 +276,7 @@ impl Session {
             Some(Ok(Message::Ping(_) | Message::Pong(_))) => return Ok(None),
             Some(Ok(Message::Close(_))) | None => return Err(None),
             Some(Err(error)) if error.to_string().contains("too long") => {
-                return Err(Some(CloseReason::BadRequest(
-                    "bad_request: frame over 64 KiB",
-                )));
+                return Err(Some(FRAME_TOO_LARGE));
             }
             Some(Err(error)) => {
                 tracing::debug!(user = %self.user.id, %error, "a socket failed");
@@ -284,9 +284,7 @@ impl Session {
             }
         };
         if text.len() > FRAME_BYTES_MAX {
-            return Err(Some(CloseReason::BadRequest(
-                "bad_request: frame over 64 KiB",
-            )));
+            return Err(Some(FRAME_TOO_LARGE));
         }
         match serde_json::from_str(&text) {
             Ok(frame) => Ok(Some(frame)),

@@ -20,7 +20,7 @@ use frames::{ClientFrame, Joined, Me, RoomSeqs, ServerFrame};
 
 use super::CloseReason;
 use super::replay::ReplayFrom;
-use super::session::Session;
+use super::session::{START_COMES_FIRST, Session};
 
 const AHEAD_OF_ROOM: CloseReason =
     CloseReason::BadRequest("bad_request: seq above the head of its room");
@@ -35,11 +35,10 @@ impl Session {
             focus,
         } = start
         else {
-            return Err(CloseReason::BadRequest("bad_request: start comes first"));
+            return Err(START_COMES_FIRST);
         };
         if !self.app.hub.wait_for(min_slot, CATCH_UP_TIMEOUT).await {
-            self.send(&Error::behind().frame(None));
-            return Err(CloseReason::Behind);
+            return Err(self.behind(&Error::behind()));
         }
         let at = self
             .app
@@ -72,36 +71,25 @@ impl Session {
     /// Checks that the session still exists. It did at the upgrade, but may have ended before the
     /// connection subscribed at `position`. If it ends later, the hub closes the socket.
     async fn check_session(&mut self, position: Slot) -> Result<(), CloseReason> {
-        match self
-            .app
-            .auth
-            .find_session(self.connection.token_hash, position)
-            .await
-        {
-            Ok(Some(_)) => Ok(()),
-            Ok(None) => Err(CloseReason::Unauthenticated),
-            Err(error) => {
-                self.send(&error.frame(None));
-                Err(CloseReason::Behind)
-            }
-        }
+        let (auth, token_hash) = (&self.app.auth, self.connection.token_hash);
+        let found = auth.find_session(token_hash, position).await;
+        let found = found.map_err(|error| self.behind(&error))?;
+        found.map(drop).ok_or(CloseReason::Unauthenticated)
     }
 
     async fn read_state(&mut self, min_slot: Slot) -> Result<UserState, CloseReason> {
-        self.app
-            .replicas
-            .reads
-            .user_state(self.user.id, min_slot)
-            .await
-            .map_err(|error| {
-                self.send(&error.frame(None));
-                CloseReason::Behind
-            })
+        let state = self.app.replicas.reads.user_state(self.user.id, min_slot);
+        state.await.map_err(|error| self.behind(&error))
+    }
+
+    /// Tells the client why it has to try again, maybe at another gateway.
+    fn behind(&self, error: &Error) -> CloseReason {
+        self.send(&error.frame(None));
+        CloseReason::Behind
     }
 
     /// Subscribes to the rooms. If a user event arrived meanwhile, it reads them again.
-    async fn subscribe(&mut self, state: UserState) -> Result<(UserState, Slot), CloseReason> {
-        let mut state = state;
+    async fn subscribe(&mut self, mut state: UserState) -> Result<(UserState, Slot), CloseReason> {
         loop {
             let rooms = state.rooms.iter().map(|room| room.id);
             match self
@@ -120,11 +108,10 @@ impl Session {
     /// another cluster.
     async fn wait_for_rooms(
         &mut self,
-        state: UserState,
+        mut state: UserState,
         last: &RoomSeqs,
     ) -> Result<UserState, CloseReason> {
         let deadline = Instant::now() + CATCH_UP_TIMEOUT;
-        let mut state = state;
         while is_ahead(&state.rooms, last) {
             if Instant::now() >= deadline {
                 return Err(AHEAD_OF_ROOM);

@@ -1,6 +1,8 @@
 //! What holds for every text in the search field.
 
-use super::{DAY_MS, parse};
+use super::parse;
+
+const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
 pub(crate) fn check_query(input: &str) {
     let query = match parse(input) {

@@ -100,9 +100,7 @@ impl View {
 
     /// The voters of the latest epoch that any replica knows.
     pub(crate) fn voters(&self) -> impl Iterator<Item = &Node> {
-        let statuses = self.nodes.iter().filter_map(|node| node.status.as_ref());
-        let latest = statuses.max_by_key(|status| status.epoch);
-        let voters = latest.map(|status| status.voters.as_slice());
+        let voters = self.latest().map(|status| status.voters.as_slice());
         let voters = voters.unwrap_or_default();
         self.nodes.iter().filter(|node| voters.contains(&node.id.0))
     }
@@ -134,19 +132,17 @@ impl View {
             .unwrap_or_default()
     }
 
-    /// The number of the latest set of voters that any replica knows.
-    fn epoch(&self) -> u64 {
+    /// The status of a replica that knows the latest set of voters.
+    fn latest(&self) -> Option<&GetStatusResponse> {
         let statuses = self.nodes.iter().filter_map(|node| node.status.as_ref());
-        statuses.map(|status| status.epoch).max().unwrap_or(0)
+        statuses.max_by_key(|status| status.epoch)
     }
 
     /// The view for clients, which does not reveal addresses.
     pub(crate) fn frame(&self, options: &Options) -> Cluster {
-        let statuses = || self.nodes.iter().filter_map(|node| node.status.as_ref());
-        let decided = statuses().map(|status| status.decided).max().unwrap_or(0);
-        let voters = statuses()
-            .max_by_key(|status| status.epoch)
-            .map(|status| &status.voters);
+        let statuses = self.nodes.iter().filter_map(|node| node.status.as_ref());
+        let decided = statuses.map(|status| status.decided).max().unwrap_or(0);
+        let voters = self.latest().map(|status| &status.voters);
         let votes = |node: &&Node| voters.is_none_or(|voters| voters.contains(&node.id.0));
         let named = || self.nodes.iter().filter(|node| node.id.0 > 0);
         let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
@@ -157,7 +153,7 @@ impl View {
             leader: self.leader().map(|node| node.id),
             voters: count(voters.map_or_else(|| named().count(), Vec::len)),
             up: count(named().filter(votes).filter(|node| node.serves()).count()),
-            epoch: self.epoch(),
+            epoch: self.latest().map_or(0, |status| status.epoch),
             replicas: named().map(|node| replica(node, decided)).collect(),
             membership: self.membership,
             gateway: options.name.clone(),

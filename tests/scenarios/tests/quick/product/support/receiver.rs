@@ -81,7 +81,10 @@ impl Request {
     }
 
     /// Whether the gateway has hung up, so that it cannot know of the request's success.
-    #[allow(dead_code, reason = "only the cluster tier, which shares this file, kills senders")]
+    #[allow(
+        dead_code,
+        reason = "only the cluster tier, which shares this file, kills senders"
+    )]
     pub(crate) fn is_abandoned(&self) -> bool {
         self.response.is_closed()
     }
