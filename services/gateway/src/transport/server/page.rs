@@ -10,6 +10,8 @@ use crate::shared::errors::Error;
 use frames::ErrorCode;
 
 const INDEX: &str = "index.html";
+/// The folder of the user guide.
+const GUIDE: &str = "help";
 /// The web build puts files here whose names contain a hash of their content.
 const HASHED: &str = "assets/";
 const CACHE_FOREVER: &str = "public, max-age=31536000, immutable";
@@ -57,11 +59,17 @@ pub(crate) async fn serve(method: Method, uri: Uri, headers: HeaderMap) -> Respo
     // A path without a dot is a route of the page, not a file.
     let is_route = !name.rsplit('/').next().unwrap_or_default().contains('.');
     let folders = path.matches('/').count();
-    if is_route && folders > 0 {
+    let is_guide = path.split('/').next() == Some(GUIDE);
+    if is_route && (folders > 0 || is_guide) {
         // The page's addresses are relative, because a proxy may serve it below a path. So is this
         // one, and browsers keep what follows `#`.
-        let root = (header::LOCATION, "../".repeat(folders));
-        return (StatusCode::TEMPORARY_REDIRECT, [root], [cache(REVALIDATE)]).into_response();
+        let root = "../".repeat(folders);
+        let target = match is_guide {
+            true => format!("{root}{GUIDE}/{INDEX}"),
+            false => root,
+        };
+        let to = (header::LOCATION, target);
+        return (StatusCode::TEMPORARY_REDIRECT, [to], [cache(REVALIDATE)]).into_response();
     }
     match Dist::get(INDEX) {
         Some(index) if is_route => answer(INDEX, index, &headers),
@@ -127,13 +135,18 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn leads_from_folders_to_the_page() {
+    async fn leads_from_folders_to_the_page_or_the_guide() {
         for (path, root) in [
             ("/rooms/5", Some("../")),
             ("/rooms/", Some("../")),
             ("/rooms/5/7", Some("../../")),
             ("/rooms", None),
             ("/rooms/5.js", None),
+            ("/help", Some("help/index.html")),
+            ("/help/", Some("../help/index.html")),
+            ("/help/search", Some("../help/index.html")),
+            ("/help/index.html", None),
+            ("/helpers", None),
         ] {
             let answer = serve(Method::GET, Uri::from_static(path), HeaderMap::new()).await;
             let found = answer.headers().get(header::LOCATION);
