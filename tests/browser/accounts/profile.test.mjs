@@ -51,3 +51,34 @@ test("removes the details when their fields are emptied", async () => {
   await expect(bob.id("profile-pronouns")).toHaveCount(0);
   await expect(bob.id("profile-time")).toHaveCount(0);
 });
+
+test("saves a pasted tab as a space, and keeps the card on the screen when it grows", async () => {
+  await bob.page.keyboard.press("Escape");
+  await bob.page.setViewportSize({ width: 1280, height: 400 });
+  await openCardOfAda();
+  await saveProfile(`Head\t${"W".repeat(90)}`, "she\ther", "Asia/Tokyo");
+  await expect(bob.id("profile-pronouns")).toHaveText("she her");
+  await expect(bob.id("profile-title")).toContainText("Head W");
+  await expect(bob.id("profile-card")).toBeInViewport({ ratio: 1 });
+});
+
+test("blames a wrong emoji on the status, not on the name", async () => {
+  await ada.id("account").click();
+  await ada.id("status-emoji").fill(":)");
+  await ada.id("account-save").click();
+  await expect(ada.page.locator(".status-fields + .hint-error")).toContainText("takes an emoji");
+  await expect(ada.id("account-name")).toHaveAttribute("aria-invalid", "false");
+  await ada.page.keyboard.press("Escape");
+});
+
+test("says on the card that an account is deactivated, and offers no message to it", async () => {
+  await sendAll(bob, "general", ["goodbye"]);
+  await ada.id("administration").click();
+  await ada.page.getByRole("button", { name: "Deactivate Bob" }).click();
+  await ada.page.getByRole("button", { name: "Deactivate", exact: true }).click();
+  await ada.page.getByRole("button", { name: "Reactivate Bob" }).waitFor();
+  await ada.page.keyboard.press("Escape");
+  await ada.page.getByTitle("Profile of Bob").first().click();
+  await expect(ada.id("profile-card")).toContainText("deactivated");
+  await expect(ada.id("profile-message")).toHaveCount(0);
+});

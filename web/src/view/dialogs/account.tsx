@@ -8,6 +8,7 @@ import type { UserStatus } from "../../generated/api.ts";
 import * as accounts from "../../http/accounts.ts";
 import { words } from "../../i18n/language.ts";
 import { newCid } from "../../store/session.ts";
+import { announce } from "../elements/announcer.tsx";
 import { COLOURS, hueOf } from "../elements/avatar.tsx";
 import { entered, Field, SelectField } from "../elements/field.tsx";
 import { isLongEnough, PasswordField } from "../elements/password-field.tsx";
@@ -41,6 +42,7 @@ function Profile() {
   const name = useRef<HTMLInputElement>(null);
   const colour = useSignal(me.colour);
   const status = useRef<HTMLFieldSetElement>(null);
+  const statusFailure = useSignal<string | undefined>(undefined);
   const { busy, failure, send, refuse } = useRequest({ bad_request: signUp.refused });
 
   const submit = (event: SubmitEvent) => {
@@ -55,10 +57,16 @@ function Profile() {
       ...(wanted !== me.name && { name: wanted }),
       colour: colour.value,
       status: enteredStatus(status.current),
-      title: entered(event, "title"),
-      pronouns: entered(event, "pronouns"),
+      title: withoutControls(entered(event, "title")),
+      pronouns: withoutControls(entered(event, "pronouns")),
       time_zone: entered(event, "time_zone"),
     };
+    // The gateway's refusal does not tell the page which field is wrong, and is shown at the name.
+    statusFailure.value = NOT_AN_EMOJI.test(request.status.emoji) ? text.statusEmojiRefused : undefined;
+    if (statusFailure.value !== undefined) {
+      announce(statusFailure.value);
+      return;
+    }
     void send(
       () => accounts.changeMe(request),
       () => {
@@ -124,6 +132,7 @@ function Profile() {
         ))}
       </fieldset>
       <StatusFields fields={status} status={me.status} />
+      <Failure of={statusFailure} />
       <button
         type="submit"
         class="button button-small"
@@ -134,6 +143,14 @@ function Profile() {
       </button>
     </form>
   );
+}
+
+/** What the replicas refuse as an emoji: Latin letters, spaces, or nothing but ASCII. */
+const NOT_AN_EMOJI = /[A-Za-z\s\p{Cc}]|^\p{ASCII}+$/u;
+
+/** A pasted text may contain tabs, which the replicas refuse. */
+function withoutControls(text: string): string {
+  return text.replace(/\p{Cc}+/gu, " ");
 }
 
 /** The device's zone comes first. Browsers list different names, so the stored one may be missing. */
@@ -190,7 +207,7 @@ function StatusFields({ fields, status }: StatusFieldsProps) {
 function enteredStatus(fields: HTMLFieldSetElement | null): UserStatus {
   const value = (name: string) =>
     fields?.querySelector<HTMLInputElement>(`[name="${name}"]`)?.value.trim() ?? "";
-  const [emoji, text, until] = [value("emoji"), value("text"), value("until")];
+  const [emoji, text, until] = [value("emoji"), withoutControls(value("text")), value("until")];
   const is_set = emoji !== "" || text !== "";
   return { emoji, text, until_ms: is_set && until !== "" ? new Date(until).getTime() : 0 };
 }

@@ -28,14 +28,15 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
   const workspace = useWorkspace();
   const card = useRef<HTMLDivElement>(null);
   const text = words.value.profile;
-  const { presence, account } = words.value.people;
+  const { presence, account, accounts } = words.value.people;
   const person = workspace.people.value.find((one) => one.id === id);
   const name = person?.name ?? knownPeople.value.get(id)?.name ?? "";
   const details = id === workspace.user.id ? workspace.me.value : person;
   const activity = workspace.activity.value;
+  const isDeactivated = person?.active === false;
   const facts = [
     person && account.roles[person.role],
-    presence[activity?.presenceOf(id) ?? "offline"],
+    isDeactivated ? accounts.inactive : presence[activity?.presenceOf(id) ?? "offline"],
   ];
   const is_known = person !== undefined;
   useEffect(() => {
@@ -58,11 +59,15 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
       element.style.setProperty("top", `${Math.max(MARGIN_PX, top)}px`);
     };
     place();
+    // The card grows when the profile arrives or changes.
+    const observer = new ResizeObserver(place);
+    observer.observe(element);
     // Also when a tablet is turned.
     addEventListener("resize", place);
     element.querySelector("button")?.focus();
     const stop = activity?.presence.watch([id]);
     return () => {
+      observer.disconnect();
       removeEventListener("resize", place);
       stop?.();
       if (focused_before instanceof HTMLElement && element.contains(document.activeElement))
@@ -106,11 +111,11 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
           {details?.pronouns && <ProfileText testid="profile-pronouns" text={details.pronouns} />}
           {details?.title && <ProfileText testid="profile-title" text={details.title} />}
           <p>{facts.filter((fact) => fact !== undefined).join(" · ")}</p>
-          {details?.time_zone && <LocalTime zone={details.time_zone} />}
+          {details?.time_zone && !isDeactivated && <LocalTime zone={details.time_zone} />}
           <UserStatus id={id} />
         </div>
       </div>
-      {id !== workspace.user.id && (
+      {id !== workspace.user.id && !isDeactivated && (
         <div class="profile-actions">
           <button
             type="button"
