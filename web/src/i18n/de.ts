@@ -64,6 +64,7 @@ export const de: Words = {
       noTimeZone: "Meine Ortszeit nicht anzeigen",
       status: "Status",
       statusEmoji: "Emoji des Status",
+      statusEmojiRefused: "Ins erste Feld des Status gehört ein Emoji wie 🌴. Es darf auch leer bleiben.",
       statusExample: "Im Urlaub bis Montag",
       statusUntil: "Endet am (optional)",
       statusEnds: (when) => `bis ${when}`,

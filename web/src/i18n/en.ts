@@ -64,6 +64,7 @@ export const en = {
       noTimeZone: "Don't show my local time",
       status: "Status",
       statusEmoji: "Emoji of your status",
+      statusEmojiRefused: "The first field of the status takes an emoji, such as 🌴. Or leave it empty.",
       statusExample: "On holiday until Monday",
       statusUntil: "Ends at (optional)",
       statusEnds: (when: string) => `until ${when}`,

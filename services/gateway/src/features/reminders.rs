@@ -11,11 +11,11 @@ use uuid::Uuid;
 
 use crate::shared::describe::{Describe as _, LONG_ID, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE};
+use crate::shared::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE, path_id};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
 use frames::ids::Cid;
-use frames::{AddReminder, ErrorCode, ReminderEntry, RemindersAnswer};
+use frames::{AddReminder, ReminderEntry, RemindersAnswer};
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
@@ -65,9 +65,7 @@ async fn delete(
     Caller(caller): Caller<WRITE>,
     Path(id): Path<String>,
 ) -> Result<NoContent, Error> {
-    let reminder = id
-        .parse()
-        .map_err(|_| Error::new(ErrorCode::NotFound, "there is no such reminder"))?;
+    let reminder = path_id(&id, "reminder")?;
     let body = command::Body::DeleteReminder(DeleteReminder { reminder });
     let cid = Cid(Uuid::now_v7());
     replicas.submit(caller.user.id, cid, body).await?;

@@ -10,6 +10,7 @@ import { words } from "../../i18n/language.ts";
 import { newCid } from "../../store/session.ts";
 import { announce } from "../elements/announcer.tsx";
 import { COLOURS, hueOf } from "../elements/avatar.tsx";
+import { SubmitButton } from "../elements/buttons.tsx";
 import { entered, Field, SelectField } from "../elements/field.tsx";
 import { isLongEnough, PasswordField } from "../elements/password-field.tsx";
 import { tell } from "../elements/toast.tsx";
@@ -133,14 +134,9 @@ function Profile() {
       </fieldset>
       <StatusFields fields={status} status={me.status} />
       <Failure of={statusFailure} />
-      <button
-        type="submit"
-        class="button button-small"
-        data-testid="account-save"
-        aria-disabled={busy.value}
-      >
+      <SubmitButton class="button-small" testid="account-save" isBusy={busy.value}>
         {text.save}
-      </button>
+      </SubmitButton>
     </form>
   );
 }
@@ -273,14 +269,9 @@ function Password() {
         is_new
         testid="account-password"
       />
-      <button
-        type="submit"
-        class="button button-small"
-        data-testid="account-set-password"
-        aria-disabled={busy.value}
-      >
+      <SubmitButton class="button-small" testid="account-set-password" isBusy={busy.value}>
         {has_password ? text.changePassword : text.setPassword}
-      </button>
+      </SubmitButton>
     </form>
   );
 }
@@ -328,14 +319,9 @@ function Deactivate({ has_password }: { has_password: boolean }) {
         />
       )}
       <Failure of={failure} />
-      <button
-        type="submit"
-        class="button button-small button-danger"
-        data-testid="deactivate-confirm"
-        aria-disabled={busy.value}
-      >
+      <SubmitButton class="button-small button-danger" testid="deactivate-confirm" isBusy={busy.value}>
         {text.deactivate}
-      </button>
+      </SubmitButton>
     </form>
   );
 }

@@ -25,7 +25,7 @@ use crate::features::integrations::incoming::{Dialect, body, read};
 use crate::shared::auth::secret_hash;
 use crate::shared::describe::{Created, Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Admin, JsonBody, TrustedOrigin};
+use crate::shared::extract::{Admin, JsonBody, TrustedOrigin, path_id};
 use crate::shared::limits::{HOOK_PARSERS_MAX, HOOK_WAIT_MAX};
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::router::accepted;
@@ -101,9 +101,7 @@ async fn create(
             let id = UserId(created.user);
             Ok(Created(HookAnswer { id }))
         }
-        _ => Err(Error::bad_request(
-            "cid: already used for another kind of request",
-        )),
+        _ => Err(Error::reused_cid()),
     }
 }
 
@@ -113,9 +111,7 @@ async fn delete(
     Admin(admin): Admin,
     Path(id): Path<String>,
 ) -> Result<NoContent, Error> {
-    let hook = id
-        .parse()
-        .map_err(|_| Error::new(ErrorCode::NotFound, "there is no such webhook"))?;
+    let hook = path_id(&id, "webhook")?;
     let body = command::Body::DeleteHook(DeleteHook { hook });
     let cid = Cid(Uuid::now_v7());
     replicas.submit(admin.user.id, cid, body).await?;

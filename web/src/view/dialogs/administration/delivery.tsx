@@ -9,6 +9,7 @@ import { administration } from "../../../i18n/administration/words.ts";
 import { language, words } from "../../../i18n/language.ts";
 import { newCid } from "../../../store/session.ts";
 import { announce } from "../../elements/announcer.tsx";
+import { SubmitButton } from "../../elements/buttons.tsx";
 import { fullDate } from "../../elements/dates.ts";
 import { entered, Field } from "../../elements/field.tsx";
 import { Failure } from "../failure.tsx";
@@ -93,14 +94,9 @@ function TestMail({ onAnswer }: { onAnswer(): void }) {
         hint={result.value}
         failure={failure.value}
       />
-      <button
-        type="submit"
-        class="button button-small"
-        data-testid="test-mail-send"
-        aria-disabled={busy.value}
-      >
+      <SubmitButton class="button-small" testid="test-mail-send" isBusy={busy.value}>
         {busy.value ? text.sending : text.send}
-      </button>
+      </SubmitButton>
     </form>
   );
 }

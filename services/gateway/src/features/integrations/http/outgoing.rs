@@ -84,9 +84,7 @@ async fn create(
             let id = UserId(created.user);
             Ok(Created(HookAnswer { id }))
         }
-        _ => Err(Error::bad_request(
-            "cid: already used for another kind of request",
-        )),
+        _ => Err(Error::reused_cid()),
     }
 }
 
