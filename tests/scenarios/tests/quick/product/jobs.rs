@@ -36,6 +36,15 @@ async fn send_test_mail(chat: &Chat, language: &str) -> Result<Value> {
     chat.owner.expect(200, "POST jobs/test-mail", request).await
 }
 
+async fn set_smtp_url(chat: &mut Chat, url: &str) -> Result<()> {
+    let gateway = &mut chat.cluster.gateways[0];
+    gateway.stop(TIMEOUT)?;
+    gateway.set_env("CHATTERBOX_GATEWAY_SMTP_URL", url);
+    gateway.restart()?;
+    Box::pin(chat.cluster.ready(TIMEOUT)).await?;
+    Ok(())
+}
+
 /// Stops the gateway gracefully, reads the lease from the replica, and starts the gateway again.
 async fn lease_after_stop(chat: &mut Chat) -> Result<Jobs> {
     chat.cluster.gateways[0].stop(TIMEOUT)?;
@@ -174,11 +183,7 @@ async fn explains_why_a_test_mail_fails_and_sends_no_password_in_clear() -> Resu
         (remote, "?tls=none", refused),
     ] {
         let url = format!("smtp://chat:hunter2@{host}:{port}{query}");
-        let gateway = &mut chat.cluster.gateways[0];
-        gateway.kill();
-        gateway.set_env("CHATTERBOX_GATEWAY_SMTP_URL", &url);
-        gateway.restart()?;
-        Box::pin(chat.cluster.ready(TIMEOUT)).await?;
+        set_smtp_url(&mut chat, &url).await?;
         let response = send_test_mail(&chat, "en").await?;
         let error = response["error"].as_str().unwrap_or_default();
         assert!(
@@ -187,5 +192,21 @@ async fn explains_why_a_test_mail_fails_and_sends_no_password_in_clear() -> Resu
         );
     }
     assert!(!chat.cluster.gateways[0].output().contains("hunter2"));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keeps_a_mail_until_a_wrong_password_is_corrected() -> Result<()> {
+    let mut server = MailServer::start().await?;
+    let mut chat = Chat::start_with(&server.settings()).await?;
+    server.member(&chat, "ann").await?;
+    set_smtp_url(&mut chat, &server.url.replace("//", "//chat:wrong@")).await?;
+    chat.owner.post(GENERAL, "@ann hello").await?;
+    chat.clock.advance(11 * MINUTE_MS)?;
+    entry_with(&chat, "mail", "failed_ms").await?;
+
+    set_smtp_url(&mut chat, &server.url).await?;
+    let [mail] = server.expect(["ann"]).await?;
+    assert!(mail.body.contains("@ann hello"), "{mail:?}");
     Ok(())
 }

@@ -42,7 +42,7 @@ pub(super) struct Mail<'a> {
 pub(crate) struct Failure {
     /// For admins: the cause and a remedy.
     pub(super) error: String,
-    /// The server has answered 4xx or not in time, or cannot be reached.
+    /// The server has answered 4xx or not in time, cannot be reached, or refuses the login.
     pub(super) is_temporary: bool,
 }
 
@@ -104,21 +104,32 @@ impl Mailer {
         for secret in &self.smtp.secrets {
             cause = cause.replace(secret, "***");
         }
-        let remedy = match error.status().map(u16::from) {
-            Some(530 | 534 | 535 | 538) => "Check the user and password in smtp_url.",
-            Some(400..=499) => "The server may take it later.",
-            Some(_) => "Check the recipient, and that the server allows the sender in mail_from.",
-            None if cause.contains("STARTTLS") => {
-                "Use a port with TLS, or add ?tls=none to smtp_url to send without encryption."
-            }
-            None => "Check the host, the port and the kind of TLS in smtp_url.",
+        // A mistake in `smtp_url` must lose no mail, although the server calls it permanent.
+        let (remedy, is_temporary) = match error.status().map(u16::from) {
+            Some(530 | 534 | 535 | 538) => ("Check the user and password in smtp_url.", true),
+            Some(400..=499) => ("The server may take it later.", true),
+            Some(_) => (
+                "Check the recipient, and that the server allows the sender in mail_from.",
+                false,
+            ),
+            None if cause.contains("STARTTLS") => (
+                "Use a port with TLS, or add ?tls=none to smtp_url to send without encryption.",
+                true,
+            ),
+            None if cause.contains("authentication mechanism") => (
+                "The server offers no login here. Add ?tls=required to smtp_url, or remove the password.",
+                true,
+            ),
+            // The library has no kind of error for an address that needs an extension.
+            None if cause.contains("SMTPUTF8") => ("Use an address in ASCII.", false),
+            None => (
+                "Check the host, the port and the kind of TLS in smtp_url.",
+                true,
+            ),
         };
         Failure {
             error: format!("Cannot hand the email to the mail server: {cause}. {remedy}"),
-            // The library reports a mail that the server has no extension for as an error of the
-            // client. Missing TLS is a mistake in the settings, which must lose no mail.
-            is_temporary: cause.contains("STARTTLS")
-                || !(error.is_permanent() || error.is_client()),
+            is_temporary,
         }
     }
 
