@@ -9,6 +9,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use lettre::message::Mailbox;
 use lettre::transport::smtp::SMTP_PORT;
+use lettre::transport::smtp::extension::ClientId;
 use lettre::{AsyncSmtpTransport, Tokio1Executor};
 use percent_encoding::percent_decode_str;
 use reqwest::Url;
@@ -40,7 +41,11 @@ impl Smtp {
     /// `None`: this chat sends no mails. The validation of the settings reports those that are wrong.
     pub(crate) fn new(smtp_url: &str, mail_from: &str, public_url: &str) -> Option<Self> {
         let url = parse(smtp_url)?;
-        let transport = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str()).ok()?;
+        let mut transport = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str()).ok()?;
+        // The library greets with the path of the URL if there is one.
+        if url.path().len() <= 1 {
+            transport = transport.hello_name(hello_name(ClientId::default(), public_url));
+        }
         let from = mail_from.parse().ok()?;
         let page = public_url.trim_end_matches('/');
         Some(Self {
@@ -79,6 +84,17 @@ fn parse(setting: &str) -> Option<Url> {
     Some(url)
 }
 
+/// Strict servers refuse a greeting without a full domain (RFC 5321, section 2.3.5), and the host
+/// name of a container is none.
+fn hello_name(machine: ClientId, public_url: &str) -> ClientId {
+    let is_full = matches!(&machine, ClientId::Domain(name) if name.contains('.'));
+    let page = public_url.parse::<Url>().ok();
+    match page.as_ref().and_then(Url::domain) {
+        Some(domain) if !is_full && domain.contains('.') => ClientId::Domain(domain.to_owned()),
+        _ => machine,
+    }
+}
+
 /// The forms of the password that a server could quote in an error.
 fn secrets(url: &Url) -> Vec<String> {
     let decode = |text| percent_decode_str(text).decode_utf8_lossy().into_owned();
@@ -92,6 +108,19 @@ fn secrets(url: &Url) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn greets_with_the_domain_of_the_page_if_the_machine_has_none() {
+        for (machine, page, expected) in [
+            ("gateway-0", "https://chat.example.org/", "chat.example.org"),
+            ("a.example.org", "https://example.org", "a.example.org"),
+            ("gateway-0", "http://localhost:1050", "gateway-0"),
+            ("gateway-0", "http://192.0.2.1", "gateway-0"),
+        ] {
+            let name = hello_name(ClientId::Domain(machine.to_owned()), page);
+            assert_eq!(name.to_string(), expected);
+        }
+    }
 
     #[test]
     fn requires_tls_for_a_password_that_leaves_the_machine() {
