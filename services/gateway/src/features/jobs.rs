@@ -65,6 +65,10 @@ async fn send_test_mail(
     let email = mail_address(&request.email)?;
     let result = match &senders.mailer {
         Some(mailer) => {
+            // A leader of a release fails this read. The command would make it end the stream that
+            // carries the commands of all users of this gateway.
+            let jobs = GetJobsRequest::default();
+            replicas.reads.query_leader(jobs).await?;
             let body = command::Body::RecordTestMail(RecordTestMail {});
             replicas.submit(admin.user.id, request.cid, body).await?;
             mailer.send_test(&email, &request.language).await
