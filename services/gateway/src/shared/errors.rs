@@ -219,6 +219,7 @@ impl Error {
             Code::PermissionDenied => Self::new(ErrorCode::NotMember, "join the room first"),
             Code::InvalidArgument => Self::bad_request(message()),
             Code::Unavailable if status.message().contains(BEHIND) => Self::behind(),
+            Code::Unimplemented => Self::internal("this needs newer replicas: finish the upgrade"),
             _ => Self::internal("a replica did not answer"),
         }
     }

@@ -1,8 +1,10 @@
 //! A gateway of today with replicas of a release, as during a rolling upgrade.
 
 use proto::v1::query_request::Kind;
+use serde_json::json;
 
-use crate::client::{GENERAL, Gateway, start};
+use crate::client::{GENERAL, Gateway, cid, start};
+use crate::fake_cluster::FakeCluster;
 use crate::sessions::revoke;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -45,4 +47,27 @@ async fn falls_back_to_the_released_methods_with_the_same_conditions() {
     reads.retain(|read| matches!(read.kind, Some(Kind::GetSession(_))));
     let linearizable: Vec<bool> = reads.iter().map(|read| read.linearizable).collect();
     assert_eq!(linearizable, [false, true]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keeps_the_command_of_a_test_mail_from_a_leader_of_a_release() {
+    let cluster = FakeCluster::start().await;
+    for node in 1..=3 {
+        cluster.fault(node, |faults| faults.is_release = true);
+    }
+    let mut options = cluster.options();
+    options.smtp_url = "smtp://127.0.0.1:1".to_owned();
+    options.mail_from = "chat@example.org".to_owned();
+    options.public_url = "https://chat.example.org/".to_owned();
+    let gateway = Gateway::start(options).await;
+    let (_, token) = gateway.sign_up("alice").await;
+    let request = json!({"cid": cid(), "email": "alice@example.org"});
+    let sending = gateway.send("POST", "/api/v1/jobs/test-mail", &token, &request);
+    for (status, body) in [
+        sending.await,
+        gateway.get("/api/v1/jobs", Some(&token)).await,
+    ] {
+        assert_eq!(status, 500, "{body}");
+        assert!(body.to_string().contains("finish the upgrade"), "{body}");
+    }
 }
