@@ -2,7 +2,8 @@
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use machine::{SessionInfo, UserId};
+use machine::UserId;
+use proto::v1::SessionInfo;
 use serde_json::json;
 
 use crate::client::{Client, Gateway, cid, start};

@@ -3,6 +3,8 @@
 use std::fmt;
 
 use paxos::ids::Slot;
+use rusqlite::ToSql;
+use rusqlite::types::ToSqlOutput;
 
 use crate::error::StorageError;
 use crate::limits;
@@ -66,6 +68,37 @@ impl fmt::Display for ProducerSessionId {
 impl fmt::Display for RoomId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "room {}", self.0)
+    }
+}
+
+// An id is bound to a statement as it is, without a call of `to_sql`.
+impl ToSql for UserId {
+    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
+        Ok(to_sql(self.0).into())
+    }
+}
+
+impl ToSql for RoomId {
+    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
+        Ok(to_sql(self.0).into())
+    }
+}
+
+impl ToSql for Seq {
+    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
+        Ok(to_sql(self.0).into())
+    }
+}
+
+impl ToSql for FileId {
+    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
+        Ok(to_sql(self.0).into())
+    }
+}
+
+impl ToSql for ProducerSessionId {
+    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
+        Ok(to_sql(self.0).into())
     }
 }
 

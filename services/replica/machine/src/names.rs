@@ -11,6 +11,7 @@ use crate::fold::{composed, fold_for_search, fold_name, is_letter, is_mark};
 use crate::ids::{UserId, to_sql};
 use crate::refusal::CommandRefusal;
 use crate::rules::{Rule, Rules};
+use crate::storage::sql::Sql as _;
 use crate::{limits, room_kind};
 
 /// `@room` mentions all members, so no account may have this name.
@@ -145,10 +146,10 @@ pub(crate) fn store_searched_name(
 }
 
 fn insert_searched_name(connection: &Connection, user: i64, name: &str) -> rusqlite::Result<()> {
-    connection
-        .prepare_cached("INSERT OR REPLACE INTO searched_names (user, folded) VALUES (?1, ?2)")?
-        .execute(params![user, fold_for_search(name)])?;
-    Ok(())
+    connection.run(
+        "INSERT OR REPLACE INTO searched_names (user, folded) VALUES (?1, ?2)",
+        params![user, fold_for_search(name)],
+    )
 }
 
 /// Replaces the keys of batch version 7. A key that another name already has stays as it was.
@@ -158,18 +159,20 @@ pub(crate) fn fold_stored_names(connection: &Connection) -> rusqlite::Result<()>
     while let Some(row) = accounts.next()? {
         let (user, name): (i64, String) = (row.get(0)?, row.get(1)?);
         insert_searched_name(connection, user, &name)?;
-        connection
-            .prepare_cached("UPDATE OR IGNORE accounts SET name_folded = ?2 WHERE id = ?1")?
-            .execute(params![user, fold_name(&name)])?;
+        connection.run(
+            "UPDATE OR IGNORE accounts SET name_folded = ?2 WHERE id = ?1",
+            params![user, fold_name(&name)],
+        )?;
     }
     // The keys of other rooms contain no names.
     let mut rooms = connection.prepare("SELECT id, name FROM rooms WHERE kind = ?1 ORDER BY id")?;
     let mut rooms = rooms.query([room_kind::PUBLIC])?;
     while let Some(row) = rooms.next()? {
         let (room, name): (i64, String) = (row.get(0)?, row.get(1)?);
-        connection
-            .prepare_cached("UPDATE OR IGNORE rooms SET name_folded = ?2 WHERE id = ?1")?
-            .execute(params![room, fold_name(&name)])?;
+        connection.run(
+            "UPDATE OR IGNORE rooms SET name_folded = ?2 WHERE id = ?1",
+            params![room, fold_name(&name)],
+        )?;
     }
     Ok(())
 }

@@ -20,14 +20,15 @@
 pub(crate) mod programs;
 
 use proto::v1::command::Body;
-use rusqlite::{Connection, OptionalExtension as _, params};
+use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
-use crate::ids::{UserId, to_sql};
+use crate::ids::UserId;
 use crate::refusal::ReadRefusal;
 use crate::roles::Role;
 use crate::room_kind;
 use crate::rules::{Rule, Rules};
+use crate::storage::sql::Sql as _;
 
 /// Which accounts have a permission. Except for [`Self::Anonymous`], they must be active.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -253,12 +254,11 @@ pub(crate) fn share_a_room(
     one: UserId,
     other: UserId,
 ) -> rusqlite::Result<bool> {
-    connection
-        .prepare_cached(
-            "SELECT 1 FROM members m CROSS JOIN members o ON o.room = m.room
-             WHERE m.user = ?1 AND o.user = ?2 LIMIT 1",
-        )?
-        .exists(params![to_sql(one.0), to_sql(other.0)])
+    connection.exists(
+        "SELECT 1 FROM members m CROSS JOIN members o ON o.room = m.room
+         WHERE m.user = ?1 AND o.user = ?2 LIMIT 1",
+        params![one, other],
+    )
 }
 
 /// One person's share of a limit that all members of a room have together.
@@ -276,13 +276,11 @@ pub(crate) fn reader_role(
     user: UserId,
     read: Read,
 ) -> Result<Option<Role>, StorageError> {
-    let number: Option<i64> = connection
-        .prepare_cached(
-            "SELECT a.role FROM accounts a
-             WHERE a.id = ?1 AND a.deactivated_slot = 0",
-        )?
-        .query_row([to_sql(user.0)], |row| row.get(0))
-        .optional()?;
+    let number: Option<i64> = connection.find_value(
+        "SELECT a.role FROM accounts a
+         WHERE a.id = ?1 AND a.deactivated_slot = 0",
+        [user],
+    )?;
     let role = number.and_then(Role::from_number);
     Ok(role.filter(|role| allowed_to(read).includes(*role, false)))
 }

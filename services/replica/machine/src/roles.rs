@@ -5,6 +5,9 @@
 use proto::v1;
 use rusqlite::Connection;
 
+use crate::ids::from_sql;
+use crate::storage::sql::Sql as _;
+
 /// The numbers are stored in `accounts.role` and sent on the wire.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[repr(u8)]
@@ -72,13 +75,8 @@ impl Role {
 
 /// Owners who can sign in.
 pub(crate) fn active_owners(connection: &Connection) -> rusqlite::Result<u64> {
-    connection
-        .prepare_cached(
-            "SELECT count(*) FROM accounts a
-             WHERE a.role = 1 AND a.deactivated_slot = 0",
-        )?
-        .query_row([], |row| row.get::<_, i64>(0))
-        .map(crate::ids::from_sql)
+    let query = "SELECT count(*) FROM accounts a WHERE a.role = 1 AND a.deactivated_slot = 0";
+    connection.value(query, []).map(from_sql)
 }
 
 #[cfg(test)]

@@ -10,9 +10,10 @@
 //! [`Rules::has`] in the command. A new field of a command needs one, too: replicas of a release skip
 //! the field, so all must ignore it until its rule applies.
 
-use rusqlite::{Connection, OptionalExtension as _};
+use rusqlite::Connection;
 
 use crate::limits;
+use crate::storage::sql::Sql as _;
 
 /// A change of behaviour, with the batch version that introduced it.
 #[derive(Clone, Copy, Debug)]
@@ -81,10 +82,8 @@ impl Rules {
 
 /// The rules after all applied batches.
 pub(crate) fn stored(connection: &Connection) -> rusqlite::Result<Rules> {
-    let version: Option<u32> = connection
-        .prepare_cached("SELECT version FROM rules WHERE id = 1")?
-        .query_row([], |row| row.get(0))
-        .optional()?;
+    let version: Option<u32> =
+        connection.find_value("SELECT version FROM rules WHERE id = 1", [])?;
     Ok(version.map_or(Rules::RELEASED, Rules))
 }
 
@@ -98,8 +97,9 @@ pub(crate) fn advance(
     if batch_version <= before.0 {
         return Ok(before);
     }
-    connection
-        .prepare_cached("INSERT OR REPLACE INTO rules (id, version) VALUES (1, ?1)")?
-        .execute([batch_version])?;
+    connection.run(
+        "INSERT OR REPLACE INTO rules (id, version) VALUES (1, ?1)",
+        [batch_version],
+    )?;
     Ok(Rules(batch_version))
 }

@@ -17,5 +17,4 @@ mod snippet;
 mod words;
 
 pub use index::{Index, Progress};
-pub use searcher::{Hit, Hits, Search, Searcher};
-pub use snippet::Piece;
+pub use searcher::{Hits, Search, Searcher};

@@ -8,6 +8,7 @@ pub(crate) mod event_kind;
 pub(crate) mod event_rows;
 pub(crate) mod lookup;
 pub(crate) mod schema;
+pub(crate) mod sql;
 pub(crate) mod tables;
 
 pub(crate) mod condemned;

@@ -142,8 +142,8 @@ impl Inspection<'_> {
         let (cursor, limit) = (self.cursor(), self.limit());
         let threads = self.reader.threads(id, cursor, limit)?.value;
         self.shows(user, "threads", &threads)?;
-        for thread in &threads.threads {
-            let room = thread.message.room;
+        for message in threads.threads.iter().flat_map(|thread| &thread.message) {
+            let room = message.room;
             allow(team.may_read(user, room), user, "threads", &room)?;
         }
         let mentions = self.reader.mentions(id, cursor, limit)?.value;
@@ -163,8 +163,8 @@ impl Inspection<'_> {
         let found = self.reader.search(id, &search, limit)?;
         self.shows(user, "search", &found)?;
         for hit in mentions.hits.iter().chain(&found.hits) {
-            let is_deleted = team.deleted.contains(&(hit.room.0, hit.seq.0));
-            let may = team.may_read(user, hit.room.0) && !is_deleted;
+            let is_deleted = team.deleted.contains(&(hit.room, hit.seq));
+            let may = team.may_read(user, hit.room) && !is_deleted;
             allow(may, user, "search or mentions", hit)?;
         }
         Ok(())
@@ -259,7 +259,7 @@ impl Inspection<'_> {
         let due = self.reader.due_reminders(now_ms)?.value;
         self.shows(GATEWAY, "due reminders", &due)?;
         for (_, hash) in self.some_of(team.secrets.clone(), INSPECTED_ITEMS_MAX) {
-            let session = self.reader.session(&hash)?.value.map(|found| found.user.0);
+            let session = self.reader.session(&hash)?.value.map(|found| found.user);
             let hook = self.reader.hook(&hash)?.value.map(|found| found.hook);
             for user in session.into_iter().chain(hook) {
                 allow(team.is_active(user), user, "a secret", &"its account")?;

@@ -20,6 +20,7 @@ use crate::names::Name;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
 use crate::storage::cache::Account;
+use crate::storage::sql::Sql as _;
 use crate::{names, room_kind};
 
 impl Context<'_> {
@@ -83,9 +84,10 @@ impl Context<'_> {
     }
 
     pub(crate) fn is_name_taken(&self, name: &Name) -> rusqlite::Result<bool> {
-        self.connection
-            .prepare_cached("SELECT 1 FROM accounts WHERE name_folded = ?1")?
-            .exists([&name.folded])
+        self.connection.exists(
+            "SELECT 1 FROM accounts WHERE name_folded = ?1",
+            [&name.folded],
+        )
     }
 
     pub(crate) fn require_new_name(&self, name: &Name) -> Result<(), CommandError> {
@@ -98,20 +100,19 @@ impl Context<'_> {
     /// Without a password or a session.
     pub(crate) fn insert_account(&self, name: &Name, role: Role) -> Result<UserId, StorageError> {
         let user = UserId(self.next_id("SELECT max(id) FROM accounts")?);
-        self.connection
-            .prepare_cached(
-                "INSERT INTO accounts (id, name, name_folded, role, user_seq, password, password_slot,
-                                       profile, deactivated_slot, created_slot, created_ms)
-                 VALUES (?1, ?2, ?3, ?4, 0, '', 0, x'', 0, ?5, ?6)",
-            )?
-            .execute(params![
-                to_sql(user.0),
+        self.connection.run(
+            "INSERT INTO accounts (id, name, name_folded, role, user_seq, password, password_slot,
+                                   profile, deactivated_slot, created_slot, created_ms)
+             VALUES (?1, ?2, ?3, ?4, 0, '', 0, x'', 0, ?5, ?6)",
+            params![
+                user,
                 name.text,
                 name.folded,
                 role.number(),
                 to_sql(self.slot.0),
                 to_sql(self.timestamp.0)
-            ])?;
+            ],
+        )?;
         names::store_searched_name(self.connection, user, name, self.rules)?;
         Ok(user)
     }
@@ -131,10 +132,7 @@ impl Context<'_> {
 
     /// The highest id plus one. Rows are never deleted, so no id is assigned twice.
     pub(crate) fn next_id(&self, query: &'static str) -> Result<u64, StorageError> {
-        let highest: Option<i64> = self
-            .connection
-            .prepare_cached(query)?
-            .query_row([], |row| row.get(0))?;
+        let highest: Option<i64> = self.connection.value(query, [])?;
         next(highest.map_or(0, from_sql))
     }
 
@@ -148,9 +146,10 @@ impl Context<'_> {
         let account = self.known_account(user)?;
         account.user_seq = next(account.user_seq)?;
         let user_seq = account.user_seq;
-        self.connection
-            .prepare_cached("UPDATE accounts SET user_seq = ?2 WHERE id = ?1")?
-            .execute(params![to_sql(user.0), to_sql(user_seq)])?;
+        self.connection.run(
+            "UPDATE accounts SET user_seq = ?2 WHERE id = ?1",
+            params![user, to_sql(user_seq)],
+        )?;
         Ok(user_seq)
     }
 

@@ -11,6 +11,7 @@ use crate::context::Context;
 use crate::error::StorageError;
 use crate::ids::{EventId, RoomId, UserId, to_sql};
 use crate::rules::Rule;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
 
 impl Context<'_> {
@@ -44,23 +45,21 @@ impl Context<'_> {
         let ordinal = number * paxos::limits::BATCH_COMMANDS_MAX + self.index;
         let id = EventId::new(self.slot, ordinal as u64);
         let id = id.ok_or(Error::Unnumberable { slot: self.slot })?;
-        self.connection
-            .prepare_cached(
-                "INSERT OR REPLACE INTO audit (id, at_ms, author, record) VALUES (?1, ?2, ?3, ?4)",
-            )?
-            .execute(params![
+        self.connection.run(
+            "INSERT OR REPLACE INTO audit (id, at_ms, author, record) VALUES (?1, ?2, ?3, ?4)",
+            params![
                 id.to_sql(),
                 to_sql(self.timestamp.0),
-                to_sql(author.0),
+                author,
                 record.encode_to_vec()
-            ])?;
+            ],
+        )?;
         let kept_from = self.timestamp.0.saturating_sub(limits::AUDIT_KEPT_MS);
-        self.connection
-            .prepare_cached(
-                "DELETE FROM audit WHERE at_ms < ?1
-                 AND id IN (SELECT id FROM audit ORDER BY id LIMIT ?2)",
-            )?
-            .execute([to_sql(kept_from), limits::AUDIT_DELETED_PER_ENTRY])?;
+        self.connection.run(
+            "DELETE FROM audit WHERE at_ms < ?1
+             AND id IN (SELECT id FROM audit ORDER BY id LIMIT ?2)",
+            [to_sql(kept_from), limits::AUDIT_DELETED_PER_ENTRY],
+        )?;
         Ok(())
     }
 }

@@ -35,6 +35,7 @@ use crate::error::{CommandError, StorageError};
 use crate::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::refusal::CommandRefusal;
 use crate::rules::Rule;
+use crate::storage::sql::Sql as _;
 use crate::{limits, room_kind};
 
 /// The folded name is one that no other room can have.
@@ -131,8 +132,7 @@ impl Context<'_> {
         };
         for node in &changed.removed {
             self.connection
-                .prepare_cached("DELETE FROM watched WHERE node = ?1")?
-                .execute([to_sql(*node)])?;
+                .run("DELETE FROM watched WHERE node = ?1", [to_sql(*node)])?;
         }
         self.watch(&changed.added)?;
         let kind = Some(Kind::Voters(changed));
@@ -147,20 +147,19 @@ impl Context<'_> {
         if self.has_cluster_room()? {
             return Ok(());
         }
-        self.connection
-            .prepare_cached(
-                "INSERT INTO rooms (id, name, name_folded, kind, topic, archived, created_by,
-                                    created_slot, created_ms, head, messages, members)
-                 VALUES (?1, ?2, ?3, ?4, '', 0, 0, ?5, ?6, 0, 0, 0)",
-            )?
-            .execute(params![
-                to_sql(RoomId::CLUSTER.0),
+        self.connection.run(
+            "INSERT INTO rooms (id, name, name_folded, kind, topic, archived, created_by,
+                                created_slot, created_ms, head, messages, members)
+             VALUES (?1, ?2, ?3, ?4, '', 0, 0, ?5, ?6, 0, 0, 0)",
+            params![
+                RoomId::CLUSTER,
                 ROOM_NAME,
                 ROOM_NAME_FOLDED,
                 room_kind::SYSTEM,
                 to_sql(self.slot.0),
                 to_sql(self.timestamp.0)
-            ])?;
+            ],
+        )?;
         Ok(())
     }
 
@@ -174,9 +173,10 @@ impl Context<'_> {
 
     fn watch(&self, nodes: &[u64]) -> rusqlite::Result<()> {
         for node in nodes {
-            self.connection
-                .prepare_cached("INSERT INTO watched (node, silent_slot) VALUES (?1, 0)")?
-                .execute([to_sql(*node)])?;
+            self.connection.run(
+                "INSERT INTO watched (node, silent_slot) VALUES (?1, 0)",
+                [to_sql(*node)],
+            )?;
         }
         Ok(())
     }
@@ -227,14 +227,15 @@ fn is_valid(event: &Notice) -> bool {
 
 /// The voters, each with the slot at which it was reported as unreachable, if it is.
 pub(crate) fn watched(connection: &Connection) -> rusqlite::Result<Vec<(NodeId, Option<Slot>)>> {
-    connection
-        .prepare_cached("SELECT node, silent_slot FROM watched ORDER BY node")?
-        .query_map([], |row| {
+    connection.rows(
+        "SELECT node, silent_slot FROM watched ORDER BY node",
+        [],
+        |row| {
             let silent = Slot(from_sql(row.get(1)?));
             let silent = (silent > Slot::GENESIS).then_some(silent);
             Ok((NodeId(from_sql(row.get(0)?)), silent))
-        })?
-        .collect()
+        },
+    )
 }
 
 #[cfg(test)]

@@ -6,13 +6,13 @@
 use std::collections::BTreeSet;
 
 use proto::v1::OpenDirectRoom;
-use rusqlite::OptionalExtension as _;
 
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::ids::{RoomId, UserId, from_sql};
 use crate::names::Name;
 use crate::refusal::CommandRefusal;
+use crate::storage::sql::Sql as _;
 use crate::{limits, room_kind};
 
 impl Context<'_> {
@@ -46,11 +46,10 @@ impl Context<'_> {
     }
 
     fn find_direct_room(&self, people: &[u64]) -> Result<Option<RoomId>, CommandError> {
-        let found: Option<i64> = self
-            .connection
-            .prepare_cached("SELECT id FROM rooms WHERE name_folded = ?1")?
-            .query_row([room_kind::direct_key(people)], |row| row.get(0))
-            .optional()?;
+        let found: Option<i64> = self.connection.find_value(
+            "SELECT id FROM rooms WHERE name_folded = ?1",
+            [room_kind::direct_key(people)],
+        )?;
         Ok(found.map(|room| RoomId(from_sql(room))))
     }
 

@@ -10,23 +10,24 @@
 //! Tests: tests/suite/commands/limits.rs, tests/suite/storage/erasure.rs.
 
 use proto::v1::room_event;
-use rusqlite::{OptionalExtension as _, params};
+use rusqlite::params;
 
 use crate::context::Context;
 use crate::error::StorageError;
-use crate::ids::{RoomId, Seq, to_sql};
+use crate::ids::{RoomId, Seq};
 use crate::limits;
 use crate::rules::Rule;
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::event_rows;
+use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
     /// Erases the text of a message, and schedules its edits.
     pub(crate) fn erase_texts(&mut self, room: RoomId, seq: Seq) -> Result<(), StorageError> {
-        let message: i64 = self
-            .connection
-            .prepare_cached("SELECT eid FROM events WHERE room = ?1 AND seq = ?2")?
-            .query_row(params![to_sql(room.0), to_sql(seq.0)], |row| row.get(0))?;
+        let message: i64 = self.connection.value(
+            "SELECT eid FROM events WHERE room = ?1 AND seq = ?2",
+            params![room, seq],
+        )?;
         self.erase_text(message)?;
         if !self.rules.has(Rule::GRADUAL_ERASURE) {
             // The first release erases all of them at once.
@@ -36,11 +37,10 @@ impl Context<'_> {
             return Ok(());
         }
         if !self.edits_after(room, seq, 0, 1)?.is_empty() {
-            self.connection
-                .prepare_cached(
-                    "INSERT INTO texts_to_forget (room, seq, after) VALUES (?1, ?2, 0)",
-                )?
-                .execute(params![to_sql(room.0), to_sql(seq.0)])?;
+            self.connection.run(
+                "INSERT INTO texts_to_forget (room, seq, after) VALUES (?1, ?2, 0)",
+                params![room, seq],
+            )?;
             self.cache.set_has_texts_to_forget(true);
         }
         Ok(())
@@ -50,13 +50,11 @@ impl Context<'_> {
     pub(crate) fn erase_next_texts(&mut self) -> Result<(), StorageError> {
         let mut left = limits::ERASED_EDITS_PER_ENTRY;
         while left > 0 && self.cache.has_texts_to_forget(self.connection)? {
-            let next: Option<(i64, i64, i64)> = self
-                .connection
-                .prepare_cached(
-                    "SELECT room, seq, after FROM texts_to_forget ORDER BY room, seq LIMIT 1",
-                )?
-                .query_row([], |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)))
-                .optional()?;
+            let next: Option<(i64, i64, i64)> = self.connection.find_row(
+                "SELECT room, seq, after FROM texts_to_forget ORDER BY room, seq LIMIT 1",
+                [],
+                |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
+            )?;
             let Some((room, seq, after)) = next else {
                 self.cache.set_has_texts_to_forget(false);
                 break;
@@ -68,16 +66,16 @@ impl Context<'_> {
             }
             match edits.last() {
                 Some((_, last)) if edits.len() == left => {
-                    self.connection
-                        .prepare_cached(
-                            "UPDATE texts_to_forget SET after = ?3 WHERE room = ?1 AND seq = ?2",
-                        )?
-                        .execute([room, seq, *last])?;
+                    self.connection.run(
+                        "UPDATE texts_to_forget SET after = ?3 WHERE room = ?1 AND seq = ?2",
+                        [room, seq, *last],
+                    )?;
                 }
                 _ => {
-                    self.connection
-                        .prepare_cached("DELETE FROM texts_to_forget WHERE room = ?1 AND seq = ?2")?
-                        .execute([room, seq])?;
+                    self.connection.run(
+                        "DELETE FROM texts_to_forget WHERE room = ?1 AND seq = ?2",
+                        [room, seq],
+                    )?;
                 }
             }
             left -= edits.len();
@@ -93,16 +91,12 @@ impl Context<'_> {
         after: i64,
         limit: i64,
     ) -> rusqlite::Result<Vec<(i64, i64)>> {
-        self.connection
-            .prepare_cached(
-                "SELECT eid, seq FROM events
-                 WHERE room = ?1 AND reply_to = ?2 AND kind = ?3 AND seq > ?4 ORDER BY seq LIMIT ?5",
-            )?
-            .query_map(
-                params![to_sql(room.0), to_sql(seq.0), room_event_kind::EDITED, after, limit],
-                |row| Ok((row.get(0)?, row.get(1)?)),
-            )?
-            .collect()
+        self.connection.rows(
+            "SELECT eid, seq FROM events
+             WHERE room = ?1 AND reply_to = ?2 AND kind = ?3 AND seq > ?4 ORDER BY seq LIMIT ?5",
+            params![room, seq, room_event_kind::EDITED, after, limit],
+            |row| Ok((row.get(0)?, row.get(1)?)),
+        )
     }
 
     fn erase_text(&self, eid: i64) -> Result<(), StorageError> {

@@ -6,7 +6,6 @@
 //! tests/suite/apply/properties.rs.
 
 use proto::v1::{Effect, RoomEvent, UserEvent, effect, room_event, user_event};
-use rusqlite::OptionalExtension as _;
 
 use crate::Error;
 use crate::context::Context;
@@ -15,6 +14,7 @@ use crate::ids::{EventId, RoomId, Seq, UserId, next, to_sql};
 use crate::rules::Rule;
 use crate::storage::event_kind;
 use crate::storage::event_rows;
+use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
     /// Stores an event under the next `seq` of its room.
@@ -93,26 +93,20 @@ impl Context<'_> {
         event: EventId,
     ) -> rusqlite::Result<()> {
         let key = [to_sql(user.0), kind, to_sql(room)];
-        let before: Option<i64> = self
-            .connection
-            .prepare_cached(
-                "SELECT eid FROM latest_user_events WHERE user = ?1 AND kind = ?2 AND room = ?3",
-            )?
-            .query_row(key, |row| row.get(0))
-            .optional()?;
+        let before: Option<i64> = self.connection.find_value(
+            "SELECT eid FROM latest_user_events WHERE user = ?1 AND kind = ?2 AND room = ?3",
+            key,
+        )?;
         if let Some(before) = before {
             self.connection
-                .prepare_cached("DELETE FROM user_events WHERE eid = ?1")?
-                .execute([before])?;
+                .run("DELETE FROM user_events WHERE eid = ?1", [before])?;
         }
         let [user, kind, room] = key;
-        self.connection
-            .prepare_cached(
-                "INSERT OR REPLACE INTO latest_user_events (user, kind, room, eid)
-                 VALUES (?1, ?2, ?3, ?4)",
-            )?
-            .execute([user, kind, room, event.to_sql()])?;
-        Ok(())
+        self.connection.run(
+            "INSERT OR REPLACE INTO latest_user_events (user, kind, room, eid)
+             VALUES (?1, ?2, ?3, ?4)",
+            [user, kind, room, event.to_sql()],
+        )
     }
 
     /// The id of the next effect in this slot.

@@ -8,7 +8,7 @@
 //! tests/suite/commands/files.rs.
 
 use proto::v1::{AppendFile, CreateFile, DeleteFile, File, FileChunk, FileCreated, outcome};
-use rusqlite::{OptionalExtension as _, Row, params};
+use rusqlite::{Row, params};
 
 use crate::applied::{ChunkHash, FileChange};
 use crate::context::{Answer, Context};
@@ -17,6 +17,7 @@ use crate::ids::{EventId, FileId, RoomId, Seq, UserId, from_sql, to_sql};
 use crate::queries::files::from_row;
 use crate::refusal::CommandRefusal;
 use crate::rules::Rule;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
 
 /// The type of a file that a browser must only save.
@@ -59,10 +60,10 @@ impl Context<'_> {
         if command.size > limits::FILE_BYTES_MAX {
             return Err(CommandRefusal::FileTooLarge.into());
         }
-        let uploads: i64 = self
-            .connection
-            .prepare_cached("SELECT count(*) FROM files WHERE owner = ?1 AND room = 0")?
-            .query_row([to_sql(author.0)], |row| row.get(0))?;
+        let uploads: i64 = self.connection.value(
+            "SELECT count(*) FROM files WHERE owner = ?1 AND room = 0",
+            [author],
+        )?;
         if from_sql(uploads) >= limits::UPLOADS_MAX {
             return Err(CommandRefusal::TooManyUploads.into());
         }
@@ -89,15 +90,13 @@ impl Context<'_> {
         let is_valid = |hash: &str| hash.len() <= limits::BLURHASH_BYTES_MAX && hash.is_ascii();
         let blurhash = Some(command.blurhash.as_str())
             .filter(|hash| self.rules.has(Rule::PICTURE_PLACEHOLDERS) && is_valid(hash));
-        self.connection
-            .prepare_cached(
-                "INSERT INTO files (id, owner, name, size, received, chunks, media_type, width,
-                                    height, blurhash, created_ms, room, seq)
-                 VALUES (?1, ?2, ?3, ?4, 0, 0, ?5, ?6, ?7, ?8, ?9, 0, 0)",
-            )?
-            .execute(params![
+        self.connection.run(
+            "INSERT INTO files (id, owner, name, size, received, chunks, media_type, width,
+                                height, blurhash, created_ms, room, seq)
+             VALUES (?1, ?2, ?3, ?4, 0, 0, ?5, ?6, ?7, ?8, ?9, 0, 0)",
+            params![
                 id.to_sql(),
-                to_sql(author.0),
+                author,
                 command.name,
                 to_sql(command.size),
                 UNKNOWN_TYPE,
@@ -105,7 +104,8 @@ impl Context<'_> {
                 command.height,
                 blurhash.unwrap_or_default(),
                 to_sql(self.timestamp.0)
-            ])?;
+            ],
+        )?;
         self.change_file_usage(author, command.size.cast_signed())?;
         self.cache.forget_oldest_upload();
         let file = id.number();
@@ -137,11 +137,10 @@ impl Context<'_> {
         }
         let mut start = received;
         for (hash, size) in chunks {
-            self.connection
-                .prepare_cached(
-                    "INSERT INTO file_chunks (file, start, size, sha256) VALUES (?1, ?2, ?3, ?4)",
-                )?
-                .execute(params![to_sql(id.0), to_sql(start), size, hash])?;
+            self.connection.run(
+                "INSERT INTO file_chunks (file, start, size, sha256) VALUES (?1, ?2, ?3, ?4)",
+                params![id, to_sql(start), size, hash],
+            )?;
             start += u64::from(size);
             self.file_changes.push(FileChange::Added(id, hash));
         }
@@ -149,16 +148,10 @@ impl Context<'_> {
             0 if !command.media_type.is_empty() => &command.media_type,
             _ => &file.media_type,
         };
-        self.connection
-            .prepare_cached(
-                "UPDATE files SET received = ?2, chunks = ?3, media_type = ?4 WHERE id = ?1",
-            )?
-            .execute(params![
-                to_sql(id.0),
-                to_sql(end),
-                to_sql(count),
-                media_type
-            ])?;
+        self.connection.run(
+            "UPDATE files SET received = ?2, chunks = ?3, media_type = ?4 WHERE id = ?1",
+            params![id, to_sql(end), to_sql(count), media_type],
+        )?;
         Ok(Answer::done())
     }
 
@@ -205,22 +198,21 @@ impl Context<'_> {
         files: &[File],
     ) -> rusqlite::Result<()> {
         for file in files {
-            self.connection
-                .prepare_cached("UPDATE files SET room = ?2, seq = ?3 WHERE id = ?1")?
-                .execute(params![to_sql(file.file), to_sql(room.0), to_sql(seq.0)])?;
+            self.connection.run(
+                "UPDATE files SET room = ?2, seq = ?3 WHERE id = ?1",
+                params![to_sql(file.file), room, seq],
+            )?;
             self.cache.forget_oldest_upload();
         }
         Ok(())
     }
 
     pub(crate) fn delete_files_of(&mut self, room: RoomId, seq: Seq) -> Result<(), StorageError> {
-        let files = self
-            .connection
-            .prepare_cached(
-                "SELECT id, owner, size FROM files WHERE room = ?1 AND seq = ?2 AND room > 0",
-            )?
-            .query_map(params![to_sql(room.0), to_sql(seq.0)], Deleted::from_row)?
-            .collect::<rusqlite::Result<_>>()?;
+        let files = self.connection.rows(
+            "SELECT id, owner, size FROM files WHERE room = ?1 AND seq = ?2 AND room > 0",
+            params![room, seq],
+            Deleted::from_row,
+        )?;
         self.remove_files(files)
     }
 
@@ -236,35 +228,29 @@ impl Context<'_> {
         if oldest_ms > expired_ms {
             return Ok(());
         }
-        let expired = self
-            .connection
-            .prepare_cached(
-                "SELECT id, owner, size FROM files WHERE room = 0 AND created_ms <= ?1
-                 ORDER BY created_ms, id LIMIT ?2",
-            )?
-            .query_map(
-                params![to_sql(expired_ms), limits::UPLOADS_EXPIRED_PER_ENTRY],
-                Deleted::from_row,
-            )?
-            .collect::<rusqlite::Result<_>>()?;
+        let expired = self.connection.rows(
+            "SELECT id, owner, size FROM files WHERE room = 0 AND created_ms <= ?1
+             ORDER BY created_ms, id LIMIT ?2",
+            params![to_sql(expired_ms), limits::UPLOADS_EXPIRED_PER_ENTRY],
+            Deleted::from_row,
+        )?;
         self.remove_files(expired)
     }
 
     /// The file, if the author has not sent it yet.
     fn upload(&self, author: UserId, id: FileId) -> rusqlite::Result<Option<Upload>> {
-        self.connection
-            .prepare_cached(
-                "SELECT name, size, media_type, width, height, blurhash, received, chunks FROM files
-                 WHERE id = ?1 AND owner = ?2 AND room = 0",
-            )?
-            .query_row(params![to_sql(id.0), to_sql(author.0)], |row| {
+        self.connection.find_row(
+            "SELECT name, size, media_type, width, height, blurhash, received, chunks FROM files
+             WHERE id = ?1 AND owner = ?2 AND room = 0",
+            params![id, author],
+            |row| {
                 Ok(Upload {
                     file: from_row(id, row)?,
                     received: from_sql(row.get(6)?),
                     chunks: from_sql(row.get(7)?),
                 })
-            })
-            .optional()
+            },
+        )
     }
 
     /// Whether the file has exactly these chunks from `start` on.
@@ -275,13 +261,11 @@ impl Context<'_> {
         chunks: &[(ChunkHash, u32)],
     ) -> rusqlite::Result<bool> {
         for (hash, size) in chunks {
-            let is_known = self
-                .connection
-                .prepare_cached(
-                    "SELECT 1 FROM file_chunks
-                     WHERE file = ?1 AND start = ?2 AND size = ?3 AND sha256 = ?4",
-                )?
-                .exists(params![to_sql(id.0), to_sql(start), size, hash])?;
+            let is_known = self.connection.exists(
+                "SELECT 1 FROM file_chunks
+                 WHERE file = ?1 AND start = ?2 AND size = ?3 AND sha256 = ?4",
+                params![id, to_sql(start), size, hash],
+            )?;
             if !is_known {
                 return Ok(false);
             }
@@ -293,11 +277,9 @@ impl Context<'_> {
     fn remove_files(&mut self, files: Vec<Deleted>) -> Result<(), StorageError> {
         for Deleted { id, owner, size } in files {
             self.connection
-                .prepare_cached("DELETE FROM file_chunks WHERE file = ?1")?
-                .execute([to_sql(id.0)])?;
+                .run("DELETE FROM file_chunks WHERE file = ?1", [id])?;
             self.connection
-                .prepare_cached("DELETE FROM files WHERE id = ?1")?
-                .execute([to_sql(id.0)])?;
+                .run("DELETE FROM files WHERE id = ?1", [id])?;
             self.change_file_usage(owner, -size.cast_signed())?;
             self.cache.forget_oldest_upload();
             self.file_changes.push(FileChange::Deleted(id));
@@ -308,20 +290,17 @@ impl Context<'_> {
     fn file_usage(&self, user: UserId) -> rusqlite::Result<u64> {
         let bytes: Option<i64> = self
             .connection
-            .prepare_cached("SELECT bytes FROM file_usage WHERE user = ?1")?
-            .query_row([to_sql(user.0)], |row| row.get(0))
-            .optional()?;
+            .find_value("SELECT bytes FROM file_usage WHERE user = ?1", [user])?;
         Ok(bytes.map_or(0, from_sql))
     }
 
     fn change_file_usage(&self, owner: UserId, bytes: i64) -> rusqlite::Result<()> {
         for user in [owner, EVERYONE] {
-            self.connection
-                .prepare_cached(
-                    "INSERT INTO file_usage (user, bytes) VALUES (?1, ?2)
-                     ON CONFLICT (user) DO UPDATE SET bytes = bytes + excluded.bytes",
-                )?
-                .execute(params![to_sql(user.0), bytes])?;
+            self.connection.run(
+                "INSERT INTO file_usage (user, bytes) VALUES (?1, ?2)
+                 ON CONFLICT (user) DO UPDATE SET bytes = bytes + excluded.bytes",
+                params![user, bytes],
+            )?;
         }
         Ok(())
     }

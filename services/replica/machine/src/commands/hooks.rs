@@ -17,6 +17,7 @@ use crate::names;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
 use crate::rules::Rule;
+use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
     pub(crate) fn create_hook(
@@ -29,36 +30,32 @@ impl Context<'_> {
         self.require_role(author, None)?;
         let room = self.permitted_room(author, command.room)?;
         self.require_new_name(&name)?;
-        let known = self
-            .connection
-            .prepare_cached("SELECT 1 FROM hooks WHERE secret_hash = ?1")?
-            .exists([&command.secret_hash])?;
+        let known = self.connection.exists(
+            "SELECT 1 FROM hooks WHERE secret_hash = ?1",
+            [&command.secret_hash],
+        )?;
         if known {
             return Err(CommandRefusal::TokenHashUsed.into());
         }
-        let hooks: i64 = self
-            .connection
-            .prepare_cached("SELECT count(*) FROM hooks")?
-            .query_row([], |row| row.get(0))?;
+        let hooks: i64 = self.connection.value("SELECT count(*) FROM hooks", [])?;
         if hooks >= limits::HOOKS_MAX {
             return Err(CommandRefusal::TooManyHooks.into());
         }
         let user = self.insert_account(&name, Role::Bot)?;
         let added = AddedEvent { by: author.0 };
         self.insert_membership(room, user, Some(room_event::Kind::Added(added)))?;
-        self.connection
-            .prepare_cached(
-                "INSERT INTO hooks (user, secret_hash, room, calls_room, created_by, created_ms)
-                 VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
-            )?
-            .execute(params![
-                to_sql(user.0),
+        self.connection.run(
+            "INSERT INTO hooks (user, secret_hash, room, calls_room, created_by, created_ms)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+            params![
+                user,
                 command.secret_hash,
-                to_sql(room.0),
+                room,
                 command.calls_room,
-                to_sql(author.0),
+                author,
                 to_sql(self.timestamp.0)
-            ])?;
+            ],
+        )?;
         let posts = AuditRecord {
             room: room.0,
             ..audit::about(user)
@@ -79,13 +76,11 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         self.require_role(author, None)?;
         let (user, active) = (command.hook, false);
-        let exists = self
-            .connection
-            .prepare_cached(
-                "SELECT 1 FROM hooks WHERE user = ?1
-                 UNION ALL SELECT 1 FROM outgoing_hooks WHERE user = ?1",
-            )?
-            .exists([to_sql(user)])?;
+        let exists = self.connection.exists(
+            "SELECT 1 FROM hooks WHERE user = ?1
+             UNION ALL SELECT 1 FROM outgoing_hooks WHERE user = ?1",
+            [to_sql(user)],
+        )?;
         if !exists {
             return Ok(Answer::done());
         }
@@ -99,8 +94,7 @@ impl Context<'_> {
             "DELETE FROM hooks WHERE user = ?1",
             "DELETE FROM outgoing_hooks WHERE user = ?1",
         ] {
-            let mut statement = self.connection.prepare_cached(query)?;
-            statement.execute([to_sql(user)])?;
+            self.connection.run(query, [to_sql(user)])?;
         }
         if !deactivates_first {
             self.set_active(author, &SetActive { user, active })?;

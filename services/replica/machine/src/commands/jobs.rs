@@ -17,6 +17,7 @@ use crate::ids::UserId;
 use crate::limits;
 use crate::refusal::CommandRefusal;
 use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
 
 /// Whether the command can change the work of the job runner in a way that no message shows. A
 /// command that is listed in vain costs the gateways one read; one that is missing delays a job.
@@ -52,9 +53,10 @@ pub(crate) fn read(connection: &Connection) -> Result<Jobs, StorageError> {
 }
 
 fn write(connection: &Connection, jobs: &Jobs) -> Result<(), StorageError> {
-    connection
-        .prepare_cached("INSERT OR REPLACE INTO jobs (id, jobs) VALUES (1, ?1)")?
-        .execute([jobs.encode_to_vec()])?;
+    connection.run(
+        "INSERT OR REPLACE INTO jobs (id, jobs) VALUES (1, ?1)",
+        [jobs.encode_to_vec()],
+    )?;
     Ok(())
 }
 

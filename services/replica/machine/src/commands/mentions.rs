@@ -16,6 +16,7 @@ use crate::ids::{EventId, RoomId, Seq, UserId, from_sql, to_sql};
 use crate::names::ROOM_KEYWORD;
 use crate::permissions::share_a_room;
 use crate::rules::{Rule, Rules};
+use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
 /// Stands for all members of the room.
@@ -266,16 +267,16 @@ pub(crate) fn store(
          SELECT ?1, ?2, ?3, coalesce(reply_to, seq) FROM events WHERE room = ?2 AND seq = ?3",
     )?;
     for user in mentioned {
-        insert.execute(params![to_sql(*user), to_sql(room.0), to_sql(message.0)])?;
+        insert.execute(params![to_sql(*user), room, message])?;
     }
     Ok(())
 }
 
 pub(crate) fn delete(connection: &Connection, room: RoomId, message: Seq) -> rusqlite::Result<()> {
-    connection
-        .prepare_cached("DELETE FROM mentions WHERE room = ?1 AND seq = ?2")?
-        .execute(params![to_sql(room.0), to_sql(message.0)])?;
-    Ok(())
+    connection.run(
+        "DELETE FROM mentions WHERE room = ?1 AND seq = ?2",
+        params![room, message],
+    )
 }
 
 pub(crate) fn of_message(
@@ -283,12 +284,11 @@ pub(crate) fn of_message(
     room: u64,
     message: u64,
 ) -> rusqlite::Result<Vec<u64>> {
-    connection
-        .prepare_cached("SELECT user FROM mentions WHERE room = ?1 AND seq = ?2 ORDER BY user")?
-        .query_map(params![to_sql(room), to_sql(message)], |row| {
-            row.get(0).map(from_sql)
-        })?
-        .collect()
+    connection.rows(
+        "SELECT user FROM mentions WHERE room = ?1 AND seq = ?2 ORDER BY user",
+        params![to_sql(room), to_sql(message)],
+        |row| row.get(0).map(from_sql),
+    )
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use proto::v1::{
     MessageEvent, MessagePosted, PinEvent, PinMessage, PostMessage, ReactionEvent, RemoveReaction,
     RoomEvent, TakeAwayMessage, UnpinMessage, outcome, room_event,
 };
-use rusqlite::{OptionalExtension as _, params};
+use rusqlite::params;
 
 use crate::commands::audit;
 use crate::commands::mentions::{self, Mentionable, WHOLE_ROOM};
@@ -26,6 +26,7 @@ use crate::roles::Role;
 use crate::rules::Rule;
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::lookup;
+use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
 /// An existing message that is not deleted.
@@ -165,10 +166,10 @@ impl Context<'_> {
             return Ok(true);
         }
         let key = [WHOLE_ROOM, target.room.0, target.seq.0].map(to_sql);
-        let calls_room = self
-            .connection
-            .prepare_cached("SELECT 1 FROM mentions WHERE user = ?1 AND room = ?2 AND seq = ?3")?
-            .exists(key)?;
+        let calls_room = self.connection.exists(
+            "SELECT 1 FROM mentions WHERE user = ?1 AND room = ?2 AND seq = ?3",
+            key,
+        )?;
         Ok(calls_room)
     }
 
@@ -199,13 +200,10 @@ impl Context<'_> {
             return Err(CommandRefusal::OwnMessage.into());
         }
         self.require_role(author, Some(target.room))?;
-        self.connection
-            .prepare_cached("INSERT INTO removed_messages (room, seq, user) VALUES (?1, ?2, ?3)")?
-            .execute(params![
-                to_sql(target.room.0),
-                to_sql(target.seq.0),
-                to_sql(author.0)
-            ])?;
+        self.connection.run(
+            "INSERT INTO removed_messages (room, seq, user) VALUES (?1, ?2, ?3)",
+            params![target.room, target.seq, author],
+        )?;
         let removed = AuditRecord {
             room: target.room.0,
             ..audit::about(target.author)
@@ -232,9 +230,10 @@ impl Context<'_> {
         self.erase_texts(room, seq)?;
         self.delete_files_of(room, seq)?;
         mentions::delete(self.connection, room, seq)?;
-        self.connection
-            .prepare_cached("DELETE FROM reactions WHERE room = ?1 AND seq = ?2")?
-            .execute(params![to_sql(room.0), to_sql(seq.0)])?;
+        self.connection.run(
+            "DELETE FROM reactions WHERE room = ?1 AND seq = ?2",
+            params![room, seq],
+        )?;
         let deleted = DeletedEvent { target: seq.0 };
         let rev = self.emit_room_event(room, by, room_event::Kind::Deleted(deleted))?;
         self.update_state(
@@ -259,16 +258,12 @@ impl Context<'_> {
         if same.iter().any(|(_, user)| *user == author) {
             return Ok(Answer::room_changed(room));
         }
-        let (count, own): (i64, i64) = self
-            .connection
-            .prepare_cached(
-                "SELECT count(*), count(*) FILTER (WHERE user = ?3)
-                 FROM reactions WHERE room = ?1 AND seq = ?2",
-            )?
-            .query_row(
-                params![to_sql(room.0), to_sql(seq.0), to_sql(author.0)],
-                |row| Ok((row.get(0)?, row.get(1)?)),
-            )?;
+        let (count, own): (i64, i64) = self.connection.row(
+            "SELECT count(*), count(*) FILTER (WHERE user = ?3)
+             FROM reactions WHERE room = ?1 AND seq = ?2",
+            params![room, seq, author],
+            |row| Ok((row.get(0)?, row.get(1)?)),
+        )?;
         if from_sql(count) >= limits::REACTIONS_PER_MESSAGE_MAX {
             return Err(CommandRefusal::TooManyReactions.into());
         }
@@ -285,18 +280,11 @@ impl Context<'_> {
             emoji: emoji.clone(),
         };
         let rev = self.emit_room_event(room, author, room_event::Kind::ReactionAdded(added))?;
-        self.connection
-            .prepare_cached(
-                "INSERT INTO reactions (room, seq, emoji, user, added_seq)
-                 VALUES (?1, ?2, ?3, ?4, ?5)",
-            )?
-            .execute(params![
-                to_sql(room.0),
-                to_sql(seq.0),
-                emoji,
-                to_sql(author.0),
-                to_sql(rev.0)
-            ])?;
+        self.connection.run(
+            "INSERT INTO reactions (room, seq, emoji, user, added_seq)
+             VALUES (?1, ?2, ?3, ?4, ?5)",
+            params![room, seq, emoji, author, rev],
+        )?;
         self.update_state(&target, rev, "", None, None)?;
         Ok(Answer::room_changed(room))
     }
@@ -312,17 +300,11 @@ impl Context<'_> {
         let mut own = self.same_reactions(&target, &command.emoji)?;
         own.retain(|(_, user)| *user == author);
         for (emoji, _) in &own {
-            self.connection
-                .prepare_cached(
-                    "DELETE FROM reactions
-                     WHERE room = ?1 AND seq = ?2 AND emoji = ?3 AND user = ?4",
-                )?
-                .execute(params![
-                    to_sql(room.0),
-                    to_sql(seq.0),
-                    emoji,
-                    to_sql(author.0)
-                ])?;
+            self.connection.run(
+                "DELETE FROM reactions
+                 WHERE room = ?1 AND seq = ?2 AND emoji = ?3 AND user = ?4",
+                params![room, seq, emoji, author],
+            )?;
         }
         let Some((emoji, _)) = own.into_iter().next() else {
             return Ok(Answer::room_changed(room));
@@ -345,16 +327,13 @@ impl Context<'_> {
         if self.is_pinned(&target)? {
             return Ok(Answer::room_changed(target.room));
         }
-        let (pins, own): (i64, i64) = self
-            .connection
-            .prepare_cached(
-                "SELECT count(*), count(*) FILTER (WHERE e.author = ?2)
-                 FROM message_states s CROSS JOIN events e ON e.room = s.room AND e.seq = s.pinned_seq
-                 WHERE s.room = ?1 AND s.pinned_seq IS NOT NULL",
-            )?
-            .query_row(params![to_sql(target.room.0), to_sql(author.0)], |row| {
-                Ok((row.get(0)?, row.get(1)?))
-            })?;
+        let (pins, own): (i64, i64) = self.connection.row(
+            "SELECT count(*), count(*) FILTER (WHERE e.author = ?2)
+             FROM message_states s CROSS JOIN events e ON e.room = s.room AND e.seq = s.pinned_seq
+             WHERE s.room = ?1 AND s.pinned_seq IS NOT NULL",
+            params![target.room, author],
+            |row| Ok((row.get(0)?, row.get(1)?)),
+        )?;
         if from_sql(pins) >= limits::PINS_PER_ROOM_MAX {
             return Err(CommandRefusal::TooManyPins.into());
         }
@@ -389,15 +368,13 @@ impl Context<'_> {
 
     /// Adds a reply to the state of the message that it answers.
     pub(crate) fn count_reply(&self, room: RoomId, root: Seq, reply: Seq) -> rusqlite::Result<()> {
-        self.connection
-            .prepare_cached(
-                "INSERT INTO message_states (room, seq, rev, replies, last_reply)
-                 VALUES (?1, ?2, ?3, 1, ?3)
-                 ON CONFLICT (room, seq) DO UPDATE
-                 SET rev = excluded.rev, replies = replies + 1, last_reply = excluded.last_reply",
-            )?
-            .execute(params![to_sql(room.0), to_sql(root.0), to_sql(reply.0)])?;
-        Ok(())
+        self.connection.run(
+            "INSERT INTO message_states (room, seq, rev, replies, last_reply)
+             VALUES (?1, ?2, ?3, 1, ?3)
+             ON CONFLICT (room, seq) DO UPDATE
+             SET rev = excluded.rev, replies = replies + 1, last_reply = excluded.last_reply",
+            params![room, root, reply],
+        )
     }
 
     /// The message that a command names, in a room where the command is possible.
@@ -442,20 +419,14 @@ impl Context<'_> {
         pin: Option<Seq>,
     ) -> rusqlite::Result<()> {
         let comma = if set.is_empty() { "" } else { ", " };
-        self.connection
-            .prepare_cached(&format!(
+        self.connection.run(
+            &format!(
                 "INSERT INTO message_states (room, seq, rev, edit_seq, pinned_seq, replies)
                  VALUES (?1, ?2, ?3, ?4, ?5, 0)
                  ON CONFLICT (room, seq) DO UPDATE SET rev = excluded.rev{comma}{set}"
-            ))?
-            .execute(params![
-                to_sql(target.room.0),
-                to_sql(target.seq.0),
-                to_sql(rev.0),
-                edit.map(|seq| to_sql(seq.0)),
-                pin.map(|seq| to_sql(seq.0))
-            ])?;
-        Ok(())
+            ),
+            params![target.room, target.seq, rev, edit, pin],
+        )
     }
 
     /// The message's reactions with an emoji, the first one first, each with its user. An emoji
@@ -470,38 +441,28 @@ impl Context<'_> {
         } else {
             str::eq
         };
-        let mut statement = self.connection.prepare_cached(
+        let mut reactions: Vec<(String, UserId)> = self.connection.rows(
             "SELECT emoji, user FROM reactions WHERE room = ?1 AND seq = ?2 ORDER BY added_seq",
-        )?;
-        let reactions = statement.query_map(
-            params![to_sql(target.room.0), to_sql(target.seq.0)],
+            params![target.room, target.seq],
             |row| Ok((row.get(0)?, UserId(from_sql(row.get(1)?)))),
         )?;
-        let mut reactions: Vec<(String, UserId)> = reactions.collect::<rusqlite::Result<_>>()?;
         reactions.retain(|(known, _)| is_same(known, emoji));
         Ok(reactions)
     }
 
     fn is_pinned(&self, target: &Target) -> rusqlite::Result<bool> {
-        let pinned: Option<Option<i64>> = self
-            .connection
-            .prepare_cached("SELECT pinned_seq FROM message_states WHERE room = ?1 AND seq = ?2")?
-            .query_row(
-                params![to_sql(target.room.0), to_sql(target.seq.0)],
-                |row| row.get(0),
-            )
-            .optional()?;
+        let pinned: Option<Option<i64>> = self.connection.find_value(
+            "SELECT pinned_seq FROM message_states WHERE room = ?1 AND seq = ?2",
+            params![target.room, target.seq],
+        )?;
         Ok(pinned.flatten().is_some())
     }
 
     fn is_message(&self, room: RoomId, seq: Seq) -> rusqlite::Result<bool> {
-        self.connection
-            .prepare_cached("SELECT 1 FROM events WHERE room = ?1 AND seq = ?2 AND kind = ?3")?
-            .exists(params![
-                to_sql(room.0),
-                to_sql(seq.0),
-                room_event_kind::MESSAGE
-            ])
+        self.connection.exists(
+            "SELECT 1 FROM events WHERE room = ?1 AND seq = ?2 AND kind = ?3",
+            params![room, seq, room_event_kind::MESSAGE],
+        )
     }
 }
 

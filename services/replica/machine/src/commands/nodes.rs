@@ -11,12 +11,13 @@ use paxos::entry::Entry;
 use paxos::ids::{NodeId, Slot};
 use prost::Message as _;
 use proto::v1::RegisterNode;
-use rusqlite::{Connection, OptionalExtension as _, Row, params};
+use rusqlite::{Connection, Row, params};
 use uuid::Uuid;
 
 use crate::error::StorageError;
 use crate::ids::{from_sql, to_sql};
 use crate::refusal::RegistrationRefusal;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
 
 /// A registered node.
@@ -101,17 +102,16 @@ fn upsert(
     address: &str,
 ) -> Result<Result<Registered, RegistrationRefusal>, StorageError> {
     if let Some(known) = by_disk(connection, disk)? {
-        connection
-            .prepare_cached("UPDATE nodes SET address = ?2, updated_slot = ?3 WHERE node = ?1")?
-            .execute(params![to_sql(known.node.0), address, to_sql(entry.slot.0)])?;
+        connection.run(
+            "UPDATE nodes SET address = ?2, updated_slot = ?3 WHERE node = ?1",
+            params![to_sql(known.node.0), address, to_sql(entry.slot.0)],
+        )?;
         return Ok(Ok(Registered {
             node: known.node,
             is_new: false,
         }));
     }
-    let count: i64 = connection
-        .prepare_cached("SELECT count(*) FROM nodes")?
-        .query_row([], |row| row.get(0))?;
+    let count: i64 = connection.value("SELECT count(*) FROM nodes", [])?;
     if from_sql(count) >= limits::NODES_MAX as u64 {
         return Ok(Err(RegistrationRefusal::TooMany));
     }
@@ -120,17 +120,16 @@ fn upsert(
         node > NodeId::GENESIS_MAX,
         "slots lie above the ids of the first voters"
     );
-    connection
-        .prepare_cached(
-            "INSERT INTO nodes (node, disk_id, address, updated_slot, created_ms)
-             VALUES (?1, ?2, ?3, ?1, ?4)",
-        )?
-        .execute(params![
+    connection.run(
+        "INSERT INTO nodes (node, disk_id, address, updated_slot, created_ms)
+         VALUES (?1, ?2, ?3, ?1, ?4)",
+        params![
             to_sql(node.0),
             disk.as_bytes(),
             address,
             to_sql(entry.timestamp.0)
-        ])?;
+        ],
+    )?;
     Ok(Ok(Registered { node, is_new: true }))
 }
 
@@ -146,18 +145,16 @@ fn node(row: &Row<'_>) -> rusqlite::Result<Node> {
 }
 
 pub(crate) fn by_disk(connection: &Connection, disk: Uuid) -> rusqlite::Result<Option<Node>> {
-    connection
-        .prepare_cached(&format!("{COLUMNS} WHERE disk_id = ?1"))?
-        .query_row([disk.as_bytes()], node)
-        .optional()
+    connection.find_row(
+        &format!("{COLUMNS} WHERE disk_id = ?1"),
+        [disk.as_bytes()],
+        node,
+    )
 }
 
 /// By id; at most [`limits::NODES_MAX`].
 pub(crate) fn all(connection: &Connection) -> rusqlite::Result<Vec<Node>> {
-    connection
-        .prepare_cached(&format!("{COLUMNS} ORDER BY node"))?
-        .query_map([], node)?
-        .collect()
+    connection.rows(&format!("{COLUMNS} ORDER BY node"), [], node)
 }
 
 /// The ids in `nodes` that are neither first voters nor registered.

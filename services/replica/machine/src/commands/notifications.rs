@@ -13,7 +13,7 @@ use prost::Message as _;
 use proto::v1::{
     ChangeNotifications, ClaimNotifications, NotificationPreferences, StartPush, SubscribePush,
 };
-use rusqlite::{OptionalExtension as _, params};
+use rusqlite::params;
 
 use crate::commands::accounts::sessions::require_token_hash;
 use crate::context::{Answer, Context};
@@ -21,6 +21,7 @@ use crate::error::CommandError;
 use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::queries::notifications::words_of;
 use crate::refusal::CommandRefusal;
+use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
 const MINUTES_OF_DAY: u32 = 24 * 60;
@@ -33,22 +34,21 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         let preferences = command.preferences.unwrap_or_default();
         require_preferences(&preferences)?;
-        self.connection
-            .prepare_cached(
-                "INSERT OR REPLACE INTO notification_preferences (user, preferences)
-                 VALUES (?1, ?2)",
-            )?
-            .execute(params![to_sql(author.0), preferences.encode_to_vec()])?;
-        self.connection
-            .prepare_cached("DELETE FROM notification_keywords WHERE user = ?1")?
-            .execute([to_sql(author.0)])?;
+        self.connection.run(
+            "INSERT OR REPLACE INTO notification_preferences (user, preferences)
+             VALUES (?1, ?2)",
+            params![author, preferences.encode_to_vec()],
+        )?;
+        self.connection.run(
+            "DELETE FROM notification_keywords WHERE user = ?1",
+            [author],
+        )?;
         for keyword in &preferences.keywords {
             let words = words_of(keyword);
-            self.connection
-                .prepare_cached(
-                    "INSERT OR IGNORE INTO notification_keywords (word, user) VALUES (?1, ?2)",
-                )?
-                .execute(params![words.split(' ').next(), to_sql(author.0)])?;
+            self.connection.run(
+                "INSERT OR IGNORE INTO notification_keywords (word, user) VALUES (?1, ?2)",
+                params![words.split(' ').next(), author],
+            )?;
         }
         Ok(Answer::done())
     }
@@ -68,28 +68,26 @@ impl Context<'_> {
         }
         self.require_no_program(author)?;
         // The subscriptions of ended sessions are deleted as well.
-        self.connection
-            .prepare_cached(
-                "DELETE FROM push_subscriptions WHERE user = ?1 AND (token_hash = ?2
-                   OR NOT EXISTS (SELECT 1 FROM sessions s
-                                  WHERE s.token_hash = push_subscriptions.token_hash))",
-            )?
-            .execute(params![to_sql(author.0), command.token_hash])?;
+        self.connection.run(
+            "DELETE FROM push_subscriptions WHERE user = ?1 AND (token_hash = ?2
+               OR NOT EXISTS (SELECT 1 FROM sessions s
+                              WHERE s.token_hash = push_subscriptions.token_hash))",
+            params![author, command.token_hash],
+        )?;
         if !ends {
             // Another account may have left a row behind, from an ended session with this hash.
-            self.connection
-                .prepare_cached(
-                    "INSERT OR REPLACE INTO push_subscriptions (token_hash, user, endpoint, p256dh, auth)
-                     SELECT token_hash, user, ?3, ?4, ?5 FROM sessions
-                     WHERE token_hash = ?2 AND user = ?1",
-                )?
-                .execute(params![
-                    to_sql(author.0),
+            self.connection.run(
+                "INSERT OR REPLACE INTO push_subscriptions (token_hash, user, endpoint, p256dh, auth)
+                 SELECT token_hash, user, ?3, ?4, ?5 FROM sessions
+                 WHERE token_hash = ?2 AND user = ?1",
+                params![
+                    author,
                     command.token_hash,
                     command.endpoint,
                     command.p256dh,
                     command.auth
-                ])?;
+                ],
+            )?;
         }
         Ok(Answer::done())
     }
@@ -105,31 +103,25 @@ impl Context<'_> {
             return Err(CommandRefusal::PushInvalid.into());
         }
         // Earlier messages notify no one.
-        self.connection
-            .prepare_cached(
-                "INSERT OR IGNORE INTO push (id, private_key, done, claimed, sender, claimed_ms)
-                 VALUES (1, ?1, ?2, ?2, x'', 0)",
-            )?
-            .execute(params![key, self.newest_room_event()?])?;
+        self.connection.run(
+            "INSERT OR IGNORE INTO push (id, private_key, done, claimed, sender, claimed_ms)
+             VALUES (1, ?1, ?2, ?2, x'', 0)",
+            params![key, self.newest_room_event()?],
+        )?;
         Ok(Answer::done())
     }
 
     /// The notifications up to this event are sent.
     pub(crate) fn advance_push(&self, event: u64) -> rusqlite::Result<()> {
-        self.connection
-            .prepare_cached(
-                "UPDATE push SET done = ?1, claimed = max(claimed, ?1) WHERE id = 1 AND done < ?1",
-            )?
-            .execute([to_sql_saturating(event).min(self.newest_room_event()?)])?;
-        Ok(())
+        self.connection.run(
+            "UPDATE push SET done = ?1, claimed = max(claimed, ?1) WHERE id = 1 AND done < ?1",
+            [to_sql_saturating(event).min(self.newest_room_event()?)],
+        )
     }
 
     /// Its `eid`; 0 if there is none.
     fn newest_room_event(&self) -> rusqlite::Result<i64> {
-        let newest: Option<i64> = self
-            .connection
-            .prepare_cached("SELECT max(eid) FROM events")?
-            .query_row([], |row| row.get(0))?;
+        let newest: Option<i64> = self.connection.value("SELECT max(eid) FROM events", [])?;
         Ok(newest.unwrap_or_default())
     }
 
@@ -140,13 +132,11 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
         self.require_no_lease()?;
-        let row: Option<(i64, i64, Vec<u8>, i64)> = self
-            .connection
-            .prepare_cached("SELECT done, claimed, sender, claimed_ms FROM push WHERE id = 1")?
-            .query_row([], |row| {
-                Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?))
-            })
-            .optional()?;
+        let row: Option<(i64, i64, Vec<u8>, i64)> = self.connection.find_row(
+            "SELECT done, claimed, sender, claimed_ms FROM push WHERE id = 1",
+            [],
+            |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?)),
+        )?;
         let (done, claimed, sender, claimed_ms) =
             row.ok_or(CommandRefusal::NotificationsClaimed)?;
         let (done, claimed) = (from_sql(done), from_sql(claimed));
@@ -160,16 +150,15 @@ impl Context<'_> {
         if !may_claim || command.claimed < command.done {
             return Err(CommandRefusal::NotificationsClaimed.into());
         }
-        self.connection
-            .prepare_cached(
-                "UPDATE push SET done = ?1, claimed = ?2, sender = ?3, claimed_ms = ?4 WHERE id = 1",
-            )?
-            .execute(params![
+        self.connection.run(
+            "UPDATE push SET done = ?1, claimed = ?2, sender = ?3, claimed_ms = ?4 WHERE id = 1",
+            params![
                 to_sql(command.done),
                 to_sql(command.claimed),
                 command.sender,
                 to_sql(self.timestamp.0)
-            ])?;
+            ],
+        )?;
         Ok(Answer::done())
     }
 }

@@ -5,7 +5,7 @@ use proto::v1::{
     AccountCreated, AddedEvent, AuditAction, AuditRecord, ClaimDelivery, CreateOutgoingHook,
     WebhookProgress, outcome, room_event,
 };
-use rusqlite::{OptionalExtension as _, params};
+use rusqlite::params;
 
 use crate::commands::audit;
 use crate::commands::notifications::require_gateway;
@@ -16,6 +16,7 @@ use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED};
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
 use crate::rules::Rule;
+use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
 impl Context<'_> {
@@ -32,12 +33,11 @@ impl Context<'_> {
             _ => None,
         };
         self.require_new_name(&name)?;
-        let (hooks, namesakes): (i64, i64) = self
-            .connection
-            .prepare_cached(
-                "SELECT count(*), count(nullif(command = ?1 AND command <> '', 0)) FROM outgoing_hooks",
-            )?
-            .query_row([&command.command], |row| Ok((row.get(0)?, row.get(1)?)))?;
+        let (hooks, namesakes): (i64, i64) = self.connection.row(
+            "SELECT count(*), count(nullif(command = ?1 AND command <> '', 0)) FROM outgoing_hooks",
+            [&command.command],
+            |row| Ok((row.get(0)?, row.get(1)?)),
+        )?;
         if hooks >= limits::OUTGOING_HOOKS_MAX {
             return Err(CommandRefusal::TooManyHooks.into());
         }
@@ -52,24 +52,23 @@ impl Context<'_> {
             self.insert_membership(room, user, Some(room_event::Kind::Added(added)))?;
             done = self.cache.room_mut(self.connection, room)?.head;
         }
-        self.connection
-            .prepare_cached(
-                "INSERT INTO outgoing_hooks (user, url, secret, command, description, room, words, created_by,
-                                             created_ms, done, sender, claimed_until_ms)
-                 VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, x'', 0)",
-            )?
-            .execute(params![
-                to_sql(user.0),
+        self.connection.run(
+            "INSERT INTO outgoing_hooks (user, url, secret, command, description, room, words, created_by,
+                                         created_ms, done, sender, claimed_until_ms)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, x'', 0)",
+            params![
+                user,
                 command.url,
                 command.secret,
                 command.command,
                 command.description,
                 to_sql(room.map_or(0, |room| room.0)),
                 command.words.join("\n"),
-                to_sql(author.0),
+                author,
                 to_sql(self.timestamp.0),
                 to_sql(done)
-            ])?;
+            ],
+        )?;
         let created = AuditRecord {
             room: room.map_or(0, |room| room.0),
             ..audit::about(user)
@@ -104,20 +103,21 @@ impl Context<'_> {
         if !self.rules.has(Rule::SUSPENDED_HOOKS) {
             return Ok(());
         }
-        let suspended: Vec<(i64, i64)> = self
-            .connection
-            .prepare_cached(&format!(
+        let suspended: Vec<(i64, i64)> = self.connection.rows(
+            &format!(
                 "SELECT h.user, h.room FROM outgoing_hooks h
                  WHERE h.room <> 0 AND NOT ({BOT_IS_ENTITLED} AND {CREATOR_IS_ENTITLED})"
-            ))?
-            .query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?
-            .collect::<rusqlite::Result<_>>()?;
+            ),
+            [],
+            |row| Ok((row.get(0)?, row.get(1)?)),
+        )?;
         for (hook, room) in suspended {
             let room = RoomId(from_sql(room));
             let head = self.cache.room_mut(self.connection, room)?.head;
-            self.connection
-                .prepare_cached("UPDATE outgoing_hooks SET done = ?2 WHERE user = ?1")?
-                .execute([hook, to_sql(head)])?;
+            self.connection.run(
+                "UPDATE outgoing_hooks SET done = ?2 WHERE user = ?1",
+                [hook, to_sql(head)],
+            )?;
         }
         Ok(())
     }
@@ -156,20 +156,20 @@ impl Context<'_> {
         progress: WebhookProgress,
     ) -> Result<(), StorageError> {
         let hook = to_sql(progress.hook);
-        let room: Option<i64> = self
-            .connection
-            .prepare_cached("SELECT room FROM outgoing_hooks WHERE user = ?1 AND room <> 0")?
-            .query_row([hook], |row| row.get(0))
-            .optional()?;
+        let room: Option<i64> = self.connection.find_value(
+            "SELECT room FROM outgoing_hooks WHERE user = ?1 AND room <> 0",
+            [hook],
+        )?;
         let Some(room) = room else { return Ok(()) };
         // A later message must not be skipped, whatever a gateway reports.
         let head = self
             .cache
             .room_mut(self.connection, RoomId(from_sql(room)))?
             .head;
-        self.connection
-            .prepare_cached("UPDATE outgoing_hooks SET done = max(done, ?2) WHERE user = ?1")?
-            .execute([hook, to_sql(progress.done.min(head))])?;
+        self.connection.run(
+            "UPDATE outgoing_hooks SET done = max(done, ?2) WHERE user = ?1",
+            [hook, to_sql(progress.done.min(head))],
+        )?;
         Ok(())
     }
 }

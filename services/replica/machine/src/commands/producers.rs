@@ -35,9 +35,10 @@ use rusqlite::params;
 
 use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
-use crate::ids::{EventId, ProducerSessionId, UserId, from_sql, next, to_sql};
+use crate::ids::{EventId, ProducerSessionId, UserId, from_sql, next};
 use crate::refusal::CommandRefusal;
 use crate::storage::dedupe::Retention;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
 
 /// The position of a command in the order of its producer.
@@ -123,22 +124,16 @@ impl Context<'_> {
         let slot = self.slot;
         let id = EventId::new(slot, index as u64).ok_or(Error::Unnumberable { slot })?;
         let id = ProducerSessionId(id.number());
-        self.connection
-            .prepare_cached(
-                "INSERT INTO producer_sessions (id, author, last_seq) VALUES (?1, ?2, 0)",
-            )?
-            .execute(params![to_sql(id.0), to_sql(author.0)])?;
-        let surplus: Vec<i64> = self
-            .connection
-            .prepare_cached(
-                "SELECT id FROM producer_sessions WHERE author = ?1 ORDER BY id DESC
-                 LIMIT -1 OFFSET ?2",
-            )?
-            .query_map(
-                params![to_sql(author.0), limits::PRODUCER_SESSIONS_MAX as i64],
-                |row| row.get(0),
-            )?
-            .collect::<rusqlite::Result<_>>()?;
+        self.connection.run(
+            "INSERT INTO producer_sessions (id, author, last_seq) VALUES (?1, ?2, 0)",
+            params![id, author],
+        )?;
+        let surplus: Vec<i64> = self.connection.rows(
+            "SELECT id FROM producer_sessions WHERE author = ?1 ORDER BY id DESC
+             LIMIT -1 OFFSET ?2",
+            params![author, limits::PRODUCER_SESSIONS_MAX as i64],
+            |row| row.get(0),
+        )?;
         for oldest in surplus {
             self.close(ProducerSessionId(from_sql(oldest)))?;
         }
@@ -166,7 +161,7 @@ impl Context<'_> {
         let deleted = self
             .connection
             .prepare_cached("DELETE FROM producer_sessions WHERE id = ?1")?
-            .execute([to_sql(session.0)])?;
+            .execute([session])?;
         if deleted != 1 {
             return Err(StorageError::Damaged(format!(
                 "{session} is open but has no row"

@@ -6,13 +6,14 @@
 //! deleted. Tests: tests/suite/commands/messages.rs.
 
 use proto::v1::{JoinedRoom, MarkRead, ReadMarker, RoomKind, user_event};
-use rusqlite::{Connection, OptionalExtension as _, params};
+use rusqlite::{Connection, params};
 
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::limits;
 use crate::rules::Rule;
+use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
     pub(crate) fn mark_read(
@@ -45,11 +46,11 @@ impl Context<'_> {
 
     /// The author's latest join, who is a member.
     fn joined_seq(&self, author: UserId, room: RoomId) -> rusqlite::Result<u64> {
-        self.connection
-            .prepare_cached("SELECT joined_seq FROM members WHERE room = ?1 AND user = ?2")?
-            .query_row(params![to_sql(room.0), to_sql(author.0)], |row| {
-                row.get(0).map(from_sql)
-            })
+        self.connection.row(
+            "SELECT joined_seq FROM members WHERE room = ?1 AND user = ?2",
+            params![room, author],
+            |row| row.get(0).map(from_sql),
+        )
     }
 
     /// A new member's marker starts at the join: earlier messages do not count as unread.
@@ -59,28 +60,26 @@ impl Context<'_> {
         room: RoomId,
         seq: Seq,
     ) -> rusqlite::Result<()> {
-        self.connection
-            .prepare_cached(
-                "INSERT INTO read_markers (user, room, seq) VALUES (?1, ?2, ?3)
-                 ON CONFLICT (user, room) DO UPDATE SET seq = excluded.seq",
-            )?
-            .execute(params![to_sql(user.0), to_sql(room.0), to_sql(seq.0)])?;
-        Ok(())
+        self.connection.run(
+            "INSERT INTO read_markers (user, room, seq) VALUES (?1, ?2, ?3)
+             ON CONFLICT (user, room) DO UPDATE SET seq = excluded.seq",
+            params![user, room, seq],
+        )
     }
 
     pub(crate) fn delete_read_marker(&self, user: UserId, room: RoomId) -> rusqlite::Result<()> {
-        self.connection
-            .prepare_cached("DELETE FROM read_markers WHERE user = ?1 AND room = ?2")?
-            .execute(params![to_sql(user.0), to_sql(room.0)])?;
-        Ok(())
+        self.connection.run(
+            "DELETE FROM read_markers WHERE user = ?1 AND room = ?2",
+            params![user, room],
+        )
     }
 }
 
 fn marker(connection: &Connection, user: UserId, room: RoomId) -> rusqlite::Result<Seq> {
-    let found: Option<i64> = connection
-        .prepare_cached("SELECT seq FROM read_markers WHERE user = ?1 AND room = ?2")?
-        .query_row(params![to_sql(user.0), to_sql(room.0)], |row| row.get(0))
-        .optional()?;
+    let found: Option<i64> = connection.find_value(
+        "SELECT seq FROM read_markers WHERE user = ?1 AND room = ?2",
+        params![user, room],
+    )?;
     Ok(Seq(found.map_or(0, from_sql)))
 }
 
@@ -96,25 +95,16 @@ pub(crate) fn add_unread(
         return Ok(());
     }
     let (unread, more) = unread_messages(connection, user, RoomId(room.room), read)?;
-    let mentions: i64 = connection
-        .prepare_cached(
-            "SELECT count(*) FROM (
-               SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
-               WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3
-               UNION
-               SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
-               WHERE m.user = 0 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3
-               ORDER BY 1 LIMIT ?4)",
-        )?
-        .query_row(
-            params![
-                to_sql(room.room),
-                to_sql(read.0),
-                to_sql(user.0),
-                limits::UNREAD_MAX
-            ],
-            |row| row.get(0),
-        )?;
+    let mentions: i64 = connection.value(
+        "SELECT count(*) FROM (
+           SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+           WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3
+           UNION
+           SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+           WHERE m.user = 0 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3
+           ORDER BY 1 LIMIT ?4)",
+        params![to_sql(room.room), read, user, limits::UNREAD_MAX],
+    )?;
     (room.unread, room.unread_more) = (unread, more);
     room.mentions = u32::try_from(mentions).unwrap_or(u32::MAX);
     if room.kind() == RoomKind::Direct {
@@ -136,11 +126,7 @@ fn unread_messages(
         "SELECT author FROM events INDEXED BY messages_by_room
          WHERE room = ?1 AND seq > ?2 AND kind = 1 AND deleted = 0 ORDER BY seq LIMIT ?3",
     )?;
-    let mut authors = statement.query(params![
-        to_sql(room.0),
-        to_sql(read.0),
-        limits::UNREAD_MESSAGES_MAX
-    ])?;
+    let mut authors = statement.query(params![room, read, limits::UNREAD_MESSAGES_MAX])?;
     let (mut unread, mut scanned) = (0, 0);
     while let Some(row) = authors.next()? {
         scanned += 1;

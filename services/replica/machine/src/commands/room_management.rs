@@ -13,8 +13,9 @@ use rusqlite::params;
 use crate::commands::{audit, cluster_events};
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
-use crate::ids::{RoomId, UserId, to_sql};
+use crate::ids::{RoomId, UserId};
 use crate::refusal::CommandRefusal;
+use crate::storage::sql::Sql as _;
 use crate::{limits, names, room_kind};
 
 impl Context<'_> {
@@ -74,9 +75,10 @@ impl Context<'_> {
                 name.folded
             }
         };
-        self.connection
-            .prepare_cached("UPDATE rooms SET name = ?2, name_folded = ?3 WHERE id = ?1")?
-            .execute(params![to_sql(room.0), name.text, key])?;
+        self.connection.run(
+            "UPDATE rooms SET name = ?2, name_folded = ?3 WHERE id = ?1",
+            params![room, name.text, key],
+        )?;
         let state = self.cache.room_mut(self.connection, room)?;
         (state.name, state.key) = (name.text.clone(), key);
         let renamed = RenamedEvent { name: name.text };
@@ -100,9 +102,10 @@ impl Context<'_> {
             return Ok(Answer::room_changed(room));
         }
         topic.clone_into(&mut state.topic);
-        self.connection
-            .prepare_cached("UPDATE rooms SET topic = ?2 WHERE id = ?1")?
-            .execute(params![to_sql(room.0), topic])?;
+        self.connection.run(
+            "UPDATE rooms SET topic = ?2 WHERE id = ?1",
+            params![room, topic],
+        )?;
         let topic = topic.to_owned();
         let event = room_event::Kind::Topic(TopicEvent { topic });
         self.emit_room_event(room, author, event)?;
@@ -125,9 +128,10 @@ impl Context<'_> {
             return Ok(Answer::room_changed(room));
         }
         state.archived = archived;
-        self.connection
-            .prepare_cached("UPDATE rooms SET archived = ?2 WHERE id = ?1")?
-            .execute(params![to_sql(room.0), archived])?;
+        self.connection.run(
+            "UPDATE rooms SET archived = ?2 WHERE id = ?1",
+            params![room, archived],
+        )?;
         let event = room_event::Kind::Archived(ArchivedEvent { archived });
         self.emit_room_event(room, author, event)?;
         let action = match archived {
@@ -152,10 +156,10 @@ impl Context<'_> {
         room: RoomId,
     ) -> Result<(), CommandError> {
         let is_reserved = name.folded == cluster_events::ROOM_NAME && self.has_cluster_room()?;
-        let is_taken = self
-            .connection
-            .prepare_cached("SELECT 1 FROM rooms WHERE name_folded = ?1 AND id <> ?2")?
-            .exists(params![name.folded, to_sql(room.0)])?;
+        let is_taken = self.connection.exists(
+            "SELECT 1 FROM rooms WHERE name_folded = ?1 AND id <> ?2",
+            params![name.folded, room],
+        )?;
         if is_reserved || is_taken {
             return Err(CommandRefusal::RoomNameTaken.into());
         }

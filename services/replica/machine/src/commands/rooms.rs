@@ -9,6 +9,7 @@ use rusqlite::params;
 use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
 use crate::ids::{RoomId, Seq, UserId, next, to_sql};
+use crate::storage::sql::Sql as _;
 use crate::{names, room_kind};
 
 /// Ids below the one of the cluster room, which is not counted.
@@ -67,7 +68,7 @@ impl Context<'_> {
         let deleted = self
             .connection
             .prepare_cached("DELETE FROM members WHERE room = ?1 AND user = ?2")?
-            .execute(params![to_sql(room.0), to_sql(user.0)])?;
+            .execute(params![room, user])?;
         if deleted != 1 {
             return Err(StorageError::Damaged(format!(
                 "{user} is a member of {room} but has no row"
@@ -99,21 +100,20 @@ impl Context<'_> {
             room_kind::PRIVATE => room_kind::private_key(room),
             _ => name.folded,
         };
-        self.connection
-            .prepare_cached(
-                "INSERT INTO rooms (id, name, name_folded, kind, topic, archived, created_by,
-                                    created_slot, created_ms, head, messages, members)
-                 VALUES (?1, ?2, ?3, ?4, '', 0, ?5, ?6, ?7, 0, 0, 0)",
-            )?
-            .execute(params![
-                to_sql(room.0),
+        self.connection.run(
+            "INSERT INTO rooms (id, name, name_folded, kind, topic, archived, created_by,
+                                created_slot, created_ms, head, messages, members)
+             VALUES (?1, ?2, ?3, ?4, '', 0, ?5, ?6, ?7, 0, 0, 0)",
+            params![
+                room,
                 name.text,
                 key,
                 kind,
-                to_sql(author.0),
+                author,
                 to_sql(self.slot.0),
                 to_sql(self.timestamp.0)
-            ])?;
+            ],
+        )?;
         let created = room_event::Kind::Created(CreatedEvent { name: name.text });
         self.emit_room_event(room, author, created)?;
         Ok(room)
@@ -143,16 +143,10 @@ impl Context<'_> {
             Some(event) => self.emit_room_event(room, user, event)?,
             None => Seq(self.cache.room_mut(self.connection, room)?.head),
         };
-        self.connection
-            .prepare_cached(
-                "INSERT INTO members (room, user, joined_seq, joined_ms) VALUES (?1, ?2, ?3, ?4)",
-            )?
-            .execute(params![
-                to_sql(room.0),
-                to_sql(user.0),
-                to_sql(joined_seq.0),
-                to_sql(self.timestamp.0)
-            ])?;
+        self.connection.run(
+            "INSERT INTO members (room, user, joined_seq, joined_ms) VALUES (?1, ?2, ?3, ?4)",
+            params![room, user, joined_seq, to_sql(self.timestamp.0)],
+        )?;
         self.set_read_marker(user, room, joined_seq)?;
         self.cache.set_member(room, user, true);
         let state = self.cache.room_mut(self.connection, room)?;

@@ -6,7 +6,8 @@
 
 use rusqlite::Connection;
 
-use crate::ids::{UserId, to_sql};
+use crate::ids::UserId;
+use crate::storage::sql::Sql as _;
 
 /// Whether the account was made for a program: a bot with a token, the bot of a webhook or of a
 /// slash command, or a service account. Such an account has no password, and no session but the
@@ -17,39 +18,36 @@ use crate::ids::{UserId, to_sql};
 /// another role. And in the first release a program signed up and was then given the role of a
 /// bot; that account has its own password, and keeps it.
 pub(crate) fn is_program(connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
-    let is_listed = connection
-        .prepare_cached(
-            "SELECT 1 WHERE EXISTS (SELECT 1 FROM hooks WHERE user = ?1)
-               OR EXISTS (SELECT 1 FROM outgoing_hooks WHERE user = ?1)
-               OR EXISTS (SELECT 1 FROM service_accounts WHERE user = ?1)",
-        )?
-        .exists([to_sql(user.0)])?;
+    let is_listed = connection.exists(
+        "SELECT 1 WHERE EXISTS (SELECT 1 FROM hooks WHERE user = ?1)
+           OR EXISTS (SELECT 1 FROM outgoing_hooks WHERE user = ?1)
+           OR EXISTS (SELECT 1 FROM service_accounts WHERE user = ?1)",
+        [user],
+    )?;
     if is_listed {
         return Ok(true);
     }
     // A password that was set in the slot of the creation, but by a later command, has left an event
     // in the account's own stream. A sign-up without a room leaves none.
-    let is_bot_without_first_password = connection
-        .prepare_cached(
-            "SELECT 1 FROM accounts a WHERE a.id = ?1 AND a.role = 6
-               AND (a.password_slot <> a.created_slot OR EXISTS (SELECT 1 FROM user_events u
-                 WHERE u.eid BETWEEN a.created_slot << 16 AND (a.created_slot << 16) + 65535
-                   AND +u.user = a.id))",
-        )?
-        .exists([to_sql(user.0)])?;
+    let is_bot_without_first_password = connection.exists(
+        "SELECT 1 FROM accounts a WHERE a.id = ?1 AND a.role = 6
+           AND (a.password_slot <> a.created_slot OR EXISTS (SELECT 1 FROM user_events u
+             WHERE u.eid BETWEEN a.created_slot << 16 AND (a.created_slot << 16) + 65535
+               AND +u.user = a.id))",
+        [user],
+    )?;
     Ok(is_bot_without_first_password && !joined_at_sign_up(connection, user)?)
 }
 
 /// Whether the account joined a room in the slot that created it, as a sign-up does unless its
 /// invitation is for a guest and names no room. The bot of a webhook does not join, but is added.
 pub(crate) fn joined_at_sign_up(connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
-    connection
-        .prepare_cached(
-            "SELECT 1 FROM accounts a CROSS JOIN events e
-               ON e.eid BETWEEN a.created_slot << 16 AND (a.created_slot << 16) + 65535
-             WHERE a.id = ?1 AND e.author = a.id AND e.kind = 3",
-        )?
-        .exists([to_sql(user.0)])
+    connection.exists(
+        "SELECT 1 FROM accounts a CROSS JOIN events e
+           ON e.eid BETWEEN a.created_slot << 16 AND (a.created_slot << 16) + 65535
+         WHERE a.id = ?1 AND e.author = a.id AND e.kind = 3",
+        [user],
+    )
 }
 
 /// An SQL condition for a webhook or slash command `h`: the admin who created it could create it

@@ -51,7 +51,8 @@ impl Reader {
         Ok(match request {
             // Accounts and the team.
             Request::GetSession(request) => {
-                Response::GetSession(accounts::session(self, &request)?)
+                let session = self.session(&request.token_hash)?.value;
+                Response::GetSession(session.ok_or(NotFound("session"))?)
             }
             Request::GetUserState(request) => {
                 Response::GetUserState(accounts::user_state(self, &request)?)
@@ -60,13 +61,14 @@ impl Reader {
                 Response::GetCredentials(accounts::credentials(self, request)?)
             }
             Request::ListSessions(request) => {
-                Response::ListSessions(accounts::sessions(self, &request)?)
+                let sessions = self.sessions(UserId(request.user))?.value;
+                Response::ListSessions(pb::ListSessionsResponse { sessions })
             }
             Request::ListPeople(request) => {
                 let people = self.people(UserId(request.user))?.value;
                 Response::ListPeople(pb::ListPeopleResponse { people })
             }
-            Request::GetSettings(_) => Response::GetSettings(accounts::settings(self)?),
+            Request::GetSettings(_) => Response::GetSettings(self.settings()?.value),
             Request::ListInvitations(request) => {
                 let invitations = self.invitations(UserId(request.user))?.value;
                 let invitations = invitations.ok_or(RoleTooLow)?;
@@ -106,13 +108,7 @@ impl Reader {
             // Files.
             Request::GetFile(request) => {
                 let stored = self.file(UserId(request.user), FileId(request.file))?.value;
-                let stored = stored.ok_or(NotFound("file"))?;
-                Response::GetFile(pb::GetFileResponse {
-                    file: Some(stored.file),
-                    chunks: stored.chunks,
-                    sent: stored.sent,
-                    created_ms: stored.created_ms,
-                })
+                Response::GetFile(stored.ok_or(NotFound("file"))?)
             }
             Request::GetStorage(request) => {
                 let storage = self.storage(UserId(request.user))?.value;
@@ -137,29 +133,14 @@ impl Reader {
             // Notifications, and the jobs that send them.
             Request::GetNotificationPreferences(request) => {
                 let stored = self.notification_preferences(UserId(request.user))?.value;
-                Response::GetNotificationPreferences(pb::GetNotificationPreferencesResponse {
-                    preferences: Some(stored.preferences),
-                    private_key: stored.private_key,
-                    subscribed: stored.subscribed,
-                    mail_address: stored.mail_address,
-                    profile_version: stored.profile_version,
-                })
+                Response::GetNotificationPreferences(stored)
             }
             Request::ListNotifications(request) => {
                 let page = match Caller::from_wire(request.user) {
                     Caller::Gateway => self.notifications(request.after)?,
                     Caller::User(user) => self.notification_of(user, request.after)?,
                 };
-                let page = page.value.ok_or(NotFound("subscription"))?;
-                Response::ListNotifications(pb::ListNotificationsResponse {
-                    private_key: page.private_key,
-                    sender: page.sender,
-                    done: page.done,
-                    claimed: page.claimed,
-                    claimed_ms: page.claimed_ms,
-                    through: page.through,
-                    notifications: page.notifications,
-                })
+                Response::ListNotifications(page.value.ok_or(NotFound("subscription"))?)
             }
             Request::ListMailAddresses(request) => {
                 let addresses = self.mail_addresses(&request)?.value;

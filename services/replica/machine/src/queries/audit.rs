@@ -7,6 +7,7 @@ use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::{Read, reader_role};
 use crate::queries::reader::{Reader, View};
 use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
 
 impl Reader {
@@ -60,15 +61,12 @@ fn name_subjects(
     entry: &mut AuditEntry,
     record: &AuditRecord,
 ) -> rusqlite::Result<()> {
-    (entry.user_name, entry.room_name) = connection
-        .prepare_cached(
-            "SELECT ifnull((SELECT name FROM accounts WHERE id = ?1), ''),
-                    ifnull((SELECT name FROM rooms r WHERE r.id = ?2 AND (r.kind = 1 OR EXISTS
-                              (SELECT 1 FROM members WHERE room = ?2 AND user = ?3))), '')",
-        )?
-        .query_row(
-            params![to_sql(record.user), to_sql(record.room), to_sql(caller.0)],
-            |row| Ok((row.get(0)?, row.get(1)?)),
-        )?;
+    (entry.user_name, entry.room_name) = connection.row(
+        "SELECT ifnull((SELECT name FROM accounts WHERE id = ?1), ''),
+                ifnull((SELECT name FROM rooms r WHERE r.id = ?2 AND (r.kind = 1 OR EXISTS
+                          (SELECT 1 FROM members WHERE room = ?2 AND user = ?3))), '')",
+        params![to_sql(record.user), to_sql(record.room), caller],
+        |row| Ok((row.get(0)?, row.get(1)?)),
+    )?;
     Ok(())
 }

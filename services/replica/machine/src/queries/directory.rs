@@ -1,16 +1,20 @@
 //! Accounts: their profiles, credentials and sessions, and the invitations of the workspace.
 
-use proto::v1::{InvitationInfo, PersonInfo, Profile, ProfileDetails, SignUpMode, TeamSettings};
-use rusqlite::{Connection, OptionalExtension as _, Row, params};
+use proto::v1::{
+    GetSessionResponse, GetSettingsResponse, InvitationInfo, PersonInfo, Profile, ProfileDetails,
+    SessionInfo,
+};
+use rusqlite::{Connection, Row, params};
 
 use crate::commands::accounts::settings;
 use crate::error::StorageError;
-use crate::ids::{UserId, from_sql, to_sql};
+use crate::ids::{UserId, from_sql};
 use crate::permissions::programs::is_program;
 use crate::permissions::{Read, known_accounts, reader_role};
 use crate::queries::reader::{Reader, View};
 use crate::roles::Role;
 use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits, names};
 
 /// How a sign-in names an account.
@@ -19,18 +23,6 @@ pub enum AccountKey {
     /// As the user typed it.
     Name(String),
     User(UserId),
-}
-
-/// The account that a session belongs to.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct SessionUser {
-    pub user: UserId,
-    pub name: String,
-    pub profile: Profile,
-    /// Unspecified unless it is an access token.
-    pub scope: i32,
-    /// When the access token ends; 0: never.
-    pub until_ms: u64,
 }
 
 /// What a sign-in is verified against. Not `Debug`, because it contains the password's hash.
@@ -42,33 +34,6 @@ pub struct Credentials {
     pub password: String,
     /// The slot at which the password was set; 0 if none is set.
     pub password_slot: u64,
-}
-
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct SessionInfo {
-    /// SHA-256 of the session token.
-    pub token_hash: Vec<u8>,
-    /// The leader's clock, milliseconds since 1970.
-    pub created_ms: u64,
-    /// The name in the list of sessions; may be empty.
-    pub device: String,
-    /// As in [`SessionUser`].
-    pub scope: i32,
-    pub until_ms: u64,
-    /// When an access token was last used; 0: never.
-    pub used_ms: u64,
-}
-
-/// The settings of the workspace.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Settings {
-    pub sign_up: SignUpMode,
-    /// The name of the team; empty for none.
-    pub team: String,
-    /// All settings, including the two above.
-    pub stored: TeamSettings,
-    /// The first account becomes the owner.
-    pub has_accounts: bool,
 }
 
 /// Sessions and access tokens of a user.
@@ -101,18 +66,20 @@ fn is_valid_session(
     if !is_program(connection, user)? {
         return Ok(true);
     }
-    connection
-        .prepare_cached(
-            "SELECT 1 FROM sessions s CROSS JOIN tokens t ON t.token_hash = s.token_hash
-             CROSS JOIN accounts a ON a.id = s.user
-             WHERE s.token_hash = ?1 AND s.created_slot = a.created_slot",
-        )?
-        .exists([token_hash])
+    connection.exists(
+        "SELECT 1 FROM sessions s CROSS JOIN tokens t ON t.token_hash = s.token_hash
+         CROSS JOIN accounts a ON a.id = s.user
+         WHERE s.token_hash = ?1 AND s.created_slot = a.created_slot",
+        [token_hash],
+    )
 }
 
 impl Reader {
     /// Finds a session by the SHA-256 of its token. `None` if it does not exist or was revoked.
-    pub fn session(&mut self, token_hash: &[u8]) -> Result<View<Option<SessionUser>>, Error> {
+    pub fn session(
+        &mut self,
+        token_hash: &[u8],
+    ) -> Result<View<Option<GetSessionResponse>>, Error> {
         self.read(|connection| {
             let mut statement = connection.prepare_cached(&format!(
                 "SELECT s.user, a.name, {PROFILE_COLUMNS}, ifnull(t.scope, 0), ifnull(t.until_ms, 0)
@@ -128,10 +95,10 @@ impl Reader {
             if !is_valid_session(connection, user, token_hash)? {
                 return Ok(None);
             }
-            Ok(Some(SessionUser {
-                user,
+            Ok(Some(GetSessionResponse {
+                user: user.0,
                 name: row.get(1)?,
-                profile: profile_of(row, 2)?,
+                profile: Some(profile_of(row, 2)?),
                 scope: row.get(5)?,
                 until_ms: from_sql(row.get(6)?),
             }))
@@ -153,16 +120,16 @@ impl Reader {
         };
         self.read(|connection| {
             let found: Option<Credentials> = match key {
-                AccountKey::Name(name) => connection
-                    .prepare_cached(&format!(
+                AccountKey::Name(name) => connection.find_row(
+                    &format!(
                         "{columns} AND a.name_folded IN (?1, ?2) ORDER BY a.name_folded = ?1 DESC"
-                    ))?
-                    .query_row(names::keys(name), credentials)
-                    .optional()?,
-                AccountKey::User(user) => connection
-                    .prepare_cached(&format!("{columns} AND a.id = ?1"))?
-                    .query_row([to_sql(user.0)], credentials)
-                    .optional()?,
+                    ),
+                    names::keys(name),
+                    credentials,
+                )?,
+                AccountKey::User(user) => {
+                    connection.find_row(&format!("{columns} AND a.id = ?1"), [user], credentials)?
+                }
             };
             match found {
                 Some(found) if is_program(connection, found.user)? => Ok(None),
@@ -177,15 +144,14 @@ impl Reader {
             if reader_role(connection, user, Read::Own)?.is_none() {
                 return Ok(Vec::new());
             }
-            let stored: Vec<SessionInfo> = connection
-                .prepare_cached(
-                    "SELECT s.token_hash, s.created_ms, s.device, ifnull(t.scope, 0),
-                            ifnull(t.until_ms, 0), ifnull(u.used_ms, 0)
-                     FROM sessions s LEFT JOIN tokens t ON t.token_hash = s.token_hash
-                     LEFT JOIN token_uses u ON u.token_hash = s.token_hash
-                     WHERE s.user = ?1 ORDER BY s.created_slot DESC, s.token_hash LIMIT ?2",
-                )?
-                .query_map(params![to_sql(user.0), LISTED_MAX], |row| {
+            let stored: Vec<SessionInfo> = connection.rows(
+                "SELECT s.token_hash, s.created_ms, s.device, ifnull(t.scope, 0),
+                        ifnull(t.until_ms, 0), ifnull(u.used_ms, 0)
+                 FROM sessions s LEFT JOIN tokens t ON t.token_hash = s.token_hash
+                 LEFT JOIN token_uses u ON u.token_hash = s.token_hash
+                 WHERE s.user = ?1 ORDER BY s.created_slot DESC, s.token_hash LIMIT ?2",
+                params![user, LISTED_MAX],
+                |row| {
                     Ok(SessionInfo {
                         token_hash: row.get(0)?,
                         created_ms: from_sql(row.get(1)?),
@@ -194,8 +160,8 @@ impl Reader {
                         until_ms: from_sql(row.get(4)?),
                         used_ms: from_sql(row.get(5)?),
                     })
-                })?
-                .collect::<rusqlite::Result<_>>()?;
+                },
+            )?;
             let mut sessions = Vec::new();
             for session in stored {
                 if is_valid_session(connection, user, &session.token_hash)? {
@@ -217,7 +183,7 @@ impl Reader {
                  WHERE {condition} ORDER BY a.id LIMIT ?2"
             ))?;
             let limit = limits::MEMBERS_LISTED_MAX as i64;
-            let mut found = statement.query(params![to_sql(caller.0), limit])?;
+            let mut found = statement.query(params![caller, limit])?;
             let mut people = Vec::new();
             while let Some(row) = found.next()? {
                 let profile = profile_of(row, 3)?;
@@ -235,16 +201,14 @@ impl Reader {
         })
     }
 
-    pub fn settings(&mut self) -> Result<View<Settings>, Error> {
+    pub fn settings(&mut self) -> Result<View<GetSettingsResponse>, Error> {
         self.read(|connection| {
             let stored = settings::read(connection)?;
-            Ok(Settings {
-                sign_up: stored.sign_up(),
+            Ok(GetSettingsResponse {
+                sign_up: stored.sign_up,
                 team: stored.team.clone(),
-                stored,
-                has_accounts: connection
-                    .prepare_cached("SELECT 1 FROM accounts LIMIT 1")?
-                    .exists([])?,
+                settings: Some(stored),
+                has_accounts: connection.exists("SELECT 1 FROM accounts LIMIT 1", [])?,
             })
         })
     }
@@ -259,34 +223,30 @@ impl Reader {
             if reader_role(connection, caller, Read::Invitations)?.is_none() {
                 return Ok(None);
             }
-            let invitations = connection
-                .prepare_cached(
-                    // The same conditions as in `Context::may_still_invite`.
-                    "SELECT i.id, a.name, i.created_ms, i.uses_left, i.role,
-                            iif(r.kind = 1 OR EXISTS (SELECT 1 FROM members m
-                                                      WHERE m.room = i.room AND m.user = ?2),
-                                i.room, 0)
-                     FROM invitations i CROSS JOIN accounts a ON a.id = i.created_by
-                     LEFT JOIN rooms r ON r.id = i.room
-                     WHERE i.uses_left > 0 AND a.role <= 2 AND a.deactivated_slot = 0
-                       AND (i.room = 0 OR EXISTS (SELECT 1 FROM members m
-                                                  WHERE m.room = i.room AND m.user = a.id))
-                     ORDER BY i.id DESC LIMIT ?1",
-                )?
-                .query_map(
-                    params![limits::INVITATIONS_LISTED_MAX as i64, to_sql(caller.0)],
-                    |row| {
-                        Ok(InvitationInfo {
-                            invitation: from_sql(row.get(0)?),
-                            created_by: row.get(1)?,
-                            created_ms: from_sql(row.get(2)?),
-                            uses_left: row.get(3)?,
-                            role: row.get(4)?,
-                            room: from_sql(row.get(5)?),
-                        })
-                    },
-                )?
-                .collect::<rusqlite::Result<_>>()?;
+            let invitations = connection.rows(
+                // The same conditions as in `Context::may_still_invite`.
+                "SELECT i.id, a.name, i.created_ms, i.uses_left, i.role,
+                        iif(r.kind = 1 OR EXISTS (SELECT 1 FROM members m
+                                                  WHERE m.room = i.room AND m.user = ?2),
+                            i.room, 0)
+                 FROM invitations i CROSS JOIN accounts a ON a.id = i.created_by
+                 LEFT JOIN rooms r ON r.id = i.room
+                 WHERE i.uses_left > 0 AND a.role <= 2 AND a.deactivated_slot = 0
+                   AND (i.room = 0 OR EXISTS (SELECT 1 FROM members m
+                                              WHERE m.room = i.room AND m.user = a.id))
+                 ORDER BY i.id DESC LIMIT ?1",
+                params![limits::INVITATIONS_LISTED_MAX as i64, caller],
+                |row| {
+                    Ok(InvitationInfo {
+                        invitation: from_sql(row.get(0)?),
+                        created_by: row.get(1)?,
+                        created_ms: from_sql(row.get(2)?),
+                        uses_left: row.get(3)?,
+                        role: row.get(4)?,
+                        room: from_sql(row.get(5)?),
+                    })
+                },
+            )?;
             Ok(Some(invitations))
         })
     }

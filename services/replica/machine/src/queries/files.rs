@@ -6,28 +6,17 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use proto::v1::{File, FileChunk};
-use rusqlite::{Connection, OptionalExtension as _, Row, params};
+use proto::v1::{File, FileChunk, GetFileResponse};
+use rusqlite::{Connection, Row, params};
 
-use crate::Error;
 use crate::applied::ChunkHash;
 use crate::error::StorageError;
 use crate::ids::{FileId, RoomId, UserId, from_sql, to_sql};
 use crate::queries::reader::{Caller, Reader, View};
 use crate::queries::rooms;
+use crate::storage::sql::Sql as _;
 use crate::storage::{open, schema};
-
-/// A file with the hashes of its content.
-#[derive(Clone, PartialEq, Debug)]
-pub struct StoredFile {
-    pub file: File,
-    /// In order.
-    pub chunks: Vec<FileChunk>,
-    /// Whether a message contains it.
-    pub sent: bool,
-    /// By the leader's clock, milliseconds since 1970.
-    pub created_ms: u64,
-}
+use crate::{Error, limits};
 
 /// A part of a file's content, as replicas store it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -48,17 +37,19 @@ pub enum FinalContent {
 
 impl Reader {
     /// The file, if the user may read it: until it is sent, only its owner.
-    pub fn file(&mut self, user: UserId, file: FileId) -> Result<View<Option<StoredFile>>, Error> {
+    pub fn file(
+        &mut self,
+        user: UserId,
+        file: FileId,
+    ) -> Result<View<Option<GetFileResponse>>, Error> {
         self.read(|connection| readable_file(connection, user, file))
     }
 
     /// The size that the file has when it is complete; `None` if there is no such file.
     pub fn file_size(&mut self, file: FileId) -> Result<View<Option<u64>>, Error> {
         self.read(|connection| {
-            Ok(connection
-                .prepare_cached("SELECT size FROM files WHERE id = ?1")?
-                .query_row([to_sql(file.0)], |row| Ok(from_sql(row.get(0)?)))
-                .optional()?)
+            let size = connection.find_value("SELECT size FROM files WHERE id = ?1", [file])?;
+            Ok(size.map(from_sql))
         })
     }
 
@@ -90,7 +81,7 @@ impl Reader {
 /// As [`Reader::chunks`], from the copy of a snapshot, whose format may not know files yet.
 pub fn chunks_of_copy(state: &Path, after: Option<Chunk>, limit: u32) -> Result<Vec<Chunk>, Error> {
     let connection = open::open_reader(state)?;
-    if schema::format(&connection, state)? < 12 {
+    if schema::format(&connection, state)? == limits::FORMAT_VERSION_OLDEST {
         return Ok(Vec::new());
     }
     let found = chunks(&connection, after, limit);
@@ -103,33 +94,30 @@ fn chunks(
     limit: u32,
 ) -> rusqlite::Result<Vec<Chunk>> {
     let (file, start) = after.map_or((0, 0), |last| (last.file.0, last.start));
-    connection
-        .prepare_cached(
-            "SELECT file, start, sha256 FROM file_chunks WHERE (file, start) > (?1, ?2)
-             ORDER BY file, start LIMIT ?3",
-        )?
-        .query_map(params![to_sql(file), to_sql(start), limit], |row| {
+    connection.rows(
+        "SELECT file, start, sha256 FROM file_chunks WHERE (file, start) > (?1, ?2)
+         ORDER BY file, start LIMIT ?3",
+        params![to_sql(file), to_sql(start), limit],
+        |row| {
             Ok(Chunk {
                 file: FileId(from_sql(row.get(0)?)),
                 start: from_sql(row.get(1)?),
                 hash: row.get(2)?,
             })
-        })?
-        .collect()
+        },
+    )
 }
 
 fn final_content(connection: &Connection, file: FileId) -> rusqlite::Result<Option<FinalContent>> {
-    let is_complete: Option<bool> = connection
-        .prepare_cached("SELECT received >= size FROM files WHERE id = ?1")?
-        .query_row([to_sql(file.0)], |row| row.get(0))
-        .optional()?;
+    let is_complete: Option<bool> =
+        connection.find_value("SELECT received >= size FROM files WHERE id = ?1", [file])?;
     match is_complete {
         None => Ok(Some(FinalContent::Deleted)),
         Some(false) => Ok(None),
         Some(true) => {
             let hashes = connection
                 .prepare_cached("SELECT sha256 FROM file_chunks WHERE file = ?1")?
-                .query_map([to_sql(file.0)], |row| row.get(0))?
+                .query_map([file], |row| row.get(0))?
                 .collect::<rusqlite::Result<BTreeSet<ChunkHash>>>()?;
             Ok(Some(FinalContent::Chunks(hashes)))
         }
@@ -153,20 +141,19 @@ fn readable_file(
     connection: &Connection,
     user: UserId,
     id: FileId,
-) -> Result<Option<StoredFile>, StorageError> {
-    let found = connection
-        .prepare_cached(
-            "SELECT name, size, media_type, width, height, blurhash, created_ms, owner, room
-             FROM files
-             WHERE id = ?1",
-        )?
-        .query_row([to_sql(id.0)], |row| {
+) -> Result<Option<GetFileResponse>, StorageError> {
+    let found = connection.find_row(
+        "SELECT name, size, media_type, width, height, blurhash, created_ms, owner, room
+         FROM files
+         WHERE id = ?1",
+        [id],
+        |row| {
             let file = from_row(id, row)?;
             let created_ms = from_sql(row.get(6)?);
             let (owner, room) = (from_sql(row.get(7)?), from_sql(row.get(8)?));
             Ok((file, created_ms, UserId(owner), RoomId(room)))
-        })
-        .optional()?;
+        },
+    )?;
     let Some((file, created_ms, owner, room)) = found else {
         return Ok(None);
     };
@@ -178,18 +165,19 @@ fn readable_file(
     if !may_read {
         return Ok(None);
     }
-    let chunks = connection
-        .prepare_cached("SELECT sha256, size FROM file_chunks WHERE file = ?1 ORDER BY start")?
-        .query_map([to_sql(id.0)], |row| {
+    let chunks = connection.rows(
+        "SELECT sha256, size FROM file_chunks WHERE file = ?1 ORDER BY start",
+        [id],
+        |row| {
             Ok(FileChunk {
                 sha256: row.get(0)?,
                 size: row.get(1)?,
                 holders: Vec::new(),
             })
-        })?
-        .collect::<rusqlite::Result<_>>()?;
-    Ok(Some(StoredFile {
-        file,
+        },
+    )?;
+    Ok(Some(GetFileResponse {
+        file: Some(file),
         chunks,
         sent,
         created_ms,

@@ -9,7 +9,7 @@ use proto::v1::RoomEvent;
 use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
-use crate::ids::{RoomId, Seq, to_sql};
+use crate::ids::{RoomId, Seq};
 use crate::queries::reader::{Caller, Reader, View};
 use crate::queries::{message_states, rooms};
 use crate::refusal::ReadRefusal;
@@ -73,7 +73,7 @@ pub(crate) fn page(
     let bound = i64::try_from(bound.0).unwrap_or(i64::MAX);
     let limit = limit.min(limits::HISTORY_EVENTS_MAX) as i64;
     let mut statement = connection.prepare_cached(&query)?;
-    let mut found = statement.query(params![to_sql(room.0), bound, limit])?;
+    let mut found = statement.query(params![room, bound, limit])?;
     let mut events = Vec::new();
     let mut bytes_count = 0;
     while let Some(row) = found.next()? {

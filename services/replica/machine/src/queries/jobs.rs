@@ -8,6 +8,7 @@ use crate::commands::jobs;
 use crate::ids::from_sql;
 use crate::permissions::{Read, reader_role};
 use crate::queries::reader::{Caller, Reader, View};
+use crate::storage::sql::Sql as _;
 
 impl Reader {
     /// `None` if a user has no permission to see them.
@@ -19,9 +20,8 @@ impl Reader {
                 return Ok(None);
             }
             // A negative time is never due: see `Reader::due_reminders`.
-            let next_ms: Option<i64> = connection
-                .prepare_cached("SELECT min(at_ms) FROM reminders WHERE at_ms >= 0")?
-                .query_row([], |row| row.get(0))?;
+            let next_ms: Option<i64> =
+                connection.value("SELECT min(at_ms) FROM reminders WHERE at_ms >= 0", [])?;
             Ok(Some(GetJobsResponse {
                 jobs: Some(jobs::read(connection)?),
                 // A reminder for the time 0 must not read as none.

@@ -1,26 +1,19 @@
 //! The messages that mention a user, in all rooms. Tests: tests/suite/queries/activity.rs.
 
-use rusqlite::{Connection, OptionalExtension as _, params};
+use proto::v1::{ListMentionsResponse, SearchHit, SnippetPiece};
+use rusqlite::{Connection, params};
 
 use crate::commands::mentions::{WHOLE_ROOM, name_ends, starts};
 use crate::error::StorageError;
 use crate::fold::{fold_for_search, fold_name};
-use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::names::ROOM_KEYWORD;
 use crate::permissions::{Read, reader_role};
 use crate::queries::newest::{Entry, List, Newest, rooms_of};
 use crate::queries::reader::{Reader, View};
-use crate::search::{Hit, Piece};
 use crate::storage::lookup;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
-
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Mentions {
-    /// The newest first. The mentions are marked in the snippets.
-    pub hits: Vec<Hit>,
-    /// The cursor of the next page, if there may be one.
-    pub next: Option<u64>,
-}
 
 /// Mentions of one user, or of the whole room.
 struct InRoom<'r> {
@@ -35,40 +28,36 @@ impl List for InRoom<'_> {
     }
 
     fn entry_below(&self, connection: &Connection, seq: i64) -> rusqlite::Result<Option<Entry>> {
-        connection
-            .prepare_cached(
-                "SELECT e.eid, m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
-                 WHERE m.user = ?1 AND m.room = ?2 AND m.seq < ?3 ORDER BY m.seq DESC LIMIT 1",
-            )?
-            .query_row(
-                params![to_sql(self.mentioned), to_sql(self.room.0), seq],
-                |row| {
-                    let (eid, seq) = (row.get(0)?, row.get(1)?);
-                    Ok(Entry {
-                        eid,
-                        seq,
-                        message: seq,
-                    })
-                },
-            )
-            .optional()
+        connection.find_row(
+            "SELECT e.eid, m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+             WHERE m.user = ?1 AND m.room = ?2 AND m.seq < ?3 ORDER BY m.seq DESC LIMIT 1",
+            params![to_sql(self.mentioned), self.room, seq],
+            |row| {
+                let (eid, seq) = (row.get(0)?, row.get(1)?);
+                Ok(Entry {
+                    eid,
+                    seq,
+                    message: seq,
+                })
+            },
+        )
     }
 }
 
 impl Reader {
     /// The messages of others that mention the user or the whole room, in rooms that the user is
-    /// in; at most `limit` and [`limits::SEARCH_HITS_MAX`]. `cursor`: [`Mentions::next`] of the
-    /// previous page.
+    /// in; at most `limit` and [`limits::SEARCH_HITS_MAX`]. `cursor`: `next` of the previous page.
+    /// The mentions are marked in the snippets.
     pub fn mentions(
         &mut self,
         user: UserId,
         cursor: Option<u64>,
         limit: usize,
-    ) -> Result<View<Mentions>, Error> {
+    ) -> Result<View<ListMentionsResponse>, Error> {
         let limit = limit.min(limits::SEARCH_HITS_MAX);
         self.read(|connection| {
             if reader_role(connection, user, Read::Search)?.is_none() {
-                return Ok(Mentions::default());
+                return Ok(ListMentionsResponse::default());
             }
             mentions(connection, user, cursor, limit)
         })
@@ -80,10 +69,8 @@ fn mentions(
     user: UserId,
     cursor: Option<u64>,
     limit: usize,
-) -> Result<Mentions, StorageError> {
-    let own_name: String = connection
-        .prepare_cached("SELECT name FROM accounts WHERE id = ?1")?
-        .query_row([to_sql(user.0)], |row| row.get(0))?;
+) -> Result<ListMentionsResponse, StorageError> {
+    let own_name: String = connection.value("SELECT name FROM accounts WHERE id = ?1", [user])?;
     let own_name = fold_for_search(&own_name);
     let rooms = rooms_of(connection, user)?;
     let lists = rooms.iter().flat_map(|(room, name)| {
@@ -93,9 +80,9 @@ fn mentions(
             mentioned,
         })
     });
-    let before = cursor.map_or(i64::MAX, |cursor| i64::try_from(cursor).unwrap_or(i64::MAX));
+    let before = cursor.map_or(i64::MAX, to_sql_saturating);
     let mut newest = Newest::start(connection, lists.collect(), before)?;
-    let mut page = Mentions::default();
+    let mut page = ListMentionsResponse::default();
     let mut last = None;
     for _ in 0..limits::PAGE_EXAMINED_MAX {
         let Some((entry, list)) = newest.next()? else {
@@ -119,23 +106,23 @@ fn mentions(
         let Some(text) = lookup::newest_text(connection, list.room, seq)? else {
             continue;
         };
-        page.hits.push(Hit {
-            room: list.room,
+        page.hits.push(SearchHit {
+            room: list.room.0,
             room_name: list.name.to_owned(),
-            seq,
+            seq: seq.0,
             timestamp_ms: message.timestamp_ms,
-            author: UserId(message.author),
+            author: message.author,
             author_name: message.author_name,
             snippet: snippet(&text, &own_name),
         });
     }
-    page.next = last.map(from_sql);
+    page.next = last.map_or(0, from_sql);
     Ok(page)
 }
 
 /// The text around the first mention of the user or the room, or else its beginning. `own_name`: as
 /// [`fold_for_search`] returns it.
-fn snippet(text: &str, own_name: &str) -> Vec<Piece> {
+fn snippet(text: &str, own_name: &str) -> Vec<SnippetPiece> {
     const BEFORE_MAX: usize = limits::SEARCH_SNIPPET_CHARS / 4;
     const AFTER_MAX: usize = limits::SEARCH_SNIPPET_CHARS - BEFORE_MAX;
     let (before, mention, after) = split(text, own_name).unwrap_or(("", "", text));
@@ -155,7 +142,9 @@ fn snippet(text: &str, own_name: &str) -> Vec<Piece> {
     }
     let pieces = [(start, false), (mention.to_owned(), true), (rest, false)];
     let pieces = pieces.into_iter().filter(|(text, _)| !text.is_empty());
-    pieces.map(|(text, hit)| Piece { text, hit }).collect()
+    pieces
+        .map(|(text, hit)| SnippetPiece { text, hit })
+        .collect()
 }
 
 /// What is before the mention, the mention with its `@`, and what is after it.

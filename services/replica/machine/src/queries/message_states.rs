@@ -4,8 +4,8 @@
 //! client that applies later events reaches the same state. Tests:
 //! tests/suite/commands/messages.rs.
 
-use proto::v1::{MessageState, Reaction, Reactor, RoomEvent, room_event};
-use rusqlite::{Connection, OptionalExtension as _, params};
+use proto::v1::{ListMessagesResponse, MessageState, Reaction, Reactor, RoomEvent, room_event};
+use rusqlite::{Connection, params};
 
 use crate::commands::mentions;
 use crate::error::StorageError;
@@ -17,6 +17,7 @@ use crate::refusal::ReadRefusal;
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::event_rows;
 use crate::storage::lookup::event_at;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
 
 /// Which messages of a room to read.
@@ -33,13 +34,6 @@ pub enum Related {
     WithFiles(Seq),
 }
 
-#[derive(Clone, PartialEq, Debug)]
-pub struct RelatedMessages {
-    /// As in history, but versions are as they were written.
-    pub events: Vec<RoomEvent>,
-    pub more: bool,
-}
-
 impl Reader {
     /// Messages that belong to another one, or pinned ones; at most `limit` and
     /// [`limits::HISTORY_EVENTS_MAX`]. `None` if there is no such message.
@@ -49,7 +43,7 @@ impl Reader {
         room: RoomId,
         which: Related,
         limit: usize,
-    ) -> Result<View<Result<Option<RelatedMessages>, ReadRefusal>>, Error> {
+    ) -> Result<View<Result<Option<ListMessagesResponse>, ReadRefusal>>, Error> {
         self.read(|connection| {
             if let Err(refusal) = rooms::readable_head(connection, caller, room)? {
                 return Ok(Err(refusal));
@@ -71,12 +65,10 @@ pub(crate) fn add_mentions(
             message.mentions = mentions::of_message(connection, room, seq)?;
         }
         Some(room_event::Kind::Edited(edited)) if edited.body.contains('@') => {
-            let newest: Option<Option<i64>> = connection
-                .prepare_cached("SELECT edit_seq FROM message_states WHERE room = ?1 AND seq = ?2")?
-                .query_row(params![to_sql(room), to_sql(edited.target)], |row| {
-                    row.get(0)
-                })
-                .optional()?;
+            let newest: Option<Option<i64>> = connection.find_value(
+                "SELECT edit_seq FROM message_states WHERE room = ?1 AND seq = ?2",
+                params![to_sql(room), to_sql(edited.target)],
+            )?;
             if newest.flatten() == Some(to_sql(seq)) {
                 edited.mentions = mentions::of_message(connection, room, edited.target)?;
             }
@@ -95,15 +87,12 @@ pub(crate) fn add_current_state(
     let Some(room_event::Kind::Message(message)) = &mut event.kind else {
         return add_mentions(connection, event);
     };
-    let row: Option<(i64, Option<i64>, Option<i64>, i64)> = connection
-        .prepare_cached(
-            "SELECT rev, edit_seq, pinned_seq, replies FROM message_states
-             WHERE room = ?1 AND seq = ?2",
-        )?
-        .query_row(params![to_sql(room.0), to_sql(seq.0)], |row| {
-            Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?))
-        })
-        .optional()?;
+    let row: Option<(i64, Option<i64>, Option<i64>, i64)> = connection.find_row(
+        "SELECT rev, edit_seq, pinned_seq, replies FROM message_states
+         WHERE room = ?1 AND seq = ?2",
+        params![room, seq],
+        |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?)),
+    )?;
     if let Some((rev, edit, pinned, replies)) = row {
         let mut state = MessageState {
             rev: from_sql(rev),
@@ -137,10 +126,10 @@ pub(crate) fn add_current_state(
 
 /// The moderator who removed the message; 0 if its author deleted it.
 fn removed_by(connection: &Connection, room: RoomId, seq: Seq) -> rusqlite::Result<u64> {
-    let found: Option<i64> = connection
-        .prepare_cached("SELECT user FROM removed_messages WHERE room = ?1 AND seq = ?2")?
-        .query_row(params![to_sql(room.0), to_sql(seq.0)], |row| row.get(0))
-        .optional()?;
+    let found: Option<i64> = connection.find_value(
+        "SELECT user FROM removed_messages WHERE room = ?1 AND seq = ?2",
+        params![room, seq],
+    )?;
     Ok(found.map_or(0, from_sql))
 }
 
@@ -153,7 +142,7 @@ fn reactions(
         "SELECT r.emoji, r.user, a.name FROM reactions r CROSS JOIN accounts a ON a.id = r.user
          WHERE r.room = ?1 AND r.seq = ?2 ORDER BY r.added_seq",
     )?;
-    let mut found = statement.query(params![to_sql(room.0), to_sql(seq.0)])?;
+    let mut found = statement.query(params![room, seq])?;
     let mut reactions: Vec<Reaction> = Vec::new();
     while let Some(row) = found.next()? {
         let emoji: String = row.get(0)?;
@@ -183,7 +172,7 @@ pub(crate) fn related(
     room: RoomId,
     which: Related,
     limit: usize,
-) -> Result<Option<RelatedMessages>, StorageError> {
+) -> Result<Option<ListMessagesResponse>, StorageError> {
     if let Related::Replies(of, _) | Related::Versions(of, _) = which {
         let message = match i64::try_from(of.0) {
             Ok(_) => event_at(connection, room, of)?,
@@ -245,11 +234,11 @@ pub(crate) fn related(
     };
     let mut statement = connection.prepare_cached(&query)?;
     let after = i64::try_from(after.0).unwrap_or(i64::MAX);
-    let mut found = statement.query(params![to_sql(room.0), to_sql(of.0), after])?;
+    let mut found = statement.query(params![room, of, after])?;
     let (mut events, mut bytes_count) = (Vec::new(), 0);
     while let Some(row) = found.next()? {
         if events.len() >= limit || bytes_count >= limits::PAGE_BYTES_MAX {
-            return Ok(Some(RelatedMessages { events, more: true }));
+            return Ok(Some(ListMessagesResponse { events, more: true }));
         }
         let (_, mut event) = event_rows::room_event(row)?;
         if !matches!(which, Related::Versions(..)) {
@@ -258,7 +247,7 @@ pub(crate) fn related(
         bytes_count += prost::Message::encoded_len(&event);
         events.push(event);
     }
-    Ok(Some(RelatedMessages {
+    Ok(Some(ListMessagesResponse {
         events,
         more: false,
     }))

@@ -6,7 +6,8 @@ use std::collections::BinaryHeap;
 
 use rusqlite::{Connection, params};
 
-use crate::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::ids::{RoomId, UserId, from_sql};
+use crate::storage::sql::Sql as _;
 
 /// A list in the order of the `seq` of its entries.
 pub(crate) trait List {
@@ -83,7 +84,7 @@ fn first_seq_from(
     let (mut low, mut high) = (1, known);
     while low < high {
         let middle = low + (high - low) / 2;
-        let found: i64 = statement.query_row([to_sql(room.0), middle], |row| row.get(0))?;
+        let found: i64 = statement.query_row(params![room, middle], |row| row.get(0))?;
         if found >= eid {
             high = middle;
         } else {
@@ -98,13 +99,10 @@ pub(crate) fn rooms_of(
     connection: &Connection,
     user: UserId,
 ) -> rusqlite::Result<Vec<(RoomId, String)>> {
-    connection
-        .prepare_cached(
-            "SELECT r.id, r.name FROM members m CROSS JOIN rooms r ON r.id = m.room
-             WHERE m.user = ?1 ORDER BY m.room",
-        )?
-        .query_map(params![to_sql(user.0)], |row| {
-            Ok((RoomId(from_sql(row.get(0)?)), row.get(1)?))
-        })?
-        .collect()
+    connection.rows(
+        "SELECT r.id, r.name FROM members m CROSS JOIN rooms r ON r.id = m.room
+         WHERE m.user = ?1 ORDER BY m.room",
+        [user],
+        |row| Ok((RoomId(from_sql(row.get(0)?)), row.get(1)?)),
+    )
 }

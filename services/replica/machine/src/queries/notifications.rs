@@ -17,10 +17,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proto::v1::notification::Reason;
 use proto::v1::{
-    Notification, NotificationLevel, NotificationPreferences, PushSubscription, RoomEvent,
-    room_event,
+    GetNotificationPreferencesResponse, ListNotificationsResponse, Notification, NotificationLevel,
+    NotificationPreferences, PushSubscription, RoomEvent, room_event,
 };
-use rusqlite::{Connection, OptionalExtension as _, params};
+use rusqlite::{Connection, params};
 
 use crate::commands::mentions::WHOLE_ROOM;
 use crate::commands::notifications::room_settings;
@@ -31,35 +31,9 @@ use crate::permissions::programs::is_program;
 use crate::queries::mail;
 use crate::queries::reader::{Reader, View};
 use crate::storage::event_kind::user_event_kind;
+use crate::storage::sql::Sql as _;
 use crate::storage::{encoded, lookup};
 use crate::{Error, limits, room_kind};
-
-/// The next notifications, and who sends them: see `ClaimNotifications`.
-#[derive(Clone, PartialEq, Debug, Default)]
-pub struct NotificationPage {
-    pub private_key: Vec<u8>,
-    pub sender: Vec<u8>,
-    pub done: u64,
-    pub claimed: u64,
-    pub claimed_ms: u64,
-    /// Events up to this one were examined.
-    pub through: u64,
-    pub notifications: Vec<Notification>,
-}
-
-/// What a user has set.
-#[derive(Clone, PartialEq, Debug, Default)]
-pub struct PreferencesOf {
-    pub preferences: NotificationPreferences,
-    /// Of the cluster; empty if there is none yet.
-    pub private_key: Vec<u8>,
-    /// The hashes of the sessions whose browsers receive notifications.
-    pub subscribed: Vec<Vec<u8>>,
-    /// For mails about unread messages; empty for none.
-    pub mail_address: String,
-    /// Grows with each change of the profile, the password or the mail address.
-    pub profile_version: u64,
-}
 
 struct Message {
     eid: i64,
@@ -72,7 +46,10 @@ struct Message {
 impl Reader {
     /// Whom the messages after an event notify; 0: after those that are done. `None`: no browser has
     /// subscribed yet.
-    pub fn notifications(&mut self, after: u64) -> Result<View<Option<NotificationPage>>, Error> {
+    pub fn notifications(
+        &mut self,
+        after: u64,
+    ) -> Result<View<Option<ListNotificationsResponse>>, Error> {
         self.read(|connection| {
             let Some(mut page) = sender(connection)? else {
                 return Ok(None);
@@ -100,7 +77,7 @@ impl Reader {
         &mut self,
         user: UserId,
         after: u64,
-    ) -> Result<View<Option<NotificationPage>>, Error> {
+    ) -> Result<View<Option<ListNotificationsResponse>>, Error> {
         self.read(|connection| {
             let Some(mut page) = sender(connection)? else {
                 return Ok(None);
@@ -116,10 +93,13 @@ impl Reader {
         })
     }
 
-    pub fn notification_preferences(&mut self, user: UserId) -> Result<View<PreferencesOf>, Error> {
+    pub fn notification_preferences(
+        &mut self,
+        user: UserId,
+    ) -> Result<View<GetNotificationPreferencesResponse>, Error> {
         self.read(|connection| {
-            Ok(PreferencesOf {
-                preferences: preferences(connection, user)?,
+            Ok(GetNotificationPreferencesResponse {
+                preferences: Some(preferences(connection, user)?),
                 private_key: sender(connection)?.unwrap_or_default().private_key,
                 subscribed: subscriptions(connection, user)?
                     .into_iter()
@@ -137,24 +117,19 @@ impl Reader {
 
 /// The id of the user's latest `ProfileChanged`; 0 if there is none.
 fn profile_version(connection: &Connection, user: UserId) -> rusqlite::Result<u64> {
-    let event: Option<i64> = connection
-        .prepare_cached(
-            "SELECT eid FROM latest_user_events WHERE user = ?1 AND kind = ?2 AND room = 0",
-        )?
-        .query_row([to_sql(user.0), user_event_kind::PROFILE_CHANGED], |row| {
-            row.get(0)
-        })
-        .optional()?;
+    let event: Option<i64> = connection.find_value(
+        "SELECT eid FROM latest_user_events WHERE user = ?1 AND kind = ?2 AND room = 0",
+        params![user, user_event_kind::PROFILE_CHANGED],
+    )?;
     Ok(event.map_or(0, from_sql))
 }
 
-fn sender(connection: &Connection) -> rusqlite::Result<Option<NotificationPage>> {
-    connection
-        .prepare_cached(
-            "SELECT private_key, sender, done, claimed, claimed_ms FROM push WHERE id = 1",
-        )?
-        .query_row([], |row| {
-            Ok(NotificationPage {
+fn sender(connection: &Connection) -> rusqlite::Result<Option<ListNotificationsResponse>> {
+    connection.find_row(
+        "SELECT private_key, sender, done, claimed, claimed_ms FROM push WHERE id = 1",
+        [],
+        |row| {
+            Ok(ListNotificationsResponse {
                 private_key: row.get(0)?,
                 sender: row.get(1)?,
                 done: from_sql(row.get(2)?),
@@ -163,8 +138,8 @@ fn sender(connection: &Connection) -> rusqlite::Result<Option<NotificationPage>>
                 through: 0,
                 notifications: Vec::new(),
             })
-        })
-        .optional()
+        },
+    )
 }
 
 /// An event, and the message if it is one.
@@ -178,12 +153,11 @@ fn messages_after(
     after: u64,
     limit: i64,
 ) -> rusqlite::Result<Vec<Examined>> {
-    connection
-        .prepare_cached(
-            "SELECT eid, room, seq, author, reply_to, kind = 1 AND deleted = 0 FROM events
-             WHERE eid > ?1 ORDER BY eid LIMIT ?2",
-        )?
-        .query_map(params![to_sql_saturating(after), limit], |row| {
+    connection.rows(
+        "SELECT eid, room, seq, author, reply_to, kind = 1 AND deleted = 0 FROM events
+         WHERE eid > ?1 ORDER BY eid LIMIT ?2",
+        params![to_sql_saturating(after), limit],
+        |row| {
             let eid = row.get(0)?;
             let message = Message {
                 eid,
@@ -194,8 +168,8 @@ fn messages_after(
             };
             let message = row.get::<_, bool>(5)?.then_some(message);
             Ok(Examined { eid, message })
-        })?
-        .collect()
+        },
+    )
 }
 
 /// `only`: the one user in question; `None` for all.
@@ -205,9 +179,11 @@ fn of_message(
     only: Option<UserId>,
 ) -> Result<Vec<Notification>, StorageError> {
     let room = to_sql(message.room.0);
-    let (kind, name): (i64, String) = connection
-        .prepare_cached("SELECT kind, name FROM rooms WHERE id = ?1")?
-        .query_row([room], |row| Ok((row.get(0)?, row.get(1)?)))?;
+    let (kind, name): (i64, String) = connection.row(
+        "SELECT kind, name FROM rooms WHERE id = ?1",
+        [room],
+        |row| Ok((row.get(0)?, row.get(1)?)),
+    )?;
     let is_direct = kind == room_kind::DIRECT;
     let mut reasons = reasons(connection, message, is_direct)?;
     reasons.remove(&message.author);
@@ -301,9 +277,7 @@ fn reasons(
 }
 
 fn users(connection: &Connection, query: &str, values: &[i64]) -> rusqlite::Result<Vec<i64>> {
-    let mut statement = connection.prepare_cached(query)?;
-    let rows = statement.query_map(rusqlite::params_from_iter(values), |row| row.get(0))?;
-    rows.collect()
+    connection.rows(query, rusqlite::params_from_iter(values), |row| row.get(0))
 }
 
 /// The people who have a keyword in this text.
@@ -313,9 +287,7 @@ fn with_keywords(connection: &Connection, text: &str) -> Result<Vec<UserId>, Sto
     let mut candidates = BTreeSet::new();
     let with_word = "SELECT user FROM notification_keywords WHERE word = ?1";
     for word in words {
-        let mut statement = connection.prepare_cached(with_word)?;
-        let found = statement.query_map([word], |row| row.get(0))?;
-        candidates.extend(found.collect::<rusqlite::Result<Vec<i64>>>()?);
+        candidates.extend(connection.rows(with_word, [word], |row| row.get::<_, i64>(0))?);
     }
     let mut users = Vec::new();
     for user in candidates {
@@ -335,21 +307,20 @@ fn preferences(
     user: UserId,
 ) -> Result<NotificationPreferences, StorageError> {
     let query = "SELECT preferences FROM notification_preferences WHERE user = ?1";
-    Ok(encoded::read(connection, query, [to_sql(user.0)])?.unwrap_or_default())
+    Ok(encoded::read(connection, query, [user])?.unwrap_or_default())
 }
 
 /// The subscriptions of sessions that have not ended, and of access tokens that had not expired at the
 /// last entry of the log. A time above `i64::MAX` is stored as a negative number.
 fn subscriptions(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<PushSubscription>> {
-    let subscriptions: Vec<PushSubscription> = connection
-        .prepare_cached(
-            "SELECT p.token_hash, p.endpoint, p.p256dh, p.auth, ifnull(t.until_ms, 0)
-             FROM push_subscriptions p CROSS JOIN sessions s ON s.token_hash = p.token_hash
-             LEFT JOIN tokens t ON t.token_hash = p.token_hash
-             WHERE p.user = ?1 AND s.user = ?1
-               AND ifnull(t.until_ms, 0) NOT BETWEEN 1 AND (SELECT timestamp FROM applied WHERE id = 1)",
-        )?
-        .query_map([to_sql(user.0)], |row| {
+    let subscriptions: Vec<PushSubscription> = connection.rows(
+        "SELECT p.token_hash, p.endpoint, p.p256dh, p.auth, ifnull(t.until_ms, 0)
+         FROM push_subscriptions p CROSS JOIN sessions s ON s.token_hash = p.token_hash
+         LEFT JOIN tokens t ON t.token_hash = p.token_hash
+         WHERE p.user = ?1 AND s.user = ?1
+           AND ifnull(t.until_ms, 0) NOT BETWEEN 1 AND (SELECT timestamp FROM applied WHERE id = 1)",
+        [user],
+        |row| {
             Ok(PushSubscription {
                 token_hash: row.get(0)?,
                 endpoint: row.get(1)?,
@@ -357,8 +328,8 @@ fn subscriptions(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<
                 auth: row.get(3)?,
                 until_ms: from_sql(row.get(4)?),
             })
-        })?
-        .collect::<rusqlite::Result<_>>()?;
+        },
+    )?;
     if !subscriptions.is_empty() && is_program(connection, user)? {
         return Ok(Vec::new());
     }
@@ -367,16 +338,11 @@ fn subscriptions(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<
 
 /// Whether the user is in the room and has not read the message.
 fn is_unread(connection: &Connection, message: &Message, user: UserId) -> rusqlite::Result<bool> {
-    connection
-        .prepare_cached(
-            "SELECT 1 FROM members m WHERE m.room = ?1 AND m.user = ?2 AND NOT EXISTS (
-               SELECT 1 FROM read_markers r WHERE r.user = ?2 AND r.room = ?1 AND r.seq >= ?3)",
-        )?
-        .exists(params![
-            to_sql(message.room.0),
-            to_sql(user.0),
-            to_sql(message.seq.0)
-        ])
+    connection.exists(
+        "SELECT 1 FROM members m WHERE m.room = ?1 AND m.user = ?2 AND NOT EXISTS (
+           SELECT 1 FROM read_markers r WHERE r.user = ?2 AND r.room = ?1 AND r.seq >= ?3)",
+        params![message.room, user, message.seq],
+    )
 }
 
 /// Without punctuation, so that a keyword is found at the end of a sentence.

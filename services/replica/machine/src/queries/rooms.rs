@@ -1,13 +1,14 @@
 //! Lists of rooms, and of their members.
 
 use proto::v1::{Member, RoomSummary};
-use rusqlite::{Connection, OptionalExtension as _, params};
+use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::permissions::{ALL_ACCOUNTS, Read, known_accounts, may_read_room, reader_role};
 use crate::queries::reader::{Caller, Reader, View};
 use crate::refusal::ReadRefusal;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits, room_kind};
 
 impl Reader {
@@ -26,7 +27,7 @@ impl Reader {
                  ORDER BY r.name_folded LIMIT ?2",
             )?;
             let limit = limits::ROOMS_LISTED_MAX as i64;
-            let mut found = statement.query(params![to_sql(user.0), limit, role.is_insider()])?;
+            let mut found = statement.query(params![user, limit, role.is_insider()])?;
             let mut rooms = Vec::new();
             while let Some(row) = found.next()? {
                 let kind = row.get(5)?;
@@ -65,20 +66,18 @@ impl Reader {
                 Caller::User(user) => (known_accounts(connection, user)?, user.0),
                 Caller::Gateway => (ALL_ACCOUNTS, 0),
             };
-            let members = connection
-                .prepare_cached(&format!(
+            let members = connection.rows(
+                &format!(
                     "SELECT a.id, a.name FROM accounts a WHERE {condition} ORDER BY a.id LIMIT ?2"
-                ))?
-                .query_map(
-                    params![to_sql(parameter), limits::MEMBERS_LISTED_MAX as i64],
-                    |row| {
-                        Ok(Member {
-                            user: from_sql(row.get(0)?),
-                            name: row.get(1)?,
-                        })
-                    },
-                )?
-                .collect::<rusqlite::Result<_>>()?;
+                ),
+                params![to_sql(parameter), limits::MEMBERS_LISTED_MAX as i64],
+                |row| {
+                    Ok(Member {
+                        user: from_sql(row.get(0)?),
+                        name: row.get(1)?,
+                    })
+                },
+            )?;
             Ok(Ok(members))
         })
     }
@@ -86,10 +85,9 @@ impl Reader {
 
 /// The highest `seq` in the room, if the room exists.
 pub(crate) fn head(connection: &Connection, room: RoomId) -> rusqlite::Result<Option<Seq>> {
-    connection
-        .prepare_cached("SELECT head FROM rooms WHERE id = ?1")?
-        .query_row([to_sql(room.0)], |row| Ok(Seq(from_sql(row.get(0)?))))
-        .optional()
+    connection.find_row("SELECT head FROM rooms WHERE id = ?1", [room], |row| {
+        Ok(Seq(from_sql(row.get(0)?)))
+    })
 }
 
 /// The same, if the caller may read the room.
@@ -116,13 +114,11 @@ pub(crate) fn readable_head(
     let Some((user, role)) = role else {
         return Ok(Ok(head));
     };
-    let (kind, is_member) = connection
-        .prepare_cached(
-            "SELECT kind, EXISTS (SELECT 1 FROM members WHERE room = ?1 AND user = ?2)
-             FROM rooms WHERE id = ?1",
-        )?
-        .query_row(params![to_sql(room.0), to_sql(user.0)], |row| {
-            Ok((row.get(0)?, row.get(1)?))
-        })?;
+    let (kind, is_member) = connection.row(
+        "SELECT kind, EXISTS (SELECT 1 FROM members WHERE room = ?1 AND user = ?2)
+         FROM rooms WHERE id = ?1",
+        params![room, user],
+        |row| Ok((row.get(0)?, row.get(1)?)),
+    )?;
     Ok(may_read_room(role, kind, is_member).map(|()| head))
 }

@@ -3,11 +3,12 @@
 //! Tests: tests/suite/queries/storage.rs.
 
 use proto::v1::{AccountStorage, GetStorageResponse};
-use rusqlite::{Connection, OptionalExtension as _};
+use rusqlite::Connection;
 
 use crate::ids::{UserId, from_sql};
 use crate::permissions::{Read, reader_role};
 use crate::queries::reader::{Reader, View};
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
 
 impl Reader {
@@ -26,25 +27,21 @@ impl Reader {
 }
 
 fn total(connection: &Connection) -> rusqlite::Result<u64> {
-    let bytes = connection
-        .prepare_cached("SELECT bytes FROM file_usage WHERE user = 0")?
-        .query_row([], |row| Ok(from_sql(row.get(0)?)))
-        .optional()?;
-    Ok(bytes.unwrap_or(0))
+    let bytes = connection.find_value("SELECT bytes FROM file_usage WHERE user = 0", [])?;
+    Ok(bytes.map_or(0, from_sql))
 }
 
 fn largest(connection: &Connection) -> rusqlite::Result<Vec<AccountStorage>> {
-    connection
-        .prepare_cached(
-            "SELECT u.user, a.name, u.bytes FROM file_usage u CROSS JOIN accounts a ON a.id = u.user
-             WHERE u.user > 0 AND u.bytes > 0 ORDER BY u.bytes DESC, u.user LIMIT ?1",
-        )?
-        .query_map([limits::STORAGE_LISTED_MAX], |row| {
+    connection.rows(
+        "SELECT u.user, a.name, u.bytes FROM file_usage u CROSS JOIN accounts a ON a.id = u.user
+         WHERE u.user > 0 AND u.bytes > 0 ORDER BY u.bytes DESC, u.user LIMIT ?1",
+        [limits::STORAGE_LISTED_MAX],
+        |row| {
             Ok(AccountStorage {
                 user: from_sql(row.get(0)?),
                 name: row.get(1)?,
                 bytes: from_sql(row.get(2)?),
             })
-        })?
-        .collect()
+        },
+    )
 }

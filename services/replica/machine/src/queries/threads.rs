@@ -1,34 +1,18 @@
 //! The threads of a user, in all rooms: those that the user began, replied to, or is mentioned in by
 //! name. Tests: tests/suite/queries/activity.rs.
 
-use proto::v1::RoomEvent;
-use rusqlite::{Connection, OptionalExtension as _, params};
+use proto::v1::{ListThreadsResponse, Thread};
+use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
-use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
+use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql_saturating};
 use crate::permissions::{Read, reader_role};
 use crate::queries::message_states;
 use crate::queries::newest::{Entry, List, Newest, rooms_of};
 use crate::queries::reader::{Reader, View};
 use crate::storage::lookup;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
-
-#[derive(Clone, PartialEq, Debug, Default)]
-pub struct Threads {
-    /// The one with the latest reply first.
-    pub threads: Vec<Thread>,
-    /// The cursor of the next page, if there may be one.
-    pub next: Option<u64>,
-}
-
-#[derive(Clone, PartialEq, Debug)]
-pub struct Thread {
-    pub room_name: String,
-    /// The message that began it, as in history.
-    pub message: RoomEvent,
-    /// As it was written.
-    pub last_reply: RoomEvent,
-}
 
 /// All threads of a room.
 struct InRoom<'r> {
@@ -42,36 +26,35 @@ impl List for InRoom<'_> {
     }
 
     fn entry_below(&self, connection: &Connection, seq: i64) -> rusqlite::Result<Option<Entry>> {
-        connection
-            .prepare_cached(
-                "SELECT e.eid, s.last_reply, s.seq
-                 FROM message_states s CROSS JOIN events e ON e.room = s.room AND e.seq = s.last_reply
-                 WHERE s.room = ?1 AND s.last_reply < ?2 ORDER BY s.last_reply DESC LIMIT 1",
-            )?
-            .query_row([to_sql(self.room.0), seq], |row| {
+        connection.find_row(
+            "SELECT e.eid, s.last_reply, s.seq
+             FROM message_states s CROSS JOIN events e ON e.room = s.room AND e.seq = s.last_reply
+             WHERE s.room = ?1 AND s.last_reply < ?2 ORDER BY s.last_reply DESC LIMIT 1",
+            params![self.room, seq],
+            |row| {
                 Ok(Entry {
                     eid: row.get(0)?,
                     seq: row.get(1)?,
                     message: row.get(2)?,
                 })
-            })
-            .optional()
+            },
+        )
     }
 }
 
 impl Reader {
     /// The user's threads in rooms that the user is in; at most `limit` and
-    /// [`limits::SEARCH_HITS_MAX`]. `cursor`: [`Threads::next`] of the previous page.
+    /// [`limits::SEARCH_HITS_MAX`]. `cursor`: `next` of the previous page.
     pub fn threads(
         &mut self,
         user: UserId,
         cursor: Option<u64>,
         limit: usize,
-    ) -> Result<View<Threads>, Error> {
+    ) -> Result<View<ListThreadsResponse>, Error> {
         let limit = limit.min(limits::SEARCH_HITS_MAX);
         self.read(|connection| {
             if reader_role(connection, user, Read::Search)?.is_none() {
-                return Ok(Threads::default());
+                return Ok(ListThreadsResponse::default());
             }
             threads(connection, user, cursor, limit)
         })
@@ -83,14 +66,14 @@ fn threads(
     user: UserId,
     cursor: Option<u64>,
     limit: usize,
-) -> Result<Threads, StorageError> {
+) -> Result<ListThreadsResponse, StorageError> {
     let rooms = rooms_of(connection, user)?;
     let lists = rooms
         .iter()
         .map(|(room, name)| InRoom { room: *room, name });
-    let before = cursor.map_or(i64::MAX, |cursor| i64::try_from(cursor).unwrap_or(i64::MAX));
+    let before = cursor.map_or(i64::MAX, to_sql_saturating);
     let mut newest = Newest::start(connection, lists.collect(), before)?;
-    let mut page = Threads::default();
+    let mut page = ListThreadsResponse::default();
     let mut last = None;
     for _ in 0..limits::PAGE_EXAMINED_MAX {
         let Some((entry, list)) = newest.next()? else {
@@ -111,11 +94,14 @@ fn threads(
         message_states::add_current_state(connection, &mut message)?;
         page.threads.push(Thread {
             room_name: list.name.to_owned(),
-            message,
-            last_reply,
+            message: Some(message),
+            last_seq: last_reply.seq,
+            last_ms: last_reply.timestamp_ms,
+            last_author: last_reply.author,
+            last_author_name: last_reply.author_name,
         });
     }
-    page.next = last.map(from_sql);
+    page.next = last.map_or(0, from_sql);
     Ok(page)
 }
 
@@ -125,16 +111,13 @@ fn takes_part(
     room: RoomId,
     thread: i64,
 ) -> rusqlite::Result<bool> {
-    connection
-        .prepare_cached(
-            "SELECT e.author = ?1
-               OR EXISTS (SELECT 1 FROM events r
-                          WHERE r.room = ?2 AND r.reply_to = ?3 AND r.author = ?1 AND r.kind = 1)
-               OR EXISTS (SELECT 1 FROM mentions m
-                          WHERE m.user = ?1 AND m.room = ?2 AND m.thread = ?3)
-             FROM events e WHERE e.room = ?2 AND e.seq = ?3",
-        )?
-        .query_row(params![to_sql(user.0), to_sql(room.0), thread], |row| {
-            row.get(0)
-        })
+    connection.value(
+        "SELECT e.author = ?1
+           OR EXISTS (SELECT 1 FROM events r
+                      WHERE r.room = ?2 AND r.reply_to = ?3 AND r.author = ?1 AND r.kind = 1)
+           OR EXISTS (SELECT 1 FROM mentions m
+                      WHERE m.user = ?1 AND m.room = ?2 AND m.thread = ?3)
+         FROM events e WHERE e.room = ?2 AND e.seq = ?3",
+        params![user, room, thread],
+    )
 }

@@ -1,36 +1,23 @@
 //! What a client receives when it connects: the account, and the rooms that the user is in.
 
-use proto::v1::{JoinedRoom, Profile, RoomKind};
+use proto::v1::{GetUserStateResponse, JoinedRoom, RoomKind};
 use rusqlite::Connection;
 
 use crate::commands::accounts::settings;
 use crate::commands::notifications::room_settings;
 use crate::commands::{cluster_events, read_markers};
-use crate::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::ids::{RoomId, UserId, from_sql};
 use crate::permissions::{Read, reader_role};
 use crate::queries::directory::{PROFILE_COLUMNS, profile_of};
 use crate::queries::reader::{Reader, View};
 use crate::queries::rooms;
+use crate::storage::sql::Sql as _;
 use crate::{Error, room_kind};
-
-#[derive(Clone, PartialEq, Debug)]
-pub struct UserState {
-    pub name: String,
-    pub profile: Profile,
-    /// The highest `user_seq` of the user's own events.
-    pub user_seq: u64,
-    /// By id. The last one is the cluster room, which every user is in.
-    pub rooms: Vec<JoinedRoom>,
-    /// The name of the team; empty for none.
-    pub team: String,
-}
 
 /// The cluster room, which users see even before its first event. Every account is a member, and
 /// accounts are never deleted.
 fn cluster_room(connection: &Connection) -> rusqlite::Result<JoinedRoom> {
-    let members: Option<i64> = connection
-        .prepare_cached("SELECT max(id) FROM accounts")?
-        .query_row([], |row| row.get(0))?;
+    let members: Option<i64> = connection.value("SELECT max(id) FROM accounts", [])?;
     Ok(JoinedRoom {
         room: RoomId::CLUSTER.0,
         name: cluster_events::ROOM_NAME.to_owned(),
@@ -43,8 +30,12 @@ fn cluster_room(connection: &Connection) -> rusqlite::Result<JoinedRoom> {
 }
 
 impl Reader {
-    /// `None` if the account does not exist or is deactivated.
-    pub fn user_state(&mut self, user: UserId) -> Result<View<Option<UserState>>, Error> {
+    /// `None` if the account does not exist or is deactivated. The rooms are ordered by id. The last
+    /// one is the cluster room, which every user is in.
+    pub fn user_state(
+        &mut self,
+        user: UserId,
+    ) -> Result<View<Option<GetUserStateResponse>>, Error> {
         self.read(|connection| {
             if reader_role(connection, user, Read::Own)?.is_none() {
                 return Ok(None);
@@ -53,7 +44,7 @@ impl Reader {
                 "SELECT a.name, a.user_seq, {PROFILE_COLUMNS}
                  FROM accounts a WHERE a.id = ?1"
             ))?;
-            let mut found = statement.query([to_sql(user.0)])?;
+            let mut found = statement.query([user])?;
             let Some(row) = found.next()? else {
                 return Ok(None);
             };
@@ -64,7 +55,7 @@ impl Reader {
                  FROM members m CROSS JOIN rooms r ON r.id = m.room
                  WHERE m.user = ?1 ORDER BY m.room",
             )?;
-            let mut found = statement.query([to_sql(user.0)])?;
+            let mut found = statement.query([user])?;
             let mut rooms = Vec::new();
             while let Some(row) = found.next()? {
                 let kind = row.get(4)?;
@@ -86,11 +77,14 @@ impl Reader {
             let mut cluster = cluster_room(connection)?;
             room_settings::add_to(connection, user, &mut cluster)?;
             rooms.push(cluster);
-            Ok(Some(UserState {
+            Ok(Some(GetUserStateResponse {
+                user: user.0,
                 name,
-                profile,
-                user_seq: from_sql(user_seq),
+                profile: Some(profile),
+                useq: from_sql(user_seq),
                 rooms,
+                // `Reader::query` takes it from the view.
+                applied: 0,
                 team: settings::read(connection)?.team,
             }))
         })

@@ -6,7 +6,7 @@ use std::time::Duration;
 use paxos::ids::Slot;
 use proto::v1::room_event;
 use rusqlite::types::ValueRef;
-use rusqlite::{Connection, OptionalExtension as _, params};
+use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
 use crate::ids::EventId;
@@ -14,6 +14,7 @@ use crate::search::words::indexed;
 use crate::storage::durable::{self, with_suffix};
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::event_rows;
+use crate::storage::sql::Sql as _;
 use crate::storage::{checkpoint, schema};
 use crate::{Error, limits};
 
@@ -229,13 +230,14 @@ impl Index {
             // More events of this slot may follow.
             Slot(EventId::from_sql(last).slot().0.saturating_sub(1))
         };
-        transaction
-            .prepare_cached("UPDATE progress SET eid = ?1, slot = ?2, mark = ?3 WHERE id = 1")?
-            .execute(params![
+        transaction.run(
+            "UPDATE progress SET eid = ?1, slot = ?2, mark = ?3 WHERE id = 1",
+            params![
                 last,
                 crate::ids::to_sql(indexed.0),
                 fingerprint_of(&transaction, last)?
-            ])?;
+            ],
+        )?;
         transaction.commit()?;
         self.last = last;
         Ok(Progress { indexed, applied })
@@ -244,13 +246,14 @@ impl Index {
 
 /// The fields of an event that never change; empty if there is no such event.
 fn fingerprint_of(connection: &Connection, eid: i64) -> Result<String, StorageError> {
-    let found = connection
-        .prepare_cached("SELECT room, seq, ts, author FROM state.events WHERE eid = ?1")?
-        .query_row([eid], |row| {
+    let found = connection.find_row(
+        "SELECT room, seq, ts, author FROM state.events WHERE eid = ?1",
+        [eid],
+        |row| {
             let mark: [i64; 4] = [row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?];
             Ok(format!("{mark:?}"))
-        })
-        .optional()?;
+        },
+    )?;
     Ok(found.unwrap_or_default())
 }
 
@@ -286,10 +289,11 @@ fn message_at(
     room: i64,
     seq: i64,
 ) -> Result<Option<(i64, bool)>, StorageError> {
-    Ok(connection
-        .prepare_cached("SELECT eid, deleted FROM state.events WHERE room = ?1 AND seq = ?2")?
-        .query_row(params![room, seq], |row| Ok((row.get(0)?, row.get(1)?)))
-        .optional()?)
+    Ok(connection.find_row(
+        "SELECT eid, deleted FROM state.events WHERE room = ?1 AND seq = ?2",
+        params![room, seq],
+        |row| Ok((row.get(0)?, row.get(1)?)),
+    )?)
 }
 
 /// The names of a message's files.
@@ -298,12 +302,11 @@ pub(super) fn file_names(
     room: i64,
     seq: i64,
 ) -> rusqlite::Result<Vec<String>> {
-    connection
-        .prepare_cached(
-            "SELECT name FROM state.files WHERE room = ?1 AND seq = ?2 AND room > 0 ORDER BY id",
-        )?
-        .query_map([room, seq], |row| row.get(0))?
-        .collect()
+    connection.rows(
+        "SELECT name FROM state.files WHERE room = ?1 AND seq = ?2 AND room > 0 ORDER BY id",
+        [room, seq],
+        |row| row.get(0),
+    )
 }
 
 /// Replaces what is found of a message: its text and the names of its files. Both are empty if it was
@@ -317,9 +320,7 @@ fn set_text(
     is_new: bool,
 ) -> Result<(), StorageError> {
     if !is_new {
-        connection
-            .prepare_cached("DELETE FROM texts WHERE rowid = ?1")?
-            .execute([message])?;
+        connection.run("DELETE FROM texts WHERE rowid = ?1", [message])?;
     }
     let text = match files {
         [] if body.is_empty() => return Ok(()),
@@ -330,9 +331,10 @@ fn set_text(
         }
     };
     let text = [text, room_mark(room)].join(" ");
-    connection
-        .prepare_cached("INSERT INTO texts (rowid, body) VALUES (?1, ?2)")?
-        .execute(params![message, text])?;
+    connection.run(
+        "INSERT INTO texts (rowid, body) VALUES (?1, ?2)",
+        params![message, text],
+    )?;
     Ok(())
 }
 

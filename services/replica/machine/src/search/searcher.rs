@@ -3,16 +3,18 @@
 use std::path::{Path, PathBuf};
 
 use paxos::ids::Slot;
+use proto::v1::SearchHit;
 use rusqlite::types::Value;
-use rusqlite::{Connection, OpenFlags, OptionalExtension as _, Row, params_from_iter};
+use rusqlite::{Connection, OpenFlags, Row, params_from_iter};
 
 use crate::error::StorageError;
 use crate::fold::fold_for_search;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::queries::interrupt::Interrupter;
 use crate::search::index::{FILE_MARK, attach, failed, file_names, path_of, room_mark};
-use crate::search::snippet::{Phrase, Piece, snippet};
+use crate::search::snippet::{Phrase, snippet};
 use crate::search::words::words;
+use crate::storage::sql::Sql as _;
 use crate::storage::{lookup, schema};
 use crate::{Error, limits, names, room_kind};
 
@@ -37,23 +39,10 @@ pub struct Search {
     pub cursor: Option<u64>,
 }
 
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Hit {
-    pub room: RoomId,
-    pub room_name: String,
-    pub seq: Seq,
-    /// The leader's clock, milliseconds since 1970.
-    pub timestamp_ms: u64,
-    pub author: UserId,
-    pub author_name: String,
-    /// The text around the matches.
-    pub snippet: Vec<Piece>,
-}
-
 /// A page of results, the newest first.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct Hits {
-    pub hits: Vec<Hit>,
+    pub hits: Vec<SearchHit>,
     /// The cursor of the next page, if there is one.
     pub next: Option<u64>,
     /// The results cover all messages up to this slot.
@@ -108,9 +97,7 @@ fn search(
     request: &Search,
     limit: usize,
 ) -> Result<Hits, StorageError> {
-    let indexed: i64 = connection
-        .prepare_cached("SELECT slot FROM progress WHERE id = 1")?
-        .query_row([], |row| row.get(0))?;
+    let indexed: i64 = connection.value("SELECT slot FROM progress WHERE id = 1", [])?;
     let applied = schema::read_applied(connection)?.slot;
     let mut page = Hits {
         hits: Vec::new(),
@@ -208,7 +195,7 @@ fn statement(
 fn first_rooms(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<i64>> {
     connection
         .prepare_cached("SELECT room FROM state.members WHERE user = ?1")?
-        .query_map([to_sql(user.0)], |row| row.get(0))?
+        .query_map([user], |row| row.get(0))?
         .take(limits::SEARCH_ROOMS_MAX + 1)
         .collect()
 }
@@ -223,7 +210,11 @@ fn within(expression: String, rooms: &[i64]) -> String {
     format!("({expression}) AND ({})", marks.join(" OR "))
 }
 
-fn hit(connection: &Connection, row: &Row<'_>, phrases: &[Phrase]) -> Result<Hit, StorageError> {
+fn hit(
+    connection: &Connection,
+    row: &Row<'_>,
+    phrases: &[Phrase],
+) -> Result<SearchHit, StorageError> {
     let (room, seq) = (RoomId(from_sql(row.get(1)?)), Seq(from_sql(row.get(3)?)));
     // May be newer than the indexed text, which has the words alone.
     let mut text = lookup::newest_text(connection, room, seq)?.unwrap_or_default();
@@ -231,12 +222,12 @@ fn hit(connection: &Connection, row: &Row<'_>, phrases: &[Phrase]) -> Result<Hit
         text.push_str(if text.is_empty() { "" } else { "\n" });
         text.push_str(&name);
     }
-    Ok(Hit {
-        room,
+    Ok(SearchHit {
+        room: room.0,
         room_name: row.get(2)?,
-        seq,
+        seq: seq.0,
         timestamp_ms: from_sql(row.get(4)?),
-        author: UserId(from_sql(row.get(5)?)),
+        author: from_sql(row.get(5)?),
         author_name: row.get(6)?,
         snippet: snippet(&text, phrases),
     })
@@ -244,13 +235,11 @@ fn hit(connection: &Connection, row: &Row<'_>, phrases: &[Phrase]) -> Result<Hit
 
 /// The account with this name, or else all whose names contain it.
 fn accounts_named(connection: &Connection, name: &str) -> Result<Vec<i64>, StorageError> {
-    let exact: Option<i64> = connection
-        .prepare_cached(
-            "SELECT id FROM state.accounts WHERE name_folded IN (?1, ?2)
-             ORDER BY name_folded = ?1 DESC",
-        )?
-        .query_row(names::keys(name), |row| row.get(0))
-        .optional()?;
+    let exact: Option<i64> = connection.find_value(
+        "SELECT id FROM state.accounts WHERE name_folded IN (?1, ?2)
+         ORDER BY name_folded = ?1 DESC",
+        names::keys(name),
+    )?;
     if let Some(exact) = exact {
         return Ok(vec![exact]);
     }
@@ -276,7 +265,7 @@ fn rooms_named(
          FROM state.members m CROSS JOIN state.rooms r ON r.id = m.room
          WHERE m.user = ?1 ORDER BY m.room",
     )?;
-    let mut found = statement.query([to_sql(user.0)])?;
+    let mut found = statement.query([user])?;
     while let Some(row) = found.next()? {
         let (id, kind): (i64, i64) = (row.get(0)?, row.get(2)?);
         let people = room_kind::people_of(kind, &row.get::<_, String>(3)?)?;

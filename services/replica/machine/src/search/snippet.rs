@@ -2,16 +2,10 @@
 
 use std::ops::Range;
 
+use proto::v1::SnippetPiece;
+
 use crate::limits;
 use crate::search::words::{Word, words};
-
-/// A part of a snippet.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Piece {
-    pub text: String,
-    /// Whether it matches the search.
-    pub hit: bool,
-}
 
 /// Words that must follow each other.
 #[derive(Debug)]
@@ -46,7 +40,7 @@ impl Phrase {
 type Match = (Range<usize>, usize);
 
 /// Shortens the text to the place with most of the phrases, and marks them.
-pub(super) fn snippet(text: &str, phrases: &[Phrase]) -> Vec<Piece> {
+pub(super) fn snippet(text: &str, phrases: &[Phrase]) -> Vec<SnippetPiece> {
     let words = words(text);
     let matches = matches(&words, phrases);
     let shown = shown(text, &words, &matches, phrases.len());
@@ -54,7 +48,7 @@ pub(super) fn snippet(text: &str, phrases: &[Phrase]) -> Vec<Piece> {
     let mut push = |text: &str, hit: bool| {
         if !text.is_empty() {
             let text = text.to_owned();
-            pieces.push(Piece { text, hit });
+            pieces.push(SnippetPiece { text, hit });
         }
     };
     let mut end = shown.start;

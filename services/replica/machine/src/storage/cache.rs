@@ -7,12 +7,13 @@ use std::collections::BTreeSet;
 use std::collections::btree_map::{BTreeMap, Entry};
 
 use paxos::ids::Slot;
-use rusqlite::{Connection, OptionalExtension as _, params};
+use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
 use crate::ids::{ProducerSessionId, RoomId, UserId, from_sql, to_sql};
 use crate::roles::Role;
 use crate::rules::Rules;
+use crate::storage::sql::Sql as _;
 use crate::{limits, rules};
 
 #[derive(Debug)]
@@ -92,9 +93,7 @@ impl Cache {
     ) -> rusqlite::Result<bool> {
         let has_texts = match self.has_texts_to_forget {
             Some(known) => known,
-            None => connection
-                .prepare_cached("SELECT 1 FROM texts_to_forget LIMIT 1")?
-                .exists([])?,
+            None => connection.exists("SELECT 1 FROM texts_to_forget LIMIT 1", [])?,
         };
         self.has_texts_to_forget = Some(has_texts);
         Ok(has_texts)
@@ -113,8 +112,11 @@ impl Cache {
         let oldest = match self.oldest_upload_ms {
             Some(known) => known,
             None => connection
-                .prepare_cached("SELECT min(created_ms) FROM files WHERE room = 0")?
-                .query_row([], |row| row.get::<_, Option<i64>>(0))?
+                .row(
+                    "SELECT min(created_ms) FROM files WHERE room = 0",
+                    [],
+                    |row| row.get::<_, Option<i64>>(0),
+                )?
                 .map(from_sql),
         };
         self.oldest_upload_ms = Some(oldest);
@@ -135,13 +137,12 @@ impl Cache {
             Entry::Occupied(known) => return Ok(Some(known.into_mut())),
             Entry::Vacant(vacant) => vacant,
         };
-        let found = connection
-            .prepare_cached(
-                "SELECT a.name, a.user_seq, a.role, a.deactivated_slot = 0,
-                        a.password_slot
-                 FROM accounts a WHERE a.id = ?1",
-            )?
-            .query_row([to_sql(user.0)], |row| {
+        let found = connection.find_row(
+            "SELECT a.name, a.user_seq, a.role, a.deactivated_slot = 0,
+                    a.password_slot
+             FROM accounts a WHERE a.id = ?1",
+            [user],
+            |row| {
                 let account = Account {
                     name: row.get(0)?,
                     user_seq: from_sql(row.get(1)?),
@@ -150,8 +151,8 @@ impl Cache {
                     password_slot: from_sql(row.get(4)?),
                 };
                 Ok((account, row.get(2)?))
-            })
-            .optional()?;
+            },
+        )?;
         let Some((account, role)) = found else {
             return Ok(None);
         };
@@ -177,13 +178,12 @@ impl Cache {
             Entry::Occupied(known) => return Ok(Some(known.into_mut())),
             Entry::Vacant(vacant) => vacant,
         };
-        let found = connection
-            .prepare_cached(
-                "SELECT name, head, messages, members, kind, name_folded, topic, archived,
-                        created_by
-                 FROM rooms WHERE id = ?1",
-            )?
-            .query_row([to_sql(room.0)], |row| {
+        let found = connection.find_row(
+            "SELECT name, head, messages, members, kind, name_folded, topic, archived,
+                    created_by
+             FROM rooms WHERE id = ?1",
+            [room],
+            |row| {
                 Ok(Room {
                     name: row.get(0)?,
                     head: from_sql(row.get(1)?),
@@ -195,8 +195,8 @@ impl Cache {
                     archived: row.get(7)?,
                     created_by: UserId(from_sql(row.get(8)?)),
                 })
-            })
-            .optional()?;
+            },
+        )?;
         Ok(found.map(|room| vacant.insert(room)))
     }
 
@@ -230,9 +230,10 @@ impl Cache {
         if let Some(known) = self.members.get(&(room, user)) {
             return Ok(*known);
         }
-        let found = connection
-            .prepare_cached("SELECT 1 FROM members WHERE room = ?1 AND user = ?2")?
-            .exists(params![to_sql(room.0), to_sql(user.0)])?;
+        let found = connection.exists(
+            "SELECT 1 FROM members WHERE room = ?1 AND user = ?2",
+            params![room, user],
+        )?;
         self.members.insert((room, user), found);
         Ok(found)
     }
@@ -251,15 +252,16 @@ impl Cache {
         if let Some(known) = self.producer_sessions.get(&session) {
             return Ok(Some(*known));
         }
-        let found = connection
-            .prepare_cached("SELECT author, last_seq FROM producer_sessions WHERE id = ?1")?
-            .query_row([to_sql(session.0)], |row| {
+        let found = connection.find_row(
+            "SELECT author, last_seq FROM producer_sessions WHERE id = ?1",
+            [session],
+            |row| {
                 Ok(ProducerSession {
                     author: UserId(from_sql(row.get(0)?)),
                     last_seq: from_sql(row.get(1)?),
                 })
-            })
-            .optional()?;
+            },
+        )?;
         if let Some(found) = found {
             self.producer_sessions.insert(session, found);
         }
@@ -290,7 +292,7 @@ impl Cache {
         for id in std::mem::take(&mut self.advanced) {
             let known = self.producer_sessions.get(&id);
             let last_seq = known.map_or(0, |session| session.last_seq);
-            if statement.execute(params![to_sql(id.0), to_sql(last_seq)])? != 1 {
+            if statement.execute(params![id, to_sql(last_seq)])? != 1 {
                 return Err(StorageError::Damaged(format!(
                     "{id} has no row but advanced"
                 )));
@@ -310,7 +312,7 @@ impl Cache {
                 )));
             };
             let changed = statement.execute(params![
-                to_sql(id.0),
+                id,
                 to_sql(room.head),
                 to_sql(room.messages),
                 to_sql(room.members)

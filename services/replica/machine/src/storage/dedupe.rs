@@ -35,6 +35,7 @@ use crate::limits;
 use crate::refusal::CommandRefusal;
 use crate::rules::{Rule, Rules};
 use crate::storage::event_rows;
+use crate::storage::sql::Sql as _;
 use crate::storage::statements::HotStatements;
 
 /// Values of `dedupe.kind`. A number never changes its meaning.
@@ -113,7 +114,7 @@ pub(crate) fn find_answer<'a>(
             connection,
             "SELECT kind, place, number FROM dedupe WHERE cid = ?1 AND author = ?2",
         )?
-        .query_row(params![cid, to_sql(author.0)], |row| {
+        .query_row(params![cid, author], |row| {
             Ok((row.get(0)?, row.get(1)?, row.get(2)?))
         })
         .optional()?;
@@ -178,12 +179,7 @@ pub(crate) fn store_expected<'a>(
             "INSERT INTO dedupe (cid, author, kind, place) VALUES (?1, ?2, ?3, ?4)
              ON CONFLICT DO NOTHING",
         )?
-        .execute(params![
-            cid,
-            to_sql(author.0),
-            kind::MESSAGE_POSTED,
-            event.to_sql()
-        ])?;
+        .execute(params![cid, author, kind::MESSAGE_POSTED, event.to_sql()])?;
     Ok(stored > 0)
 }
 
@@ -192,10 +188,10 @@ pub(crate) fn delete_answer(
     cid: &[u8],
     author: UserId,
 ) -> rusqlite::Result<()> {
-    connection
-        .prepare_cached("DELETE FROM dedupe WHERE cid = ?1 AND author = ?2")?
-        .execute(params![cid, to_sql(author.0)])?;
-    Ok(())
+    connection.run(
+        "DELETE FROM dedupe WHERE cid = ?1 AND author = ?2",
+        params![cid, author],
+    )
 }
 
 pub(crate) fn store_answer<'a>(
@@ -266,24 +262,22 @@ pub(crate) fn evict_older_answers(
     author: UserId,
     command: EventId,
 ) -> rusqlite::Result<()> {
-    connection
-        .prepare_cached("INSERT INTO recent_answers (author, place, cid) VALUES (?1, ?2, ?3)")?
-        .execute(params![to_sql(author.0), command.to_sql(), cid])?;
-    let surplus: Vec<(i64, Vec<u8>)> = connection
-        .prepare_cached(
-            "SELECT place, cid FROM recent_answers WHERE author = ?1
-             ORDER BY place DESC LIMIT -1 OFFSET ?2",
-        )?
-        .query_map(
-            params![to_sql(author.0), limits::RECENT_ANSWERS_MAX as i64],
-            |row| Ok((row.get(0)?, row.get(1)?)),
-        )?
-        .collect::<rusqlite::Result<_>>()?;
+    connection.run(
+        "INSERT INTO recent_answers (author, place, cid) VALUES (?1, ?2, ?3)",
+        params![author, command.to_sql(), cid],
+    )?;
+    let surplus: Vec<(i64, Vec<u8>)> = connection.rows(
+        "SELECT place, cid FROM recent_answers WHERE author = ?1
+         ORDER BY place DESC LIMIT -1 OFFSET ?2",
+        params![author, limits::RECENT_ANSWERS_MAX as i64],
+        |row| Ok((row.get(0)?, row.get(1)?)),
+    )?;
     for (place, cid) in surplus {
         delete_answer(connection, &cid, author)?;
-        connection
-            .prepare_cached("DELETE FROM recent_answers WHERE author = ?1 AND place = ?2")?
-            .execute(params![to_sql(author.0), place])?;
+        connection.run(
+            "DELETE FROM recent_answers WHERE author = ?1 AND place = ?2",
+            params![author, place],
+        )?;
     }
     Ok(())
 }
@@ -334,11 +328,10 @@ fn message_posted(connection: &Connection, event: EventId) -> Result<MessagePost
 
 /// The name at sign-up.
 fn account_name(connection: &Connection, user: UserId) -> rusqlite::Result<String> {
-    connection
-        .prepare_cached(
-            "SELECT coalesce((SELECT name FROM former_names WHERE user = ?1 ORDER BY until LIMIT 1),
-                             name)
-             FROM accounts WHERE id = ?1",
-        )?
-        .query_row([to_sql(user.0)], |row| row.get(0))
+    connection.value(
+        "SELECT coalesce((SELECT name FROM former_names WHERE user = ?1 ORDER BY until LIMIT 1),
+                         name)
+         FROM accounts WHERE id = ?1",
+        [user],
+    )
 }

@@ -1,11 +1,12 @@
 //! Finds a single event or text by its room and `seq`. Checks no permission.
 
 use proto::v1::{RoomEvent, room_event};
-use rusqlite::{Connection, OptionalExtension as _, params};
+use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
-use crate::ids::{RoomId, Seq, from_sql, to_sql};
+use crate::ids::{RoomId, Seq, from_sql};
 use crate::storage::event_rows;
+use crate::storage::sql::Sql as _;
 
 /// The event as it was written.
 pub(crate) fn event_at(
@@ -18,7 +19,7 @@ pub(crate) fn event_at(
         event_rows::ROOM_EVENT_COLUMNS
     );
     let mut statement = connection.prepare_cached(&query)?;
-    let mut found = statement.query(params![to_sql(room.0), to_sql(seq.0)])?;
+    let mut found = statement.query(params![room, seq])?;
     let event = found.next()?.map(event_rows::room_event).transpose()?;
     Ok(event.map(|(_, event)| event))
 }
@@ -29,10 +30,10 @@ pub(crate) fn newest_text(
     room: RoomId,
     seq: Seq,
 ) -> Result<Option<String>, StorageError> {
-    let edit: Option<Option<i64>> = connection
-        .prepare_cached("SELECT edit_seq FROM message_states WHERE room = ?1 AND seq = ?2")?
-        .query_row(params![to_sql(room.0), to_sql(seq.0)], |row| row.get(0))
-        .optional()?;
+    let edit: Option<Option<i64>> = connection.find_value(
+        "SELECT edit_seq FROM message_states WHERE room = ?1 AND seq = ?2",
+        params![room, seq],
+    )?;
     let newest = edit.flatten().map_or(seq, |edit| Seq(from_sql(edit)));
     let event = event_at(connection, room, newest)?;
     Ok(match event.and_then(|event| event.kind) {

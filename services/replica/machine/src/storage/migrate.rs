@@ -19,6 +19,7 @@ use rusqlite::{Connection, TransactionBehavior, params};
 use crate::error::StorageError;
 use crate::ids::from_sql;
 use crate::storage::schema;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
 
 /// Removes the indexes of the event tables of format 7.
@@ -100,16 +101,15 @@ const PORTIONS: [(&str, Portion); 5] = [
     ("old_events", old_events::move_room_events),
     ("old_user_events", old_events::move_user_events),
     ("old_message_states", |connection, limit| {
-        connection
-            .prepare_cached(
-                "INSERT INTO message_states
-                   (room, seq, rev, edit_seq, pinned_seq, replies, last_reply)
-                 SELECT s.room, s.seq, s.rev, s.edit_seq, s.pinned_seq, s.replies,
-                        (SELECT max(r.seq) FROM events r
-                         WHERE r.room = s.room AND r.reply_to = s.seq AND r.kind = 1)
-                 FROM old_message_states s ORDER BY s.room, s.seq LIMIT ?1",
-            )?
-            .execute([limit])?;
+        connection.run(
+            "INSERT INTO message_states
+               (room, seq, rev, edit_seq, pinned_seq, replies, last_reply)
+             SELECT s.room, s.seq, s.rev, s.edit_seq, s.pinned_seq, s.replies,
+                    (SELECT max(r.seq) FROM events r
+                     WHERE r.room = s.room AND r.reply_to = s.seq AND r.kind = 1)
+             FROM old_message_states s ORDER BY s.room, s.seq LIMIT ?1",
+            [limit],
+        )?;
         let moved = connection
             .prepare_cached(
                 "DELETE FROM old_message_states WHERE (room, seq) IN (
@@ -119,15 +119,14 @@ const PORTIONS: [(&str, Portion); 5] = [
         Ok(moved)
     }),
     ("old_mentions", |connection, limit| {
-        connection
-            .prepare_cached(
-                "INSERT INTO mentions (user, room, seq, thread)
-                 SELECT m.user, m.room, m.seq,
-                        (SELECT coalesce(e.reply_to, e.seq) FROM events e
-                         WHERE e.room = m.room AND e.seq = m.seq)
-                 FROM old_mentions m ORDER BY m.user, m.room, m.seq LIMIT ?1",
-            )?
-            .execute([limit])?;
+        connection.run(
+            "INSERT INTO mentions (user, room, seq, thread)
+             SELECT m.user, m.room, m.seq,
+                    (SELECT coalesce(e.reply_to, e.seq) FROM events e
+                     WHERE e.room = m.room AND e.seq = m.seq)
+             FROM old_mentions m ORDER BY m.user, m.room, m.seq LIMIT ?1",
+            [limit],
+        )?;
         let moved = connection
             .prepare_cached(
                 "DELETE FROM old_mentions WHERE (user, room, seq) IN (
@@ -202,9 +201,10 @@ fn encode_columns(connection: &Connection) -> rusqlite::Result<()> {
             status: (status != Status::default()).then_some(status),
             ..ProfileDetails::default()
         };
-        connection
-            .prepare_cached("UPDATE accounts SET profile = ?2 WHERE id = ?1")?
-            .execute(params![row.get::<_, i64>(0)?, details.encode_to_vec()])?;
+        connection.run(
+            "UPDATE accounts SET profile = ?2 WHERE id = ?1",
+            params![row.get::<_, i64>(0)?, details.encode_to_vec()],
+        )?;
     }
     let mut settings = connection.prepare("SELECT sign_up, team FROM old_settings")?;
     if let Some(row) = settings.query([])?.next()? {
@@ -256,9 +256,7 @@ fn overwrite_free_pages(connection: &Connection, limit: i64) -> Result<usize, St
 }
 
 fn has_table(connection: &Connection, name: &str) -> rusqlite::Result<bool> {
-    connection
-        .prepare_cached("SELECT 1 FROM sqlite_schema WHERE name = ?1")?
-        .exists([name])
+    connection.exists("SELECT 1 FROM sqlite_schema WHERE name = ?1", [name])
 }
 
 const _: () = assert!(

@@ -29,13 +29,13 @@ fn find(fixture: &Fixture, user: u64, wanted: &Search) -> Hits {
 }
 
 fn found(fixture: &Fixture, user: u64, wanted: &Search) -> Vec<(u64, String)> {
-    let text = |hit: machine::search::Hit| {
+    let text = |hit: proto::v1::SearchHit| {
         let text: String = hit
             .snippet
             .iter()
             .map(|piece| piece.text.as_str())
             .collect();
-        (hit.room.0, text)
+        (hit.room, text)
     };
     find(fixture, user, wanted)
         .hits

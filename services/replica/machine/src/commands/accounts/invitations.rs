@@ -8,7 +8,7 @@ use proto::v1::{
     AuditAction, AuditRecord, CreateInvitation, InvitationCreated, RevokeInvitation, SignUpMode,
     outcome,
 };
-use rusqlite::{OptionalExtension as _, params};
+use rusqlite::params;
 
 use crate::commands::accounts::sessions::require_token_hash;
 use crate::commands::accounts::settings;
@@ -18,6 +18,7 @@ use crate::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::limits;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::storage::sql::Sql as _;
 
 /// What an invitation grants to a new account.
 #[derive(Clone, Copy, Debug)]
@@ -43,29 +44,28 @@ impl Context<'_> {
         if command.room != 0 {
             self.permitted_room(author, command.room)?;
         }
-        let is_used = self
-            .connection
-            .prepare_cached("SELECT 1 FROM invitations WHERE secret_hash = ?1")?
-            .exists([&command.secret_hash])?;
+        let is_used = self.connection.exists(
+            "SELECT 1 FROM invitations WHERE secret_hash = ?1",
+            [&command.secret_hash],
+        )?;
         if is_used {
             return Err(CommandRefusal::TokenHashUsed.into());
         }
         let id = self.next_id("SELECT max(id) FROM invitations")?;
-        self.connection
-            .prepare_cached(
-                "INSERT INTO invitations
-                 (id, secret_hash, created_by, created_ms, uses_left, role, room)
-                 VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
-            )?
-            .execute(params![
+        self.connection.run(
+            "INSERT INTO invitations
+             (id, secret_hash, created_by, created_ms, uses_left, role, room)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
+            params![
                 to_sql(id),
                 command.secret_hash,
-                to_sql(author.0),
+                author,
                 to_sql(self.timestamp.0),
                 i64::from(command.uses),
                 role.number(),
                 to_sql(command.room)
-            ])?;
+            ],
+        )?;
         let invited = AuditRecord {
             room: command.room,
             role: command.role,
@@ -83,9 +83,10 @@ impl Context<'_> {
         command: RevokeInvitation,
     ) -> Result<Answer, CommandError> {
         self.require_role(author, None)?;
-        self.connection
-            .prepare_cached("UPDATE invitations SET uses_left = 0 WHERE id = ?1")?
-            .execute([to_sql(command.invitation)])?;
+        self.connection.run(
+            "UPDATE invitations SET uses_left = 0 WHERE id = ?1",
+            [to_sql(command.invitation)],
+        )?;
         self.record(
             author,
             AuditAction::InvitationRevoked,
@@ -109,16 +110,12 @@ impl Context<'_> {
                 _ => Err(CommandRefusal::InvitationNeeded.into()),
             };
         }
-        let found: Option<(i64, i64, i64)> = self
-            .connection
-            .prepare_cached(
-                "SELECT role, room, created_by FROM invitations
-                 WHERE secret_hash = ?1 AND uses_left > 0",
-            )?
-            .query_row([secret_hash], |row| {
-                Ok((row.get(0)?, row.get(1)?, row.get(2)?))
-            })
-            .optional()?;
+        let found: Option<(i64, i64, i64)> = self.connection.find_row(
+            "SELECT role, room, created_by FROM invitations
+             WHERE secret_hash = ?1 AND uses_left > 0",
+            [secret_hash],
+            |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
+        )?;
         let Some((role, room, inviter)) = found else {
             return Err(CommandRefusal::InvitationInvalid.into());
         };
@@ -134,11 +131,9 @@ impl Context<'_> {
 
     /// Records that an account was created with the invitation.
     pub(crate) fn use_invitation(&self, secret_hash: &[u8]) -> rusqlite::Result<()> {
-        self.connection
-            .prepare_cached(
-                "UPDATE invitations SET uses_left = uses_left - 1 WHERE secret_hash = ?1",
-            )?
-            .execute([secret_hash])?;
-        Ok(())
+        self.connection.run(
+            "UPDATE invitations SET uses_left = uses_left - 1 WHERE secret_hash = ?1",
+            [secret_hash],
+        )
     }
 }

@@ -23,6 +23,7 @@ use crate::refusal::CommandRefusal;
 use crate::roles::{Role, active_owners};
 use crate::rules::{Rule, Rules};
 use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
 impl Context<'_> {
@@ -87,14 +88,15 @@ impl Context<'_> {
         command: &ChangeProfile,
     ) -> Result<Answer, CommandError> {
         let query = "SELECT profile FROM accounts WHERE id = ?1";
-        let stored = encoded::read(self.connection, query, [to_sql(author.0)])?;
+        let stored = encoded::read(self.connection, query, [author])?;
         let details = changed_details(stored.unwrap_or_default(), command, self.rules)?;
         if !command.name.is_empty() {
             self.rename_account(author, &command.name)?;
         }
-        self.connection
-            .prepare_cached("UPDATE accounts SET profile = ?2 WHERE id = ?1")?
-            .execute(params![to_sql(author.0), details.encode_to_vec()])?;
+        self.connection.run(
+            "UPDATE accounts SET profile = ?2 WHERE id = ?1",
+            params![author, details.encode_to_vec()],
+        )?;
         self.profile_changed(author)?;
         Ok(Answer::done())
     }
@@ -118,9 +120,10 @@ impl Context<'_> {
         self.require_other_owner(user)?;
         self.require_changeable_role(user, role)?;
         self.skip_messages_of_suspended_hooks()?;
-        self.connection
-            .prepare_cached("UPDATE accounts SET role = ?2 WHERE id = ?1")?
-            .execute(params![to_sql(user.0), role.number()])?;
+        self.connection.run(
+            "UPDATE accounts SET role = ?2 WHERE id = ?1",
+            params![user, role.number()],
+        )?;
         self.known_account(user)?.role = role;
         self.profile_changed(user)?;
         let granted = AuditRecord {
@@ -155,9 +158,10 @@ impl Context<'_> {
             self.require_other_owner(user)?;
         }
         let deactivated_slot = if command.active { 0 } else { self.slot.0 };
-        self.connection
-            .prepare_cached("UPDATE accounts SET deactivated_slot = ?2 WHERE id = ?1")?
-            .execute(params![to_sql(user.0), to_sql(deactivated_slot)])?;
+        self.connection.run(
+            "UPDATE accounts SET deactivated_slot = ?2 WHERE id = ?1",
+            params![user, to_sql(deactivated_slot)],
+        )?;
         self.known_account(user)?.active = command.active;
         if !command.active {
             self.end_sessions(author, user, &[])?;
@@ -176,9 +180,10 @@ impl Context<'_> {
         user: UserId,
         password: &str,
     ) -> Result<(), StorageError> {
-        self.connection
-            .prepare_cached("UPDATE accounts SET password = ?2, password_slot = ?3 WHERE id = ?1")?
-            .execute(params![to_sql(user.0), password, to_sql(self.slot.0)])?;
+        self.connection.run(
+            "UPDATE accounts SET password = ?2, password_slot = ?3 WHERE id = ?1",
+            params![user, password, to_sql(self.slot.0)],
+        )?;
         let slot = self.slot.0;
         self.known_account(user)?.password_slot = slot;
         Ok(())
@@ -186,24 +191,24 @@ impl Context<'_> {
 
     fn rename_account(&mut self, user: UserId, name: &str) -> Result<(), CommandError> {
         let name = names::person(name, self.rules)?;
-        let is_taken = self
-            .connection
-            .prepare_cached("SELECT 1 FROM accounts WHERE name_folded = ?1 AND id <> ?2")?
-            .exists(params![name.folded, to_sql(user.0)])?;
+        let is_taken = self.connection.exists(
+            "SELECT 1 FROM accounts WHERE name_folded = ?1 AND id <> ?2",
+            params![name.folded, user],
+        )?;
         if is_taken {
             return Err(CommandRefusal::PersonNameTaken.into());
         }
         let until = self.next_event_id()?;
         let former = std::mem::replace(&mut self.known_account(user)?.name, name.text.clone());
         // Of two changes without an event between them, only the first name was ever shown.
-        self.connection
-            .prepare_cached(
-                "INSERT OR IGNORE INTO former_names (user, until, name) VALUES (?1, ?2, ?3)",
-            )?
-            .execute(params![to_sql(user.0), until.to_sql(), former])?;
-        self.connection
-            .prepare_cached("UPDATE accounts SET name = ?2, name_folded = ?3 WHERE id = ?1")?
-            .execute(params![to_sql(user.0), name.text, name.folded])?;
+        self.connection.run(
+            "INSERT OR IGNORE INTO former_names (user, until, name) VALUES (?1, ?2, ?3)",
+            params![user, until.to_sql(), former],
+        )?;
+        self.connection.run(
+            "UPDATE accounts SET name = ?2, name_folded = ?3 WHERE id = ?1",
+            params![user, name.text, name.folded],
+        )?;
         names::store_searched_name(self.connection, user, &name, self.rules)?;
         Ok(())
     }

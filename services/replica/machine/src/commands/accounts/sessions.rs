@@ -5,7 +5,7 @@
 //! close its sockets. Tests: tests/suite/commands/accounts.rs.
 
 use proto::v1::{AuditAction, AuditRecord, CreateSession, RevokeSession, user_event};
-use rusqlite::{OptionalExtension as _, params};
+use rusqlite::params;
 
 use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
@@ -13,6 +13,7 @@ use crate::ids::{UserId, from_sql, to_sql};
 use crate::limits;
 use crate::refusal::CommandRefusal;
 use crate::rules::Rule;
+use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
     /// Creates a session. A gateway has verified the author's password.
@@ -65,26 +66,25 @@ impl Context<'_> {
         user: UserId,
         device: &str,
     ) -> rusqlite::Result<()> {
-        self.connection
-            .prepare_cached(
-                "INSERT INTO sessions (token_hash, user, device, created_slot, created_ms)
-                 VALUES (?1, ?2, ?3, ?4, ?5)",
-            )?
-            .execute(params![
+        self.connection.run(
+            "INSERT INTO sessions (token_hash, user, device, created_slot, created_ms)
+             VALUES (?1, ?2, ?3, ?4, ?5)",
+            params![
                 token_hash,
-                to_sql(user.0),
+                user,
                 device,
                 to_sql(self.slot.0),
                 to_sql(self.timestamp.0)
-            ])?;
-        Ok(())
+            ],
+        )
     }
 
     pub(crate) fn session_owner(&self, token_hash: &[u8]) -> rusqlite::Result<Option<UserId>> {
-        self.connection
-            .prepare_cached("SELECT user FROM sessions WHERE token_hash = ?1")?
-            .query_row([token_hash], |row| Ok(UserId(from_sql(row.get(0)?))))
-            .optional()
+        self.connection.find_row(
+            "SELECT user FROM sessions WHERE token_hash = ?1",
+            [token_hash],
+            |row| Ok(UserId(from_sql(row.get(0)?))),
+        )
     }
 
     /// Ends all sessions of a user except one, and the tokens of the bots that they have created.
@@ -108,32 +108,27 @@ impl Context<'_> {
                (SELECT token_hash FROM sessions WHERE user = ?1 AND token_hash <> ?2)",
             "DELETE FROM sessions WHERE user = ?1 AND token_hash <> ?2",
         ] {
-            let mut statement = self.connection.prepare_cached(ended)?;
-            statement.execute(params![to_sql(user.0), kept])?;
+            self.connection.run(ended, params![user, kept])?;
         }
         self.emit_user_event(user, user_event::Kind::SessionsEnded(kept.to_vec()))
     }
 
     /// Ends the oldest session of a device if the account has reached the limit.
     fn end_oldest_session(&mut self, user: UserId) -> Result<(), StorageError> {
-        let count: i64 = self
-            .connection
-            .prepare_cached(
-                "SELECT count(*) FROM sessions WHERE user = ?1
-                 AND token_hash NOT IN (SELECT token_hash FROM tokens)",
-            )?
-            .query_row([to_sql(user.0)], |row| row.get(0))?;
+        let count: i64 = self.connection.value(
+            "SELECT count(*) FROM sessions WHERE user = ?1
+             AND token_hash NOT IN (SELECT token_hash FROM tokens)",
+            [user],
+        )?;
         if count < limits::SESSIONS_MAX {
             return Ok(());
         }
-        let oldest: Vec<u8> = self
-            .connection
-            .prepare_cached(
-                "SELECT token_hash FROM sessions WHERE user = ?1
-                 AND token_hash NOT IN (SELECT token_hash FROM tokens)
-                 ORDER BY created_slot, token_hash LIMIT 1",
-            )?
-            .query_row([to_sql(user.0)], |row| row.get(0))?;
+        let oldest: Vec<u8> = self.connection.value(
+            "SELECT token_hash FROM sessions WHERE user = ?1
+             AND token_hash NOT IN (SELECT token_hash FROM tokens)
+             ORDER BY created_slot, token_hash LIMIT 1",
+            [user],
+        )?;
         self.end_session(user, &oldest)
     }
 
@@ -149,8 +144,7 @@ impl Context<'_> {
             "DELETE FROM tokens WHERE token_hash = ?1",
             "DELETE FROM sessions WHERE token_hash = ?1",
         ] {
-            let mut statement = self.connection.prepare_cached(ended)?;
-            statement.execute([token_hash])?;
+            self.connection.run(ended, [token_hash])?;
         }
         let revoked = user_event::Kind::SessionRevoked(token_hash.to_vec());
         self.emit_user_event(user, revoked)

@@ -11,6 +11,7 @@ use crate::ids::UserId;
 use crate::refusal::CommandRefusal;
 use crate::rules::Rule;
 use crate::storage::encoded;
+use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
 pub(crate) fn read(connection: &Connection) -> Result<TeamSettings, StorageError> {
@@ -53,9 +54,10 @@ impl Context<'_> {
             return Err(CommandRefusal::SignUpModeUnknown.into());
         }
         self.require_role(author, None)?;
-        self.connection
-            .prepare_cached("INSERT OR REPLACE INTO settings (id, settings) VALUES (1, ?1)")?
-            .execute([settings.encode_to_vec()])?;
+        self.connection.run(
+            "INSERT OR REPLACE INTO settings (id, settings) VALUES (1, ?1)",
+            [settings.encode_to_vec()],
+        )?;
         self.record(author, AuditAction::SettingsChanged, AuditRecord::default())?;
         Ok(Answer::done())
     }

@@ -6,15 +6,16 @@
 //! tests/suite/commands/integrations/token_parents.rs.
 
 use proto::v1::AuditAction;
-use rusqlite::{OptionalExtension as _, Row, params};
+use rusqlite::{Row, params};
 
 use crate::commands::audit;
 use crate::context::Context;
 use crate::error::{CommandError, StorageError};
-use crate::ids::{UserId, from_sql, to_sql};
+use crate::ids::{UserId, from_sql};
 use crate::limits;
 use crate::refusal::CommandRefusal;
 use crate::rules::Rule;
+use crate::storage::sql::Sql as _;
 
 #[derive(PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Token {
@@ -66,19 +67,17 @@ impl Context<'_> {
 
     /// When the token expires. `None` unless the hash is that of an access token of this user.
     pub(super) fn end_of_token(&self, user: UserId, hash: &[u8]) -> rusqlite::Result<Option<u64>> {
-        self.connection
-            .prepare_cached(
-                "SELECT t.until_ms FROM sessions s CROSS JOIN tokens t ON t.token_hash = s.token_hash
-                 WHERE s.token_hash = ?1 AND s.user = ?2",
-            )?
-            .query_row(params![hash, to_sql(user.0)], |row| row.get(0).map(from_sql))
-            .optional()
+        self.connection.find_row(
+            "SELECT t.until_ms FROM sessions s CROSS JOIN tokens t ON t.token_hash = s.token_hash
+             WHERE s.token_hash = ?1 AND s.user = ?2",
+            params![hash, user],
+            |row| row.get(0).map(from_sql),
+        )
     }
 
     pub(super) fn has_parent(&self, hash: &[u8]) -> rusqlite::Result<bool> {
         self.connection
-            .prepare_cached("SELECT 1 FROM token_parents WHERE token_hash = ?1")?
-            .exists([hash])
+            .exists("SELECT 1 FROM token_parents WHERE token_hash = ?1", [hash])
     }
 
     /// The tokens of the bots that the user's tokens have created. `except`: the hash of a parent to
@@ -88,16 +87,14 @@ impl Context<'_> {
         user: UserId,
         except: &[u8],
     ) -> rusqlite::Result<Vec<Token>> {
-        let mut tokens: Vec<Token> = self
-            .connection
-            .prepare_cached(
-                "SELECT c.user, c.token_hash FROM sessions s
-                 CROSS JOIN token_parents p ON p.parent = s.token_hash
-                 CROSS JOIN sessions c ON c.token_hash = p.token_hash
-                 WHERE s.user = ?1 AND s.token_hash <> ?2 AND c.user <> ?1",
-            )?
-            .query_map(params![to_sql(user.0), except], Token::from_row)?
-            .collect::<rusqlite::Result<_>>()?;
+        let mut tokens: Vec<Token> = self.connection.rows(
+            "SELECT c.user, c.token_hash FROM sessions s
+             CROSS JOIN token_parents p ON p.parent = s.token_hash
+             CROSS JOIN sessions c ON c.token_hash = p.token_hash
+             WHERE s.user = ?1 AND s.token_hash <> ?2 AND c.user <> ?1",
+            params![user, except],
+            Token::from_row,
+        )?;
         // The order of the events must not depend on SQLite's plan.
         tokens.sort_unstable();
         Ok(tokens)
@@ -137,14 +134,12 @@ impl Context<'_> {
     }
 
     fn children_of(&self, parent: &[u8]) -> rusqlite::Result<Vec<Token>> {
-        let mut children: Vec<Token> = self
-            .connection
-            .prepare_cached(
-                "SELECT c.user, c.token_hash FROM token_parents p
-                 CROSS JOIN sessions c ON c.token_hash = p.token_hash WHERE p.parent = ?1",
-            )?
-            .query_map([parent], Token::from_row)?
-            .collect::<rusqlite::Result<_>>()?;
+        let mut children: Vec<Token> = self.connection.rows(
+            "SELECT c.user, c.token_hash FROM token_parents p
+             CROSS JOIN sessions c ON c.token_hash = p.token_hash WHERE p.parent = ?1",
+            [parent],
+            Token::from_row,
+        )?;
         children.sort_unstable();
         Ok(children)
     }

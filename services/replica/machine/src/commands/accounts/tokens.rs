@@ -17,6 +17,7 @@ use crate::error::CommandError;
 use crate::ids::{UserId, to_sql};
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
 impl Context<'_> {
@@ -76,25 +77,22 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
         for token_hash in &command.token_hashes {
-            self.connection
-                .prepare_cached(
-                    "INSERT OR REPLACE INTO token_uses (token_hash, used_ms)
-                     SELECT token_hash, ?2 FROM tokens WHERE token_hash = ?1",
-                )?
-                .execute(params![token_hash, to_sql(self.timestamp.0)])?;
+            self.connection.run(
+                "INSERT OR REPLACE INTO token_uses (token_hash, used_ms)
+                 SELECT token_hash, ?2 FROM tokens WHERE token_hash = ?1",
+                params![token_hash, to_sql(self.timestamp.0)],
+            )?;
         }
         Ok(Answer::done())
     }
 
     /// Refuses one more token at the limit, which includes the bots that the user's tokens have created.
     fn require_token_below_limit(&self, user: UserId) -> Result<(), CommandError> {
-        let own: i64 = self
-            .connection
-            .prepare_cached(
-                "SELECT count(*) FROM sessions s CROSS JOIN tokens t ON t.token_hash = s.token_hash
-                 WHERE s.user = ?1",
-            )?
-            .query_row([to_sql(user.0)], |row| row.get(0))?;
+        let own: i64 = self.connection.value(
+            "SELECT count(*) FROM sessions s CROSS JOIN tokens t ON t.token_hash = s.token_hash
+             WHERE s.user = ?1",
+            [user],
+        )?;
         let of_bots = self.bot_tokens_of(user, &[])?.len() as i64;
         if own + of_bots >= limits::TOKENS_PER_PERSON_MAX {
             return Err(CommandRefusal::TooManyTokens.into());
@@ -115,13 +113,15 @@ impl Context<'_> {
         let mut until_ms = token.until_ms;
         if let Some(parent) = parent {
             until_ms = parent.end_of_child(until_ms);
-            self.connection
-                .prepare_cached("INSERT INTO token_parents (token_hash, parent) VALUES (?1, ?2)")?
-                .execute(params![token.token_hash, parent.hash])?;
+            self.connection.run(
+                "INSERT INTO token_parents (token_hash, parent) VALUES (?1, ?2)",
+                params![token.token_hash, parent.hash],
+            )?;
         }
-        self.connection
-            .prepare_cached("INSERT INTO tokens (token_hash, scope, until_ms) VALUES (?1, ?2, ?3)")?
-            .execute(params![token.token_hash, token.scope, to_sql(until_ms)])?;
+        self.connection.run(
+            "INSERT INTO tokens (token_hash, scope, until_ms) VALUES (?1, ?2, ?3)",
+            params![token.token_hash, token.scope, to_sql(until_ms)],
+        )?;
         Ok(())
     }
 }

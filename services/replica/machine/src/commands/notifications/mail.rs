@@ -13,6 +13,7 @@ use crate::ids::{UserId, to_sql};
 use crate::limits;
 use crate::refusal::CommandRefusal;
 use crate::rules::Rule;
+use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
     pub(crate) fn set_mail_address(
@@ -35,26 +36,18 @@ impl Context<'_> {
             self.profile_changed(author)?;
         }
         if !address.is_empty() {
-            self.connection
-                .prepare_cached(
-                    "INSERT INTO mail_addresses (user, address, language, sent_ms, mailed_ms)
-                     VALUES (?1, ?2, ?3, ?4, 0)",
-                )?
-                .execute(params![
-                    to_sql(author.0),
-                    address,
-                    language,
-                    to_sql(self.timestamp.0)
-                ])?;
+            self.connection.run(
+                "INSERT INTO mail_addresses (user, address, language, sent_ms, mailed_ms)
+                 VALUES (?1, ?2, ?3, ?4, 0)",
+                params![author, address, language, to_sql(self.timestamp.0)],
+            )?;
         }
         Ok(Answer::done())
     }
 
     pub(crate) fn delete_mail_address(&self, user: UserId) -> rusqlite::Result<()> {
         self.connection
-            .prepare_cached("DELETE FROM mail_addresses WHERE user = ?1")?
-            .execute([to_sql(user.0)])?;
-        Ok(())
+            .run("DELETE FROM mail_addresses WHERE user = ?1", [user])
     }
 
     pub(crate) fn claim_mail(
@@ -86,12 +79,10 @@ impl Context<'_> {
     /// confirmed another address.
     pub(crate) fn advance_mail(&self, progress: MailProgress) -> rusqlite::Result<()> {
         let now_ms = self.timestamp.0;
-        self.connection
-            .prepare_cached(
-                "UPDATE mail_addresses SET sent_ms = ?2, mailed_ms = ?3
-                 WHERE user = ?1 AND sent_ms < ?2",
-            )?
-            .execute([progress.user, progress.through_ms.min(now_ms), now_ms].map(to_sql))?;
-        Ok(())
+        self.connection.run(
+            "UPDATE mail_addresses SET sent_ms = ?2, mailed_ms = ?3
+             WHERE user = ?1 AND sent_ms < ?2",
+            [progress.user, progress.through_ms.min(now_ms), now_ms].map(to_sql),
+        )
     }
 }

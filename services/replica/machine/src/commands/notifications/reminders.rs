@@ -4,7 +4,7 @@
 //! tests/suite/commands/notifications/reminders.rs.
 
 use proto::v1::{AddReminder, DeleteReminder, PostMessage, SendReminder, command};
-use rusqlite::{OptionalExtension as _, params};
+use rusqlite::params;
 
 use crate::commands::messages::require_text;
 use crate::commands::notifications::require_gateway;
@@ -14,6 +14,7 @@ use crate::ids::{EventId, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
 use crate::rules::Rule;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits, names, permissions};
 
 /// A value of `service_accounts.purpose`.
@@ -30,8 +31,7 @@ impl Context<'_> {
         require_text(&message(&command.text))?;
         let waiting: i64 = self
             .connection
-            .prepare_cached("SELECT count(*) FROM reminders WHERE user = ?1")?
-            .query_row([to_sql(author.0)], |row| row.get(0))?;
+            .value("SELECT count(*) FROM reminders WHERE user = ?1", [author])?;
         if waiting >= limits::REMINDERS_PER_PERSON_MAX {
             return Err(CommandRefusal::TooManyReminders.into());
         }
@@ -41,11 +41,10 @@ impl Context<'_> {
             true => to_sql_saturating(command.at_ms),
             false => to_sql(command.at_ms),
         };
-        self.connection
-            .prepare_cached(
-                "INSERT INTO reminders (id, user, at_ms, text) VALUES (?1, ?2, ?3, ?4)",
-            )?
-            .execute(params![id.to_sql(), to_sql(author.0), at_ms, command.text])?;
+        self.connection.run(
+            "INSERT INTO reminders (id, user, at_ms, text) VALUES (?1, ?2, ?3, ?4)",
+            params![id.to_sql(), author, at_ms, command.text],
+        )?;
         Ok(Answer::done())
     }
 
@@ -54,9 +53,10 @@ impl Context<'_> {
         author: UserId,
         command: DeleteReminder,
     ) -> Result<Answer, CommandError> {
-        self.connection
-            .prepare_cached("DELETE FROM reminders WHERE id = ?1 AND user = ?2")?
-            .execute([to_sql(command.reminder), to_sql(author.0)])?;
+        self.connection.run(
+            "DELETE FROM reminders WHERE id = ?1 AND user = ?2",
+            params![to_sql(command.reminder), author],
+        )?;
         Ok(Answer::done())
     }
 
@@ -68,19 +68,16 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
         let id = to_sql(command.reminder);
-        let due: Option<(i64, String)> = self
-            .connection
-            .prepare_cached("SELECT user, text FROM reminders WHERE id = ?1 AND at_ms <= ?2")?
-            .query_row([id, to_sql(self.timestamp.0)], |row| {
-                Ok((row.get(0)?, row.get(1)?))
-            })
-            .optional()?;
+        let due: Option<(i64, String)> = self.connection.find_row(
+            "SELECT user, text FROM reminders WHERE id = ?1 AND at_ms <= ?2",
+            [id, to_sql(self.timestamp.0)],
+            |row| Ok((row.get(0)?, row.get(1)?)),
+        )?;
         let Some((user, text)) = due else {
             return Ok(Answer::done());
         };
         self.connection
-            .prepare_cached("DELETE FROM reminders WHERE id = ?1")?
-            .execute([id])?;
+            .run("DELETE FROM reminders WHERE id = ?1", [id])?;
         let user = UserId(from_sql(user));
         if !self.known_account(user)?.active {
             return Ok(Answer::done());
@@ -106,11 +103,10 @@ impl Context<'_> {
 
     /// Created for the first reminder, with a name that is free.
     fn reminder_bot(&mut self) -> Result<UserId, CommandError> {
-        let known: Option<i64> = self
-            .connection
-            .prepare_cached("SELECT user FROM service_accounts WHERE purpose = ?1")?
-            .query_row([REMINDERS], |row| row.get(0))
-            .optional()?;
+        let known: Option<i64> = self.connection.find_value(
+            "SELECT user FROM service_accounts WHERE purpose = ?1",
+            [REMINDERS],
+        )?;
         if let Some(known) = known {
             return Ok(UserId(from_sql(known)));
         }
@@ -121,9 +117,10 @@ impl Context<'_> {
             name = names::person(&format!("Reminders {number}"), self.rules)?;
         }
         let user = self.insert_account(&name, Role::Bot)?;
-        self.connection
-            .prepare_cached("INSERT INTO service_accounts (purpose, user) VALUES (?1, ?2)")?
-            .execute([REMINDERS, to_sql(user.0)])?;
+        self.connection.run(
+            "INSERT INTO service_accounts (purpose, user) VALUES (?1, ?2)",
+            [REMINDERS, to_sql(user.0)],
+        )?;
         Ok(user)
     }
 }

@@ -4,13 +4,14 @@
 //! when the user leaves the room. Tests: tests/suite/commands/notifications/room_settings.rs.
 
 use proto::v1::{JoinedRoom, NotificationLevel, RoomWishes, SetRoomWishes, user_event};
-use rusqlite::{Connection, OptionalExtension as _, params};
+use rusqlite::{Connection, params};
 
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::refusal::CommandRefusal;
 use crate::rules::Rule;
+use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
     /// Setting the same values again changes nothing.
@@ -31,19 +32,18 @@ impl Context<'_> {
         if stored(self.connection, author, room)? == settings {
             return Ok(Answer::room_changed(room));
         }
-        self.connection
-            .prepare_cached(
-                "INSERT OR REPLACE INTO notification_settings
-                   (user, room, level, favourite, muted_until_ms)
-                 VALUES (?1, ?2, ?3, ?4, ?5)",
-            )?
-            .execute(params![
-                to_sql(author.0),
-                to_sql(room.0),
+        self.connection.run(
+            "INSERT OR REPLACE INTO notification_settings
+               (user, room, level, favourite, muted_until_ms)
+             VALUES (?1, ?2, ?3, ?4, ?5)",
+            params![
+                author,
+                room,
                 i64::from(command.level),
                 i64::from(command.favourite),
                 to_sql(muted_until_ms)
-            ])?;
+            ],
+        )?;
         let settings = RoomWishes {
             room: room.0,
             level: command.level,
@@ -59,10 +59,10 @@ impl Context<'_> {
         user: UserId,
         room: RoomId,
     ) -> rusqlite::Result<()> {
-        self.connection
-            .prepare_cached("DELETE FROM notification_settings WHERE user = ?1 AND room = ?2")?
-            .execute(params![to_sql(user.0), to_sql(room.0)])?;
-        Ok(())
+        self.connection.run(
+            "DELETE FROM notification_settings WHERE user = ?1 AND room = ?2",
+            params![user, room],
+        )
     }
 }
 
@@ -71,15 +71,12 @@ pub(crate) fn stored(
     user: UserId,
     room: RoomId,
 ) -> rusqlite::Result<(NotificationLevel, bool, u64)> {
-    let found: Option<(i64, i64, i64)> = connection
-        .prepare_cached(
-            "SELECT level, favourite, muted_until_ms FROM notification_settings
-             WHERE user = ?1 AND room = ?2",
-        )?
-        .query_row(params![to_sql(user.0), to_sql(room.0)], |row| {
-            Ok((row.get(0)?, row.get(1)?, row.get(2)?))
-        })
-        .optional()?;
+    let found: Option<(i64, i64, i64)> = connection.find_row(
+        "SELECT level, favourite, muted_until_ms FROM notification_settings
+         WHERE user = ?1 AND room = ?2",
+        params![user, room],
+        |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
+    )?;
     let (level, favourite, muted_until_ms) = found.unwrap_or_default();
     Ok((
         level_of(from_sql(level)),

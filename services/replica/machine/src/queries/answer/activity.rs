@@ -6,7 +6,7 @@ use super::{QueryError, optional, page_limit};
 use crate::ids::UserId;
 use crate::limits::SEARCH_HITS_MAX;
 use crate::queries::reader::Reader;
-use crate::search::{Hit, Piece, Search};
+use crate::search::Search;
 
 pub(super) fn search(
     reader: &mut Reader,
@@ -26,7 +26,7 @@ pub(super) fn search(
     };
     let page = reader.search(UserId(request.user), &search, limit)?;
     Ok(pb::SearchResponse {
-        hits: page.hits.into_iter().map(hit).collect(),
+        hits: page.hits,
         next: page.next.unwrap_or(0),
         indexed: page.indexed.0,
         applied: page.applied.0,
@@ -39,11 +39,7 @@ pub(super) fn mentions(
 ) -> Result<pb::ListMentionsResponse, QueryError> {
     let limit = page_limit(request.limit, SEARCH_HITS_MAX)?;
     let (user, cursor) = (UserId(request.user), optional(request.cursor));
-    let page = reader.mentions(user, cursor, limit)?.value;
-    Ok(pb::ListMentionsResponse {
-        hits: page.hits.into_iter().map(hit).collect(),
-        next: page.next.unwrap_or(0),
-    })
+    Ok(reader.mentions(user, cursor, limit)?.value)
 }
 
 pub(super) fn threads(
@@ -52,33 +48,5 @@ pub(super) fn threads(
 ) -> Result<pb::ListThreadsResponse, QueryError> {
     let limit = page_limit(request.limit, SEARCH_HITS_MAX)?;
     let (user, cursor) = (UserId(request.user), optional(request.cursor));
-    let page = reader.threads(user, cursor, limit)?.value;
-    let threads = page.threads.into_iter().map(|thread| pb::Thread {
-        room_name: thread.room_name,
-        message: Some(thread.message),
-        last_seq: thread.last_reply.seq,
-        last_ms: thread.last_reply.timestamp_ms,
-        last_author: thread.last_reply.author,
-        last_author_name: thread.last_reply.author_name,
-    });
-    Ok(pb::ListThreadsResponse {
-        threads: threads.collect(),
-        next: page.next.unwrap_or(0),
-    })
-}
-
-fn hit(hit: Hit) -> pb::SearchHit {
-    let piece = |piece: Piece| pb::SnippetPiece {
-        text: piece.text,
-        hit: piece.hit,
-    };
-    pb::SearchHit {
-        room: hit.room.0,
-        room_name: hit.room_name,
-        seq: hit.seq.0,
-        timestamp_ms: hit.timestamp_ms,
-        author: hit.author.0,
-        author_name: hit.author_name,
-        snippet: hit.snippet.into_iter().map(piece).collect(),
-    }
+    Ok(reader.threads(user, cursor, limit)?.value)
 }

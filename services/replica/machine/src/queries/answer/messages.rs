@@ -65,9 +65,5 @@ pub(super) fn related(
         }
     };
     let view = reader.related(caller, RoomId(request.room), which, limit)?;
-    let messages = view.value?.ok_or(QueryError::NotFound("message"))?;
-    Ok(pb::ListMessagesResponse {
-        events: messages.events,
-        more: messages.more,
-    })
+    view.value?.ok_or(QueryError::NotFound("message"))
 }

@@ -1,12 +1,13 @@
 //! Webhooks, as gateways and admins read them.
 
 use proto::v1::Hook;
-use rusqlite::{Connection, OptionalExtension as _, Row, params};
+use rusqlite::{Connection, Row, params};
 
-use crate::ids::{UserId, from_sql, to_sql};
+use crate::ids::{UserId, from_sql};
 use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED};
 use crate::permissions::{Read, reader_role};
 use crate::queries::reader::{Reader, View};
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
 
 impl Reader {
@@ -29,20 +30,21 @@ impl Reader {
 }
 
 fn hook(connection: &Connection, secret_hash: &[u8]) -> rusqlite::Result<Option<Hook>> {
-    connection
-        .prepare_cached(&format!(
+    connection.find_row(
+        &format!(
             "SELECT h.user, a.name, h.room, r.name, h.calls_room, '', h.created_ms, 0
              FROM hooks h CROSS JOIN accounts a ON a.id = h.user CROSS JOIN rooms r ON r.id = h.room
              WHERE h.secret_hash = ?1 AND a.deactivated_slot = 0 AND a.role = 6
                AND {CREATOR_IS_ENTITLED}"
-        ))?
-        .query_row([secret_hash], from_row)
-        .optional()
+        ),
+        [secret_hash],
+        from_row,
+    )
 }
 
 fn hooks(connection: &Connection, caller: UserId) -> rusqlite::Result<Vec<Hook>> {
-    connection
-        .prepare_cached(&format!(
+    connection.rows(
+        &format!(
             "SELECT h.user, a.name, iif(r.kind = 1 OR m.user IS NOT NULL, h.room, 0),
                     iif(r.kind = 1 OR m.user IS NOT NULL, r.name, ''), h.calls_room, c.name, h.created_ms,
                     NOT ({BOT_IS_ENTITLED} AND {CREATOR_IS_ENTITLED})
@@ -50,9 +52,10 @@ fn hooks(connection: &Connection, caller: UserId) -> rusqlite::Result<Vec<Hook>>
              CROSS JOIN rooms r ON r.id = h.room
              LEFT JOIN members m ON m.room = h.room AND m.user = ?1
              ORDER BY h.user DESC LIMIT ?2"
-        ))?
-        .query_map(params![to_sql(caller.0), limits::HOOKS_MAX], from_row)?
-        .collect()
+        ),
+        params![caller, limits::HOOKS_MAX],
+        from_row,
+    )
 }
 
 fn from_row(row: &Row<'_>) -> rusqlite::Result<Hook> {

@@ -3,10 +3,11 @@
 use proto::v1::OutgoingHook;
 use rusqlite::{Connection, params};
 
-use crate::ids::{UserId, from_sql, to_sql};
+use crate::ids::{UserId, from_sql};
 use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED};
 use crate::permissions::{Read, reader_role};
 use crate::queries::reader::{Caller, Reader, View};
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
 
 impl Reader {
@@ -42,8 +43,8 @@ impl Reader {
 }
 
 fn hooks(connection: &Connection, caller: UserId) -> rusqlite::Result<Vec<OutgoingHook>> {
-    connection
-        .prepare_cached(&format!(
+    connection.rows(
+        &format!(
             "SELECT h.user, a.name, h.url, iif(?1 = 0, h.secret, ''), h.command, h.description,
                     iif(?1 = 0 OR r.kind = 1 OR m.user IS NOT NULL, h.room, 0),
                     iif(?1 = 0 OR r.kind = 1 OR m.user IS NOT NULL, ifnull(r.name, ''), ''),
@@ -54,8 +55,9 @@ fn hooks(connection: &Connection, caller: UserId) -> rusqlite::Result<Vec<Outgoi
              LEFT JOIN rooms r ON r.id = h.room
              LEFT JOIN members m ON m.room = h.room AND m.user = ?1
              ORDER BY h.user DESC LIMIT ?2"
-        ))?
-        .query_map(params![to_sql(caller.0), limits::OUTGOING_HOOKS_MAX], |row| {
+        ),
+        params![caller, limits::OUTGOING_HOOKS_MAX],
+        |row| {
             let words: String = row.get(8)?;
             Ok(OutgoingHook {
                 hook: from_sql(row.get(0)?),
@@ -75,6 +77,6 @@ fn hooks(connection: &Connection, caller: UserId) -> rusqlite::Result<Vec<Outgoi
                 claimed_until_ms: from_sql(row.get(14)?),
                 suspended: row.get(15)?,
             })
-        })?
-        .collect()
+        },
+    )
 }

@@ -6,6 +6,7 @@ use crate::Error;
 use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::limits;
 use crate::queries::reader::{Reader, View};
+use crate::storage::sql::Sql as _;
 
 impl Reader {
     /// The reminders of a user, the next one first.
@@ -28,15 +29,14 @@ impl Reader {
 
     fn reminders(&mut self, query: &str, of: i64) -> Result<View<Vec<Reminder>>, Error> {
         self.read(|connection| {
-            let mut statement = connection.prepare_cached(query)?;
-            let found = statement.query_map([of, limits::REMINDERS_PER_PERSON_MAX], |row| {
+            let found = connection.rows(query, [of, limits::REMINDERS_PER_PERSON_MAX], |row| {
                 Ok(Reminder {
                     reminder: from_sql(row.get(0)?),
                     at_ms: from_sql(row.get(1)?),
                     text: row.get(2)?,
                 })
             })?;
-            Ok(found.collect::<rusqlite::Result<_>>()?)
+            Ok(found)
         })
     }
 }

@@ -297,7 +297,7 @@ proptest! {
         let mut reader = run.machine.reader().unwrap();
         for (user, user_seq) in user_seqs {
             let state = reader.user_state(UserId(user)).unwrap().value.unwrap();
-            prop_assert_eq!(state.user_seq, user_seq);
+            prop_assert_eq!(state.useq, user_seq);
             for room in state.rooms {
                 let head = seqs.get(&room.room).copied();
                 // The cluster room exists before its first event.

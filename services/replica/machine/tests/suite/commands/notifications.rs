@@ -4,12 +4,13 @@
 mod reminders;
 mod room_settings;
 
-use machine::{NotificationPage, UserId, limits};
+use machine::{UserId, limits};
 use proto::v1::notification::Reason;
 use proto::v1::{
-    ChangeNotifications, ClaimMail, ClaimNotifications, CreateToken, MailAddress,
-    NotificationLevel, NotificationPreferences, OpenDirectRoom, RefusalCode, ResetPassword,
-    SetMailAddress, SetRoomWishes, StartPush, SubscribePush, TokenScope, command::Body, outcome,
+    ChangeNotifications, ClaimMail, ClaimNotifications, CreateToken, ListNotificationsResponse,
+    MailAddress, NotificationLevel, NotificationPreferences, OpenDirectRoom, RefusalCode,
+    ResetPassword, SetMailAddress, SetRoomWishes, StartPush, SubscribePush, TokenScope,
+    command::Body, outcome,
 };
 
 use crate::support::workspace::PHC;
@@ -54,7 +55,7 @@ fn people() -> Fixture {
     fixture
 }
 
-fn page(fixture: &Fixture, after: u64) -> NotificationPage {
+fn page(fixture: &Fixture, after: u64) -> ListNotificationsResponse {
     let mut reader = fixture.machine.reader().unwrap();
     reader.notifications(after).unwrap().value.unwrap()
 }
@@ -300,7 +301,7 @@ fn gives_notifications_to_one_gateway() {
     let mut fixture = people();
     fixture.one(create_room(800, ANN, "lab"));
     posted(&mut fixture, ANN, GENERAL, "@Ben");
-    let NotificationPage { done, through, .. } = page(&fixture, 0);
+    let ListNotificationsResponse { done, through, .. } = page(&fixture, 0);
     assert!(done < through);
     assert!(is_done(&do_as(&mut fixture, 0, claim(1, done, through))));
     let other = claim(2, done, through);

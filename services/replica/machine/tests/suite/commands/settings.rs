@@ -18,7 +18,7 @@ fn found(fixture: &Fixture) -> (SignUpMode, String) {
     let settings = reader.settings().unwrap().value;
     let state = reader.user_state(UserId(2)).unwrap().value.unwrap();
     assert_eq!(state.team, settings.team, "every user gets it");
-    (settings.sign_up, settings.team)
+    (settings.sign_up(), settings.team)
 }
 
 /// Property: only owners change the settings, each without the others. An empty name removes the

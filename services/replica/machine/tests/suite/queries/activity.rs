@@ -39,8 +39,8 @@ fn mentions(reader: &mut Reader, limit: usize) -> Vec<String> {
             format!("{}: {}", hit.room_name, texts.collect::<String>())
         }));
         match page.next {
-            Some(_) => cursor = page.next,
-            None => return found,
+            0 => return found,
+            next => cursor = Some(next),
         }
     }
 }
@@ -73,7 +73,7 @@ fn lists_mentions_of_all_rooms() {
     f.fresh(|cid| leave(cid, 2, 2));
     assert_eq!(mentions(&mut reader, 9), [expected[0], expected[3]]);
     let nobody = reader.mentions(UserId(99), None, 9).unwrap().value;
-    assert_eq!((nobody.hits.len(), nobody.next), (0, None));
+    assert_eq!((nobody.hits.len(), nobody.next), (0, 0));
 }
 
 /// Room, message, replies and latest reply of all pages.
@@ -83,20 +83,16 @@ fn threads(reader: &mut Reader, limit: usize) -> Vec<(u64, u64, u64, u64)> {
         let page = reader.threads(BOB, cursor, limit).unwrap().value;
         assert!(page.threads.len() <= limit);
         found.extend(page.threads.iter().map(|thread| {
-            let Some(Kind::Message(message)) = &thread.message.kind else {
+            let first = thread.message.as_ref().unwrap();
+            let Some(Kind::Message(message)) = &first.kind else {
                 panic!("{thread:?}");
             };
             let replies = message.state.as_ref().unwrap().replies;
-            (
-                thread.message.room,
-                thread.message.seq,
-                replies,
-                thread.last_reply.seq,
-            )
+            (first.room, first.seq, replies, thread.last_seq)
         }));
         match page.next {
-            Some(_) => cursor = page.next,
-            None => return found,
+            0 => return found,
+            next => cursor = Some(next),
         }
     }
 }
@@ -156,6 +152,6 @@ fn limits_the_cost_of_a_page() {
     let mut reader = f.machine.reader().unwrap();
     let page = reader.threads(BOB, None, 5).unwrap().value;
     assert_eq!(page.threads.len(), 0);
-    let page = reader.threads(BOB, page.next, 5).unwrap().value;
-    assert_eq!((page.threads.len(), page.next), (1, None));
+    let page = reader.threads(BOB, Some(page.next), 5).unwrap().value;
+    assert_eq!((page.threads.len(), page.next), (1, 0));
 }

@@ -31,7 +31,7 @@ fn finds_sessions() {
     let view = reader.session(&token(5)).unwrap();
     assert_eq!(view.applied, f.machine.applied().slot);
     let found = view.value.unwrap();
-    assert_eq!((found.user, found.name.as_str()), (UserId(1), "Zoë"));
+    assert_eq!((found.user, found.name.as_str()), (1, "Zoë"));
     assert_eq!(reader.session(&token(6)).unwrap().value, None);
     assert_eq!(reader.session(b"short").unwrap().value, None);
     f.one(revoke(2, 1, 5));
@@ -47,7 +47,7 @@ fn reads_the_state_of_a_user() {
     let view = reader.user_state(UserId(2)).unwrap();
     assert_eq!(view.applied, f.machine.applied().slot);
     let state = view.value.unwrap();
-    assert_eq!((state.name.as_str(), state.user_seq), ("Bob", 3));
+    assert_eq!((state.name.as_str(), state.useq), ("Bob", 3));
     let lab = JoinedRoom {
         room: 2,
         name: "Lab".to_owned(),

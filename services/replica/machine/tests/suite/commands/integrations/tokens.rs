@@ -1,8 +1,9 @@
 //! Access tokens and bots.
 
-use machine::{SessionInfo, UserId};
+use machine::UserId;
 use proto::v1::{
-    Command, CreateBot, CreateToken, RefusalCode, ResetPassword, TokenScope, command::Body, outcome,
+    Command, CreateBot, CreateToken, RefusalCode, ResetPassword, SessionInfo, TokenScope,
+    command::Body, outcome,
 };
 
 use crate::support::{Fixture, command, revoke, token};
@@ -41,7 +42,7 @@ fn ends_a_token_like_a_session() {
     );
     let mut reader = fixture.machine.reader().unwrap();
     let found = reader.session(&token(900)).unwrap().value.unwrap();
-    assert_eq!((found.user, found.until_ms), (UserId(BEN), 5));
+    assert_eq!((found.user, found.until_ms), (BEN, 5));
     drop(reader);
     let used = fixture.refused(create(901, ANN, 900));
     assert_eq!(used.code(), RefusalCode::BadRequest);
@@ -87,5 +88,5 @@ fn creates_a_bot_that_signs_in_with_its_token() {
     };
     let mut reader = fixture.machine.reader().unwrap();
     let found = reader.session(&token(900)).unwrap().value.unwrap();
-    assert_eq!(found.user, UserId(created.user));
+    assert_eq!(found.user, created.user);
 }
