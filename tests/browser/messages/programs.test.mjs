@@ -144,7 +144,7 @@ test("refuses commands of the page, and addresses inside of the network", async 
   const [status, reason] = await create({ command: "/Topic", url });
   assert.equal(status, 409);
   assert.match(reason, /the chat itself has a command \/topic/);
-  for (const url of ["https://10.0.0.1/", "http://localhost/", "ftp://a.example", "x"]) {
+  for (const url of ["https://10.0.0.1/", "http://127.0.0.2/", "ftp://a.example", "x"]) {
     const [status, reason] = await create({ command: "x", url });
     assert.equal(status, 400, url);
     assert.match(reason, /^url: /);

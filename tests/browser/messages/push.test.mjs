@@ -47,7 +47,7 @@ test("notifies through a push service, and only of what concerns the person", as
 test("refuses addresses inside of the network", async () => {
   const dan = await signUp(cluster.url, "Dan");
   const { keys } = service.subscription("dan");
-  for (const endpoint of ["https://10.0.0.1/x", "http://localhost/x", "https://[::1]/x", "x"]) {
+  for (const endpoint of ["https://10.0.0.1/x", "http://127.0.0.2/x", "https://[::1]/x", "x"]) {
     const answer = await dan.call("PUT", "me/push", { endpoint, keys });
     assert.equal(answer.status, 400, endpoint);
     assert.match((await answer.json()).error.message, /^endpoint: /);
