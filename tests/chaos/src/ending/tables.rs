@@ -1,11 +1,13 @@
 //! Compares two states table by table. Their digests cannot be compared, because a restore removes
-//! the nodes and voters of the old cluster.
+//! the nodes and voters of the old cluster, and frees the lease for jobs.
 
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::Path;
 
 use anyhow::{Context as _, Result, ensure};
+use prost::Message as _;
+use proto::v1::Jobs;
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, OpenFlags};
 
@@ -77,6 +79,7 @@ fn summarise(connection: &Connection, name: &str) -> Result<Table> {
                 ValueRef::Null => 0_u8.hash(&mut hasher),
                 ValueRef::Integer(number) => (1_u8, number).hash(&mut hasher),
                 ValueRef::Real(number) => (2_u8, number.to_bits()).hash(&mut hasher),
+                ValueRef::Blob(bytes) if name == "jobs" => without_lease(bytes)?.hash(&mut hasher),
                 ValueRef::Text(bytes) | ValueRef::Blob(bytes) => (3_u8, bytes).hash(&mut hasher),
             }
         }
@@ -84,6 +87,13 @@ fn summarise(connection: &Connection, name: &str) -> Result<Table> {
         table.sum = table.sum.wrapping_add(hasher.finish());
     }
     Ok(table)
+}
+
+/// The stored `Jobs` as a restore leaves them.
+fn without_lease(stored: &[u8]) -> Result<Vec<u8>> {
+    let mut jobs = Jobs::decode(stored).context("decode the table jobs")?;
+    jobs.lease_until_ms = 0;
+    Ok(jobs.encode_to_vec())
 }
 
 #[cfg(test)]
@@ -113,6 +123,33 @@ mod tests {
             let error = state(change)?.require_equal(&original).expect_err(change);
             assert!(error.to_string().contains("table hooks"), "{error}");
         }
+        Ok(())
+    }
+
+    #[test]
+    fn compares_the_results_of_jobs_but_not_the_end_of_their_lease() -> Result<()> {
+        let with = |lease_until_ms, error: &str| {
+            let status = proto::v1::JobStatus {
+                error: error.to_owned(),
+                ..Default::default()
+            };
+            let jobs = Jobs {
+                lease_until_ms,
+                statuses: vec![status],
+                ..Jobs::default()
+            };
+            let hex: String = jobs
+                .encode_to_vec()
+                .iter()
+                .map(|byte| format!("{byte:02x}"))
+                .collect();
+            state(&format!(
+                "CREATE TABLE jobs (jobs); INSERT INTO jobs VALUES (x'{hex}')"
+            ))
+        };
+        let original = with(6000, "refused")?;
+        with(0, "refused")?.require_equal(&original)?;
+        assert!(with(0, "")?.require_equal(&original).is_err());
         Ok(())
     }
 }
