@@ -1,7 +1,7 @@
 //! Decodes the JSON of a gateway of any version into the types of the crate `frames`.
 //!
-//! Those types are strict, because the gateway checks requests with them. A later gateway may send
-//! frames, events and values that they lack, and the chat must go on.
+//! The types of `frames` are strict, because the gateway checks requests with them. A later gateway
+//! may send frames, events and values that they lack, and the chat must go on.
 
 use frames::ids::Cid;
 use frames::{

@@ -122,11 +122,11 @@ fn client_builder(networks: Arc<[IpNet]>, reach: Reach) -> ClientBuilder {
 /// Which addresses of a name a client may connect to.
 #[derive(Clone, Debug)]
 enum Reach {
-    /// Private ones in `outgoing_networks`.
+    /// Private addresses in `outgoing_networks`.
     Http,
-    /// Public ones, and those in `outgoing_networks`.
+    /// Public addresses, and those in `outgoing_networks`.
     Https,
-    /// Those in `outgoing_networks`, and those of the proxy, if it has this name.
+    /// Addresses in `outgoing_networks`, and the proxy's addresses if the proxy has this name.
     BesideProxy(Option<String>),
 }
 

@@ -37,7 +37,7 @@ pub(crate) const fn concerns_jobs(body: &Body) -> bool {
             | Body::RemoveMember(_)
             | Body::JoinRoom(_)
             | Body::LeaveRoom(_)
-            // Who is notified, and when. A reset removes the mail address.
+            // These commands change which users are notified, and when. A reset removes the mail address.
             | Body::StartPush(_)
             | Body::SubscribePush(_)
             | Body::SetMailAddress(_)

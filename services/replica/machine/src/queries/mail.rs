@@ -1,4 +1,4 @@
-//! Who gets mails about unread messages, and who has something for the next one. Tests:
+//! Lists the mail addresses of users, and finds the users with unread messages for a mail. Tests:
 //! tests/suite/commands/jobs.rs.
 
 use proto::v1::{ListMailAddressesRequest, MailAddress};

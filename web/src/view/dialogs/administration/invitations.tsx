@@ -1,4 +1,4 @@
-// Who was invited, and new links for members and guests.
+// The tab "Invitations": the open links, and a form for new links for members and guests.
 
 import { useSignal } from "@preact/signals";
 
