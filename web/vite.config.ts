@@ -10,7 +10,7 @@ const languageFiles: Plugin = {
     order: "post",
     handler: (_, { bundle = {} }) =>
       Object.values(bundle)
-        .filter((file) => file.type === "chunk" && file.moduleIds.every((id) => id.includes("/i18n/")))
+        .filter((file) => file.type === "chunk" && file.moduleIds.every((id) => /\/i18n\/\w+\.ts$/.test(id)))
         .map((file) => ({
           tag: "meta",
           attrs: { name: "language-file", content: `./${file.fileName}` },

@@ -2,7 +2,7 @@
 // is a file of its own, which is loaded when it is shown. A new language needs a line in `FILES`.
 // Tests: test/i18n/language.test.ts
 
-import { batch, computed, signal } from "@preact/signals";
+import { batch, computed, type ReadonlySignal, signal } from "@preact/signals";
 
 import type { Words } from "./en.ts";
 
@@ -24,6 +24,11 @@ export const words = computed<Words>(() => {
   if (table.value === undefined) throw new Error("no language is loaded");
   return table.value;
 });
+
+/** The texts of a part that is loaded on demand, in the language of the page. */
+export function inLanguage<Table>(tables: Record<Language, Table>): ReadonlySignal<Table> {
+  return computed(() => tables[language.value]);
+}
 
 /** Loads the user's language, or another one if its file cannot be loaded. */
 export async function loadLanguage(files: Record<Language, () => Promise<Words>> = FILES) {

@@ -4,7 +4,7 @@ import { effect } from "@preact/signals";
 
 import type { NotificationPreferences } from "../generated/api.ts";
 import { notifications } from "../http/notifications.ts";
-import { words } from "../i18n/language.ts";
+import { allWords } from "../i18n/on-demand/words.ts";
 import { plainText } from "../markdown/plain-text.ts";
 import { openRoom, showMessage } from "../store/route.ts";
 import { newEvents } from "../store/session.ts";
@@ -75,7 +75,7 @@ async function show(workspace: Workspace, room: RoomSync, event: MessageEvent): 
   const { name } = workspace.authorOf(event);
   const file = event.files?.[0]?.name ?? "";
   const title = room.kind === "direct" ? name : `${name} · ${workspace.titleOf(room)}`;
-  const text = words.value.notifications;
+  const text = allWords.value.notifications;
   const options = {
     // As the service worker names it, so that a message is shown once.
     tag: `room-${room.id}`,

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { de } from "../../src/i18n/de.ts";
-import { en } from "../../src/i18n/en.ts";
+import { de } from "../../src/i18n/on-demand/de.ts";
+import { en } from "../../src/i18n/on-demand/en.ts";
 import type { ClusterEvent } from "../../src/sync/event.ts";
 import { clusterEventText, duration } from "../../src/view/cluster/event-text.ts";
 

@@ -1,7 +1,7 @@
 // Describes cluster events in words. Tests: test/view/event-text.test.ts
 
 import type { NodeId } from "../../generated/api.ts";
-import type { Words } from "../../i18n/en.ts";
+import type { OnDemandWords } from "../../i18n/on-demand/en.ts";
 import type { Language } from "../../i18n/language.ts";
 import type { ClusterEvent } from "../../sync/event.ts";
 
@@ -9,7 +9,7 @@ const HOUR_MS = 3_600_000;
 
 export function clusterEventText(
   event: ClusterEvent,
-  text: Words["clusterEvents"],
+  text: OnDemandWords["clusterEvents"],
   locale: Language,
 ): string {
   const time = (ms: number | undefined) => (ms === undefined ? undefined : duration(ms, locale));
@@ -31,7 +31,7 @@ export function clusterEventText(
 
 function changeOf(
   { added, removed }: Extract<ClusterEvent, { what: "voters" }>,
-  text: Words["clusterEvents"],
+  text: OnDemandWords["clusterEvents"],
   locale: Language,
 ): string {
   if (added.length > 0 && removed.length > 0)

@@ -1,6 +1,7 @@
 // The latest cluster events: elections, silent replicas, changes of the voters.
 
-import { language, words } from "../../i18n/language.ts";
+import { language } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { showFromSidebar } from "../../store/open-list.ts";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
 import { NextIcon } from "../elements/icons.tsx";
@@ -13,21 +14,21 @@ const SHOWN_MAX = 8;
 
 export function RecentEvents() {
   const workspace = useWorkspace();
-  const text = words.value.cluster;
+  const text = allWords.value.cluster;
   const room = clusterRoom(workspace);
   if (room === undefined) return null;
   const events = clusterEvents(workspace).slice(-SHOWN_MAX).reverse();
   return (
     <section class="recent-events">
       <h3>{text.timeline}</h3>
-      {events.length === 0 && <p>{words.value.timeline.nothing}</p>}
+      {events.length === 0 && <p>{allWords.value.timeline.nothing}</p>}
       <ol data-testid="cluster-timeline">
         {events.map((event) => (
           <li key={event.seq} data-what={event.notice.what}>
             <time dateTime={new Date(event.ts).toISOString()} title={fullDate(event.ts)}>
               {timeOfDay(event.ts)}
             </time>
-            <span>{clusterEventText(event.notice, words.value.clusterEvents, language.value)}</span>
+            <span>{clusterEventText(event.notice, allWords.value.clusterEvents, language.value)}</span>
           </li>
         ))}
       </ol>

@@ -3,7 +3,7 @@
 import { blurhashOf } from "../../files/blur.ts";
 import { withoutDetails } from "../../files/photo.ts";
 import type { NewFile } from "../../http/uploads.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import { tell } from "../elements/toast.tsx";
 import { sizeText } from "../files/size.ts";
@@ -16,7 +16,7 @@ export async function addFiles(
   place: string,
   chosen: readonly File[],
 ): Promise<void> {
-  const text = words.value.files;
+  const text = allWords.value.files;
   const { max_file } = workspace.engine;
   const waiting = workspace.files.all.filter((attachment) => attachment.place === place).length;
   const fitting = chosen.filter((file) => file.size <= max_file);

@@ -3,7 +3,7 @@
 import { useEffect, useMemo } from "preact/hooks";
 
 import type { Attachment } from "../../files/attachments.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { IconButton } from "../elements/buttons.tsx";
 import { CloseIcon, FileIcon } from "../elements/icons.tsx";
 import { sizeText } from "../files/size.ts";
@@ -27,7 +27,7 @@ function AttachmentItem({ attachment }: { attachment: Attachment }) {
   const workspace = useWorkspace();
   const { cid, file, content, original, sent, is_complete, failure } = attachment;
   const { files } = workspace;
-  const text = words.value;
+  const text = allWords.value;
   const share = file.size === 0 ? 1 : sent / file.size;
   return (
     <li class="attachment" data-testid="attachment" data-complete={is_complete} data-failed={failure !== undefined}>

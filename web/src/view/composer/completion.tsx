@@ -16,7 +16,7 @@ import {
 import { type CommandName, commandIn } from "../../composer/commands.ts";
 import type { Person } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { ROOM_MENTION } from "../../markdown/mentions.ts";
 import { addKnownPeople } from "../../store/known-people.ts";
 import { known_commands, loadCommands } from "../../store/program-commands.ts";
@@ -97,7 +97,7 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
             ...(place >= 0 && { writers_since: place }),
           };
         }),
-        { name: ROOM_MENTION, insert: `@${ROOM_MENTION}`, note: words.value.completion.everyone },
+        { name: ROOM_MENTION, insert: `@${ROOM_MENTION}`, note: allWords.value.completion.everyone },
       ];
     },
     "#": () =>
@@ -128,7 +128,7 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
         () => {},
       );
       const own = commands.map((name) => {
-        const { arguments: example, meaning } = words.value.commands.uses[name];
+        const { arguments: example, meaning } = allWords.value.commands.uses[name];
         return { name: name as string, insert: `/${name}`, example, note: meaning };
       });
       const others = (before ?? []).map(({ name, description }) => ({
@@ -206,7 +206,7 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
   const first = current?.list[0]?.name;
   const count = current?.list.length ?? 0;
   useEffect(() => {
-    if (count > 0 && first !== undefined) announce(words.value.completion.offered(count, first));
+    if (count > 0 && first !== undefined) announce(allWords.value.completion.offered(count, first));
   }, [count > 0]);
   useLayoutEffect(() => {
     const element = field.current;
@@ -235,7 +235,7 @@ export function CompletionList({ completion }: { completion: Completion }) {
       class="completion"
       role="listbox"
       data-testid="completion"
-      aria-label={words.value.completion.label}
+      aria-label={allWords.value.completion.label}
     >
       {list.map((suggestion, index) => (
         <li

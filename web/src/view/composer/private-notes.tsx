@@ -1,6 +1,6 @@
 // What programs answered to this user alone, above the message field. Loaded on demand.
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { dismissNote, private_notes } from "../../store/private-notes.ts";
 import { IconButton } from "../elements/buttons.tsx";
 import { CloseIcon } from "../elements/icons.tsx";
@@ -8,7 +8,7 @@ import { Body } from "../messages/message-body.tsx";
 import "../styles/on-demand/private-notes.css";
 
 export function PrivateNotes({ place }: { place: string }) {
-  const text = words.value.programs;
+  const text = allWords.value.programs;
   const notes = private_notes.value.filter((note) => note.place === place);
   return (
     <div class="private-notes">
@@ -19,7 +19,7 @@ export function PrivateNotes({ place }: { place: string }) {
               {note.emoji} <strong>{note.name}</strong>
             </span>
             <span class="hint">{text.onlyYou}</span>
-            <IconButton label={words.value.close} onClick={() => dismissNote(note)}>
+            <IconButton label={allWords.value.close} onClick={() => dismissNote(note)}>
               <CloseIcon />
             </IconButton>
           </header>

@@ -12,7 +12,7 @@ import type { ErrorCode } from "../../generated/api.ts";
 import * as accounts from "../../http/accounts.ts";
 import * as api from "../../http/api.ts";
 import { addReminder } from "../../http/reminders.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { newCid } from "../../store/session.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import type { Cid } from "../../sync/event.ts";
@@ -48,13 +48,13 @@ export async function runCommand(run: Run): Promise<void> {
   draft.reset();
   toasts.value = toasts.value.filter(({ text }) => text !== shown_refusal);
   try {
-    if (run.has_files) throw new Refused(words.value.commands.hasFiles);
+    if (run.has_files) throw new Refused(allWords.value.commands.hasFiles);
     await RUN[command.name](run);
     draft.sent();
   } catch (error) {
     draft.write([typed, draft.text.value].filter((part) => part !== "").join("\n"));
     if (error instanceof RequestCancelled) return;
-    if (error instanceof RequestFailed) refuse(words.value.errors[error.code]);
+    if (error instanceof RequestFailed) refuse(allWords.value.errors[error.code]);
     else refuse(error instanceof Refused ? error.message : String(error));
   }
 }
@@ -69,27 +69,27 @@ const RUN: Record<Command["name"], (run: Run) => Promise<void>> = {
 };
 
 async function incomplete({ command: { name } }: Run): Promise<void> {
-  const { incomplete: text, uses } = words.value.commands;
+  const { incomplete: text, uses } = allWords.value.commands;
   throw new Refused(text(`/${name} ${uses[name].arguments}`));
 }
 
 async function setTopic(run: Run): Promise<void> {
   const { command, workspace, room, is_thread, draft } = run;
-  const text = words.value.commands;
+  const text = allWords.value.commands;
   if (room.kind === "direct") throw new Refused(text.noTopic);
   if (is_thread) throw new Refused(text.topicInThread);
   if (command.text === "") return incomplete(run);
   const done = workspace.engine.setTopic(room.id, command.text);
   // The engine stores the request, which may wait for a connection.
   draft.sent();
-  await explained(done, { bad_request: words.value.errors.too_large });
+  await explained(done, { bad_request: allWords.value.errors.too_large });
 }
 
 async function invite(run: Run): Promise<void> {
   const { command, workspace, room, draft } = run;
   const { engine } = workspace;
-  const text = words.value.commands;
-  if (room.kind === "direct") throw new Refused(words.value.people.room.directHint);
+  const text = allWords.value.commands;
+  if (room.kind === "direct") throw new Refused(allWords.value.people.room.directHint);
   const active = () => workspace.people.value.filter((person) => person.active);
   // Someone may have signed up since the list was loaded.
   if ("unknown" in peopleIn(command.text, active())) await workspace.loadPeople();
@@ -102,7 +102,7 @@ async function invite(run: Run): Promise<void> {
   const is_member = (id: number) => members.some((member) => member.id === id);
   const done = found.people
     .filter((id) => !is_member(id))
-    .map((id) => engine.addMember(room.id, id).then(() => tell(words.value.people.room.added(nameOf(id)))));
+    .map((id) => engine.addMember(room.id, id).then(() => tell(allWords.value.people.room.added(nameOf(id)))));
   draft.sent();
   const known = found.people.filter(is_member).map(nameOf);
   if (known.length > 0) tell(text.isMember(known));
@@ -114,8 +114,8 @@ async function invite(run: Run): Promise<void> {
 async function setStatus({ command, workspace }: Run): Promise<void> {
   const status = { ...statusIn(replaceEmojiNames(command.text)), until_ms: 0 };
   const request = accounts.changeMe({ cid: newCid(), status });
-  await explained(request, { bad_request: words.value.errors.too_large });
-  const text = words.value.commands;
+  await explained(request, { bad_request: allWords.value.errors.too_large });
+  const text = allWords.value.commands;
   // With the status: `/status is slow` may have been meant as a message.
   tell(command.text === "" ? text.statusRemoved : text.statusSet(`${status.emoji} ${status.text}`.trim()));
   void workspace.loadProfile();
@@ -125,7 +125,7 @@ async function setStatus({ command, workspace }: Run): Promise<void> {
 const unanswered = new Map<string, Cid>();
 
 async function remind({ command }: Run): Promise<void> {
-  const text = words.value.commands;
+  const text = allWords.value.commands;
   const reminder = reminderIn(command.text, new Date());
   if (typeof reminder === "string") throw new Refused(text.noReminder[reminder]);
   const cid = unanswered.get(command.text) ?? newCid();
@@ -135,7 +135,7 @@ async function remind({ command }: Run): Promise<void> {
     throw error;
   });
   // A server of an earlier version does not know the route.
-  await explained(request, { not_found: words.value.errors.internal });
+  await explained(request, { not_found: allWords.value.errors.internal });
   unanswered.delete(command.text);
   tell(text.reminderSet(dayFor(reminder.at_ms), timeOfDay(reminder.at_ms)));
 }
@@ -143,8 +143,8 @@ async function remind({ command }: Run): Promise<void> {
 function dayFor(at_ms: number): string {
   const now = new Date();
   const tomorrow = new Date(now.getFullYear(), now.getMonth(), now.getDate() + 1, 12);
-  if (dayOf(at_ms) === dayOf(now.getTime())) return words.value.commands.today;
-  if (dayOf(at_ms) === dayOf(tomorrow.getTime())) return words.value.commands.tomorrow;
+  if (dayOf(at_ms) === dayOf(now.getTime())) return allWords.value.commands.today;
+  if (dayOf(at_ms) === dayOf(tomorrow.getTime())) return allWords.value.commands.tomorrow;
   return dateOf(at_ms, new Date(at_ms).getFullYear() !== now.getFullYear());
 }
 

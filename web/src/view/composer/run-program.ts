@@ -3,7 +3,7 @@
 import type { Draft } from "../../composer/drafts.ts";
 import type { CommandAnswer } from "../../generated/api.ts";
 import { runProgramCommand } from "../../http/programs.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { addNote } from "../../store/private-notes.ts";
 import { loadCommands } from "../../store/program-commands.ts";
 import type { RoomId } from "../../sync/event.ts";
@@ -27,11 +27,11 @@ export async function startProgram(run: Run): Promise<boolean> {
   try {
     const commands = await loadCommands();
     if (!commands.some((command) => command.name === name)) return false;
-    if (run.has_files) refuse(run, words.value.commands.hasFiles);
+    if (run.has_files) refuse(run, allWords.value.commands.hasFiles);
     else void runProgram(run);
   } catch {
     // It may be a command, which others must not read.
-    refuse(run, words.value.errors.internal);
+    refuse(run, allWords.value.errors.internal);
   }
   return true;
 }
@@ -48,17 +48,17 @@ async function runProgram(run: Run): Promise<void> {
     show(run, answer);
   } catch (error) {
     const code = error instanceof RequestFailed ? error.code : "internal";
-    refuse(run, code === "not_found" ? words.value.programs.unknown : words.value.errors[code]);
+    refuse(run, code === "not_found" ? allWords.value.programs.unknown : allWords.value.errors[code]);
   }
 }
 
 function show(run: Run, { name, emoji = "", text, failure, status, not_posted }: CommandAnswer): void {
-  const { failures, notMember, onlyYou } = words.value.programs;
+  const { failures, notMember, onlyYou } = allWords.value.programs;
   if (failure === "unreachable") refuse(run, failures.unreachable(name));
   else if (failure !== undefined) tell(failures[failure](name, status ?? 0), "failed");
   if (text === undefined) return;
   const reason =
-    not_posted === "forbidden" ? notMember(name) : not_posted && words.value.errors[not_posted];
+    not_posted === "forbidden" ? notMember(name) : not_posted && allWords.value.errors[not_posted];
   addNote({ place: run.place, name, emoji, text, ...(reason !== undefined && { reason }) });
   announce(`${name}, ${onlyYou}: ${text}`);
 }

@@ -8,7 +8,7 @@ import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { type CommandName, COMMANDS } from "../../composer/commands.ts";
 import { continued, type Format, formatted, type Replacement } from "../../composer/formatting.ts";
 import { withEmoji } from "../../composer/with-emoji.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { IconButton } from "../elements/buttons.tsx";
 import { AttachIcon, SmileIcon } from "../elements/icons.tsx";
@@ -56,7 +56,7 @@ export function Tools({ room, field, typing, place }: ToolsProps) {
   const open = useSignal<"formats" | "emoji" | undefined>(undefined);
   const adding = useRef<Promise<void> | undefined>(undefined);
   const completion = useCompletion({ field, room, commands: commandsAt(place, room) });
-  const text = words.value;
+  const text = allWords.value;
 
   const change = (by: (text: string, from: number, to: number) => Replacement | undefined) => {
     const element = field.current;

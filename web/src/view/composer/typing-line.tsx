@@ -2,7 +2,7 @@
 
 import { useEffect, useRef } from "preact/hooks";
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { announce } from "../elements/announcer.tsx";
 import "../styles/on-demand/typing.css";
@@ -12,7 +12,7 @@ import { useWorkspace } from "../use-workspace.ts";
 export function TypingLine({ room }: { room: RoomSync }) {
   const workspace = useWorkspace();
   const people = workspace.activity.value?.typingIn(room.id) ?? [];
-  const text = words.value.people.typing(people.map((person) => person.name));
+  const text = allWords.value.people.typing(people.map((person) => person.name));
   const is_empty = people.length === 0;
   const announced = useRef("");
   useEffect(() => {

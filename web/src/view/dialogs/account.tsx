@@ -6,7 +6,7 @@ import { useRef } from "preact/hooks";
 
 import type { UserStatus } from "../../generated/api.ts";
 import * as accounts from "../../http/accounts.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { newCid } from "../../store/session.ts";
 import { announce } from "../elements/announcer.tsx";
 import { COLOURS, hueOf } from "../elements/avatar.tsx";
@@ -22,7 +22,7 @@ import { useRequest } from "./use-request.ts";
 
 export function Account({ close }: { close(): void }) {
   const workspace = useWorkspace();
-  const text = words.value.people.account;
+  const text = allWords.value.people.account;
   const me = workspace.me.value;
   return (
     <Dialog title={text.title} close={close}>
@@ -37,7 +37,7 @@ export function Account({ close }: { close(): void }) {
 
 function Profile() {
   const workspace = useWorkspace();
-  const { people, signUp } = words.value;
+  const { people, signUp } = allWords.value;
   const text = people.account;
   const me = workspace.me.value;
   const name = useRef<HTMLInputElement>(null);
@@ -162,7 +162,7 @@ interface StatusFieldsProps {
 }
 
 function StatusFields({ fields, status }: StatusFieldsProps) {
-  const text = words.value.people.account;
+  const text = allWords.value.people.account;
   return (
     <fieldset class="status-fields" ref={fields}>
       <legend>{text.status}</legend>
@@ -216,7 +216,7 @@ function localTime(ms: number): string {
 
 function Password() {
   const workspace = useWorkspace();
-  const { account: text, signIn } = words.value.people;
+  const { account: text, signIn } = allWords.value.people;
   const { has_password } = workspace.me.value;
   const current = useRef<HTMLInputElement>(null);
   const next = useRef<HTMLInputElement>(null);
@@ -278,7 +278,7 @@ function Password() {
 
 /** The first button only opens the form, which explains the consequences. */
 function Deactivate({ has_password }: { has_password: boolean }) {
-  const text = words.value.people.account;
+  const text = allWords.value.people.account;
   const is_open = useSignal(false);
   const current = useRef<HTMLInputElement>(null);
   const { busy, failure, send } = useRequest({ wrong_credentials: text.wrongPassword });

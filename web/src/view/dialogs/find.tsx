@@ -5,7 +5,7 @@ import { type Signal, useSignal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { bestMatches } from "../../composer/rank.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 
 const SHOWN_MAX = 100;
 
@@ -67,11 +67,11 @@ export function HiddenCount({ count, showMore }: { count: number; showMore?: () 
   return (
     <>
       <p class="browse-empty" data-testid="hidden-count">
-        {words.value.browse.hidden(count)}
+        {allWords.value.browse.hidden(count)}
       </p>
       {showMore !== undefined && (
         <button type="button" class="button button-wide" data-testid="show-more" onClick={showMore}>
-          {words.value.search.more}
+          {allWords.value.search.more}
         </button>
       )}
     </>

@@ -1,6 +1,6 @@
 // The help (Ctrl+/): keyboard shortcuts, formatting, and the link to the user guide.
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { Dialog } from "./dialog.tsx";
 
 /** The notation and the key of its description. */
@@ -18,7 +18,7 @@ const NOTATION = [
 ] as const;
 
 export function Help({ close }: { close(): void }) {
-  const text = words.value.help;
+  const text = allWords.value.help;
   return (
     <Dialog title={text.title} close={close}>
       <div class="help" data-testid="help">

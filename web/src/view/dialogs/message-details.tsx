@@ -6,7 +6,8 @@ import { useEffect } from "preact/hooks";
 
 import type { CopyState, SlotCopy } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
-import { language, words } from "../../i18n/language.ts";
+import { language } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import type { MessageEvent } from "../../sync/event.ts";
 import type { SendTimes } from "../../sync/latency.ts";
 import { exactDate } from "../elements/dates.ts";
@@ -20,7 +21,7 @@ interface MessageDetailsProps {
 
 export function MessageDetails({ event, close }: MessageDetailsProps) {
   const workspace = useWorkspace();
-  const text = words.value.messageDetails;
+  const text = allWords.value.messageDetails;
   const copies = useSignal<SlotCopy[]>([]);
   useEffect(() => {
     void api.slot(event.slot).then(

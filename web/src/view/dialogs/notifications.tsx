@@ -10,7 +10,8 @@ import {
   removeEmail,
   setEmail,
 } from "../../http/notifications.ts";
-import { language, words } from "../../i18n/language.ts";
+import { language } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { type Ability, ability, turnOff, turnOn } from "../../notifications/device.ts";
 import { preferencesChanged } from "../../notifications/show.ts";
 import { playSound } from "../../notifications/sound.ts";
@@ -25,7 +26,7 @@ import { PauseButtons } from "./pause-buttons.tsx";
 import { useRequest } from "./use-request.ts";
 
 export function Notifications({ close }: { close(): void }) {
-  const text = words.value.notifications;
+  const text = allWords.value.notifications;
   const found = useSignal<NotificationPreferences | undefined>(undefined);
   const mail = useSignal<Pick<NotificationsAnswer, "email" | "can_mail">>({ can_mail: false });
   const { failure, send } = useRequest();
@@ -41,7 +42,7 @@ export function Notifications({ close }: { close(): void }) {
       () => {
         found.value = preferences;
         preferencesChanged(preferences);
-        tell(words.value.people.account.saved);
+        tell(allWords.value.people.account.saved);
       },
     );
   return (
@@ -57,7 +58,7 @@ export function Notifications({ close }: { close(): void }) {
 
 function Device() {
   const workspace = useWorkspace();
-  const text = words.value.notifications;
+  const text = allWords.value.notifications;
   const { storage } = workspace;
   const state = useSignal<Ability>(ability());
   const is_on = useSignal(state.value === "granted" && storage.notifications === "on");
@@ -114,7 +115,7 @@ interface PreferencesProps {
 }
 
 function Preferences({ preferences, save }: PreferencesProps) {
-  const text = words.value.notifications;
+  const text = allWords.value.notifications;
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     save({
@@ -152,7 +153,7 @@ function Preferences({ preferences, save }: PreferencesProps) {
         {text.hide}
       </label>
       <button type="submit" class="button button-small" data-testid="notifications-save">
-        {words.value.people.account.save}
+        {allWords.value.people.account.save}
       </button>
     </form>
   );
@@ -160,7 +161,7 @@ function Preferences({ preferences, save }: PreferencesProps) {
 
 /** Mails about unread messages. The owner of an address confirms it first. */
 function Email({ address }: { address: string | undefined }) {
-  const text = words.value.notifications;
+  const text = allWords.value.notifications;
   const current = useSignal(address);
   const { failure, busy, send } = useRequest({ bad_request: text.emailWrong });
   const submit = (event: SubmitEvent) => {

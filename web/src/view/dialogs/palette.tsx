@@ -6,7 +6,8 @@ import { useEffect, useId } from "preact/hooks";
 import { bestMatches } from "../../composer/rank.ts";
 import type { RoomSummary } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
-import { language, LANGUAGES, nameOf, words } from "../../i18n/language.ts";
+import { language, LANGUAGES, nameOf } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { unreadRooms } from "../../store/overview.ts";
 import { showRoom } from "../../store/route.ts";
 import { openDialog, panel } from "../../store/view-state.ts";
@@ -31,7 +32,7 @@ const SHOWN_MAX = 12;
 
 export function Palette({ close }: { close(): void }) {
   const workspace = useWorkspace();
-  const text = words.value.palette;
+  const text = allWords.value.palette;
   const typed = useSignal("");
   const selected = useSignal(0);
   const list_id = useId();
@@ -133,12 +134,12 @@ function messageSearch(text: string): Entry[] {
   const run = () => {
     panel.value = { kind: "search", text };
   };
-  const name = words.value.palette.messages(text);
-  return [{ key: "messages", symbol: "›", name, note: words.value.panel.search, run }];
+  const name = allWords.value.palette.messages(text);
+  return [{ key: "messages", symbol: "›", name, note: allWords.value.panel.search, run }];
 }
 
 function rooms(workspace: Workspace): Entry[] {
-  const text = words.value;
+  const text = allWords.value;
   const unread = new Set(unreadRooms(workspace.overview.value));
   return workspace.rooms.value.map((room) => ({
     key: `room-${room.id}`,
@@ -158,7 +159,7 @@ function joinableRooms(workspace: Workspace, rooms: readonly RoomSummary[]): Ent
       key: `join-${id}`,
       symbol: "#",
       name,
-      note: words.value.palette.join,
+      note: allWords.value.palette.join,
       run: () =>
         void attempt(
           workspace.untilJoined(workspace.engine.joinRoom(id)).then((room) => showRoom(room)),
@@ -175,7 +176,7 @@ function people(workspace: Workspace): Entry[] {
       key: `person-${id}`,
       symbol: "@",
       name,
-      note: words.value.people.direct.title,
+      note: allWords.value.people.direct.title,
       run: () =>
         void attempt(
           workspace.untilJoined(workspace.engine.openDirect([id])).then((room) => showRoom(room)),
@@ -184,7 +185,7 @@ function people(workspace: Workspace): Entry[] {
 }
 
 function commands(workspace: Workspace): Entry[] {
-  const text = words.value;
+  const text = allWords.value;
   const command = (key: string, name: string, run: () => void, note = text.palette.command) => ({
     key,
     symbol: "›",

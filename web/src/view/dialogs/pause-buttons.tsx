@@ -1,6 +1,7 @@
 // Ends notifications for some time, of a room or of all.
 
-import { language, words } from "../../i18n/language.ts";
+import { language } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 
 const HOUR_MS = 60 * 60 * 1_000;
 /** When people expect "tomorrow" to begin. */
@@ -16,7 +17,7 @@ interface PauseButtonsProps {
 }
 
 export function PauseButtons({ until_ms, label, testid, pause }: PauseButtonsProps) {
-  const text = words.value.notifications;
+  const text = allWords.value.notifications;
   const now = Date.now();
   if (until_ms > now) {
     const format = new Intl.DateTimeFormat(language.value, { dateStyle: "medium", timeStyle: "short" });

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
 import type { PersonEntry, UserId } from "../../generated/api.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { showRoom } from "../../store/route.ts";
 import { openDialog } from "../../store/view-state.ts";
 import { Avatar } from "../elements/avatar.tsx";
@@ -30,7 +30,7 @@ interface ChoosePersonProps {
 
 export function ChoosePerson({ without, everyone = false, choose, finish }: ChoosePersonProps) {
   const workspace = useWorkspace();
-  const text = words.value.people.room;
+  const text = allWords.value.people.room;
   useEffect(() => void workspace.loadPeople(), []);
   const hidden = new Set(without);
   const people = workspace.people.value.filter(
@@ -78,7 +78,7 @@ export function ChoosePerson({ without, everyone = false, choose, finish }: Choo
 
 export function NewDirect({ close }: { close(): void }) {
   const workspace = useWorkspace();
-  const text = words.value.people.direct;
+  const text = allWords.value.people.direct;
   const chosen = useSignal<readonly PersonEntry[]>([]);
   const { busy, failure, send } = useRequest();
   useEffect(() => () => workspace.engine.requests.cancel((frame) => frame.t === "direct"), []);
@@ -101,7 +101,7 @@ export function NewDirect({ close }: { close(): void }) {
   if (people.length <= 1)
     return (
       <Dialog title={text.title} close={close}>
-        <p>{is_loaded.value ? text.alone : words.value.loading}</p>
+        <p>{is_loaded.value ? text.alone : allWords.value.loading}</p>
         {is_loaded.value && workspace.may_administer && (
           <div class="dialog-actions">
             <button
@@ -110,7 +110,7 @@ export function NewDirect({ close }: { close(): void }) {
               data-testid="invite"
               onClick={() => openDialog("sign-ups")}
             >
-              {words.value.people.signUps.open}
+              {allWords.value.people.signUps.open}
             </button>
           </div>
         )}

@@ -1,6 +1,6 @@
 // A password, address or token that is shown once, to be copied.
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { copy } from "../elements/clipboard.ts";
 import { Field } from "../elements/field.tsx";
 
@@ -23,7 +23,7 @@ export function Secret({ testid, label, value, hint }: SecretProps) {
         onFocus={(event) => event.currentTarget.select()}
       >
         <button type="button" class="button" onClick={() => void copy(value)}>
-          {words.value.people.signUps.copy}
+          {allWords.value.people.signUps.copy}
         </button>
       </Field>
     </div>

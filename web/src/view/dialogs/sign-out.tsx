@@ -1,7 +1,7 @@
 // The confirmation before signing out: what is deleted from this device, and whether the user can
 // return. Stays open until the gateway has answered.
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { signOut } from "../../store/session.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { ConfirmActions } from "./confirm.tsx";
@@ -11,7 +11,7 @@ import { useRequest } from "./use-request.ts";
 
 export function SignOut({ close }: { close(): void }) {
   const workspace = useWorkspace();
-  const text = words.value.signOut;
+  const text = allWords.value.signOut;
   const { busy, failure, send } = useRequest();
   const unsent = workspace.outbox.value.length;
   const changes = workspace.pending_requests.value.length;

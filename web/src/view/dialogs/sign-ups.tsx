@@ -7,7 +7,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { InvitationEntry, RoomSummary } from "../../generated/api.ts";
 import * as accounts from "../../http/accounts.ts";
 import * as api from "../../http/api.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { createInvitation, type OwnInvitation, ownInvitation } from "../../store/own-invitation.ts";
 import { settings } from "../../store/session.ts";
 import { openDialog } from "../../store/view-state.ts";
@@ -25,7 +25,7 @@ const USES_MAX = 1000;
 
 export function SignUps({ close }: { close(): void }) {
   const workspace = useWorkspace();
-  const text = words.value.people.signUps;
+  const text = allWords.value.people.signUps;
   const { found: link, failure, reload } = useLoaded(() => ownInvitation(workspace.user.id));
   const is_changing = useSignal(false);
   const settings_failure = useSettings();
@@ -37,7 +37,7 @@ export function SignUps({ close }: { close(): void }) {
       <Failure of={failure} />
       {failure.value !== undefined && (
         <button type="button" class="button button-small" onClick={reload}>
-          {words.value.failed.retry}
+          {allWords.value.failed.retry}
         </button>
       )}
       <p class="link-notes">
@@ -59,7 +59,7 @@ export function SignUps({ close }: { close(): void }) {
           data-testid="manage-accounts"
           onClick={() => openDialog("administration")}
         >
-          {words.value.people.accounts.open}
+          {allWords.value.people.accounts.open}
         </button>
       </p>
       <LinkNote />
@@ -85,7 +85,7 @@ export function SignUps({ close }: { close(): void }) {
 }
 
 export function InvitationLink({ link }: { link: Signal<OwnInvitation | undefined> }) {
-  const text = words.value.people.signUps;
+  const text = allWords.value.people.signUps;
   const copied = useSignal<string | undefined>(undefined);
   const address = link.value?.address;
   const copy = async () => {
@@ -93,7 +93,7 @@ export function InvitationLink({ link }: { link: Signal<OwnInvitation | undefine
     if (await copyToClipboard(address)) {
       copied.value = address;
       tell(text.linkCopied);
-    } else tell(words.value.failed.notCopied, "failed");
+    } else tell(allWords.value.failed.notCopied, "failed");
   };
   return (
     <div class="link-field">
@@ -127,7 +127,7 @@ interface NewLinkProps {
 }
 
 export function NewLink({ link, create, children }: NewLinkProps) {
-  const text = words.value.people.signUps;
+  const text = allWords.value.people.signUps;
   const uses = useRef<HTMLInputElement>(null);
   const { busy, failure, send, refuse } = useRequest();
   const submit = (event: SubmitEvent) => {
@@ -170,13 +170,13 @@ export function NewLink({ link, create, children }: NewLinkProps) {
 
 /** What the people who use a link become, such as "guest · #supplier". */
 export function roleAndRoom(role: InvitationEntry["role"], roomName: string | undefined): string {
-  const name = words.value.people.account.roles[role];
+  const name = allWords.value.people.account.roles[role];
   return roomName === undefined ? name : `${name} · #${roomName}`;
 }
 
 /** All valid invitations; loaded again when the user has created another link. */
 export function ActiveInvitations({ link }: { link: Signal<OwnInvitation | undefined> }) {
-  const text = words.value.people.signUps;
+  const text = allWords.value.people.signUps;
   const found = useSignal<readonly InvitationEntry[]>([]);
   const rooms = useSignal<readonly RoomSummary[]>([]);
   const { failure, send } = useRequest();

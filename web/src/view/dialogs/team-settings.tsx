@@ -4,7 +4,7 @@ import { useEffect, useId, useRef } from "preact/hooks";
 
 import type { SignUpMode } from "../../generated/api.ts";
 import * as accounts from "../../http/accounts.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { newCid, settings } from "../../store/session.ts";
 import { SubmitButton } from "../elements/buttons.tsx";
 import { Field } from "../elements/field.tsx";
@@ -28,7 +28,7 @@ export function useSettings() {
 }
 
 export function TeamName() {
-  const text = words.value.team;
+  const text = allWords.value.team;
   const name = useRef<HTMLInputElement>(null);
   const { busy, failure, send } = useRequest({ bad_request: text.refused });
   const submit = (event: SubmitEvent) => {
@@ -38,7 +38,7 @@ export function TeamName() {
       () => accounts.changeSettings({ cid: newCid(), team }),
       () => {
         if (settings.value !== undefined) settings.value = { ...settings.value, team };
-        tell(words.value.people.account.saved);
+        tell(allWords.value.people.account.saved);
       },
     );
   };
@@ -55,7 +55,7 @@ export function TeamName() {
         failure={failure.value}
       >
         <SubmitButton testid="team-save" isBusy={busy.value}>
-          {words.value.people.account.save}
+          {allWords.value.people.account.save}
         </SubmitButton>
       </Field>
     </form>
@@ -69,7 +69,7 @@ export function LinkNote() {
     <>
       {is_local && (
         <div class="link-note" data-testid="link-local">
-          <p>{words.value.people.signUps.linkLocal}</p>
+          <p>{allWords.value.people.signUps.linkLocal}</p>
         </div>
       )}
       <SignUpModeNote />
@@ -80,7 +80,7 @@ export function LinkNote() {
 /** Says so if the link does not decide who can join, and lets the owner change that at once. */
 function SignUpModeNote() {
   const workspace = useWorkspace();
-  const text = words.value.people.signUps;
+  const text = allWords.value.people.signUps;
   const { busy, failure, send } = useRequest();
   const mode = settings.value?.sign_up;
   if (mode === undefined || mode === "invitation") return null;
@@ -112,7 +112,7 @@ function SignUpModeNote() {
 }
 
 export function SignUpModes() {
-  const text = words.value.people.signUps;
+  const text = allWords.value.people.signUps;
   const group = useId();
   const { failure, send } = useRequest();
   const choose = (sign_up: SignUpMode) =>
@@ -120,7 +120,7 @@ export function SignUpModes() {
       () => accounts.changeSettings({ cid: newCid(), sign_up }),
       () => {
         settings.value = { has_accounts: true, ...settings.value, sign_up };
-        tell(words.value.people.account.saved);
+        tell(allWords.value.people.account.saved);
       },
     );
   return (

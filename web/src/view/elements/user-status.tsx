@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
 import type { UserId } from "../../generated/api.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { fullDate } from "./dates.ts";
 
@@ -25,7 +25,7 @@ export function UserStatus({ id }: { id: UserId }) {
     return () => clearTimeout(timer);
   }, [until_ms, timers.value]);
   if (status === undefined || (until_ms > 0 && until_ms <= Date.now())) return null;
-  const end = until_ms > 0 ? `, ${words.value.people.account.statusEnds(fullDate(until_ms))}` : "";
+  const end = until_ms > 0 ? `, ${allWords.value.people.account.statusEnds(fullDate(until_ms))}` : "";
   return (
     <span class="user-status" data-testid="user-status" title={`${status.text}${end}`}>
       <span aria-hidden={status.emoji === "" ? true : undefined}>{status.emoji || "💬"}</span>

@@ -4,7 +4,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { shown_image } from "../../store/view-state.ts";
 import { CloseIcon, DownIcon } from "../elements/icons.tsx";
 import { fileAddress } from "./address.ts";
@@ -14,7 +14,7 @@ export function ImageViewer() {
   const dialog = useRef<HTMLDialogElement>(null);
   const is_zoomed = useSignal(false);
   const image = shown_image.value;
-  const text = words.value.files;
+  const text = allWords.value.files;
 
   useLayoutEffect(() => {
     const focused_before = document.activeElement;
@@ -71,7 +71,7 @@ export function ImageViewer() {
         >
           <DownIcon />
         </a>
-        <button type="button" class="button-icon" aria-label={words.value.close} onClick={close}>
+        <button type="button" class="button-icon" aria-label={allWords.value.close} onClick={close}>
           <CloseIcon />
         </button>
       </header>

@@ -6,7 +6,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { drawBlur } from "../../files/blur.ts";
 import type { File } from "../../generated/api.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { shown_image } from "../../store/view-state.ts";
 import { FileIcon } from "../elements/icons.tsx";
 import { fileAddress } from "./address.ts";
@@ -64,7 +64,7 @@ function Picture({ file, address }: FileProps) {
       data-image={id}
       data-name={name}
       title={name}
-      aria-label={words.value.files.open(name)}
+      aria-label={allWords.value.files.open(name)}
       style={pictureBox(file)}
       onClick={() => {
         shown_image.value = { id, name };
@@ -114,7 +114,7 @@ function Video({ file, address }: FileProps) {
 
 function FileCard({ file: { name, size }, address }: FileProps) {
   return (
-    <a class="file-card" data-testid="file-card" href={`${address}?save`} download={name} title={words.value.files.save(name)}>
+    <a class="file-card" data-testid="file-card" href={`${address}?save`} download={name} title={allWords.value.files.save(name)}>
       <FileIcon />
       <span class="file-name" dir="auto">
         {name}

@@ -3,13 +3,13 @@
 import { useSignal } from "@preact/signals";
 
 import { textStart } from "../../files/text-start.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 
 const BYTES = 4_000;
 
 export function TextPreview({ address, size }: { address: string; size: number }) {
   const shown = useSignal<string | undefined>(undefined);
-  const text = words.value.files;
+  const text = allWords.value.files;
   const load = async () => {
     const answer = await fetch(address, { headers: { Range: `bytes=0-${BYTES - 1}` } });
     if (!answer.ok) return;

@@ -3,7 +3,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { ability, turnOn } from "../../notifications/device.ts";
 import { showNotifications } from "../../notifications/show.ts";
 import { tell } from "../elements/toast.tsx";
@@ -12,7 +12,7 @@ import { useWorkspace } from "../use-workspace.ts";
 
 export function NotificationCentre() {
   const workspace = useWorkspace();
-  const text = words.value.notifications;
+  const text = allWords.value.notifications;
   const has_written = useSignal(false);
   const is_decided = useSignal(ability() !== "default" || workspace.storage.notifications !== undefined);
   useEffect(() => showNotifications(workspace), [workspace]);

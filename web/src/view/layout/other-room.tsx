@@ -5,7 +5,7 @@ import { useEffect } from "preact/hooks";
 
 import type { RoomSummary } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { showFromSidebar } from "../../store/open-list.ts";
 import type { RoomId } from "../../sync/event.ts";
 import { Logo } from "../elements/icons.tsx";
@@ -14,7 +14,7 @@ import { useWorkspace } from "../use-workspace.ts";
 
 export function OtherRoom({ id }: { id: RoomId }) {
   const workspace = useWorkspace();
-  const text = words.value.otherRoom;
+  const text = allWords.value.otherRoom;
   const rooms = useSignal<readonly RoomSummary[] | undefined>(undefined);
   const has_failed = useSignal(false);
   const load = async () => {
@@ -30,9 +30,9 @@ export function OtherRoom({ id }: { id: RoomId }) {
   if (has_failed.value)
     return (
       <div class="no-room" data-testid="other-room">
-        <p>{words.value.lists.failed}</p>
+        <p>{allWords.value.lists.failed}</p>
         <button type="button" class="button" onClick={() => void load()}>
-          {words.value.lists.retry}
+          {allWords.value.lists.retry}
         </button>
       </div>
     );
@@ -45,7 +45,7 @@ export function OtherRoom({ id }: { id: RoomId }) {
       <p>{room === undefined ? text.goneText : text.text}</p>
       {room === undefined ? (
         <button type="button" class="button" onClick={() => showFromSidebar(undefined)}>
-          {words.value.back}
+          {allWords.value.back}
         </button>
       ) : (
         <button

@@ -4,7 +4,7 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { invitation } from "../../store/route.ts";
 import {
   clusterBeforeSignIn,
@@ -36,7 +36,7 @@ interface Failure {
 }
 
 export function SignUp({ has_expired }: { has_expired: boolean }) {
-  const { signUp: text, people } = words.value;
+  const { signUp: text, people } = allWords.value;
   // After a session has expired, the user most likely has an account.
   const chosen = useSignal<Form | undefined>(has_expired ? "sign-in" : undefined);
   const busy = useSignal(false);
@@ -146,7 +146,7 @@ export function SignUp({ has_expired }: { has_expired: boolean }) {
 }
 
 function submitText(is_sign_up: boolean): string {
-  const { signUp: text, people } = words.value;
+  const { signUp: text, people } = allWords.value;
   if (!is_sign_up) return people.signIn.submit;
   return invitation.value === undefined ? text.submit : text.join;
 }
@@ -159,7 +159,7 @@ function maySignUp(): boolean {
 }
 
 function lead(is_sign_up: boolean, has_expired: boolean): string {
-  const { signUp: text, people } = words.value;
+  const { signUp: text, people } = allWords.value;
   const current = settings.value;
   if (is_sign_up && invitation.value !== undefined) return people.signIn.invited;
   if (is_sign_up && current?.has_accounts === false) return `${text.lead} ${people.signIn.first}`;
@@ -172,7 +172,7 @@ function lead(is_sign_up: boolean, has_expired: boolean): string {
 /** The gateway's own messages are not shown, because they are only in English. */
 function reason(error: unknown): Failure {
   if (!(error instanceof RequestFailed)) return { at: "name", text: String(error) };
-  const { errors, signUp: text, people } = words.value;
+  const { errors, signUp: text, people } = allWords.value;
   if (error.code === "bad_request") return { at: "name", text: text.refused };
   if (error.code === "sign_up_closed" && invitation.value !== undefined)
     return { at: "name", text: people.signIn.badInvitation };

@@ -4,7 +4,7 @@
 import { untracked, useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { hasInvited, ownInvitation } from "../../store/own-invitation.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
@@ -54,7 +54,7 @@ interface CardProps {
 
 function Card({ done, hide }: CardProps) {
   const workspace = useWorkspace();
-  const { welcome: text, people } = words.value;
+  const { welcome: text, people } = allWords.value;
   const is_creating = useSignal(false);
   const has_copied = useSignal(false);
   const inviting = useRequest();
@@ -64,7 +64,7 @@ function Card({ done, hide }: CardProps) {
       const { address } = await ownInvitation(workspace.user.id);
       has_copied.value = await copyToClipboard(address);
       if (has_copied.value) tell(people.signUps.linkCopied);
-      else tell(words.value.failed.notCopied, "failed");
+      else tell(allWords.value.failed.notCopied, "failed");
     });
 
   return (
@@ -154,7 +154,7 @@ function Step({ name, icon, title, hint, is_done, note, children }: StepProps) {
       {is_done ? <CheckIcon /> : icon}
       <div>
         <strong>{title}</strong>
-        <span>{is_done ? words.value.welcome.done : hint}</span>
+        <span>{is_done ? allWords.value.welcome.done : hint}</span>
       </div>
       {children}
       {note}

@@ -1,6 +1,6 @@
 // A list in place of a room: unread rooms, mentions, threads, or the own account on a phone.
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import type { ListName } from "../../store/open-list.ts";
 import { openDialog } from "../../store/view-state.ts";
 import { Avatar } from "../elements/avatar.tsx";
@@ -20,13 +20,13 @@ export function ListPane({ name }: { name: ListName }) {
       return <UnreadRooms />;
     case "mentions":
       return (
-        <List title={words.value.sidebar.mentions}>
+        <List title={allWords.value.sidebar.mentions}>
           <Mentions />
         </List>
       );
     case "threads":
       return (
-        <List title={words.value.sidebar.threads}>
+        <List title={allWords.value.sidebar.threads}>
           <Threads />
         </List>
       );
@@ -38,7 +38,7 @@ export function ListPane({ name }: { name: ListName }) {
 function You() {
   const workspace = useWorkspace();
   const me = workspace.me.value;
-  const text = words.value;
+  const text = allWords.value;
   return (
     <div class="list" data-region="history" data-testid="list" tabIndex={-1}>
       <header class="list-you">

@@ -1,6 +1,6 @@
 // The messages that mention the user, newest first.
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { mentions } from "../../http/lists.ts";
 import { showMessage } from "../../store/route.ts";
 import { useWorkspace } from "../use-workspace.ts";
@@ -15,7 +15,7 @@ export function Mentions() {
         const { hits, next } = await mentions(cursor, workspace.engine.seen_slot);
         return { items: hits, next };
       }}
-      empty={words.value.lists.noMentions}
+      empty={allWords.value.lists.noMentions}
       row={({ room, room_name, seq, ts, author, snippet }) => (
         <ListRow
           key={`${room}/${seq}`}

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 
 interface Page<Item, Cursor> {
   items: readonly Item[];
@@ -50,7 +50,7 @@ export function Pages<Item, Cursor = number>({ load, row, empty, end }: PagesPro
     };
   }, []);
 
-  const text = words.value;
+  const text = allWords.value;
   return (
     <>
       {items.value?.length === 0 && <p class="list-empty">{empty}</p>}
@@ -79,7 +79,7 @@ export function Pages<Item, Cursor = number>({ load, row, empty, end }: PagesPro
 /** Grey rows, which appear only if it takes longer. */
 function Loading() {
   return (
-    <div class="list-loading" role="status" aria-label={words.value.loading}>
+    <div class="list-loading" role="status" aria-label={allWords.value.loading}>
       <i />
       <i />
       <i />

@@ -2,7 +2,7 @@
 
 import { batch } from "@preact/signals";
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { threads } from "../../http/lists.ts";
 import { plainText } from "../../markdown/plain-text.ts";
 import { showRoom } from "../../store/route.ts";
@@ -13,7 +13,7 @@ import { Pages } from "./pages.tsx";
 
 export function Threads() {
   const workspace = useWorkspace();
-  const text = words.value.lists;
+  const text = allWords.value.lists;
   return (
     <Pages
       load={async (cursor) => {

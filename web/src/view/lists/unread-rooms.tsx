@@ -1,6 +1,6 @@
 // The rooms with unread messages, each with its latest message.
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { plainText } from "../../markdown/plain-text.ts";
 import { unreadRooms } from "../../store/overview.ts";
 import { showRoom } from "../../store/route.ts";
@@ -13,7 +13,7 @@ import { List } from "./list.tsx";
 
 export function UnreadRooms() {
   const workspace = useWorkspace();
-  const text = words.value;
+  const text = allWords.value;
   const rooms = unreadRooms(workspace.overview.value);
   const markAllRead = () => rooms.forEach((room) => workspace.markRead(room));
   return (

@@ -77,7 +77,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
             <UserStatus id={author.id} />
           </Suspense>
         ) : (
-          <span class="message-bot">{words.value.people.account.roles.bot}</span>
+          <span class="message-bot">{words.value.timeline.bot}</span>
         )
       }
       text={

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 
 import type { UserId } from "../../generated/api.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { knownPeople } from "../../store/known-people.ts";
 import { showRoom } from "../../store/route.ts";
 import { profile } from "../../store/view-state.ts";
@@ -27,8 +27,8 @@ interface ProfileCardProps {
 export function ProfileCard({ id, at }: ProfileCardProps) {
   const workspace = useWorkspace();
   const card = useRef<HTMLDivElement>(null);
-  const text = words.value.profile;
-  const { presence, account, accounts } = words.value.people;
+  const text = allWords.value.profile;
+  const { presence, account, accounts } = allWords.value.people;
   const person = workspace.people.value.find((one) => one.id === id);
   const name = person?.name ?? knownPeople.value.get(id)?.name ?? "";
   const details = id === workspace.user.id ? workspace.me.value : person;
@@ -158,7 +158,7 @@ function LocalTime({ zone }: { zone: string }) {
     return () => clearTimeout(timer);
   }, [now.value]);
   try {
-    return <p data-testid="profile-time">{words.value.profile.localTime(timeOfDay(now.value, zone))}</p>;
+    return <p data-testid="profile-time">{allWords.value.profile.localTime(timeOfDay(now.value, zone))}</p>;
   } catch {
     // The gateway knows zones that an older browser does not.
     return null;

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
 import * as api from "../../http/api.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { useWorkspace } from "../use-workspace.ts";
@@ -12,7 +12,7 @@ import { PanelMessage } from "./panel-message.tsx";
 
 export function RoomFiles({ room }: { room: RoomSync }) {
   const workspace = useWorkspace();
-  const text = words.value;
+  const text = allWords.value;
   const messages = useSignal<readonly MessageEvent[]>([]);
   const state = useSignal<"loading" | "more" | "complete" | "failed">("loading");
   const load = async (before: Seq | undefined): Promise<void> => {

@@ -6,7 +6,7 @@ import { useEffect, useId, useLayoutEffect, useRef } from "preact/hooks";
 import { bestMatches } from "../../composer/rank.ts";
 import type { SearchAnswer, SearchHit } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { plainSnippet } from "../../markdown/snippet.ts";
 import { showMessage } from "../../store/route.ts";
 import { panel } from "../../store/view-state.ts";
@@ -31,7 +31,7 @@ interface SearchPanelProps {
 
 export function SearchPanel({ text: first }: SearchPanelProps) {
   const workspace = useWorkspace();
-  const text = words.value.search;
+  const text = allWords.value.search;
   const field = useRef<HTMLInputElement>(null);
   const typed = useSignal(first);
   const filters = useSignal(NO_FILTERS);
@@ -70,7 +70,7 @@ export function SearchPanel({ text: first }: SearchPanelProps) {
     } catch (error) {
       if (number !== latest.current) return;
       const reasons = {
-        ...words.value.errors,
+        ...allWords.value.errors,
         bad_request: text.help,
         too_large: text.tooLong,
       };
@@ -116,7 +116,7 @@ export function SearchPanel({ text: first }: SearchPanelProps) {
         <div class="search-filters">
           <NameFilter
             testid="search-room"
-            label={words.value.regions.room}
+            label={allWords.value.regions.room}
             value={room}
             names={() => workspace.rooms.value.map((one) => workspace.nameOf(one))}
             choose={(name) => set({ room: name })}
@@ -138,7 +138,7 @@ export function SearchPanel({ text: first }: SearchPanelProps) {
             <option value={0}>{text.date}</option>
             {DAYS.map((count) => (
               <option key={count} value={count}>
-                {count === 1 ? words.value.timeline.today : text.lastDays(count)}
+                {count === 1 ? allWords.value.timeline.today : text.lastDays(count)}
               </option>
             ))}
           </select>

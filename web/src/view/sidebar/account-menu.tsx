@@ -1,6 +1,6 @@
 // The own account: profile, appearance, language, people, help and signing out.
 
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { appearance, APPEARANCES, chooseAppearance } from "../../store/appearance.ts";
 import { openDialog } from "../../store/view-state.ts";
 import { BellIcon, HelpIcon, LeaveIcon, PeopleIcon, PersonIcon } from "../elements/icons.tsx";
@@ -10,7 +10,7 @@ import { useWorkspace } from "../use-workspace.ts";
 
 export function AccountMenu() {
   const workspace = useWorkspace();
-  const text = words.value;
+  const text = allWords.value;
   return (
     <Menu>
       <MenuItem icon={PersonIcon} testid="account" run={() => openDialog("account")}>

@@ -3,7 +3,7 @@
 import { useEffect } from "preact/hooks";
 
 import type { UserId } from "../../generated/api.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { UserStatus } from "../elements/user-status.tsx";
 import "../styles/on-demand/presence.css";
 import { useWorkspace } from "../use-workspace.ts";
@@ -14,7 +14,7 @@ export function PresenceDot({ id }: { id: UserId }) {
   const activity = workspace.activity.value;
   useEffect(() => activity?.presence.watch([id]), [activity, id]);
   const presence = activity?.presenceOf(id);
-  const text = presence && words.value.people.presence[presence];
+  const text = presence && allWords.value.people.presence[presence];
   return (
     <>
       <UserStatus id={id} />

@@ -62,8 +62,8 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
         onClick={() => openDialog("palette")}
       >
         <SearchIcon />
-        <span>{text.palette.open}</span>
-        <kbd aria-hidden="true">{text.help.keys.palette}</kbd>
+        <span>{text.sidebar.palette}</span>
+        <kbd aria-hidden="true">{text.sidebar.paletteKeys}</kbd>
       </button>
       <div class="room-list" ref={list} data-testid="room-list">
         <ul>

@@ -4,7 +4,7 @@ import type { BotEntry } from "../../../generated/api.ts";
 import { changePerson } from "../../../http/accounts.ts";
 import { bots } from "../../../http/administration.ts";
 import { administration } from "../../../i18n/administration/words.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { newCid } from "../../../store/session.ts";
 import { shortDate } from "../../elements/dates.ts";
 import { ConfirmButton } from "../confirm.tsx";
@@ -39,7 +39,7 @@ function Bot({ bot, reload }: { bot: BotEntry; reload(): void }) {
       <span class="browse-name">
         {bot.name}
         <span class="browse-members">
-          {words.value.people.account.since(shortDate(bot.created_ms))} · {lastUse(bot.used_ms)}
+          {allWords.value.people.account.since(shortDate(bot.created_ms))} · {lastUse(bot.used_ms)}
         </span>
       </span>
       <ConfirmButton

@@ -6,7 +6,8 @@ import { useEffect } from "preact/hooks";
 import type { JobEntry } from "../../../generated/api.ts";
 import { jobs, sendTestMail } from "../../../http/administration.ts";
 import { administration } from "../../../i18n/administration/words.ts";
-import { language, words } from "../../../i18n/language.ts";
+import { language } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { newCid } from "../../../store/session.ts";
 import { announce } from "../../elements/announcer.tsx";
 import { SubmitButton } from "../../elements/buttons.tsx";
@@ -65,7 +66,7 @@ function Job({ job }: { job: JobEntry }) {
 
 function TestMail({ onAnswer }: { onAnswer(): void }) {
   const text = administration.value.delivery;
-  const { emailWrong } = words.value.notifications;
+  const { emailWrong } = allWords.value.notifications;
   const result = useSignal<string | undefined>(undefined);
   const { busy, failure, send, refuse } = useRequest({ bad_request: emailWrong });
   const submit = (event: SubmitEvent) => {

@@ -5,7 +5,8 @@ import { useEffect, useMemo } from "preact/hooks";
 
 import type { PersonEntry } from "../../../generated/api.ts";
 import { administration } from "../../../i18n/administration/words.ts";
-import { language, words } from "../../../i18n/language.ts";
+import { language } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { FindField, HiddenCount, useFind } from "../find.tsx";
 import { Secret } from "../secret.tsx";
@@ -21,7 +22,7 @@ function isShown({ active, role }: PersonEntry, filter: Filter): boolean {
 
 export function People() {
   const workspace = useWorkspace();
-  const text = words.value.people.accounts;
+  const text = allWords.value.people.accounts;
   const { people: own } = administration.value;
   const reset = useSignal<{ name: string; password: string } | undefined>(undefined);
   const filter = useSignal<Filter>("all");

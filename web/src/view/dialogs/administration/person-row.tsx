@@ -5,7 +5,7 @@ import { useSignal } from "@preact/signals";
 import type { AccountRole, PersonEntry } from "../../../generated/api.ts";
 import * as accounts from "../../../http/accounts.ts";
 import { administration } from "../../../i18n/administration/words.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { browserRandomBytes } from "../../../outbox/cid.ts";
 import { newCid } from "../../../store/session.ts";
 import { Avatar } from "../../elements/avatar.tsx";
@@ -41,7 +41,7 @@ interface PersonRowProps {
 
 export function PersonRow({ person, is_only_owner, onReset }: PersonRowProps) {
   const workspace = useWorkspace();
-  const { accounts: text, account } = words.value.people;
+  const { accounts: text, account } = allWords.value.people;
   const { people: own } = administration.value;
   const { busy, failure, send } = useRequest();
   /** The user's own new role, until it is confirmed. */
@@ -135,7 +135,7 @@ interface RoleFieldProps {
 }
 
 function RoleField({ person, own_role, is_busy, choose }: RoleFieldProps) {
-  const { accounts: text, account } = words.value.people;
+  const { accounts: text, account } = allWords.value.people;
   const roles = ROLES.filter((role) => own_role === "owner" || rank(role) > rank("admin"));
   return (
     <select

@@ -1,7 +1,7 @@
 // The settings of the team. Admins see them, owners change them.
 
 import { administration } from "../../../i18n/administration/words.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { settings } from "../../../store/session.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { Failure } from "../failure.tsx";
@@ -23,7 +23,7 @@ export function Settings() {
         </div>
       </>
     );
-  const { team, people } = words.value;
+  const { team, people } = allWords.value;
   const text = administration.value.settings;
   return (
     <>

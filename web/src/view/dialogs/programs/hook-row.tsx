@@ -1,7 +1,7 @@
 // A webhook or a slash command in a list, with the button that deletes it.
 
 import { deleteHook } from "../../../http/hooks.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { ConfirmButton } from "../confirm.tsx";
 import { Failure } from "../failure.tsx";
 import { useRequest } from "../use-request.ts";
@@ -14,7 +14,7 @@ interface HookRowProps {
 }
 
 export function HookRow({ hook, note, reload }: HookRowProps) {
-  const text = words.value.hooks;
+  const text = allWords.value.hooks;
   const { failure, send } = useRequest();
   return (
     <li data-hook={hook.name}>

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 
 import { createHook, hooks } from "../../../http/hooks.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
 import { SubmitButton } from "../../elements/buttons.tsx";
 import { entered, Field } from "../../elements/field.tsx";
@@ -21,7 +21,7 @@ interface Created {
 }
 
 export function Hooks() {
-  const text = words.value.hooks;
+  const text = allWords.value.hooks;
   const created = useSignal<Created | undefined>(undefined);
   const { found, failure, reload } = useLoaded(hooks);
   return (
@@ -58,7 +58,7 @@ export function Hooks() {
 }
 
 function NewHook({ onCreated }: { onCreated(hook: Created): void }) {
-  const { hooks: text, signUp } = words.value;
+  const { hooks: text, signUp } = allWords.value;
   const field = useRef<HTMLInputElement>(null);
   const { busy, failure, send, refuse } = useRequest({ bad_request: signUp.refused });
   const submit = (event: SubmitEvent) => {

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 
 import { createBot } from "../../../http/tokens.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
 import { SubmitButton } from "../../elements/buttons.tsx";
 import { Field } from "../../elements/field.tsx";
@@ -12,7 +12,7 @@ import { Secret } from "../secret.tsx";
 import { useRequest } from "../use-request.ts";
 
 export function NewBot({ onCreated }: { onCreated(): void }) {
-  const { tokens: text, signUp } = words.value;
+  const { tokens: text, signUp } = allWords.value;
   const field = useRef<HTMLInputElement>(null);
   const created = useSignal<{ name: string; token: string } | undefined>(undefined);
   const { busy, failure, send, refuse } = useRequest({ bad_request: signUp.refused });
@@ -35,7 +35,7 @@ export function NewBot({ onCreated }: { onCreated(): void }) {
   return (
     <form class="dialog-part" noValidate onSubmit={submit}>
       <p class="hint">{text.botsLead}</p>
-      <Field label={words.value.hooks.name} testid="bot-name" field={field} failure={failure.value}>
+      <Field label={allWords.value.hooks.name} testid="bot-name" field={field} failure={failure.value}>
         <SubmitButton testid="bot-create" isBusy={busy.value}>
           {text.createBot}
         </SubmitButton>

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 
 import type { TokenScope } from "../../../generated/api.ts";
 import { createToken } from "../../../http/tokens.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
 import { SubmitButton } from "../../elements/buttons.tsx";
 import { entered, Field, SelectField } from "../../elements/field.tsx";
@@ -17,7 +17,7 @@ const DAYS = [30, 365, 0] as const;
 const DAY_MS = 86_400_000;
 
 export function NewToken({ onCreated }: { onCreated(): void }) {
-  const { tokens: text, signUp } = words.value;
+  const { tokens: text, signUp } = allWords.value;
   const is_open = useSignal(false);
   const created = useSignal<{ name: string; token: string } | undefined>(undefined);
   const { busy, failure, send, refuse } = useRequest();

@@ -5,7 +5,7 @@ import { useRef } from "preact/hooks";
 
 import type { CreateOutgoingHook, OutgoingHookEntry } from "../../../generated/api.ts";
 import { createOutgoingHook, outgoingHooks } from "../../../http/programs.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { makeSecret, newCid } from "../../../store/session.ts";
 import { SubmitButton } from "../../elements/buttons.tsx";
 import { entered, Field } from "../../elements/field.tsx";
@@ -18,7 +18,7 @@ import { RoomField } from "./room-field.tsx";
 type Trigger = "command" | "room";
 
 export function OutgoingHooks() {
-  const text = words.value.programs;
+  const text = allWords.value.programs;
   const created = useSignal<{ name: string; secret: string } | undefined>(undefined);
   const trigger = useSignal<Trigger | undefined>(undefined);
   const { found, failure, reload } = useLoaded(outgoingHooks);
@@ -73,7 +73,7 @@ export function OutgoingHooks() {
 }
 
 function describe({ command, room_name, words: triggers, url, created_by }: OutgoingHookEntry): string {
-  const place = words.value.hooks.inRoom(room_name, created_by);
+  const place = allWords.value.hooks.inRoom(room_name, created_by);
   return [command === undefined ? place : `/${command}`, triggers.join(" "), url]
     .filter((part) => part !== "")
     .join(" · ");
@@ -85,7 +85,7 @@ interface NewOutgoingHookProps {
 }
 
 function NewOutgoingHook({ trigger, onCreated }: NewOutgoingHookProps) {
-  const text = words.value.programs;
+  const text = allWords.value.programs;
   const form = useRef<HTMLFormElement>(null);
   const missingField = useSignal<string | undefined>(undefined);
   const is_command = trigger === "command";

@@ -1,6 +1,6 @@
 // Chooses the room of a webhook or an invitation among the user's rooms that can have one.
 
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { openRoom } from "../../../store/route.ts";
 import { SelectField } from "../../elements/field.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
@@ -15,7 +15,7 @@ export function RoomField({ testid, none }: RoomFieldProps) {
   const rooms = useWorkspace()
     .rooms.value.filter(({ kind, is_system, archived }) => kind !== "direct" && !is_system && !archived)
     .map(({ id, name }) => [id, name] as const);
-  const label = words.value.hooks.room;
+  const label = allWords.value.hooks.room;
   const options = none === undefined ? rooms : [["", none] as const, ...rooms];
   const selected = none === undefined ? openRoom.value : "";
   return <SelectField label={label} testid={testid} name="room" options={options} selected={selected} />;

@@ -5,7 +5,7 @@ import { useEffect } from "preact/hooks";
 
 import type { SessionEntry } from "../../../generated/api.ts";
 import * as accounts from "../../../http/accounts.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { shortDate } from "../../elements/dates.ts";
 import { tell } from "../../elements/toast.tsx";
 import { Failure } from "../failure.tsx";
@@ -18,7 +18,7 @@ interface SessionsProps {
 }
 
 export function Sessions({ title, only_tokens = false }: SessionsProps) {
-  const text = words.value.people.account;
+  const text = allWords.value.people.account;
   const found = useSignal<readonly SessionEntry[]>([]);
   const { failure, send } = useRequest();
   const load = () =>
@@ -42,7 +42,7 @@ export function Sessions({ title, only_tokens = false }: SessionsProps) {
       <ul class="browse-list" data-testid="sessions">
         {found.value.map((session) => {
           const device = session.device === "" ? text.unknownDevice : session.device;
-          const revoke_token = words.value.people.signUps.revoke;
+          const revoke_token = allWords.value.people.signUps.revoke;
           const is_token = session.scope !== undefined;
           return (
             <li key={session.id}>
@@ -51,7 +51,7 @@ export function Sessions({ title, only_tokens = false }: SessionsProps) {
                 <span class="browse-members">
                   {text.since(shortDate(session.created_ms))}
                   {session.scope !== undefined &&
-                    ` · ${words.value.tokens.scopes[session.scope]} · ${lastUse(session.used_ms)}`}
+                    ` · ${allWords.value.tokens.scopes[session.scope]} · ${lastUse(session.used_ms)}`}
                   {session.current && ` · ${text.thisSession}`}
                 </span>
               </span>
@@ -77,6 +77,6 @@ export function Sessions({ title, only_tokens = false }: SessionsProps) {
 
 /** Of an access token. `undefined`: never. */
 export function lastUse(used_ms: number | undefined): string {
-  const text = words.value.tokens;
+  const text = allWords.value.tokens;
   return used_ms === undefined ? text.neverUsed : text.lastUsed(shortDate(used_ms));
 }

@@ -2,7 +2,7 @@
 
 import type { RoomSummary } from "../../../generated/api.ts";
 import * as api from "../../../http/api.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { showRoom } from "../../../store/route.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { Dialog } from "../dialog.tsx";
@@ -17,7 +17,7 @@ interface RoomsProps {
 
 export function BrowseRooms({ close }: RoomsProps) {
   return (
-    <Dialog title={words.value.browse.title} close={close}>
+    <Dialog title={allWords.value.browse.title} close={close}>
       <RoomList close={close} />
     </Dialog>
   );
@@ -25,7 +25,7 @@ export function BrowseRooms({ close }: RoomsProps) {
 
 export function RoomList({ close }: RoomsProps) {
   const workspace = useWorkspace();
-  const text = words.value.browse;
+  const text = allWords.value.browse;
   const loading = useLoaded(api.rooms);
   const rooms = loading.found.value?.filter((room) => room.kind !== "direct") ?? [];
   const { typed, shown, hidden_count, showMore } = useFind(rooms, (room) => room.name);
@@ -49,7 +49,7 @@ export function RoomList({ close }: RoomsProps) {
       <Failure of={loading.failure} />
       {loading.failure.value !== undefined && (
         <button type="button" class="button button-small" onClick={loading.reload}>
-          {words.value.failed.retry}
+          {allWords.value.failed.retry}
         </button>
       )}
       <ul class="browse-list">
@@ -61,9 +61,9 @@ export function RoomList({ close }: RoomsProps) {
               </span>
               {room.name}
               <span class="browse-members">
-                {words.value.rooms.members(room.members)}
-                {room.kind === "private" && ` · ${words.value.people.room.private}`}
-                {room.archived === true && ` · ${words.value.people.room.isArchived}`}
+                {allWords.value.rooms.members(room.members)}
+                {room.kind === "private" && ` · ${allWords.value.people.room.private}`}
+                {room.archived === true && ` · ${allWords.value.people.room.isArchived}`}
                 {room.topic !== undefined && room.topic !== "" && ` · ${room.topic}`}
               </span>
             </span>
@@ -93,7 +93,7 @@ export function RoomList({ close }: RoomsProps) {
       </ul>
       <HiddenCount count={hidden_count} showMore={showMore} />
       {shown.length === 0 && loading.failure.value === undefined && (
-        <p class="browse-empty">{loading.busy.value ? words.value.loading : text.none}</p>
+        <p class="browse-empty">{loading.busy.value ? allWords.value.loading : text.none}</p>
       )}
     </>
   );

@@ -2,7 +2,7 @@
 
 import { useEffect, useRef } from "preact/hooks";
 
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { showRoom } from "../../../store/route.ts";
 import { SubmitButton } from "../../elements/buttons.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
@@ -12,7 +12,7 @@ import { useRequest } from "../use-request.ts";
 
 export function NewRoom({ close }: { close(): void }) {
   const workspace = useWorkspace();
-  const text = words.value.newRoom;
+  const text = allWords.value.newRoom;
   const field = useRef<HTMLInputElement>(null);
   const is_private = useRef<HTMLInputElement>(null);
   const { busy, failure, send, refuse } = useRequest({ bad_request: text.refused });
@@ -42,12 +42,12 @@ export function NewRoom({ close }: { close(): void }) {
         <RoomName field={field} testid="new-room-name" is_first failure={failure} />
         <label class="check">
           <input ref={is_private} type="checkbox" data-testid="new-room-private" />
-          {words.value.people.room.private}
+          {allWords.value.people.room.private}
         </label>
-        <p class="hint">{words.value.people.room.privateHint}</p>
+        <p class="hint">{allWords.value.people.room.privateHint}</p>
         <div class="dialog-actions">
           <button type="button" class="button" onClick={close}>
-            {words.value.cancel}
+            {allWords.value.cancel}
           </button>
           <SubmitButton class="button-primary" testid="new-room-submit" isBusy={busy.value}>
             {busy.value ? text.busy : text.submit}

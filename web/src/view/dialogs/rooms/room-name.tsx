@@ -4,7 +4,7 @@
 import type { ReadonlySignal } from "@preact/signals";
 import type { RefObject } from "preact";
 
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { Field } from "../../elements/field.tsx";
 import { cleanRoomName } from "./clean-room-name.ts";
 
@@ -18,7 +18,7 @@ interface RoomNameProps {
 }
 
 export function RoomName({ field, testid, value = "", is_first, failure }: RoomNameProps) {
-  const text = words.value.newRoom;
+  const text = allWords.value.newRoom;
   return (
     <Field
       label={text.name}

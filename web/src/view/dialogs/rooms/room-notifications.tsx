@@ -1,7 +1,7 @@
 // What the user is notified about in a room, and whether it is a favourite. Saved at once.
 
 import type { NotificationLevel } from "../../../generated/api.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import type { RoomSync } from "../../../sync/room-sync.ts";
 import { tell } from "../../elements/toast.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
@@ -21,13 +21,13 @@ export interface RoomDialogProps {
 export function RoomNotifications({ room, close }: RoomDialogProps) {
   const workspace = useWorkspace();
   useCloseWithRoom(close);
-  const text = words.value.people.notifications;
+  const text = allWords.value.people.notifications;
   const { failure, send } = useRequest();
   const { level, favourite, muted_until_ms } = room;
   const save = (new_level: NotificationLevel, is_favourite: boolean, until_ms = muted_until_ms) =>
     void send(
       () => workspace.engine.setNotifications(room.id, new_level, is_favourite, until_ms),
-      () => tell(words.value.people.account.saved),
+      () => tell(allWords.value.people.account.saved),
     );
   // In a direct room all messages count as mentions.
   const is_direct = room.kind === "direct";
@@ -55,7 +55,7 @@ export function RoomNotifications({ room, close }: RoomDialogProps) {
       </fieldset>
       <PauseButtons
         until_ms={muted_until_ms}
-        label={words.value.notifications.pauseRoom}
+        label={allWords.value.notifications.pauseRoom}
         testid="room-mute"
         pause={(until) => save(level, favourite, until)}
       />

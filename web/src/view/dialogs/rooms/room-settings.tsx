@@ -2,7 +2,7 @@
 
 import { useRef } from "preact/hooks";
 
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { openRoom, showRoom } from "../../../store/route.ts";
 import type { RoomSync } from "../../../sync/room-sync.ts";
 import { SubmitButton } from "../../elements/buttons.tsx";
@@ -19,7 +19,7 @@ import { useRequest } from "../use-request.ts";
 
 export function RoomSettings({ room, close }: RoomDialogProps) {
   const workspace = useWorkspace();
-  const text = words.value.people.room;
+  const text = allWords.value.people.room;
   useCloseWithRoom(close);
   const is_shared = room.kind !== "direct" && !room.is_system;
   return (
@@ -36,11 +36,11 @@ export function RoomSettings({ room, close }: RoomDialogProps) {
 
 function Details({ room }: { room: RoomSync }) {
   const workspace = useWorkspace();
-  const text = words.value.people;
+  const text = allWords.value.people;
   const name = useRef<HTMLInputElement>(null);
   const topic = useRef<HTMLInputElement>(null);
-  const renaming = useRequest({ bad_request: words.value.newRoom.refused });
-  const describing = useRequest({ bad_request: words.value.errors.too_large });
+  const renaming = useRequest({ bad_request: allWords.value.newRoom.refused });
+  const describing = useRequest({ bad_request: allWords.value.errors.too_large });
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const new_name = name.current?.value ?? "";
@@ -50,7 +50,7 @@ function Details({ room }: { room: RoomSync }) {
     // Two requests, so that each refusal stands at its field.
     if (new_topic !== room.topic)
       void describing.send(() => engine.setTopic(room.id, new_topic), saved);
-    if (new_name === "") renaming.refuse(words.value.newRoom.missing);
+    if (new_name === "") renaming.refuse(allWords.value.newRoom.missing);
     else if (new_name !== room.name)
       void renaming.send(() => engine.renameRoom(room.id, new_name), saved);
     else if (new_topic === room.topic) saved();
@@ -82,7 +82,7 @@ function Details({ room }: { room: RoomSync }) {
 
 function Archive({ room }: { room: RoomSync }) {
   const workspace = useWorkspace();
-  const text = words.value.people;
+  const text = allWords.value.people;
   const { busy, failure, send } = useRequest();
   const archive = (archived: boolean) =>
     send(
@@ -107,7 +107,7 @@ function Archive({ room }: { room: RoomSync }) {
 
 function Leave({ room, close }: RoomDialogProps) {
   const workspace = useWorkspace();
-  const text = words.value.people.room;
+  const text = allWords.value.people.room;
   const title = workspace.titleOf(room);
   const { busy, failure, send } = useRequest();
   const leave = () =>
@@ -126,7 +126,7 @@ function Leave({ room, close }: RoomDialogProps) {
     <section class="dialog-part">
       <Failure of={failure} />
       <ConfirmButton
-        action={words.value.rooms.leave}
+        action={allWords.value.rooms.leave}
         testid="leave-room"
         title={text.leaveTitle(title)}
         warning={room.kind === "private" ? text.leaveHintPrivate : text.leaveHint}

@@ -2,7 +2,7 @@
 
 import type { VNode } from "preact";
 
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { permalink } from "../../../store/route.ts";
 import { deleting, editing, inspecting, panel } from "../../../store/view-state.ts";
 import type { Workspace } from "../../../store/workspace.ts";
@@ -30,7 +30,7 @@ export interface Action {
 
 /** Without reactions, which need an emoji first. */
 export function actionsOf(workspace: Workspace, { room, event, current }: MessageProps): Action[] {
-  const text = words.value.actions;
+  const text = allWords.value.actions;
   const { seq } = event;
   const is_own = event.author.id === workspace.user.id;
   const pin = async () => {
@@ -97,7 +97,7 @@ export function actionsOf(workspace: Workspace, { room, event, current }: Messag
     },
     {
       name: "xray",
-      label: words.value.messageDetails.open,
+      label: allWords.value.messageDetails.open,
       icon: <SearchIcon />,
       run: () => {
         inspecting.value = event;

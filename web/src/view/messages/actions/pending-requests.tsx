@@ -3,7 +3,7 @@
 import { useSignalEffect } from "@preact/signals";
 
 import { withEmoji } from "../../../composer/with-emoji.ts";
-import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { plainText } from "../../../markdown/plain-text.ts";
 import { openRoom } from "../../../store/route.ts";
 import { editing } from "../../../store/view-state.ts";
@@ -24,7 +24,7 @@ export function PendingRequests() {
     for (const { frame, refusal } of restored) {
       if (refusal !== undefined) {
         const what = describe(workspace, frame);
-        tell(words.peek().recovery.notSaved(what, words.peek().errors[refusal]), "failed");
+        tell(allWords.peek().recovery.notSaved(what, allWords.peek().errors[refusal]), "failed");
       } else if (frame.t === "edit") void endEdit(workspace, frame);
     }
   });
@@ -34,20 +34,20 @@ export function PendingRequests() {
   return (
     <div role="status">
       {requests.length > 0 && (
-        <ul class="pending-requests" data-testid="waiting" aria-label={words.value.waiting}>
+        <ul class="pending-requests" data-testid="waiting" aria-label={allWords.value.waiting}>
           {requests.map(({ frame, what }) => (
             <li key={frame.cid} data-what={frame.t}>
               <span dir="auto">
-                <b>{words.value.waiting}</b> {what}
+                <b>{allWords.value.waiting}</b> {what}
               </span>
               <button
                 type="button"
                 class="button button-small"
                 data-testid="cancel-request"
-                aria-label={`${words.value.cancel}: ${what}`}
+                aria-label={`${allWords.value.cancel}: ${what}`}
                 onClick={() => workspace.engine.requests.cancel((one) => one.cid === frame.cid)}
               >
-                {words.value.cancel}
+                {allWords.value.cancel}
               </button>
             </li>
           ))}
@@ -82,7 +82,7 @@ function isShownByEditBox(frame: RequestFrame): boolean {
 }
 
 function describe(workspace: Workspace, frame: RequestFrame): string {
-  const { actions, people, rooms, newRoom, browse } = words.value;
+  const { actions, people, rooms, newRoom, browse } = allWords.value;
   const message = (what: string, seq: number, room: number) => {
     const room_sync = workspace.room(room);
     const log = room_sync?.log;
