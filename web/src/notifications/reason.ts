@@ -5,7 +5,7 @@ import type { NotificationPreferences } from "../generated/api.ts";
 import type { MessageEvent, RoomEvent } from "../sync/event.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
 import { ROOM_MENTION } from "../sync/unread.ts";
-import { foldForSearch } from "../text/fold.ts";
+import { hasKeyword } from "./keywords.ts";
 
 /** The part of `RoomSync` that is used. */
 export type Room = Pick<RoomSync, "kind" | "level" | "muted_until_ms" | "is_system"> & {
@@ -53,15 +53,4 @@ function takesPart({ log }: Room, thread: number, own_id: number): boolean {
           (event.author.id === own_id || event.mentions?.includes(own_id) === true),
       ),
   );
-}
-
-function hasKeyword(body: string, keywords: readonly string[]): boolean {
-  if (keywords.length === 0) return false;
-  const text = wordsOf(body);
-  return keywords.some((keyword) => text.includes(wordsOf(keyword)));
-}
-
-/** With a space around each word. */
-function wordsOf(text: string): string {
-  return ` ${foldForSearch(text).split(/[^\p{L}\p{N}]+/u).filter(Boolean).join(" ")} `;
 }

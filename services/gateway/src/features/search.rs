@@ -5,6 +5,7 @@ pub(crate) mod query;
 use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::State;
+use jiff::tz::TimeZone;
 use proto::v1::SearchRequest;
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -17,6 +18,7 @@ use crate::shared::extract::{Caller, Limit, Params, READ};
 use crate::shared::limits::{SEARCH_CHARS_MAX, SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
+use crate::shared::validate;
 use frames::ErrorCode::TooLarge;
 use frames::SearchAnswer;
 use frames::ids::{Slot, number};
@@ -35,6 +37,10 @@ struct SearchParams {
     /// Words, "phrases" and filters such as `from:ann`.
     #[schemars(length(min = 1, max = SEARCH_CHARS_MAX))]
     q: String,
+    /// The zone in which the days of `before:`, `after:` and `on:` begin, such as `Europe/Berlin`.
+    /// Without it, UTC.
+    #[serde(default)]
+    time_zone: String,
     /// The `next` of the page before.
     #[serde(default, deserialize_with = "number")]
     cursor: u64,
@@ -50,15 +56,19 @@ async fn search(
     Caller(caller): Caller<READ>,
     Params(params): Params<SearchParams>,
 ) -> Result<Json<SearchAnswer>, Error> {
-    let query = parse(&params.q)?;
+    validate::time_zone(&params.time_zone)?;
+    let zone = TimeZone::get(&params.time_zone).unwrap_or(TimeZone::UTC);
+    let query = parse(&params.q, &zone)?;
+    // On the wire, 0 stands for no limit.
+    let limit_ms = |ms: Option<u64>| ms.map_or(0, |ms| ms.max(1));
     let request = SearchRequest {
         user: caller.user.id.0,
         words: query.words,
         without: query.excluded,
         from: query.from.unwrap_or_default(),
         in_room: query.in_room.unwrap_or_default(),
-        before_ms: query.before_ms.unwrap_or(0),
-        after_ms: query.after_ms.unwrap_or(0),
+        before_ms: limit_ms(query.before_ms),
+        after_ms: limit_ms(query.after_ms),
         has_file: query.has_file,
         cursor: params.cursor,
         limit: params.limit.get()?,

@@ -12,6 +12,7 @@
 #[cfg(any(test, fuzzing))]
 pub mod fuzzing;
 mod index;
+pub(crate) mod keywords;
 mod searcher;
 mod snippet;
 mod words;

@@ -1,13 +1,16 @@
 //! The query language of the search field: words, "phrases", `-excluded`, `from:`, `in:`, `has:`,
-//! `before:` and `after:`. docs/protocol.md, section 1.1, describes it.
+//! `before:`, `after:` and `on:`. docs/protocol.md, section 1.1, describes it.
 //!
 //! In: the text that a user entered. Out: the query for a replica. Unknown operators are treated as
-//! words; only a query without any word is an error.
+//! words; a query needs a word or a filter.
 
 #[cfg(any(test, fuzzing))]
 pub(crate) mod properties;
 
+use std::ops::Range;
+
 use jiff::civil::Date;
+use jiff::tz::TimeZone;
 
 use crate::shared::errors::Error;
 use crate::shared::limits::SEARCH_CHARS_MAX;
@@ -28,7 +31,19 @@ pub(crate) struct SearchQuery {
     pub(crate) after_ms: Option<u64>,
 }
 
-pub(crate) fn parse(input: &str) -> Result<SearchQuery, Error> {
+impl SearchQuery {
+    fn is_filter_alone(&self) -> bool {
+        let has_name = self
+            .from
+            .iter()
+            .chain(&self.in_room)
+            .any(|name| !name.is_empty());
+        self.words.is_empty() && (has_name || self.before_ms.or(self.after_ms).is_some())
+    }
+}
+
+/// `zone`: where the days in the query begin.
+pub(crate) fn parse(input: &str, zone: &TimeZone) -> Result<SearchQuery, Error> {
     if input.chars().take(SEARCH_CHARS_MAX + 1).count() > SEARCH_CHARS_MAX {
         return Err(Error::new(
             ErrorCode::TooLarge,
@@ -43,7 +58,7 @@ pub(crate) fn parse(input: &str) -> Result<SearchQuery, Error> {
             text,
         } = token;
         match operator.as_str() {
-            "from" | "in" | "has" | "before" | "after" if negated => {
+            "from" | "in" | "has" | "before" | "after" | "on" if negated => {
                 return Err(Error::bad_request(
                     "q: only words can be excluded with -, not operators",
                 ));
@@ -51,16 +66,26 @@ pub(crate) fn parse(input: &str) -> Result<SearchQuery, Error> {
             "from" => query.from = Some(text.trim_start_matches('@').to_owned()),
             "in" => query.in_room = Some(text.trim_start_matches('#').to_owned()),
             "has" if text.eq_ignore_ascii_case("file") => query.has_file = true,
-            "has" => return Err(Error::bad_request("q: after has: there must be file")),
-            "before" => query.before_ms = Some(day(&text, "before")?),
-            "after" => query.after_ms = Some(day(&text, "after")?),
+            "has" => {
+                return Err(Error::bad_request(format!(
+                    "q: has:{text} is not a filter; the only one of its kind is has:file"
+                )));
+            }
+            "before" => query.before_ms = Some(day(&text, "before", zone)?.start),
+            "after" => query.after_ms = Some(day(&text, "after", zone)?.start),
+            "on" => {
+                let day = day(&text, "on", zone)?;
+                (query.after_ms, query.before_ms) = (Some(day.start), Some(day.end));
+            }
             _ if negated => query.excluded.push(text),
             _ => query.words.push(text),
         }
     }
     let is_word = |word: &String| word.chars().any(char::is_alphanumeric);
-    if !query.has_file && !query.words.iter().any(is_word) {
-        return Err(Error::bad_request("q: must have at least one word"));
+    if !query.has_file && !query.is_filter_alone() && !query.words.iter().any(is_word) {
+        return Err(Error::bad_request(
+            "q: must have at least one word, or only filters such as from:ann",
+        ));
     }
     Ok(query)
 }
@@ -72,7 +97,7 @@ struct Token {
     text: String,
 }
 
-const OPERATORS: [&str; 5] = ["from", "in", "has", "before", "after"];
+const OPERATORS: [&str; 6] = ["from", "in", "has", "before", "after", "on"];
 
 /// As keyboards and word processors of many languages write them. Any two belong together.
 const QUOTES: [char; 14] = [
@@ -99,6 +124,13 @@ fn tokens(input: &str) -> Vec<Token> {
                 .is_some_and(|word| word.eq_ignore_ascii_case(operator));
             let after_token = rest.get(operator.len()..).unwrap_or_default();
             if found && let Some(after_token) = after_token.strip_prefix([':', '：']) {
+                // `on:call` is a word that people search for.
+                let has_digit = after_token
+                    .trim_start()
+                    .starts_with(|c: char| c.is_ascii_digit());
+                if operator == "on" && !has_digit {
+                    break;
+                }
                 (token.operator, rest) = (operator.to_owned(), after_token.trim_start());
                 break;
             }
@@ -117,11 +149,18 @@ fn tokens(input: &str) -> Vec<Token> {
     tokens
 }
 
-/// The start of a day in UTC, such as `2026-11-26`, in milliseconds since 1970.
-fn day(text: &str, operator: &str) -> Result<u64, Error> {
-    let since_1970 = date(text).map(|date| date.duration_since(Date::constant(1970, 1, 1)));
-    let ms = since_1970.and_then(|time| u64::try_from(time.as_millis()).ok());
-    ms.ok_or_else(|| {
+/// The times of a day such as `2026-11-26`, in milliseconds since 1970. It has 23 or 25 hours when
+/// the clocks change.
+fn day(text: &str, operator: &str, zone: &TimeZone) -> Result<Range<u64>, Error> {
+    let start_ms = |date: Option<Date>| {
+        // The end of the year 9999 has no timestamp.
+        let start = date.and_then(|date| date.to_zoned_datetime(zone.clone()).ok());
+        let ms = start.map_or(i64::MAX, |start| start.timestamp().as_millisecond());
+        u64::try_from(ms).unwrap_or(0)
+    };
+    let date = date(text).filter(|date| date.year() >= 1970);
+    let times = date.map(|date| start_ms(Some(date))..start_ms(date.tomorrow().ok()));
+    times.ok_or_else(|| {
         Error::bad_request(format!(
             "q: {operator}: must be a date since 1970, such as 2026-11-26"
         ))
@@ -138,6 +177,14 @@ fn date(text: &str) -> Option<Date> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn parse(input: &str) -> Result<SearchQuery, Error> {
+        super::parse(input, &TimeZone::UTC)
+    }
+
+    fn day(text: &str, operator: &str) -> Result<u64, Error> {
+        Ok(super::day(text, operator, &TimeZone::UTC)?.start)
+    }
 
     fn words(words: &[&str]) -> Vec<String> {
         words.iter().map(|word| (*word).to_owned()).collect()
@@ -198,8 +245,36 @@ mod tests {
     }
 
     #[test]
-    fn rejects_queries_without_a_word() {
-        for input in ["", "  ", "from:ann", "-word", "!!", "before:2026-01-01"] {
+    fn takes_days_in_the_zone_of_the_caller() {
+        const HOUR_MS: u64 = 3_600_000;
+        let berlin = TimeZone::get("Europe/Berlin").unwrap();
+        let times = |input| {
+            let query = super::parse(input, &berlin).unwrap();
+            (query.after_ms.unwrap(), query.before_ms.unwrap())
+        };
+        let start_ms = 1_795_651_200_000 - HOUR_MS;
+        let whole_day = (start_ms, start_ms + 24 * HOUR_MS);
+        assert_eq!(times("on:2026-11-26"), whole_day);
+        assert_eq!(times("after:2026-11-26 before:2026-11-27"), whole_day);
+        let (start_ms, end_ms) = times("on: 2026-10-25");
+        assert_eq!(end_ms - start_ms, 25 * HOUR_MS, "summer time ends");
+        assert_eq!(times("on:1970-01-01"), (0, 23 * HOUR_MS));
+        assert!(times("on:9999-12-31").0 > start_ms);
+        assert_eq!(parse("on:call").unwrap().words, words(&["on:call"]));
+    }
+
+    #[test]
+    fn accepts_filters_alone_and_names_an_unknown_one() {
+        for input in ["from:ann", "in:#lab -draft", "before:2026-01-01"] {
+            assert!(parse(input).is_ok(), "{input:?}");
+        }
+        let refused = parse("has:link").unwrap_err().message;
+        assert!(refused.starts_with("q: has:link is not a filter"));
+    }
+
+    #[test]
+    fn rejects_queries_without_a_word_or_filter() {
+        for input in ["", "  ", "from:@", "-word", "!!", "!! from:ann"] {
             assert!(parse(input).is_err(), "{input:?}");
         }
         let long = parse(&"x".repeat(SEARCH_CHARS_MAX + 1)).unwrap_err();

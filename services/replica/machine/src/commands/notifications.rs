@@ -11,7 +11,8 @@ pub(crate) mod room_settings;
 
 use prost::Message as _;
 use proto::v1::{
-    ChangeNotifications, ClaimNotifications, NotificationPreferences, StartPush, SubscribePush,
+    ChangeNotifications, ClaimNotifications, NotificationPreferences, PreferencesChanged,
+    StartPush, SubscribePush, user_event,
 };
 use rusqlite::params;
 
@@ -19,8 +20,9 @@ use crate::commands::accounts::sessions::require_token_hash;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
-use crate::queries::notifications::words_of;
 use crate::refusal::CommandRefusal;
+use crate::rules::{Rule, Rules};
+use crate::search::keywords::{has_emoji, index_word};
 use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
@@ -33,7 +35,7 @@ impl Context<'_> {
         command: ChangeNotifications,
     ) -> Result<Answer, CommandError> {
         let preferences = command.preferences.unwrap_or_default();
-        require_preferences(&preferences)?;
+        require_preferences(&preferences, self.rules)?;
         self.connection.run(
             "INSERT OR REPLACE INTO notification_preferences (user, preferences)
              VALUES (?1, ?2)",
@@ -44,11 +46,14 @@ impl Context<'_> {
             [author],
         )?;
         for keyword in &preferences.keywords {
-            let words = words_of(keyword);
             self.connection.run(
                 "INSERT OR IGNORE INTO notification_keywords (word, user) VALUES (?1, ?2)",
-                params![words.split(' ').next(), author],
+                params![index_word(keyword), author],
             )?;
+        }
+        if self.rules.has(Rule::PREFERENCE_EVENTS) {
+            let changed = user_event::Kind::PreferencesChanged(PreferencesChanged {});
+            self.emit_user_event(author, changed)?;
         }
         Ok(Answer::done())
     }
@@ -171,9 +176,12 @@ pub(crate) fn require_gateway(author: UserId) -> Result<(), CommandRefusal> {
     }
 }
 
-fn require_preferences(preferences: &NotificationPreferences) -> Result<(), CommandRefusal> {
+fn require_preferences(
+    preferences: &NotificationPreferences,
+    rules: Rules,
+) -> Result<(), CommandRefusal> {
     let is_keyword = |word: &String| {
-        !words_of(word).is_empty()
+        (!index_word(word).is_empty() || rules.has(Rule::EMOJI_KEYWORDS) && has_emoji(word))
             && names::has_length(word, limits::KEYWORD_CHARS_MAX)
             && !word.chars().any(char::is_control)
     };

@@ -11,6 +11,7 @@ use crate::error::StorageError;
 use crate::fold::fold_for_search;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::queries::interrupt::Interrupter;
+use crate::queries::thread_states::ThreadId;
 use crate::search::index::{FILE_MARK, attach, failed, file_names, path_of, room_mark};
 use crate::search::snippet::{Phrase, snippet};
 use crate::search::words::words;
@@ -21,11 +22,12 @@ use crate::{Error, limits, names, room_kind};
 /// All conditions must hold.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Search {
-    /// Words or phrases in the text, at least one. The last one may be the beginning of a word.
+    /// Words or phrases in the text. The last one may be the beginning of a word. Without any, one
+    /// of the filters below is needed.
     pub words: Vec<String>,
     /// Words or phrases that are not in the text.
     pub without: Vec<String>,
-    /// Only messages with files. Then no word is needed.
+    /// Only messages with files.
     pub has_file: bool,
     /// The author's name, or a part of it.
     pub from: Option<String>,
@@ -137,14 +139,13 @@ fn statement(
     phrases: &[Phrase],
     limit: usize,
 ) -> Result<Option<(String, Vec<Value>)>, StorageError> {
-    let Some(expression) = expression(phrases, &request.without) else {
-        return Ok(None);
-    };
     let rooms = match &request.in_room {
         Some(name) => rooms_named(connection, user, name)?,
-        None => first_rooms(connection, user)?,
+        None => rooms_of(connection, user)?,
     };
-    let expression = within(expression, &rooms);
+    let Some(expression) = expression(request, phrases, &rooms) else {
+        return Ok(None);
+    };
     let number = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
     let mut values: Vec<Value> = vec![
         expression.into(),
@@ -178,7 +179,7 @@ fn statement(
     }
     // In the order of the keys, so that SQLite stops when the page is full.
     let query = format!(
-        "SELECT t.rowid, e.room, r.name, e.seq, e.ts, e.author, a.name
+        "SELECT t.rowid, e.room, r.name, e.seq, e.ts, e.author, a.name, ifnull(e.reply_to, 0)
          FROM texts t
          CROSS JOIN state.events e ON e.eid = t.rowid
          CROSS JOIN state.members m ON m.room = e.room AND m.user = ?3
@@ -191,23 +192,9 @@ fn statement(
     Ok(Some((query, values)))
 }
 
-/// The user's rooms, or enough of them to see that they are too many for [`within`].
-fn first_rooms(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<i64>> {
-    connection
-        .prepare_cached("SELECT room FROM state.members WHERE user = ?1")?
-        .query_map([user], |row| row.get(0))?
-        .take(limits::SEARCH_ROOMS_MAX + 1)
-        .collect()
-}
-
-/// Lets the index skip the messages of other rooms. This only saves time: the statement checks the
-/// membership.
-fn within(expression: String, rooms: &[i64]) -> String {
-    if !(1..=limits::SEARCH_ROOMS_MAX).contains(&rooms.len()) {
-        return expression;
-    }
-    let marks: Vec<String> = rooms.iter().copied().map(room_mark).collect();
-    format!("({expression}) AND ({})", marks.join(" OR "))
+fn rooms_of(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<i64>> {
+    let query = "SELECT room FROM state.members WHERE user = ?1";
+    connection.rows(query, [user], |row| row.get(0))
 }
 
 fn hit(
@@ -230,6 +217,9 @@ fn hit(
         author: from_sql(row.get(5)?),
         author_name: row.get(6)?,
         snippet: snippet(&text, phrases),
+        reply_to: from_sql(row.get(7)?),
+        thread_only: ThreadId::of_reply(connection, room, seq)?.is_some(),
+        unread: false,
     })
 }
 
@@ -356,14 +346,24 @@ fn phrases(texts: &[String], is_typing: bool) -> Vec<Phrase> {
     phrases
 }
 
-/// The search in the syntax of FTS5, with every phrase quoted; `None` without a valid word.
-fn expression(wanted: &[Phrase], without: &[String]) -> Option<String> {
-    if wanted.is_empty() {
+/// The search in the syntax of FTS5, with every phrase quoted; `None` if nothing can match.
+fn expression(request: &Search, wanted: &[Phrase], rooms: &[i64]) -> Option<String> {
+    let has_filter = request.from.is_some()
+        || request.in_room.is_some()
+        || request.before_ms.or(request.after_ms).is_some();
+    let is_filter_alone = has_filter && request.words.is_empty();
+    if rooms.is_empty() || wanted.is_empty() && !is_filter_alone {
         return None;
     }
-    let wanted: Vec<String> = wanted.iter().map(quoted).collect();
-    let mut expression = wanted.join(" AND ");
-    for phrase in phrases(without, false) {
+    let mut required: Vec<String> = wanted.iter().map(quoted).collect();
+    // The marks of the rooms let the index skip the messages of other rooms, and they are all that
+    // a search without words can ask it for. The statement checks the membership in any case.
+    if wanted.is_empty() || rooms.len() <= limits::SEARCH_ROOMS_MAX {
+        let marks: Vec<String> = rooms.iter().copied().map(room_mark).collect();
+        required.push(format!("({})", marks.join(" OR ")));
+    }
+    let mut expression = required.join(" AND ");
+    for phrase in phrases(&request.without, false) {
         expression = format!("({expression}) NOT {}", quoted(&phrase));
     }
     Some(expression)

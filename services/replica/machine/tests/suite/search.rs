@@ -425,3 +425,38 @@ fn finds_the_same_with_few_and_with_many_rooms() {
         assert_eq!(found(&fixture, 2, &words(&[mark])), []);
     }
 }
+
+#[test]
+fn finds_messages_by_filters_alone() {
+    let mut fixture = fixture();
+    let root = 4;
+    fixture.fresh(|cid| crate::support::reply(cid, 2, 1, "👍", root));
+    let _index = indexed(&fixture);
+    let from = |name: &str| Search {
+        from: Some(name.to_owned()),
+        ..Search::default()
+    };
+    let of_bob = find(&fixture, 1, &from("Bob")).hits;
+    let places = of_bob.iter().map(|hit| (hit.reply_to, hit.thread_only));
+    assert_eq!(
+        Vec::from_iter(places),
+        [(root, true), (0, false), (0, false)]
+    );
+    let in_general = [(1, "the quorum is back".to_owned())];
+    assert_eq!(found(&fixture, 2, &from("Ann")), in_general);
+    let without_one = Search {
+        without: vec!["one".to_owned()],
+        ..from("Ann")
+    };
+    assert_eq!(found(&fixture, 1, &without_one), in_general);
+    let in_lab = Search {
+        in_room: Some("lab".to_owned()),
+        ..Search::default()
+    };
+    assert_eq!(
+        found(&fixture, 1, &in_lab),
+        [(2, "a quorum of one".to_owned())]
+    );
+    assert_eq!(found(&fixture, 2, &in_lab), []);
+    assert_eq!(found(&fixture, 1, &Search::default()), []);
+}

@@ -1,11 +1,13 @@
 //! What holds for every text in the search field.
 
+use jiff::tz::TimeZone;
+
 use super::parse;
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1000;
 
 pub(crate) fn check_query(input: &str) {
-    let query = match parse(input) {
+    let query = match parse(input, &TimeZone::UTC) {
         Ok(query) => query,
         Err(error) => {
             assert!(error.message.starts_with("q: ") && !error.is_temporary());
@@ -13,12 +15,13 @@ pub(crate) fn check_query(input: &str) {
         }
     };
     // Otherwise the replica would have nothing to look for.
-    assert!(query.has_file || query.words.concat().contains(char::is_alphanumeric));
+    let has_word = query.words.concat().contains(char::is_alphanumeric);
+    assert!(query.has_file || query.is_filter_alone() || has_word);
     for word in query.words.iter().chain(&query.excluded) {
         assert!(!word.trim().is_empty() && input.contains(word.as_str()));
     }
     for day_ms in [query.before_ms, query.after_ms].into_iter().flatten() {
-        assert!(day_ms.is_multiple_of(DAY_MS));
+        assert!(day_ms.is_multiple_of(DAY_MS) || day_ms == i64::MAX.cast_unsigned());
     }
 }
 
@@ -36,10 +39,10 @@ mod tests {
     use crate::fuzzing::seeded;
 
     const PHRASE: &str = "[a-zäß日]{1,6}( [a-z0-9:+-]{1,6})?";
-    const PIECES: &str = "from: In: has: has:file before: after： - – \" „ 」 @ # : a ä 日 İ \u{3000} \t \
+    const PIECES: &str = "from: In: has: has:file before: after： on: - – \" „ 」 @ # : a ä 日 İ \u{3000} \t \
                           2026-11-26 2024-02-30 9999-12-31 18446744073709551615-1-1 1970-0-0";
-    /// 9999-12-31.
-    const LAST_DAY: u64 = 2_932_896;
+    /// 9999-12-30: timestamps end before that year does.
+    const LAST_DAY: u64 = 2_932_895;
 
     /// A day since 1970, by the calendar of another library.
     fn date(day: u64) -> String {
@@ -85,7 +88,7 @@ mod tests {
                 before_ms: before.map(|day| day * DAY_MS),
                 after_ms: after.map(|day| day * DAY_MS),
             };
-            assert_eq!(parse(&typed), Ok(expected), "{typed}");
+            assert_eq!(parse(&typed, &TimeZone::UTC), Ok(expected), "{typed}");
         }
 
         #[test]
