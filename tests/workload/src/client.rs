@@ -361,6 +361,7 @@ impl Client {
                 room: RoomId(room),
                 body: front.body.clone(),
                 reply_to: None,
+                also_in_room: false,
                 traceparent: None,
                 files: Vec::new(),
             });

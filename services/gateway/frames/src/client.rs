@@ -31,6 +31,9 @@ pub enum ClientFrame {
         /// The message that it replies to.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         reply_to: Option<Seq>,
+        /// Shows the reply in the room, too.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        also_in_room: bool,
         /// The trace that the message belongs to, as a W3C `traceparent`. The gateway ignores
         /// invalid ones.
         #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -147,6 +150,27 @@ pub enum ClientFrame {
         /// Marks everything after `seq` as unread: the marker moves back.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         unread: bool,
+    },
+    /// Moves the user's read marker of a thread.
+    ReadThread {
+        cid: Cid,
+        room: RoomId,
+        /// The message that began the thread.
+        thread: Seq,
+        /// The last reply that the user has read.
+        seq: Seq,
+        /// Marks the replies after `seq` as unread, and follows the thread.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        unread: bool,
+    },
+    /// Follows or leaves a thread.
+    Follow {
+        cid: Cid,
+        room: RoomId,
+        /// The message that began the thread.
+        thread: Seq,
+        /// `false` leaves the thread.
+        on: bool,
     },
     /// The user is typing. There is no answer.
     Typing {

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, FileId, MsgNo, NodeId, RoomId, Seq, Slot};
 use crate::limits;
 
-use super::{ErrorCode, Event, File, Joined, Me, Password, Person, RoomSummary};
+use super::{ErrorCode, Event, File, Joined, Me, Password, Person, RoomSummary, ThreadState};
 
 /// `POST /api/v1/sign-up`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -60,6 +60,9 @@ pub struct MessagesAnswer {
     /// Pins: latest first. Replies and versions: ascending.
     pub events: Vec<Event>,
     pub more: bool,
+    /// With replies: the caller's view of the thread. Absent until all replicas are upgraded.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub thread: Option<ThreadState>,
 }
 
 /// `POST /api/v1/rooms/{room}/messages`.
@@ -74,6 +77,9 @@ pub struct NewMessage {
     /// The message that it replies to.
     #[serde(default)]
     pub reply_to: Option<Seq>,
+    /// Shows the reply in the room, too.
+    #[serde(default)]
+    pub also_in_room: bool,
     /// Complete uploads.
     #[serde(default)]
     #[schemars(length(max = limits::FILES_PER_MESSAGE_MAX))]
@@ -121,6 +127,15 @@ pub struct SearchHit {
     pub author: Person,
     /// The parts of its text around the matches, in order.
     pub snippet: Vec<SnippetPiece>,
+    /// The message that it replies to.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub reply_to: Option<Seq>,
+    /// The reply is read by the marker of its thread instead of the room's.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub thread_only: bool,
+    /// Only in the list of mentions: the caller has not read the message.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub unread: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -162,6 +177,9 @@ pub struct Thread {
     pub replies: u64,
     /// The latest reply.
     pub last: LastReply,
+    /// What the caller has read of it. Absent until all replicas are upgraded.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub state: Option<ThreadState>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]

@@ -1,27 +1,38 @@
-//! What concerns the caller in all rooms: mentions and threads.
+//! What concerns the caller: mentions, and the threads that the caller follows and reads.
 
 use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::State;
-use proto::v1::{ListMentionsRequest, ListThreadsRequest};
+use axum::extract::{Path, State};
+use axum::response::NoContent;
+use proto::v1::{self, ListMentionsRequest, ListThreadsRequest, command};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use crate::shared::auth::Auth;
 use crate::shared::convert;
-use crate::shared::describe::api_routes;
+use crate::shared::describe::{Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Caller, Limit, Params, READ};
+use crate::shared::extract::{
+    Caller, JsonBody, Limit, Params, READ, TrustedOrigin, WRITE, path_id,
+};
 use crate::shared::limits::{SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
+use frames::ErrorCode::NotMember;
 use frames::ids::{Slot, number};
-use frames::{MentionsAnswer, ThreadsAnswer};
+use frames::{FollowThread, MarkThreadRead, MentionsAnswer, ThreadsAnswer};
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "rooms";
         get "/api/v1/mentions" => mentions, "getMentions", "Messages that mention the caller";
-        get "/api/v1/threads" => threads, "getThreads", "The caller's threads";
+        get "/api/v1/threads" => threads, "getThreads", "The threads that the caller follows";
+        post "/api/v1/rooms/{room}/messages/{seq}/read" => mark_read,
+            "markThreadRead", "Moves the caller's read marker of a thread",
+            |op| op.fails(&[NotMember]);
+        post "/api/v1/rooms/{room}/messages/{seq}/follow" => follow,
+            "followThread", "Follows or leaves a thread",
+            |op| op.fails(&[NotMember]);
     }
 }
 
@@ -65,4 +76,41 @@ async fn threads(
     };
     let answer = replicas.reads.query_at(params.min_slot, request).await?;
     Ok(Json(convert::threads(answer)?))
+}
+
+async fn mark_read(
+    State(replicas): State<Replicas>,
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    Path((room, thread)): Path<(String, String)>,
+    JsonBody(request): JsonBody<MarkThreadRead>,
+) -> Result<NoContent, Error> {
+    let body = command::Body::MarkThreadRead(v1::MarkThreadRead {
+        room: path_id(&room, "room")?,
+        thread: path_id(&thread, "message")?,
+        seq: request.seq.0,
+        unread: request.unread,
+    });
+    auth.user_limiter.count_request(caller.user.id)?;
+    replicas.submit(caller.user.id, request.cid, body).await?;
+    Ok(NoContent)
+}
+
+async fn follow(
+    State(replicas): State<Replicas>,
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    Path((room, thread)): Path<(String, String)>,
+    JsonBody(request): JsonBody<FollowThread>,
+) -> Result<NoContent, Error> {
+    let body = command::Body::FollowThread(v1::FollowThread {
+        room: path_id(&room, "room")?,
+        thread: path_id(&thread, "message")?,
+        following: request.on,
+    });
+    auth.user_limiter.count_request(caller.user.id)?;
+    replicas.submit(caller.user.id, request.cid, body).await?;
+    Ok(NoContent)
 }

@@ -158,7 +158,13 @@ async fn post(
     let room = room_id(&room)?;
     auth.user_limiter.count_request(caller.user.id)?;
     let cid = message.cid;
-    let body = post_command(room, message.body, message.reply_to, &message.files)?;
+    let body = post_command(
+        room,
+        message.body,
+        message.reply_to,
+        message.also_in_room,
+        &message.files,
+    )?;
     let outcome = replicas.router.execute(caller.user.id, cid, body).await?;
     let (slot, dup) = (Slot(outcome.slot), outcome.duplicate);
     match accepted(outcome)? {
@@ -254,16 +260,23 @@ pub(crate) fn post_command(
     room: RoomId,
     body: String,
     reply_to: Option<Seq>,
+    also_in_room: bool,
     files: &[FileId],
 ) -> Result<command::Body, Error> {
     if files.is_empty() || !body.is_empty() {
         validate::body(&body)?;
+    }
+    if also_in_room && reply_to.is_none() {
+        return Err(Error::bad_request(
+            "also_in_room: only a reply can have it; add reply_to",
+        ));
     }
     let reply_to = reply_to.map_or(0, |seq| seq.0);
     Ok(command::Body::PostMessage(PostMessage {
         room: room.0,
         body,
         reply_to,
+        also_in_room,
         files: files.iter().map(|file| file.0).collect(),
         ..PostMessage::default()
     }))

@@ -1,4 +1,5 @@
-//! Replies, edits and reactions: each takes effect once, and a thread lists exactly its replies.
+//! Replies, edits and reactions: each takes effect once, a thread lists exactly its replies,
+//! and it counts exactly those after its read marker as unread (claim C5).
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
@@ -44,6 +45,9 @@ impl Feature for Threads {
             self.events.exactly_once(format!("reply {seq} to {first}"));
             replies.push(seq);
         }
+        let read =
+            json!({"t": "read_thread", "room": room, "thread": first, "seq": replies.first()});
+        api.change(&api.owner, read).await?;
         self.threads.push((first, replies));
 
         let text = format!("better question {number}");
@@ -73,6 +77,12 @@ impl Feature for Threads {
             ensure!(
                 listed == *replies,
                 "the thread of {first} has the replies {listed:?} instead of {replies:?}"
+            );
+            // The owner began the thread, and has read its first reply.
+            let (state, unread) = (&thread["thread"], replies.len().saturating_sub(1));
+            ensure!(
+                state["read"].as_u64() == replies.first().copied() && state["unread"] == unread,
+                "the thread of {first} with the replies {replies:?} is reported as {state}"
             );
         }
         Ok(())

@@ -10,13 +10,60 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use axum::extract::ws::Utf8Bytes;
+use proto::v1::{RoomEvent, room_event};
 
+use crate::shared::convert;
 use crate::shared::limits::{RING_BYTES_MAX, RING_FRAMES_MAX};
-use frames::ServerFrame;
-use frames::ids::{RoomId, Seq, Slot};
+use frames::ids::{RoomId, Seq, Slot, UserId};
+use frames::{EventKind, ServerFrame};
 
 use super::connection::Connection;
 use super::outbox::Pushed;
+
+/// An event, serialised once for all subscribers, and a reply once more for the followers of its
+/// thread. No client learns who else follows.
+#[derive(Clone, Debug)]
+pub(super) struct EventFrame {
+    text: Utf8Bytes,
+    /// The ids of the followers, ascending, and their text.
+    followed: Option<(Arc<[u64]>, Utf8Bytes)>,
+}
+
+impl EventFrame {
+    /// `None` for an event that this gateway cannot convert.
+    pub(super) fn new(mut event: RoomEvent) -> Option<Self> {
+        let followers = match &mut event.kind {
+            Some(room_event::Kind::Message(message)) => std::mem::take(&mut message.followers),
+            _ => Vec::new(),
+        };
+        let (room, event) = (RoomId(event.room), convert::event(event).ok()?);
+        let mut frame = ServerFrame::RoomEvent { room, event };
+        let text = convert::serialise(&frame)?;
+        let mut followed = None;
+        if !followers.is_empty()
+            && let ServerFrame::RoomEvent { event, .. } = &mut frame
+            && let EventKind::Message { following, .. } = &mut event.kind
+        {
+            *following = true;
+            followed = Some((followers.into(), convert::serialise(&frame)?));
+        }
+        Some(Self { text, followed })
+    }
+
+    fn text_for(&self, user: UserId) -> &Utf8Bytes {
+        match &self.followed {
+            Some((followers, text)) if followers.binary_search(&user.0).is_ok() => text,
+            _ => &self.text,
+        }
+    }
+
+    /// The memory that it takes in the ring.
+    fn bytes(&self) -> usize {
+        let followed = self.followed.as_ref();
+        let extra = followed.map_or(0, |(users, text)| size_of_val(&**users) + text.len());
+        self.text.len() + extra
+    }
+}
 
 /// The progress of a subscriber.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,7 +91,7 @@ pub(super) struct Room {
     /// The highest `seq` that is known.
     head: Seq,
     /// The latest events, serialised.
-    ring: VecDeque<(Seq, Utf8Bytes)>,
+    ring: VecDeque<(Seq, EventFrame)>,
     ring_bytes: usize,
     subscribers: Vec<Subscriber>,
 }
@@ -132,8 +179,8 @@ impl Room {
             return true;
         };
         let mut at = last;
-        for (seq, text) in self.ring.iter().filter(|(seq, _)| *seq > last) {
-            if connection.outbox.push_event(text.clone()) == Pushed::Overflowed {
+        for (seq, frame) in self.ring.iter().filter(|(seq, _)| *seq > last) {
+            if overflows(connection, frame) {
                 connection.report_lag();
                 return true;
             }
@@ -145,7 +192,7 @@ impl Room {
     }
 
     /// Stores an event and sends it to all live subscribers.
-    pub(super) fn publish(&mut self, seq: Seq, text: &Utf8Bytes) {
+    pub(super) fn publish(&mut self, seq: Seq, frame: &EventFrame) {
         if let Some((last, _)) = self.ring.back() {
             if seq <= *last {
                 return;
@@ -160,7 +207,7 @@ impl Room {
             self.floor = Some(Seq(seq.0.saturating_sub(1)));
         }
         self.head = self.head.max(seq);
-        self.store(seq, text);
+        self.store(seq, frame);
         for subscriber in &mut self.subscribers {
             let Progress::Live(last) = subscriber.state else {
                 continue;
@@ -171,7 +218,8 @@ impl Room {
             subscriber.state = Progress::Live(seq);
             let connection = &subscriber.connection;
             let is_next = seq == last.next();
-            if !is_next && connection.outbox.force_lag() || is_next && overflows(connection, text) {
+            if !is_next && connection.outbox.force_lag() || is_next && overflows(connection, frame)
+            {
                 connection.report_lag();
             }
         }
@@ -186,20 +234,21 @@ impl Room {
         self.ring_bytes = 0;
     }
 
-    fn store(&mut self, seq: Seq, text: &Utf8Bytes) {
-        self.ring_bytes += text.len();
-        self.ring.push_back((seq, text.clone()));
+    fn store(&mut self, seq: Seq, frame: &EventFrame) {
+        self.ring_bytes += frame.bytes();
+        self.ring.push_back((seq, frame.clone()));
         while self.ring.len() > RING_FRAMES_MAX || self.ring_bytes > RING_BYTES_MAX {
-            let Some((dropped, text)) = self.ring.pop_front() else {
+            let Some((dropped, frame)) = self.ring.pop_front() else {
                 break;
             };
-            self.ring_bytes -= text.len();
+            self.ring_bytes -= frame.bytes();
             self.floor = Some(dropped);
         }
     }
 }
 
-fn overflows(connection: &Connection, text: &Utf8Bytes) -> bool {
+fn overflows(connection: &Connection, frame: &EventFrame) -> bool {
+    let text = frame.text_for(connection.user);
     connection.outbox.push_event(text.clone()) == Pushed::Overflowed
 }
 
@@ -211,7 +260,6 @@ mod tests {
     use super::super::outbox::Next;
     use super::*;
     use crate::shared::limits::SESSION_EVENTS_MAX;
-    use frames::ids::UserId;
 
     const ROOM: RoomId = RoomId(1);
 
@@ -224,7 +272,8 @@ mod tests {
     }
 
     fn event(room: &mut Room, seq: u64) {
-        room.publish(Seq(seq), &format!("e{seq}").into());
+        let (text, followed) = (format!("e{seq}").into(), None);
+        room.publish(Seq(seq), &EventFrame { text, followed });
     }
 
     async fn sent(connection: &Connection) -> Vec<String> {
@@ -321,6 +370,22 @@ mod tests {
         assert_eq!(room.ring.len(), RING_FRAMES_MAX);
         assert!(!room.go_live(ROOM, &connection, Seq(100)));
         assert!(room.go_live(ROOM, &connection, Seq(200 - RING_FRAMES_MAX as u64)));
+    }
+
+    #[tokio::test]
+    async fn marks_a_reply_in_the_ring_only_for_its_followers() {
+        let mut room = Room::new(Slot(100));
+        let frame = EventFrame {
+            text: "reply".into(),
+            followed: Some(([2].into(), "followed".into())),
+        };
+        room.publish(Seq(6), &frame);
+        for (user, expected) in [(1, "reply"), (2, "followed")] {
+            let (connection, _events) = connection(user);
+            room.subscribe(&connection);
+            assert!(room.go_live(ROOM, &connection, Seq(5)));
+            assert_eq!(sent(&connection).await[0], expected);
+        }
     }
 
     #[test]

@@ -24,12 +24,12 @@ use crate::shared::auth::session_cache::SessionCache;
 use crate::shared::convert;
 use crate::shared::replicas::seen::SeenSlot;
 use crate::shared::replicas::tail::LogConsumer;
+use frames::ReadMarker;
 use frames::ids::{RoomId, Seq, Slot, UserId, UserSeq};
-use frames::{ReadMarker, ServerFrame};
 
 use super::CloseReason;
 use super::connection::{Connection, SessionEvent};
-use super::fanout::Room;
+use super::fanout::{EventFrame, Room};
 
 /// A connection that is subscribed to the events of its user.
 #[derive(Debug)]
@@ -111,6 +111,16 @@ impl Hub {
                     unread: marker.unread,
                 };
                 (marker.room, SessionEvent::Read(user_seq, marker))
+            }
+            Some(user_event::Kind::Thread(thread)) => {
+                let thread = convert::thread_state(thread);
+                (thread.room, SessionEvent::Thread(user_seq, thread))
+            }
+            Some(user_event::Kind::PreferencesChanged(_)) => {
+                for connection in state.record_user_event(user, user_seq) {
+                    connection.notify(SessionEvent::Preferences(user_seq));
+                }
+                return;
             }
             Some(user_event::Kind::Wishes(settings)) => {
                 let settings = convert::notification_settings(settings);
@@ -308,11 +318,8 @@ impl State {
             // A deleted text must not reach anyone who subscribes later.
             entry.clear_ring();
         }
-        let Ok(event) = convert::event(event) else {
-            return;
-        };
-        if let Some(text) = convert::serialise(&ServerFrame::RoomEvent { room, event }) {
-            entry.publish(seq, &text);
+        if let Some(frame) = EventFrame::new(event) {
+            entry.publish(seq, &frame);
         }
     }
 

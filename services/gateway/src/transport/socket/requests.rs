@@ -2,9 +2,10 @@
 
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{
-    AddMember, AddReaction, ArchiveRoom, CreateRoom, DeleteMessage, EditMessage, JoinRoom,
-    LeaveRoom, MarkRead, OpenDirectRoom, Outcome, PinMessage, RemoveMember, RemoveReaction,
-    RenameRoom, SetRoomWishes, SetTopic, TakeAwayMessage, UnpinMessage, command, command::Body,
+    AddMember, AddReaction, ArchiveRoom, CreateRoom, DeleteMessage, EditMessage, FollowThread,
+    JoinRoom, LeaveRoom, MarkRead, MarkThreadRead, OpenDirectRoom, Outcome, PinMessage,
+    RemoveMember, RemoveReaction, RenameRoom, SetRoomWishes, SetTopic, TakeAwayMessage,
+    UnpinMessage, command, command::Body,
 };
 
 use crate::features::rooms::post_command;
@@ -34,11 +35,15 @@ pub(super) fn from_frame(frame: ClientFrame) -> Option<Result<Request, (Cid, Err
             room,
             body,
             reply_to,
+            also_in_room,
             traceparent,
             files,
         } => {
             trace_context = traceparent;
-            (cid, post_command(room, body, reply_to, &files))
+            (
+                cid,
+                post_command(room, body, reply_to, also_in_room, &files),
+            )
         }
         ClientFrame::Edit {
             cid,
@@ -97,7 +102,7 @@ pub(super) fn from_frame(frame: ClientFrame) -> Option<Result<Request, (Cid, Err
     })
 }
 
-/// Converts the frames that change rooms and their members.
+/// Converts the frames that change rooms, their members, and what a member follows in them.
 fn from_room_frame(frame: ClientFrame) -> Option<(Cid, Result<Body, Error>)> {
     Some(match frame {
         ClientFrame::Create { cid, name, private } => {
@@ -140,6 +145,40 @@ fn from_room_frame(frame: ClientFrame) -> Option<(Cid, Result<Body, Error>)> {
             });
             (cid, Ok(body))
         }
+        ClientFrame::ReadThread {
+            cid,
+            room,
+            thread,
+            seq,
+            unread,
+        } => {
+            let (room, thread, seq) = (room.0, thread.0, seq.0);
+            (
+                cid,
+                Ok(Body::MarkThreadRead(MarkThreadRead {
+                    room,
+                    thread,
+                    seq,
+                    unread,
+                })),
+            )
+        }
+        ClientFrame::Follow {
+            cid,
+            room,
+            thread,
+            on,
+        } => {
+            let (room, thread, following) = (room.0, thread.0, on);
+            (
+                cid,
+                Ok(Body::FollowThread(FollowThread {
+                    room,
+                    thread,
+                    following,
+                })),
+            )
+        }
         ClientFrame::Archive {
             cid,
             room,
@@ -153,7 +192,10 @@ fn from_room_frame(frame: ClientFrame) -> Option<(Cid, Result<Body, Error>)> {
 }
 
 fn edit(room: RoomId, seq: Seq, body: String) -> Result<command::Body, Error> {
-    validate::body(&body)?;
+    // Only the state machine knows whether the message has files, which need no text.
+    if !body.is_empty() {
+        validate::body(&body)?;
+    }
     let (room, seq) = (room.0, seq.0);
     Ok(command::Body::EditMessage(EditMessage { room, seq, body }))
 }

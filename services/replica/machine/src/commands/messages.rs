@@ -16,11 +16,13 @@ use rusqlite::params;
 
 use crate::commands::audit;
 use crate::commands::mentions::{self, Mentionable, WHOLE_ROOM};
+use crate::commands::threads::Reply;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::fold::same_emoji;
 use crate::ids::{EventId, RoomId, Seq, UserId, from_sql, next, to_sql};
 use crate::permissions::limit_per_person;
+use crate::queries::thread_states::ThreadId;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
 use crate::rules::Rule;
@@ -47,6 +49,7 @@ impl Context<'_> {
             room,
             body,
             reply_to,
+            also_in_room,
             files,
             shown_name,
             calls_room,
@@ -78,11 +81,17 @@ impl Context<'_> {
             false => self.author_name(author)?,
         };
         let has_emoji = is_bot && (shown_emoji.is_empty() || require_emoji(&shown_emoji).is_ok());
+        let is_threaded = reply_to != 0 && self.rules.has(Rule::THREAD_MARKERS);
+        // A call to the whole room must be where its members look.
+        let also_in_room = is_threaded && (also_in_room || mentioned.contains(&WHOLE_ROOM));
+        let thread_only = is_threaded && !also_in_room;
         let message = MessageEvent {
             msg_no,
             cid: cid.to_vec(),
             body,
             reply_to,
+            also_in_room,
+            thread_only,
             mentions: mentioned.clone(),
             files: files.clone(),
             shown_name,
@@ -96,6 +105,16 @@ impl Context<'_> {
         let seq = self.emit_room_event(room, author, room_event::Kind::Message(message))?;
         self.attach_files(room, seq, &files)?;
         mentions::store(self.connection, room, seq, &mentioned)?;
+        if is_threaded {
+            let reply = Reply {
+                seq,
+                author,
+                mentioned: &mentioned,
+                thread_only,
+            };
+            let thread = Seq(reply_to);
+            self.add_to_thread(ThreadId { room, thread }, &reply)?;
+        }
         if reply_to != 0 {
             self.count_reply(room, Seq(reply_to), seq)?;
         }
@@ -131,7 +150,9 @@ impl Context<'_> {
         author: UserId,
         command: EditMessage,
     ) -> Result<Answer, CommandError> {
-        require_text(&command.body)?;
+        if !self.removes_caption(author, &command)? {
+            require_text(&command.body)?;
+        }
         let target = self.target_message(author, command.room, command.seq)?;
         if target.author != author {
             return Err(CommandRefusal::ForeignMessage.into());
@@ -157,6 +178,20 @@ impl Context<'_> {
         let rev = self.emit_room_event(target.room, author, room_event::Kind::Edited(edited))?;
         self.update_state(&target, rev, "edit_seq = excluded.rev", Some(rev), None)?;
         Ok(Answer::room_changed(target.room))
+    }
+
+    /// Whether an edit leaves only the files of the author's own message. The answer must not
+    /// depend on messages of others, because the room is not checked yet.
+    fn removes_caption(&self, author: UserId, edit: &EditMessage) -> Result<bool, CommandError> {
+        if !edit.body.is_empty() || !self.rules.has(Rule::EMPTY_CAPTIONS) {
+            return Ok(false);
+        }
+        let event = lookup::event_at(self.connection, RoomId(edit.room), Seq(edit.seq))?;
+        let own = event.filter(|event| event.author == author.0);
+        Ok(matches!(
+            own.and_then(|event| event.kind),
+            Some(room_event::Kind::Message(message)) if !message.files.is_empty()
+        ))
     }
 
     /// A bot's `@room` counts in an edit only if it counts in the text before.
@@ -230,6 +265,7 @@ impl Context<'_> {
         self.erase_texts(room, seq)?;
         self.delete_files_of(room, seq)?;
         mentions::delete(self.connection, room, seq)?;
+        self.remove_from_thread(room, seq)?;
         self.connection.run(
             "DELETE FROM reactions WHERE room = ?1 AND seq = ?2",
             params![room, seq],
@@ -458,7 +494,7 @@ impl Context<'_> {
         Ok(pinned.flatten().is_some())
     }
 
-    fn is_message(&self, room: RoomId, seq: Seq) -> rusqlite::Result<bool> {
+    pub(super) fn is_message(&self, room: RoomId, seq: Seq) -> rusqlite::Result<bool> {
         self.connection.exists(
             "SELECT 1 FROM events WHERE room = ?1 AND seq = ?2 AND kind = ?3",
             params![room, seq, room_event_kind::MESSAGE],

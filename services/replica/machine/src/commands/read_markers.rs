@@ -3,9 +3,11 @@
 //! Must hold (claim C5): a marker moves back only when its user wants that, and never behind the
 //! join. An unread count is never stored, so it cannot
 //! be wrong: it is the number of messages after the marker that others wrote and that are not
-//! deleted. Tests: tests/suite/commands/messages.rs.
+//! deleted. It is made twice: of all messages, as released clients expect it, and without the
+//! replies that are read by the marker of their thread (threads.rs).
+//! Tests: tests/suite/commands/messages.rs.
 
-use proto::v1::{JoinedRoom, MarkRead, ReadMarker, RoomKind, user_event};
+use proto::v1::{JoinedRoom, MarkRead, ReadMarker, RoomKind, UnreadCounts, user_event};
 use rusqlite::{Connection, params};
 
 use crate::context::{Answer, Context};
@@ -45,7 +47,7 @@ impl Context<'_> {
     }
 
     /// The author's latest join, who is a member.
-    fn joined_seq(&self, author: UserId, room: RoomId) -> rusqlite::Result<u64> {
+    pub(super) fn joined_seq(&self, author: UserId, room: RoomId) -> rusqlite::Result<u64> {
         self.connection.row(
             "SELECT joined_seq FROM members WHERE room = ?1 AND user = ?2",
             params![room, author],
@@ -75,7 +77,7 @@ impl Context<'_> {
     }
 }
 
-fn marker(connection: &Connection, user: UserId, room: RoomId) -> rusqlite::Result<Seq> {
+pub(crate) fn marker(connection: &Connection, user: UserId, room: RoomId) -> rusqlite::Result<Seq> {
     let found: Option<i64> = connection.find_value(
         "SELECT seq FROM read_markers WHERE user = ?1 AND room = ?2",
         params![user, room],
@@ -94,24 +96,50 @@ pub(crate) fn add_unread(
     if read.0 >= room.head {
         return Ok(());
     }
-    let (unread, more) = unread_messages(connection, user, RoomId(room.room), read)?;
-    let mentions: i64 = connection.value(
-        "SELECT count(*) FROM (
-           SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
-           WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3
-           UNION
-           SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
-           WHERE m.user = 0 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3
-           ORDER BY 1 LIMIT ?4)",
-        params![to_sql(room.room), read, user, limits::UNREAD_MAX],
+    let all = count(connection, user, room, true)?;
+    (room.unread, room.unread_more, room.mentions) = (all.unread, all.unread_more, all.mentions);
+    let has_replies = connection.exists(
+        "SELECT 1 FROM thread_replies WHERE room = ?1 AND seq > ?2",
+        params![to_sql(room.room), read],
     )?;
-    (room.unread, room.unread_more) = (unread, more);
-    room.mentions = u32::try_from(mentions).unwrap_or(u32::MAX);
-    if room.kind() == RoomKind::Direct {
-        // In a direct room every message is meant for each member.
-        room.mentions = room.unread;
+    if has_replies {
+        let counts = count(connection, user, room, false)?;
+        room.without_threads = (counts != all).then_some(counts);
     }
     Ok(())
+}
+
+/// `with_threads`: includes the replies that are read by the marker of their thread.
+fn count(
+    connection: &Connection,
+    user: UserId,
+    room: &JoinedRoom,
+    with_threads: bool,
+) -> rusqlite::Result<UnreadCounts> {
+    let (id, read) = (RoomId(room.room), Seq(room.read_seq));
+    let (unread, unread_more) = unread_messages(connection, user, id, read, with_threads)?;
+    let mentions = if room.kind() == RoomKind::Direct {
+        // In a direct room every message is meant for each member.
+        unread
+    } else {
+        connection.value(
+            "SELECT count(*) FROM (
+               SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+               WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3 AND (?5 OR
+                 NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq))
+               UNION
+               SELECT m.seq FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+               WHERE m.user = 0 AND m.room = ?1 AND m.seq > ?2 AND e.author <> ?3 AND (?5 OR
+                 NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq))
+               ORDER BY 1 LIMIT ?4)",
+            params![id, read, user, limits::UNREAD_MAX, with_threads],
+        )?
+    };
+    Ok(UnreadCounts {
+        unread,
+        unread_more,
+        mentions,
+    })
 }
 
 /// How many messages of others follow the marker, and whether there may be more. Reads an index of
@@ -121,19 +149,23 @@ fn unread_messages(
     user: UserId,
     room: RoomId,
     read: Seq,
+    with_threads: bool,
 ) -> rusqlite::Result<(u32, bool)> {
     let mut statement = connection.prepare_cached(
-        "SELECT author FROM events INDEXED BY messages_by_room
+        "SELECT CASE WHEN author = ?4 THEN 0 WHEN ?5 THEN 1 ELSE NOT EXISTS (
+           SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = events.seq) END
+         FROM events INDEXED BY messages_by_room
          WHERE room = ?1 AND seq > ?2 AND kind = 1 AND deleted = 0 ORDER BY seq LIMIT ?3",
     )?;
-    let mut authors = statement.query(params![room, read, limits::UNREAD_MESSAGES_MAX])?;
+    let scanned_max = limits::UNREAD_MESSAGES_MAX;
+    let mut messages = statement.query(params![room, read, scanned_max, user, with_threads])?;
     let (mut unread, mut scanned) = (0, 0);
-    while let Some(row) = authors.next()? {
+    while let Some(row) = messages.next()? {
         scanned += 1;
-        unread += u32::from(from_sql(row.get(0)?) != user.0);
+        unread += row.get::<_, u32>(0)?;
         if unread == limits::UNREAD_MAX {
             return Ok((unread, true));
         }
     }
-    Ok((unread, scanned == limits::UNREAD_MESSAGES_MAX))
+    Ok((unread, scanned == scanned_max))
 }

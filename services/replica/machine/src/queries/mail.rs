@@ -5,9 +5,10 @@ use proto::v1::{ListMailAddressesRequest, MailAddress};
 use rusqlite::Connection;
 
 use crate::commands::mentions::WHOLE_ROOM;
-use crate::ids::{UserId, from_sql, to_sql};
+use crate::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::permissions::programs::is_program;
 use crate::queries::reader::{Reader, View};
+use crate::queries::thread_states::with_news;
 use crate::{Error, limits, room_kind};
 
 impl Reader {
@@ -59,25 +60,44 @@ pub(super) fn addresses(
 
 /// The time of the oldest unread mention or direct message that no mail has covered.
 fn unread_since_ms(connection: &Connection, of: &MailAddress) -> rusqlite::Result<Option<u64>> {
-    const MESSAGES: &str = "SELECT author, ts FROM events INDEXED BY messages_by_room
+    // The third column: whether the message is read by another marker than the one of the list.
+    const MESSAGES: &str = "SELECT author, ts,
+           EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = events.seq)
+         FROM events INDEXED BY messages_by_room
          WHERE room = ?1 AND seq > ?2 AND kind = 1 AND deleted = 0 ORDER BY seq DESC";
-    const MENTIONS: &str = "SELECT e.author, e.ts
+    const MENTIONS: &str = "SELECT e.author, e.ts,
+           EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq)
          FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
          WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 ORDER BY m.seq DESC";
+    const REPLIES: &str =
+        "SELECT e.author, e.ts, 0 FROM thread_replies r INDEXED BY replies_by_thread
+         CROSS JOIN events e ON e.room = r.room AND e.seq = r.seq
+         WHERE r.room = ?1 AND r.thread = ?3 AND r.seq > ?2 ORDER BY r.seq DESC";
+    const MENTIONS_IN_REPLIES: &str = "SELECT e.author, e.ts,
+           NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq)
+         FROM mentions m INDEXED BY mentions_by_thread
+         CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
+         WHERE m.user = ?4 AND m.room = ?1 AND m.thread = ?3 AND m.seq > ?2 ORDER BY m.seq DESC";
     let mut oldest_ms = None;
     // Each list is read from its newest message back to the last mail. So a user who never reads
     // does not cost more with each day.
     let mut examine = |list: &str, values: &[i64]| -> rusqlite::Result<()> {
         let mut statement = connection.prepare_cached(list)?;
         let messages = statement.query_map(rusqlite::params_from_iter(values), |row| {
-            Ok((from_sql(row.get(0)?), from_sql(row.get(1)?)))
+            let has_other_marker: bool = row.get(2)?;
+            Ok((
+                from_sql(row.get(0)?),
+                from_sql(row.get(1)?),
+                has_other_marker,
+            ))
         })?;
         for message in messages.take(limits::UNREAD_MESSAGES_MAX as usize) {
-            let (author, at_ms) = message?;
+            let (author, at_ms, has_other_marker) = message?;
             if at_ms <= of.sent_ms {
                 break;
             }
-            if author != of.user && oldest_ms.is_none_or(|oldest_ms| at_ms < oldest_ms) {
+            let is_unread = author != of.user && !has_other_marker;
+            if is_unread && oldest_ms.is_none_or(|oldest_ms| at_ms < oldest_ms) {
                 oldest_ms = Some(at_ms);
             }
         }
@@ -88,16 +108,29 @@ fn unread_since_ms(connection: &Connection, of: &MailAddress) -> rusqlite::Resul
         "SELECT r.id, r.kind, ifnull(k.seq, 0) FROM members m CROSS JOIN rooms r ON r.id = m.room
          LEFT JOIN read_markers k ON k.user = m.user AND k.room = m.room
          LEFT JOIN notification_settings s ON s.user = m.user AND s.room = m.room
-         WHERE m.user = ?1 AND r.head > ifnull(k.seq, 0) AND s.level IS NOT 2",
+         WHERE m.user = ?1 AND s.level IS NOT 2 AND (r.head > ifnull(k.seq, 0) OR EXISTS (
+           SELECT 1 FROM thread_markers t INDEXED BY threads_with_news
+           WHERE t.user = m.user AND t.room = m.room AND t.has_news = 1))",
     )?;
-    let mut unread_rooms = statement.query([to_sql(of.user)])?;
+    let user = to_sql(of.user);
+    let mut unread_rooms = statement.query([user])?;
     while let Some(row) = unread_rooms.next()? {
         let (room, kind, read): (i64, i64, i64) = (row.get(0)?, row.get(1)?, row.get(2)?);
-        if kind == room_kind::DIRECT {
+        let is_direct = kind == room_kind::DIRECT;
+        if is_direct {
             examine(MESSAGES, &[room, read])?;
         } else {
-            examine(MENTIONS, &[room, read, to_sql(of.user)])?;
+            examine(MENTIONS, &[room, read, user])?;
             examine(MENTIONS, &[room, read, to_sql(WHOLE_ROOM)])?;
+        }
+        let threads = with_news(connection, UserId(of.user), RoomId(from_sql(room)))?;
+        for (id, marker) in threads.into_iter().take(limits::UNREAD_THREADS_MAX) {
+            let (thread, read) = (to_sql(id.thread.0), to_sql(marker.seq.0));
+            if is_direct {
+                examine(REPLIES, &[room, read, thread])?;
+            } else {
+                examine(MENTIONS_IN_REPLIES, &[room, read, thread, user])?;
+            }
         }
     }
     Ok(oldest_ms)

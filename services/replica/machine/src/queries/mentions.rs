@@ -1,9 +1,10 @@
 //! The messages that mention a user, in all rooms. Tests: tests/suite/queries/activity.rs.
 
-use proto::v1::{ListMentionsResponse, SearchHit, SnippetPiece};
+use proto::v1::{ListMentionsResponse, SearchHit, SnippetPiece, room_event};
 use rusqlite::{Connection, params};
 
 use crate::commands::mentions::{WHOLE_ROOM, name_ends, starts};
+use crate::commands::read_markers;
 use crate::error::StorageError;
 use crate::fold::{fold_for_search, fold_name};
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
@@ -11,6 +12,7 @@ use crate::names::ROOM_KEYWORD;
 use crate::permissions::{Read, reader_role};
 use crate::queries::newest::{Entry, List, Newest, rooms_of};
 use crate::queries::reader::{Reader, View};
+use crate::queries::thread_states::ThreadId;
 use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
@@ -106,6 +108,15 @@ fn mentions(
         let Some(text) = lookup::newest_text(connection, list.room, seq)? else {
             continue;
         };
+        let thread = ThreadId::of_reply(connection, list.room, seq)?;
+        let unread = match thread {
+            Some(thread) => thread.is_news_for(connection, user, seq)?,
+            None => read_markers::marker(connection, user, list.room)? < seq,
+        };
+        let reply_to = match &message.kind {
+            Some(room_event::Kind::Message(message)) => message.reply_to,
+            _ => 0,
+        };
         page.hits.push(SearchHit {
             room: list.room.0,
             room_name: list.name.to_owned(),
@@ -114,6 +125,9 @@ fn mentions(
             author: message.author,
             author_name: message.author_name,
             snippet: snippet(&text, &own_name),
+            reply_to,
+            thread_only: thread.is_some(),
+            unread,
         });
     }
     page.next = last.map_or(0, from_sql);

@@ -5,9 +5,12 @@
 //! | in a direct room | its members |
 //! | mentions a person | that person |
 //! | mentions `@room` | the members of the room |
-//! | replies in a thread | those who began it, replied to it or are mentioned in it |
+//! | replies in a thread | its followers |
 //! | has a keyword of a person | that person |
 //! | any other | those who want all messages of the room |
+//!
+//! A reply that is only in its thread notifies only followers, those whom it mentions and those with
+//! a keyword, and it is read by the marker of the thread.
 //!
 //! Never: its author, people who are not in the room, have read the message or want nothing of the room.
 //! Pauses and quiet hours depend on the clock, so the gateway applies them. Tests:
@@ -24,12 +27,14 @@ use rusqlite::{Connection, params};
 
 use crate::commands::mentions::WHOLE_ROOM;
 use crate::commands::notifications::room_settings;
+use crate::commands::read_markers;
 use crate::error::StorageError;
-use crate::fold::fold_for_search;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::programs::is_program;
 use crate::queries::mail;
 use crate::queries::reader::{Reader, View};
+use crate::queries::thread_states::ThreadId;
+use crate::search::keywords::Terms;
 use crate::storage::event_kind::user_event_kind;
 use crate::storage::sql::Sql as _;
 use crate::storage::{encoded, lookup};
@@ -185,7 +190,11 @@ fn of_message(
         |row| Ok((row.get(0)?, row.get(1)?)),
     )?;
     let is_direct = kind == room_kind::DIRECT;
-    let mut reasons = reasons(connection, message, is_direct)?;
+    let Some(event) = lookup::event_at(connection, message.room, message.seq)? else {
+        return Ok(Vec::new());
+    };
+    let only_in = ThreadId::of_reply(connection, message.room, message.seq)?;
+    let mut reasons = reasons(connection, message, &event, is_direct, only_in.is_some())?;
     reasons.remove(&message.author);
     let text = lookup::newest_text(connection, message.room, message.seq)?;
     let text = text.unwrap_or_default();
@@ -195,16 +204,10 @@ fn of_message(
         }
     }
     reasons.retain(|user, _| only.is_none_or(|only| only == *user));
-    if reasons.is_empty() {
-        return Ok(Vec::new());
-    }
-    let Some(event) = lookup::event_at(connection, message.room, message.seq)? else {
-        return Ok(Vec::new());
-    };
     let mut notifications = Vec::new();
     for (user, reason) in reasons {
         let subscriptions = subscriptions(connection, user)?;
-        if subscriptions.is_empty() || !is_unread(connection, message, user)? {
+        if subscriptions.is_empty() || !is_unread(connection, message, only_in, user)? {
             continue;
         }
         let (level, _, muted_until_ms) = room_settings::stored(connection, user, message.room)?;
@@ -237,7 +240,9 @@ fn of_message(
 fn reasons(
     connection: &Connection,
     message: &Message,
+    event: &RoomEvent,
     is_direct: bool,
+    thread_only: bool,
 ) -> rusqlite::Result<BTreeMap<UserId, Reason>> {
     let (room, seq) = (to_sql(message.room.0), to_sql(message.seq.0));
     let mut reasons = BTreeMap::new();
@@ -248,9 +253,22 @@ fn reasons(
                 .map(|user| (UserId(from_sql(user)), reason)),
         );
     };
-    let of_all = "SELECT user FROM notification_settings WHERE room = ?1 AND level = 1";
-    add(users(connection, of_all, &[room])?, Reason::Level);
-    if let Some(thread) = message.reply_to {
+    let mentioned = "SELECT user FROM mentions WHERE room = ?1 AND seq = ?2";
+    let mentioned = users(connection, mentioned, &[room, seq])?;
+    if !thread_only {
+        let of_all = "SELECT user FROM notification_settings WHERE room = ?1 AND level = 1";
+        add(users(connection, of_all, &[room])?, Reason::Level);
+    }
+    if let Some(thread) = ThreadId::of_event(event) {
+        let followers = thread.followers_behind(connection, message.seq)?;
+        let reason = if is_direct {
+            Reason::Direct
+        } else {
+            Reason::Thread
+        };
+        add(followers.into_iter().map(to_sql).collect(), reason);
+    } else if let Some(thread) = message.reply_to {
+        // The reply is older than the followers of threads.
         for participants in [
             "SELECT author FROM events WHERE room = ?1 AND seq = ?2",
             "SELECT author FROM events WHERE room = ?1 AND reply_to = ?2 AND kind = 1",
@@ -262,14 +280,14 @@ fn reasons(
             );
         }
     }
-    let mentioned = "SELECT user FROM mentions WHERE room = ?1 AND seq = ?2";
-    let mentioned = users(connection, mentioned, &[room, seq])?;
     let members = "SELECT user FROM members WHERE room = ?1";
     if is_direct {
-        add(users(connection, members, &[room])?, Reason::Direct);
+        if !thread_only {
+            add(users(connection, members, &[room])?, Reason::Direct);
+        }
         return Ok(reasons);
     }
-    if mentioned.contains(&to_sql(WHOLE_ROOM)) {
+    if !thread_only && mentioned.contains(&to_sql(WHOLE_ROOM)) {
         add(users(connection, members, &[room])?, Reason::Room);
     }
     add(mentioned, Reason::Mention);
@@ -282,20 +300,20 @@ fn users(connection: &Connection, query: &str, values: &[i64]) -> rusqlite::Resu
 
 /// The people who have a keyword in this text.
 fn with_keywords(connection: &Connection, text: &str) -> Result<Vec<UserId>, StorageError> {
-    let text = words_of(text);
-    let words: BTreeSet<&str> = text.split(' ').collect();
+    let terms = Terms::of(text);
     let mut candidates = BTreeSet::new();
-    let with_word = "SELECT user FROM notification_keywords WHERE word = ?1";
-    for word in words {
-        candidates.extend(connection.rows(with_word, [word], |row| row.get::<_, i64>(0))?);
+    for (first, last) in terms.index_ranges() {
+        candidates.extend(connection.rows(
+            "SELECT user FROM notification_keywords WHERE word BETWEEN ?1 AND ?2",
+            [first, last],
+            |row| row.get::<_, i64>(0),
+        )?);
     }
     let mut users = Vec::new();
     for user in candidates {
         let user = UserId(from_sql(user));
         let keywords = preferences(connection, user)?.keywords;
-        let padded = format!(" {text} ");
-        let has = |keyword: &String| padded.contains(&format!(" {} ", words_of(keyword)));
-        if keywords.iter().any(has) {
+        if keywords.iter().any(|keyword| terms.contain(keyword)) {
             users.push(user);
         }
     }
@@ -336,23 +354,25 @@ fn subscriptions(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<
     Ok(subscriptions)
 }
 
-/// Whether the user is in the room and has not read the message.
-fn is_unread(connection: &Connection, message: &Message, user: UserId) -> rusqlite::Result<bool> {
-    connection.exists(
-        "SELECT 1 FROM members m WHERE m.room = ?1 AND m.user = ?2 AND NOT EXISTS (
-           SELECT 1 FROM read_markers r WHERE r.user = ?2 AND r.room = ?1 AND r.seq >= ?3)",
+/// Whether the user is in the room and has not read the message. `only_in`: the thread by whose
+/// marker it is read.
+fn is_unread(
+    connection: &Connection,
+    message: &Message,
+    only_in: Option<ThreadId>,
+    user: UserId,
+) -> rusqlite::Result<bool> {
+    let was_member = connection.exists(
+        "SELECT 1 FROM members WHERE room = ?1 AND user = ?2 AND joined_seq < ?3",
         params![message.room, user, message.seq],
-    )
-}
-
-/// Without punctuation, so that a keyword is found at the end of a sentence.
-pub(crate) fn words_of(text: &str) -> String {
-    let folded = fold_for_search(text);
-    let words = folded.split(|c: char| !c.is_alphanumeric());
-    words
-        .filter(|word| !word.is_empty())
-        .collect::<Vec<_>>()
-        .join(" ")
+    )?;
+    let read = match only_in {
+        Some(thread) => thread
+            .stored_marker(connection, user)?
+            .map(|marker| marker.seq),
+        None => Some(read_markers::marker(connection, user, message.room)?),
+    };
+    Ok(was_member && read.is_none_or(|read| read < message.seq))
 }
 
 fn shown_text(text: &str, event: &RoomEvent) -> String {

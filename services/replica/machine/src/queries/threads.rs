@@ -1,5 +1,4 @@
-//! The threads of a user, in all rooms: those that the user began, replied to, or is mentioned in by
-//! name. Tests: tests/suite/queries/activity.rs.
+//! The threads that a user follows, in all rooms. Tests: tests/suite/queries/activity.rs.
 
 use proto::v1::{ListThreadsResponse, Thread};
 use rusqlite::{Connection, params};
@@ -10,6 +9,7 @@ use crate::permissions::{Read, reader_role};
 use crate::queries::message_states;
 use crate::queries::newest::{Entry, List, Newest, rooms_of};
 use crate::queries::reader::{Reader, View};
+use crate::queries::thread_states::ThreadId;
 use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
@@ -83,7 +83,11 @@ fn threads(
             break;
         }
         last = Some(entry.eid);
-        if !takes_part(connection, user, list.room, entry.message)? {
+        let id = ThreadId {
+            room: list.room,
+            thread: Seq(from_sql(entry.message)),
+        };
+        if !id.is_followed_by(connection, user)? {
             continue;
         }
         let [message, last_reply] = [entry.message, entry.seq]
@@ -99,25 +103,9 @@ fn threads(
             last_ms: last_reply.timestamp_ms,
             last_author: last_reply.author,
             last_author_name: last_reply.author_name,
+            state: id.state(connection, user)?,
         });
     }
     page.next = last.map_or(0, from_sql);
     Ok(page)
-}
-
-fn takes_part(
-    connection: &Connection,
-    user: UserId,
-    room: RoomId,
-    thread: i64,
-) -> rusqlite::Result<bool> {
-    connection.value(
-        "SELECT e.author = ?1
-           OR EXISTS (SELECT 1 FROM events r
-                      WHERE r.room = ?2 AND r.reply_to = ?3 AND r.author = ?1 AND r.kind = 1)
-           OR EXISTS (SELECT 1 FROM mentions m
-                      WHERE m.user = ?1 AND m.room = ?2 AND m.thread = ?3)
-         FROM events e WHERE e.room = ?2 AND e.seq = ?3",
-        params![user, room, thread],
-    )
 }

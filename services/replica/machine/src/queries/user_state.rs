@@ -10,7 +10,7 @@ use crate::ids::{RoomId, UserId, from_sql};
 use crate::permissions::{Read, reader_role};
 use crate::queries::directory::{PROFILE_COLUMNS, profile_of};
 use crate::queries::reader::{Reader, View};
-use crate::queries::rooms;
+use crate::queries::{rooms, thread_states};
 use crate::storage::sql::Sql as _;
 use crate::{Error, room_kind};
 
@@ -71,6 +71,7 @@ impl Reader {
                     ..JoinedRoom::default()
                 };
                 read_markers::add_unread(connection, user, &mut room)?;
+                thread_states::add_news(connection, user, &mut room)?;
                 room_settings::add_to(connection, user, &mut room)?;
                 rooms.push(room);
             }

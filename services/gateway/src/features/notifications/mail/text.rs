@@ -6,8 +6,16 @@ pub(super) struct UnreadRoom {
     /// `None`: a direct room.
     pub(super) room: Option<String>,
     pub(super) count: u32,
-    /// Author and text of the latest ones.
-    pub(super) messages: Vec<(String, String)>,
+    /// The latest ones.
+    pub(super) messages: Vec<UnreadMessage>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct UnreadMessage {
+    pub(super) author: String,
+    pub(super) body: String,
+    /// Of a reply, which opening the room does not show: its address relative to the page.
+    pub(super) address: Option<String>,
 }
 
 pub(super) struct Words {
@@ -79,9 +87,17 @@ impl Words {
                 .as_ref()
                 .map_or_else(|| self.direct.to_owned(), |room| format!("#{room}"));
             text.push_str(&format!("{place} ({count})\n"));
-            for (author, body) in messages {
+            for UnreadMessage {
+                author,
+                body,
+                address,
+            } in messages
+            {
                 let body = body.replace('\n', "\n    ");
                 text.push_str(&format!("  {author}: {body}\n"));
+                if let Some(address) = address {
+                    text.push_str(&format!("    {page}{address}\n"));
+                }
             }
             text.push('\n');
         }

@@ -1,14 +1,18 @@
 //! Reads the unread mentions and direct messages that a mail is about.
 
-use proto::v1::{ListMentionsRequest, SearchHit};
+use proto::v1::list_messages_request::Which;
+use proto::v1::{ListMentionsRequest, ListMessagesRequest, SearchHit};
 
+use crate::shared::convert;
 use crate::shared::errors::Error;
-use crate::shared::limits::{MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX, SEARCH_PAGE_MAX};
+use crate::shared::limits::{
+    HISTORY_PAGE_MAX, MAIL_MESSAGES_EXAMINED, MAIL_MESSAGES_MAX, SEARCH_PAGE_MAX,
+};
 use crate::shared::replicas::reads::{Page, Reads};
 use frames::ids::{Seq, Slot, UserId};
-use frames::{EventKind, NotificationLevel, RoomKind};
+use frames::{Event, EventKind, Joined, NotificationLevel, RoomKind};
 
-use super::text::UnreadRoom;
+use super::text::{UnreadMessage, UnreadRoom};
 
 /// Times are milliseconds since 1970.
 pub(super) struct Unread {
@@ -41,7 +45,8 @@ pub(super) async fn read(
     };
     let latest_mentions = reads.query(request).await?.hits;
     for room in state.rooms {
-        if room.mentions == 0 || room.level == NotificationLevel::Nothing || room.system {
+        let has_mentions = room.mentions > 0 || room.threads.iter().any(|one| one.mentions > 0);
+        if !has_mentions || room.level == NotificationLevel::Nothing || room.system {
             continue;
         }
         if room.muted_until_ms > now_ms {
@@ -52,20 +57,21 @@ pub(super) async fn read(
         // All rooms end where `state` saw them. A newer message of one room would move the progress
         // past an unseen message of another.
         let is_seen = |hit: &&SearchHit| hit.room == room.id.0 && hit.seq <= room.head.0;
-        // In a busy room, the last mention can be far behind the newest events.
         let hits = latest_mentions.iter().filter(is_seen);
-        let last = hits.map(|hit| hit.seq).max().filter(|_| !is_direct);
-        let page = Page::Before(Seq(last.unwrap_or(room.head.0) + 1));
-        let page = reads.history(user, room.id, page, MAIL_MESSAGES_EXAMINED, Slot(0));
+        let hits: Vec<&SearchHit> = hits.filter(|_| !is_direct).collect();
+        let mut events = in_room(reads, user, &room, &hits).await?;
+        events.extend(in_threads(reads, user, &room, &hits, since_ms).await?);
+        events.sort_by_key(|event| event.seq);
         let mut summary = UnreadRoom {
             room: (!is_direct).then(|| room.name.clone()),
             count: 0,
             messages: Vec::new(),
         };
-        for event in page.await?.events {
+        for event in events {
             let EventKind::Message {
                 body,
                 mentions,
+                reply_to,
                 deleted: false,
                 ..
             } = event.kind
@@ -73,11 +79,15 @@ pub(super) async fn read(
                 continue;
             };
             let notifies = is_direct || mentions.iter().any(|one| *one == user || one.0 == 0);
-            if notifies && event.seq > room.read && event.author.id != user && event.ts > since_ms {
+            if notifies && event.author.id != user && event.ts > since_ms {
                 summary.count += 1;
                 unread.oldest_ms = unread.oldest_ms.min(event.ts);
                 unread.newest_ms = unread.newest_ms.max(event.ts);
-                summary.messages.push((event.author.name, body));
+                summary.messages.push(UnreadMessage {
+                    author: event.author.name,
+                    body,
+                    address: reply_to.map(|_| format!("#/rooms/{}/{}", room.id.0, event.seq.0)),
+                });
             }
         }
         let surplus = summary.messages.len().saturating_sub(MAIL_MESSAGES_MAX);
@@ -87,4 +97,59 @@ pub(super) async fn read(
         }
     }
     Ok(unread)
+}
+
+/// The latest events that are unread by the marker of the room. `hits`: its latest mentions.
+async fn in_room(
+    reads: &Reads,
+    user: UserId,
+    room: &Joined,
+    hits: &[&SearchHit],
+) -> Result<Vec<Event>, Error> {
+    // In a busy room, the last mention can be far behind the newest events.
+    let hits = hits.iter().filter(|hit| !hit.thread_only);
+    let last = hits.map(|hit| hit.seq).max().unwrap_or(room.head.0);
+    let page = Page::Before(Seq(last + 1));
+    let page = reads.history(user, room.id, page, MAIL_MESSAGES_EXAMINED, Slot(0));
+    let mut events = page.await?.events;
+    events.retain(|event| event.seq > room.read && !is_thread_only(event));
+    Ok(events)
+}
+
+/// Replies that are unread by the markers of their threads, from the threads with mentions.
+async fn in_threads(
+    reads: &Reads,
+    user: UserId,
+    room: &Joined,
+    hits: &[&SearchHit],
+    since_ms: u64,
+) -> Result<Vec<Event>, Error> {
+    let mut events = Vec::new();
+    for thread in room.threads.iter().filter(|thread| thread.mentions > 0) {
+        // In a busy thread, the first new mention can be far ahead of the marker.
+        let hits = hits.iter().filter(|hit| hit.reply_to == thread.thread.0);
+        let hits = hits.filter(|hit| hit.unread && hit.timestamp_ms > since_ms);
+        let first = hits.map(|hit| hit.seq).min().unwrap_or_default();
+        let request = ListMessagesRequest {
+            user: user.0,
+            room: room.id.0,
+            which: Some(Which::RepliesTo(thread.thread.0)),
+            after: first.saturating_sub(1).max(thread.read.0),
+            limit: HISTORY_PAGE_MAX,
+            ..Default::default()
+        };
+        events.extend(convert::messages(reads.query(request).await?)?.events);
+    }
+    events.retain(|event| event.seq <= room.head && is_thread_only(event));
+    Ok(events)
+}
+
+fn is_thread_only(event: &Event) -> bool {
+    matches!(
+        event.kind,
+        EventKind::Message {
+            thread_only: true,
+            ..
+        }
+    )
 }

@@ -1,8 +1,10 @@
 //! Whom a message notifies: each row of the table in docs/operate and in queries/notifications.rs. And
 //! who sends the notifications.
 
+mod keywords;
 mod reminders;
 mod room_settings;
+mod threads;
 
 use machine::{UserId, limits};
 use proto::v1::notification::Reason;

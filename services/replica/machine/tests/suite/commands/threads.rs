@@ -1,0 +1,287 @@
+//! Followers and read markers of threads, and replies that also go to the room.
+
+mod recount;
+
+use machine::{Caller, HistoryRange, RoomId, UserId, limits};
+use proto::v1::{
+    Effect, FollowThread, JoinedRoom, MarkThreadRead, MessageEvent, OpenDirectRoom, PostMessage,
+    RefusalCode, RoomEvent, UnreadCounts, command::Body, outcome, room_event, user_event,
+};
+
+use crate::support::{
+    Fixture, command, delete, edit, mark_read, post, reply, room_effects, sign_up, user_effects,
+};
+
+const ANN: u64 = 1;
+const BEN: u64 = 2;
+const CID: u64 = 3;
+const GENERAL: u64 = 1;
+
+fn apply(f: &mut Fixture, author: u64, body: Body) -> Vec<Effect> {
+    let cid = f.fresh_cid();
+    let (answer, effects) = f.one_applied(command(cid, author, body));
+    let is_refused = matches!(answer.result, Some(outcome::Result::Refusal(_)));
+    assert!(!is_refused, "{answer:?}");
+    effects
+}
+
+fn message(reply_to: u64, text: &str, also_in_room: bool) -> Body {
+    Body::PostMessage(PostMessage {
+        room: GENERAL,
+        body: text.to_owned(),
+        reply_to,
+        also_in_room,
+        ..PostMessage::default()
+    })
+}
+
+/// Returns the `seq`. `thread` is 0 for a message that is no reply.
+pub(super) fn replied(f: &mut Fixture, author: u64, thread: u64, text: &str) -> u64 {
+    room_effects(&apply(f, author, message(thread, text, false)))[0].seq
+}
+
+fn follow_command(thread: u64, following: bool) -> Body {
+    Body::FollowThread(FollowThread {
+        room: GENERAL,
+        thread,
+        following,
+    })
+}
+
+pub(super) fn follow(f: &mut Fixture, user: u64, thread: u64, following: bool) {
+    apply(f, user, follow_command(thread, following));
+}
+
+fn read_command(thread: u64, seq: u64, unread: bool) -> Body {
+    Body::MarkThreadRead(MarkThreadRead {
+        room: GENERAL,
+        thread,
+        seq,
+        unread,
+    })
+}
+
+pub(super) fn read_thread(f: &mut Fixture, user: u64, thread: u64, seq: u64, unread: bool) {
+    apply(f, user, read_command(thread, seq, unread));
+}
+
+fn room(f: &Fixture, user: u64, room: u64) -> JoinedRoom {
+    let state = f.machine.reader().unwrap().user_state(UserId(user));
+    let mut rooms = state.unwrap().value.unwrap().rooms.into_iter();
+    rooms.find(|joined| joined.room == room).unwrap()
+}
+
+/// Thread, unread replies and mentions of each thread with news.
+fn news(room: &JoinedRoom) -> Vec<(u64, u32, u32)> {
+    let threads = room.threads.iter();
+    threads
+        .map(|one| (one.thread, one.unread, one.mentions))
+        .collect()
+}
+
+fn message_of(event: &RoomEvent) -> &MessageEvent {
+    match &event.kind {
+        Some(room_event::Kind::Message(message)) => message,
+        other => panic!("{other:?}"),
+    }
+}
+
+/// With a message of Ann.
+fn fixture() -> (Fixture, u64) {
+    let mut f = Fixture::with_people(&["Ann", "Ben", "Cid"]);
+    let root = replied(&mut f, ANN, 0, "a plan");
+    (f, root)
+}
+
+#[test]
+fn keeps_a_mention_in_a_reply_unread_until_the_thread_is_read() {
+    let (mut f, root) = fixture();
+    replied(&mut f, CID, root, "before Ben follows");
+    let seq = replied(&mut f, ANN, root, "@Ben, please approve");
+    let before = room(&f, BEN, GENERAL);
+    assert_eq!((before.unread, before.mentions), (3, 1), "as released");
+    let only_root = UnreadCounts {
+        unread: 1,
+        ..UnreadCounts::default()
+    };
+    assert_eq!(before.without_threads, Some(only_root));
+    f.fresh(|cid| mark_read(cid, BEN, GENERAL, seq));
+    assert_eq!(news(&room(&f, BEN, GENERAL)), [(root, 1, 1)]);
+    read_thread(&mut f, BEN, root, u64::MAX, false);
+    assert_eq!(news(&room(&f, BEN, GENERAL)), []);
+    replied(&mut f, ANN, root, "thanks");
+    assert_eq!(news(&room(&f, BEN, GENERAL)), [(root, 1, 0)]);
+}
+
+#[test]
+fn names_the_followers_in_effects_and_only_the_caller_in_history() {
+    let (mut f, root) = fixture();
+    let before = f.machine.applied().slot;
+    let effects = apply(&mut f, BEN, message(root, "an answer", false));
+    assert_eq!(message_of(room_effects(&effects)[0]).followers, [ANN]);
+    assert_eq!(f.replayed_after(before), effects);
+    let mut reader = f.machine.reader().unwrap();
+    for (user, following) in [(ANN, true), (CID, false)] {
+        let caller = Caller::User(UserId(user));
+        let page = reader.history(caller, RoomId(GENERAL), HistoryRange::Newest, 1);
+        let events = page.unwrap().value.unwrap().events;
+        let reply = message_of(&events[0]);
+        assert_eq!((reply.following, reply.followers.len()), (following, 0));
+    }
+}
+
+#[test]
+fn keeps_the_latest_user_event_of_each_thread() {
+    let (mut f, first) = fixture();
+    let second = replied(&mut f, ANN, 0, "another plan");
+    let before = f.machine.applied().slot;
+    for (thread, following) in [(first, true), (second, true), (first, false)] {
+        follow(&mut f, BEN, thread, following);
+    }
+    assert_eq!(apply(&mut f, BEN, follow_command(second, true)), []);
+    let replayed = f.replayed_after(before);
+    let states = user_effects(&replayed)
+        .into_iter()
+        .map(|event| match &event.kind {
+            Some(user_event::Kind::Thread(state)) => (state.thread, state.following),
+            other => panic!("{other:?}"),
+        });
+    assert_eq!(Vec::from_iter(states), [(second, true), (first, false)]);
+}
+
+#[test]
+fn ignores_a_late_copy_of_a_request() {
+    let (mut f, root) = fixture();
+    let seq = replied(&mut f, BEN, root, "an answer");
+    let late = [
+        command(1, ANN, follow_command(root, false)),
+        command(2, ANN, read_command(root, 0, true)),
+    ];
+    f.apply(late.to_vec());
+    assert_eq!(news(&room(&f, ANN, GENERAL)), [(root, 1, 0)]);
+    read_thread(&mut f, ANN, root, seq, false);
+    assert_eq!(f.apply(late.to_vec()).effects, []);
+}
+
+#[test]
+fn refuses_a_thread_that_is_no_message() {
+    let (mut f, _) = fixture();
+    for (number, thread) in [(1, 0), (2, 1), (3, 99), (4, u64::MAX)] {
+        let refused = f.refused(command(number, BEN, follow_command(thread, true)));
+        assert_eq!(refused.code(), RefusalCode::NotFound, "{thread}");
+    }
+}
+
+#[test]
+fn leaves_replies_from_before_the_rule_to_the_marker_of_the_room() {
+    let mut f = Fixture::new();
+    let people = [("Ann", ANN), ("Ben", BEN), ("Cid", CID)];
+    let people = people.map(|(name, user)| sign_up(user, name, user));
+    let (root, old) = (5, 6);
+    let messages = vec![
+        post(4, ANN, GENERAL, "a plan"),
+        command(5, BEN, message(root, "ask @Cid", true)),
+    ];
+    let entries = [people.to_vec(), messages].map(|batch| f.log.released_batch(batch));
+    let applied = f.machine.apply(&entries).unwrap();
+    let event = room_effects(&applied[1].effects)[1];
+    let flags = (
+        message_of(event).also_in_room,
+        message_of(event).thread_only,
+    );
+    assert_eq!((event.seq, flags), (old, (false, false)));
+    let ann = room(&f, ANN, GENERAL);
+    assert_eq!(
+        (ann.unread, ann.without_threads, news(&ann)),
+        (1, None, vec![])
+    );
+
+    replied(&mut f, ANN, root, "the first reply under the rule");
+    for user in [BEN, CID] {
+        assert_eq!(news(&room(&f, user, GENERAL)), [(root, 1, 0)], "{user}");
+    }
+    assert_eq!(news(&room(&f, ANN, GENERAL)), []);
+}
+
+#[test]
+fn means_every_member_of_a_direct_room() {
+    let (mut f, _) = fixture();
+    let (people, direct) = (vec![BEN], 2);
+    apply(&mut f, ANN, Body::OpenDirectRoom(OpenDirectRoom { people }));
+    let (_, effects) = f.one_applied(post(1, ANN, direct, "a plan"));
+    let root = room_effects(&effects)[0].seq;
+    f.one(reply(2, ANN, direct, "an afterthought", root));
+    assert_eq!(news(&room(&f, BEN, direct)), [(root, 1, 1)]);
+}
+
+#[test]
+fn bounds_the_threads_and_the_replies_that_it_counts() {
+    let (mut f, oldest) = fixture();
+    let more = limits::UNREAD_THREADS_MAX as u64;
+    f.apply((0..more).map(|n| post(n, ANN, GENERAL, "more")).collect());
+    let newest = oldest + more;
+    let busy = std::iter::repeat_n(newest, limits::UNREAD_MAX as usize);
+    let threads = (oldest..=newest).chain(busy).zip(100..);
+    f.apply(
+        threads
+            .map(|(thread, n)| reply(n, BEN, GENERAL, "@Ann", thread))
+            .collect(),
+    );
+    let ann = room(&f, ANN, GENERAL);
+    assert_eq!((ann.threads.len() as u64, ann.threads_more), (more, true));
+    assert_eq!(
+        news(&ann)[0],
+        (newest, limits::UNREAD_MAX, limits::UNREAD_MAX)
+    );
+    read_thread(&mut f, ANN, newest, u64::MAX, false);
+    let ann = room(&f, ANN, GENERAL);
+    assert_eq!(
+        (news(&ann).pop(), ann.threads_more),
+        (Some((oldest, 1, 1)), false)
+    );
+}
+
+#[test]
+fn finds_a_wrong_flag_in_the_deep_check() {
+    let (mut f, root) = fixture();
+    replied(&mut f, BEN, root, "an answer");
+    f.machine.reader().unwrap().check_deeply().unwrap();
+    let connection = rusqlite::Connection::open(f.path()).unwrap();
+    connection
+        .execute("UPDATE thread_markers SET has_news = 0", [])
+        .unwrap();
+    let error = f.machine.reader().unwrap().check_deeply().unwrap_err();
+    assert!(
+        error.finding().contains("contradicts its replies"),
+        "{error}"
+    );
+}
+
+#[test]
+fn removes_the_text_only_of_an_own_message_with_files() {
+    let (mut f, without_files) = fixture();
+    let with_file = Body::PostMessage(PostMessage {
+        room: GENERAL,
+        body: "the draft".to_owned(),
+        files: vec![f.uploaded(ANN, "plan.pdf")],
+        ..PostMessage::default()
+    });
+    let seq = room_effects(&apply(&mut f, ANN, with_file))[0].seq;
+    for refused in [
+        edit(1, ANN, GENERAL, without_files, ""),
+        edit(2, ANN, GENERAL, seq, " "),
+        edit(3, BEN, GENERAL, seq, ""),
+        edit(4, ANN, u64::MAX, u64::MAX, ""),
+    ] {
+        assert_eq!(f.refused(refused).code(), RefusalCode::BadRequest);
+    }
+    f.one(edit(5, ANN, GENERAL, seq, ""));
+    let mut reader = f.machine.reader().unwrap();
+    let page = reader.history(Caller::Gateway, RoomId(GENERAL), HistoryRange::Newest, 2);
+    let events = page.unwrap().value.unwrap().events;
+    let edited = message_of(&events[0]);
+    assert_eq!((edited.body.as_str(), edited.files.len()), ("", 1));
+    f.one(delete(6, ANN, GENERAL, seq));
+    let refused = f.refused(edit(7, ANN, GENERAL, seq, ""));
+    assert_eq!(refused.code(), RefusalCode::BadRequest);
+}
