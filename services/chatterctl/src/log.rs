@@ -204,6 +204,14 @@ fn body(command: &Command) -> (&'static str, Value) {
             "mark_read",
             json!({"room": c.room, "seq": c.seq, "unread": c.unread}),
         ),
+        Body::MarkThreadRead(c) => (
+            "mark_thread_read",
+            json!({"room": c.room, "thread": c.thread, "seq": c.seq, "unread": c.unread}),
+        ),
+        Body::FollowThread(c) => (
+            "follow_thread",
+            json!({"room": c.room, "thread": c.thread, "following": c.following}),
+        ),
         Body::PostNotice(c) => ("post_notice", cluster_event(c.notice.as_ref())),
         Body::OpenDirectRoom(c) => ("open_direct_room", json!({"people": c.people})),
         Body::AddMember(c) => ("add_member", json!({"room": c.room, "user": c.user})),

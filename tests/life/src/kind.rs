@@ -61,6 +61,8 @@ kinds! {
     PinMessage = 2,
     UnpinMessage = 2,
     MarkRead = 2,
+    MarkThreadRead = 2,
+    FollowThread = 2,
     SetRoomWishes = 2,
     PostNotice = 2,
     CreateFile = 4,

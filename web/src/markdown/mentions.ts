@@ -37,7 +37,7 @@ const START =
   /(?::\/\/|\bwww\.)[!-~]*|(?<![\p{Lower}\p{Upper}\p{N}_\u0300-\u036f]|(?:^|\s)[^\s@]{0,99}\/)[@#](?!\s)/gu;
 
 /** Thai, Lao, Burmese, Korean, Khmer, Chinese and Japanese: names touch other words. */
-const UNSPACED =
+export const UNSPACED =
   "[\u0e00-\u0eff\u1000-\u109f\u1100-\u11ff\u1780-\u17ff\u3005-\u30ff\u3130-\u318f\u3400-\u9fff\uac00-\ud7af\uf900-\ufaff\uff66-\uff9f\u{20000}-\u{3ffff}]";
 
 /** Where a name may end: not before a mark, in the name of a package or of an account elsewhere. */

@@ -151,6 +151,7 @@ impl Client {
             room,
             body,
             reply_to: None,
+            also_in_room: false,
             traceparent: None,
             files: Vec::new(),
         })

@@ -35,6 +35,15 @@ pub enum EventKind {
         /// The message that it replies to.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         reply_to: Option<Seq>,
+        /// The reply is shown in the room, too, and read by the room's marker.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        also_in_room: bool,
+        /// The reply is read by the marker of its thread instead of the room's.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        thread_only: bool,
+        /// The receiving user follows the thread of this reply, and has not read it up to here.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        following: bool,
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         deleted: bool,
         /// The moderator who removed the message, if one did.

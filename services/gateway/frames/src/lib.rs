@@ -25,6 +25,7 @@ mod presence;
 mod reminders;
 mod room_kind;
 mod room_seqs;
+mod threads;
 
 pub use administration::*;
 pub use client::ClientFrame;
@@ -52,6 +53,7 @@ pub use presence::{PersonPresence, Presence};
 pub use reminders::{AddReminder, ReminderEntry, RemindersAnswer};
 pub use room_kind::{About, RoomKind};
 pub use room_seqs::{ReadMarker, RoomSeqs};
+pub use threads::{FollowThread, MarkThreadRead, ThreadState, UnreadCounts};
 
 /// A user, with the name that they had at that time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -86,6 +88,15 @@ pub struct Joined {
     /// Unread messages that mention the user or the whole room: at most 100.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub mentions: u32,
+    /// The three counts above without replies with `thread_only`. Absent: they are the same.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub without_threads: Option<UnreadCounts>,
+    /// Followed threads with unread replies, the one that began last first: at most 50.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub threads: Vec<ThreadState>,
+    /// More threads than these have unread replies.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub threads_more: bool,
     /// Which messages notify the user.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub level: NotificationLevel,
@@ -247,6 +258,12 @@ pub enum ServerFrame {
         /// The user's read marker moved.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         read: Option<ReadMarker>,
+        /// The user marked, followed or left a thread.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        thread: Option<ThreadState>,
+        /// The user's notification preferences changed: `GET /me/notifications` has them.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        preferences: bool,
         /// The user's notification settings for a room changed.
         #[serde(rename = "wishes", skip_serializing_if = "Option::is_none", default)]
         notifications: Option<NotificationSettings>,

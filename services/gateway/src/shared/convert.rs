@@ -94,6 +94,9 @@ fn message(message: v1::MessageEvent) -> Option<EventKind> {
         cid: Cid::from_bytes(&message.cid)?,
         body: message.body,
         reply_to: known(message.reply_to),
+        also_in_room: message.also_in_room,
+        thread_only: message.thread_only,
+        following: message.following,
         deleted: message.deleted,
         removed_by: (state.taken_away_by > 0).then_some(UserId(state.taken_away_by)),
         rev: known(state.rev),
@@ -176,6 +179,7 @@ pub(crate) fn messages(found: v1::ListMessagesResponse) -> Result<MessagesAnswer
     Ok(MessagesAnswer {
         events: events.collect::<Result<_, _>>()?,
         more: found.more,
+        thread: found.thread.map(thread_state),
     })
 }
 
@@ -221,6 +225,9 @@ fn hit(hit: v1::SearchHit) -> SearchHit {
         ts: hit.timestamp_ms,
         author: person(hit.author, hit.author_name),
         snippet: hit.snippet.into_iter().map(piece).collect(),
+        reply_to: (hit.reply_to > 0).then_some(Seq(hit.reply_to)),
+        thread_only: hit.thread_only,
+        unread: hit.unread,
     }
 }
 
@@ -239,12 +246,25 @@ fn thread(thread: v1::Thread) -> Result<Thread, Error> {
         room_name: thread.room_name,
         message,
         replies,
+        state: thread.state.map(thread_state),
         last: LastReply {
             seq: Seq(thread.last_seq),
             ts: thread.last_ms,
             author: person(thread.last_author, thread.last_author_name),
         },
     })
+}
+
+pub(crate) fn thread_state(state: v1::ThreadState) -> frames::ThreadState {
+    frames::ThreadState {
+        room: RoomId(state.room),
+        thread: Seq(state.thread),
+        read: Seq(state.read_seq),
+        following: state.following,
+        unread: state.unread,
+        mentions: state.mentions,
+        head: Seq(state.head),
+    }
 }
 
 pub(crate) fn joined(room: v1::JoinedRoom) -> Joined {
@@ -261,6 +281,13 @@ pub(crate) fn joined(room: v1::JoinedRoom) -> Joined {
         unread: room.unread,
         unread_more: room.unread_more,
         mentions: room.mentions,
+        without_threads: room.without_threads.map(|counts| frames::UnreadCounts {
+            unread: counts.unread,
+            unread_more: counts.unread_more,
+            mentions: counts.mentions,
+        }),
+        threads: room.threads.into_iter().map(thread_state).collect(),
+        threads_more: room.threads_more,
         about: About {
             kind: kind(room.kind),
             topic: room.topic,

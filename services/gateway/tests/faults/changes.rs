@@ -214,7 +214,8 @@ async fn searches_messages() {
     assert_eq!(found["hits"], expected);
     for invalid in [
         "q=",
-        "q=from:alice",
+        "q=-draft",
+        "q=x&time_zone=Mars/Olympus",
         "q=x&limit=51",
         "q=x&limit=0",
         "q=x&page=1",

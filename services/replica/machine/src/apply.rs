@@ -39,6 +39,7 @@ pub fn understands(command: &Command) -> bool {
 #[must_use]
 pub const fn batch_version_needed(command: &Command) -> u32 {
     match &command.body {
+        Some(command::Body::MarkThreadRead(_) | command::Body::FollowThread(_)) => 12,
         Some(command::Body::RenewLease(_) | command::Body::RecordTestMail(_)) => 12,
         Some(
             command::Body::CreateFile(_)
@@ -377,6 +378,8 @@ impl Context<'_> {
             command::Body::PinMessage(command) => self.pin_message(author, command),
             command::Body::UnpinMessage(command) => self.unpin_message(author, command),
             command::Body::MarkRead(command) => self.mark_read(author, &command),
+            command::Body::MarkThreadRead(command) => self.mark_thread_read(author, command),
+            command::Body::FollowThread(command) => self.follow_thread(author, command),
             command::Body::CreateSession(command) => self.sign_in(author, &command),
             command::Body::SetPassword(command) => self.set_password(author, &command),
             command::Body::ChangeProfile(command) => self.change_profile(author, &command),

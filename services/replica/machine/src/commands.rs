@@ -14,6 +14,7 @@ pub(crate) mod files;
 pub(crate) mod mentions;
 pub(crate) mod messages;
 pub(crate) mod read_markers;
+pub(crate) mod threads;
 
 pub(crate) mod direct_rooms;
 pub(crate) mod notifications;

@@ -62,6 +62,8 @@ pub const UNREAD_MAX: u32 = 100;
 /// Messages after a read marker that are scanned to count those of others: about a millisecond.
 /// Only a user who wrote that many messages in a row sees a lower count.
 pub const UNREAD_MESSAGES_MAX: u32 = 10_000;
+/// Threads with unread replies that are listed per room when a client connects.
+pub const UNREAD_THREADS_MAX: usize = 50;
 /// Edits of deleted messages whose texts are erased with each log entry: about 4 ms.
 pub const ERASED_EDITS_PER_ENTRY: usize = 256;
 /// Stored answers per author for the commands that dedupe.rs keeps for a limited time. A retry

@@ -163,7 +163,9 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         | Body::UnpinMessage(_) => Permission::new(Allowed::AnyAccount, CHANGES_MESSAGES),
         Body::TakeAwayMessage(_) => Permission::new(Allowed::Managers, MANAGES_ROOM),
         // A member's own view of a room.
-        Body::MarkRead(_) => Permission::new(Allowed::AnyAccount, AS_MEMBER),
+        Body::MarkRead(_) | Body::MarkThreadRead(_) | Body::FollowThread(_) => {
+            Permission::new(Allowed::AnyAccount, AS_MEMBER)
+        }
         Body::SetRoomWishes(_) => Permission::new(Allowed::AnyAccount, &[Exclusion::NonMember]),
         // The room.
         Body::AddMember(_) | Body::SetTopic(_) => Permission::new(Allowed::Insiders, MANAGES_ROOM),

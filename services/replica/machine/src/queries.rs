@@ -19,6 +19,7 @@ pub(crate) mod replay;
 pub(crate) mod rooms;
 pub(crate) mod search;
 pub(crate) mod storage;
+pub(crate) mod thread_states;
 pub(crate) mod threads;
 pub(crate) mod user_state;
 

@@ -41,6 +41,14 @@ impl Rule {
     pub(crate) const BUG_EVENTS: Self = Self(limits::BATCH_VERSION_BUG_EVENTS);
     /// The account of a program keeps its role, and gets no password or session.
     pub(crate) const PROGRAM_ACCOUNTS: Self = Self(12);
+    /// A thread has followers and read markers, and a reply can also go to the room.
+    pub(crate) const THREAD_MARKERS: Self = Self(12);
+    /// A change of notification preferences emits a user event.
+    pub(crate) const PREFERENCE_EVENTS: Self = Self(12);
+    /// A keyword may consist of emoji alone.
+    pub(crate) const EMOJI_KEYWORDS: Self = Self(12);
+    /// An edit may remove the text of a message with files.
+    pub(crate) const EMPTY_CAPTIONS: Self = Self(12);
     /// A token ends with the token that created it.
     pub(crate) const TOKEN_PARENTS: Self = Self(12);
     /// A suspended webhook misses messages, and a deactivated bot frees its slash command.

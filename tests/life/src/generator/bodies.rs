@@ -287,6 +287,26 @@ impl Draw<'_> {
                     body!(MarkRead { room, seq, unread }),
                 )
             }
+            Kind::MarkThreadRead => {
+                let (Message { room, seq, .. }, unread) = (self.message(), self.chance(400));
+                let (thread, seq) = (seq, seq.saturating_add(self.random.between(0, 20)));
+                let body = body!(MarkThreadRead {
+                    room,
+                    thread,
+                    seq,
+                    unread
+                });
+                (self.member(room, anyone), body)
+            }
+            Kind::FollowThread => {
+                let (Message { room, seq, .. }, following) = (self.message(), self.chance(500));
+                let body = body!(FollowThread {
+                    room,
+                    thread: seq,
+                    following
+                });
+                (self.member(room, anyone), body)
+            }
             Kind::SetRoomWishes => {
                 let ((author, room), level) = (self.seat(anyone), self.variant(&[0, 1, 1, 2]));
                 let (favourite, muted_until_ms) = (self.chance(500), self.time());
@@ -612,6 +632,7 @@ impl Draw<'_> {
             room,
             body: if has_text { self.text() } else { String::new() },
             reply_to,
+            also_in_room: self.chance(200),
             files,
             shown_name: self.word(&["", "", "", "", "Builder"]),
             calls_room: self.chance(300),

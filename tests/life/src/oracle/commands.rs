@@ -71,6 +71,8 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         Body::PinMessage(change) => is_in(change.room),
         Body::UnpinMessage(change) => is_in(change.room),
         Body::MarkRead(change) => is_in(change.room),
+        Body::MarkThreadRead(change) => is_in(change.room),
+        Body::FollowThread(change) => is_in(change.room),
         Body::SetRoomWishes(change) => is_in(change.room),
         _ => team.is_active(author),
     }

@@ -16,4 +16,5 @@ mod reminders;
 mod retry_after;
 mod slash_commands;
 mod support;
+mod threads;
 mod tokens;

@@ -94,6 +94,10 @@ pub(crate) enum SessionEvent {
     Left(UserSeq, RoomId),
     /// The user's read marker moved.
     Read(UserSeq, ReadMarker),
+    /// The user marked, followed or left a thread.
+    Thread(UserSeq, frames::ThreadState),
+    /// The user's notification preferences changed.
+    Preferences(UserSeq),
     /// The user's notification settings for a room changed.
     Notifications(UserSeq, NotificationSettings),
     /// The user's name, colour, role or password changed.

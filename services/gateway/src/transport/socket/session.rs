@@ -414,6 +414,20 @@ impl Session {
                     ..UserChange::default()
                 });
             }
+            SessionEvent::Thread(user_seq, thread) if user_seq > self.user_seq => {
+                self.user_seq = user_seq;
+                self.send_user_event(UserChange {
+                    thread: Some(thread),
+                    ..UserChange::default()
+                });
+            }
+            SessionEvent::Preferences(user_seq) if user_seq > self.user_seq => {
+                self.user_seq = user_seq;
+                self.send_user_event(UserChange {
+                    preferences: true,
+                    ..UserChange::default()
+                });
+            }
             SessionEvent::Notifications(user_seq, settings) if user_seq > self.user_seq => {
                 self.user_seq = user_seq;
                 self.send_user_event(UserChange {
@@ -425,6 +439,8 @@ impl Session {
             SessionEvent::Joined(..)
             | SessionEvent::Left(..)
             | SessionEvent::Read(..)
+            | SessionEvent::Thread(..)
+            | SessionEvent::Preferences(..)
             | SessionEvent::Notifications(..)
             | SessionEvent::Profile(..) => {}
             // The client has already resumed.
@@ -446,6 +462,8 @@ impl Session {
             joined: change.joined,
             left: change.left,
             read: change.read,
+            thread: change.thread,
+            preferences: change.preferences,
             notifications: change.notifications,
             profile: change.profile,
         });
@@ -523,6 +541,8 @@ struct UserChange {
     joined: Option<Joined>,
     left: Option<RoomId>,
     read: Option<ReadMarker>,
+    thread: Option<frames::ThreadState>,
+    preferences: bool,
     notifications: Option<NotificationSettings>,
     profile: bool,
 }

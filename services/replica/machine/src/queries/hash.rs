@@ -24,7 +24,7 @@ use crate::storage::{checksum, encoded};
 const HASHED_FORMAT: i32 = 14;
 /// Tables of later formats, which count only if they have rows. They stay empty until all voters
 /// know them.
-const LATER_TABLES: [&str; 2] = ["token_parents", "jobs"];
+const LATER_TABLES: [&str; 4] = ["token_parents", "jobs", "thread_markers", "thread_replies"];
 
 /// Splits a column into the values that format 14 has in its place, and the bytes that this format
 /// cannot hold. Those are empty until all voters know them.

@@ -11,7 +11,7 @@ use rusqlite::{Connection, params};
 use crate::error::StorageError;
 use crate::ids::{RoomId, Seq};
 use crate::queries::reader::{Caller, Reader, View};
-use crate::queries::{message_states, rooms};
+use crate::queries::{message_states, rooms, thread_states};
 use crate::refusal::ReadRefusal;
 use crate::storage::event_rows;
 use crate::{Error, limits};
@@ -48,7 +48,9 @@ impl Reader {
                 Ok(head) => head,
                 Err(refusal) => return Ok(Err(refusal)),
             };
-            Ok(Ok(page(connection, room, head, range, limit)?))
+            let mut page = page(connection, room, head, range, limit)?;
+            thread_states::add_following(connection, caller, &mut page.events)?;
+            Ok(Ok(page))
         })
     }
 }

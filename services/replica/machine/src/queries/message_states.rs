@@ -49,7 +49,9 @@ impl Reader {
                 return Ok(Err(refusal));
             }
             let limit = limit.min(limits::HISTORY_EVENTS_MAX);
-            Ok(Ok(related(connection, room, which, limit)?))
+            let mut page = related(connection, room, which, limit)?;
+            super::thread_states::add_to_replies(connection, caller, room, which, page.as_mut())?;
+            Ok(Ok(page))
         })
     }
 }
@@ -238,7 +240,11 @@ pub(crate) fn related(
     let (mut events, mut bytes_count) = (Vec::new(), 0);
     while let Some(row) = found.next()? {
         if events.len() >= limit || bytes_count >= limits::PAGE_BYTES_MAX {
-            return Ok(Some(ListMessagesResponse { events, more: true }));
+            return Ok(Some(ListMessagesResponse {
+                events,
+                more: true,
+                thread: None,
+            }));
         }
         let (_, mut event) = event_rows::room_event(row)?;
         if !matches!(which, Related::Versions(..)) {
@@ -250,6 +256,7 @@ pub(crate) fn related(
     Ok(Some(ListMessagesResponse {
         events,
         more: false,
+        thread: None,
     }))
 }
 

@@ -110,6 +110,11 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "in the background, the events since the previous search",
     ),
     (
+        "WHERE k.has_news <> (",
+        "SCAN k",
+        "the deep check reads every marker",
+    ),
+    (
         "FROM texts_to_forget",
         "SCAN texts_to_forget",
         "takes the first row",
@@ -135,12 +140,12 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "every row is part of the page",
     ),
     (
-        "SELECT author FROM events",
+        "SELECT CASE WHEN author = ?4",
         "messages_by_room",
         "at most UNREAD_MESSAGES_MAX rows of an index",
     ),
     (
-        "SELECT author, ts FROM events",
+        "SELECT author, ts,",
         "messages_by_room",
         "at most UNREAD_MESSAGES_MAX rows",
     ),

@@ -1,8 +1,8 @@
 //! Reads the effects of past slots again, for gateways that missed them.
 //!
 //! Must hold: the effects equal those that `apply` returned, in the same order, with three
-//! exceptions. Deleted messages have no text, mentions are the present ones, and user events that a
-//! later one replaced are missing (events.rs). Tests: tests/suite/apply/properties.rs.
+//! exceptions. Deleted messages have no text, mentions and followers are the present ones, and user
+//! events that a later one replaced are missing (events.rs). Tests: tests/suite/apply/properties.rs.
 
 use std::collections::BTreeMap;
 
@@ -13,8 +13,8 @@ use rusqlite::{Connection, Rows, params};
 
 use crate::error::StorageError;
 use crate::ids::EventId;
-use crate::queries::message_states;
 use crate::queries::reader::{Reader, View};
+use crate::queries::{message_states, thread_states};
 use crate::storage::event_rows;
 use crate::storage::schema;
 use crate::{Error, limits};
@@ -162,6 +162,7 @@ impl Merge<'_> {
             .transpose()?;
         if let Some((_, event)) = &mut self.next_room_event {
             message_states::add_mentions(self.connection, event)?;
+            thread_states::add_followers(self.connection, event)?;
         }
         Ok(())
     }

@@ -211,7 +211,8 @@ pub(crate) fn check_structure(connection: &Connection, path: &Path) -> Result<()
 pub(crate) fn check_as_at_start(connection: &Connection, path: &Path) -> Result<(), Error> {
     // The file without its WAL can be read only before any connection is open.
     check_at_open(connection, path, None)?;
-    check_all(connection, path)
+    check_all(connection, path)?;
+    crate::commands::threads::require_true_news(connection).map_err(|error| error.at("check", path))
 }
 
 /// Every check: [`check_as_at_start`], and a whole pass of the background check.

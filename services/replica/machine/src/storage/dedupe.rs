@@ -68,6 +68,7 @@ impl Retention {
         }
         match body {
             Body::MarkRead(command) if !command.unread => Self::None,
+            Body::MarkThreadRead(command) if !command.unread => Self::None,
             // A second copy finds its chunks, or no file.
             Body::AppendFile(_) | Body::DeleteFile(_) => Self::None,
             // A second claim is the same claim.
@@ -78,6 +79,8 @@ impl Retention {
             | Body::RenewLease(_)
             | Body::ReportTokenUse(_) => Self::None,
             Body::MarkRead(_)
+            | Body::MarkThreadRead(_)
+            | Body::FollowThread(_)
             | Body::SetRoomWishes(_)
             | Body::ChangeProfile(_)
             | Body::OpenSenderSession(_)

@@ -35,6 +35,9 @@ pub(crate) const fn latest_only(kind: &user_event::Kind) -> Option<(i64, u64)> {
     use user_event_kind as number;
     match kind {
         Kind::Read(marker) => Some((number::READ_MARKER, marker.room)),
+        // Each thread has its own latest event: a gateway that catches up must learn of all of them.
+        Kind::Thread(state) => Some((number::THREAD, state.room.rotate_left(32) ^ state.thread)),
+        Kind::PreferencesChanged(_) => Some((number::PREFERENCES_CHANGED, 0)),
         Kind::ProfileChanged(_) => Some((number::PROFILE_CHANGED, 0)),
         Kind::Wishes(settings) => Some((number::NOTIFICATION_SETTINGS, settings.room)),
         Kind::Joined(_) | Kind::Left(_) | Kind::SessionRevoked(_) | Kind::SessionsEnded(_) => None,
@@ -75,4 +78,7 @@ pub(crate) mod user_event_kind {
     pub(crate) const NOTIFICATION_SETTINGS: i64 = 42;
 
     pub(crate) const READ_MARKER: i64 = 70;
+
+    pub(crate) const THREAD: i64 = 80;
+    pub(crate) const PREFERENCES_CHANGED: i64 = 81;
 }

@@ -186,6 +186,35 @@ CREATE TABLE read_markers (
     PRIMARY KEY (user, room)
 ) STRICT, WITHOUT ROWID;
 
+-- Which members follow a thread, and how far they have read it (commands/threads.rs). Filled from
+-- batch version 12 on.
+CREATE TABLE thread_markers (
+    user      INTEGER NOT NULL,
+    room      INTEGER NOT NULL,
+    thread    INTEGER NOT NULL, -- the `seq` of the message that began it
+    seq       INTEGER NOT NULL, -- replies up to this one are read
+    following INTEGER NOT NULL, -- 0 or 1
+    has_news  INTEGER NOT NULL, -- 1: followed, and `thread_replies` has one of another user above `seq`
+    PRIMARY KEY (user, room, thread)
+) STRICT, WITHOUT ROWID;
+
+CREATE INDEX followers_by_thread ON thread_markers (room, thread, user) WHERE following = 1;
+
+-- Read at every connect, which must not visit every thread that the user has ever followed.
+CREATE INDEX threads_with_news ON thread_markers (user, room, thread) WHERE has_news = 1;
+
+-- The replies that are read by the marker of their thread instead of the room's, without deleted
+-- ones. Filled from batch version 12 on.
+CREATE TABLE thread_replies (
+    room   INTEGER NOT NULL,
+    seq    INTEGER NOT NULL,
+    thread INTEGER NOT NULL,
+    author INTEGER NOT NULL,
+    PRIMARY KEY (room, seq)
+) STRICT, WITHOUT ROWID;
+
+CREATE INDEX replies_by_thread ON thread_replies (room, thread, seq, author);
+
 -- A person's notification settings of a room; without a row, the defaults.
 CREATE TABLE notification_settings (
     user      INTEGER NOT NULL,
@@ -208,7 +237,7 @@ CREATE TABLE notification_preferences (
 -- The first word of each keyword in these preferences, so that only the words of a message are looked
 -- up.
 CREATE TABLE notification_keywords (
-    word TEXT    NOT NULL, -- folded (fold.rs)
+    word TEXT    NOT NULL, -- folded (fold.rs); '' for a keyword of emoji alone
     user INTEGER NOT NULL,
     PRIMARY KEY (word, user)
 ) STRICT, WITHOUT ROWID;
@@ -411,7 +440,7 @@ CREATE UNIQUE INDEX user_events_by_user ON user_events (user, user_seq);
 CREATE TABLE latest_user_events (
     user INTEGER NOT NULL,
     kind INTEGER NOT NULL, -- event_kind.rs
-    room INTEGER NOT NULL, -- 0 for a kind without a room
+    room INTEGER NOT NULL, -- 0 for a kind without a room; for a thread, room and thread in one number
     eid  INTEGER NOT NULL,
     PRIMARY KEY (user, kind, room)
 ) STRICT, WITHOUT ROWID;

@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 42] = [
+pub(crate) const TABLES: [Table; 44] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -123,6 +123,16 @@ pub(crate) const TABLES: [Table; 42] = [
         name: "read_markers",
         columns: "user, room, seq",
         key: &["user", "room"],
+    },
+    Table {
+        name: "thread_markers",
+        columns: "user, room, thread, seq, following, has_news",
+        key: &["user", "room", "thread"],
+    },
+    Table {
+        name: "thread_replies",
+        columns: "room, seq, thread, author",
+        key: &["room", "seq"],
     },
     Table {
         name: "notification_settings",

@@ -39,6 +39,7 @@ mod commands {
     mod rooms;
     mod rules;
     mod settings;
+    mod threads;
 
     mod integrations {
         mod hooks;

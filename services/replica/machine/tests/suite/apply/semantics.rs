@@ -191,6 +191,9 @@ fn posts_a_message_once() {
             cid,
             body,
             reply_to,
+            thread_only: reply_to != 0,
+            // Bob wrote the message that Ann answers.
+            followers: if reply_to == 0 { vec![] } else { vec![2] },
             ..MessageEvent::default()
         })
     };

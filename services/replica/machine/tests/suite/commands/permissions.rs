@@ -41,6 +41,8 @@ remove_reaction            all      all     -         -          all     -      
 pin_message                all      all     -         -          all     -        -
 unpin_message              all      all     -         -          all     -        -
 mark_read                  all      all     all       all        all     -        -
+mark_thread_read           all      all     all       all        all     -        -
+follow_thread              all      all     all       all        all     -        -
 set_notification_settings  all      all     all       all        all     all      -
 join_room                  all      all     all       all        all     all      OAMm
 leave_room                 all      all     all       all        -       -        -

@@ -127,6 +127,7 @@ fn migrates_each_kind_of_event() {
 /// Turns a file of this format into one of format 14, except for the values in the messages.
 const FORMAT_14: &str = "
     DROP TABLE token_parents; DROP TABLE jobs;
+    DROP TABLE thread_markers; DROP TABLE thread_replies;
     ALTER TABLE mail_addresses DROP COLUMN mailed_ms;
     ALTER TABLE accounts ADD COLUMN colour INTEGER NOT NULL DEFAULT 0;
     ALTER TABLE accounts ADD COLUMN status_emoji TEXT NOT NULL DEFAULT '';

@@ -174,6 +174,7 @@ fn user_columns(kind: user_event::Kind) -> [Value; 6] {
                 null(),
             ]
         }
+        Kind::Thread(_) | Kind::PreferencesChanged(_) => panic!("format 7 has no such event"),
         Kind::Read(marker) => [
             number(70),
             number(marker.room),

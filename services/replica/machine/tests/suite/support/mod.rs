@@ -365,6 +365,7 @@ pub fn as_replayed(effects: &mut [Effect]) {
         match &mut event.kind {
             Some(room_event::Kind::Message(message)) => {
                 message.mentions.clear();
+                message.followers.clear();
                 if deleted.contains(&(event.room, event.seq)) {
                     message.body.clear();
                     message.deleted = true;

@@ -67,6 +67,8 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::PinMessage(_) => "pin_message",
         Body::UnpinMessage(_) => "unpin_message",
         Body::MarkRead(_) => "mark_read",
+        Body::MarkThreadRead(_) => "mark_thread_read",
+        Body::FollowThread(_) => "follow_thread",
         Body::CreateSession(_) => "create_session",
         Body::SetPassword(_) => "set_password",
         Body::ChangeProfile(_) => "change_profile",
@@ -259,6 +261,17 @@ pub(crate) fn room_commands(
             room,
             seq,
             unread: false,
+        }),
+        Body::MarkThreadRead(MarkThreadRead {
+            room,
+            thread: seq,
+            seq,
+            unread: false,
+        }),
+        Body::FollowThread(FollowThread {
+            room,
+            thread: seq,
+            following: true,
         }),
         Body::SetRoomWishes(SetRoomWishes {
             room,
