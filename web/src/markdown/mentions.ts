@@ -1,4 +1,4 @@
-// Finds mentions in a text: `@name`, `@room` and `#room`.
+// Finds mentions in a text: `@name`, `@group`, `@room` and its likes, and `#room`.
 //
 // A name ends where readers see its end: at the end of a word, or anywhere in scripts without
 // spaces. The longest matching name wins, and `@Renee` means Renée if no other user has that name
@@ -15,16 +15,20 @@ export interface Names {
   people: NameIndex;
   /** The user's rooms. */
   rooms: NameIndex;
+  groups?: NameIndex;
 }
 
 export type Part =
   | { kind: "text"; text: string }
-  /** `user` is undefined for `@room`. */
-  | { kind: "person"; text: string; user: UserId | undefined }
+  /** `user` is undefined for `@room`, `@here` and their likes, and for a group. */
+  | { kind: "person"; text: string; user: UserId | undefined; group?: number }
   | { kind: "room"; text: string; room: RoomId };
 
 /** `@room` mentions all members of the room. */
 export const ROOM_MENTION = "room";
+
+/** The words that call several members. An older account with such a name keeps its mentions. */
+const KEYWORD = /^(room|channel|all|everyone|here)$/;
 
 /** The limit for names of rooms; names of people are shorter. */
 const NAME_CHARS_MAX = 64;
@@ -92,10 +96,18 @@ function nameAt(text: string, at: number, names: Names): Part | undefined {
     const name = rest.slice(0, end);
     const shown = text.slice(at, at + 1 + end);
     const key = foldName(name);
-    const id = index.get(key) ?? index.get(searchKey(name));
-    if (is_person && (key === ROOM_MENTION || id !== undefined))
-      return { kind: "person", text: shown, user: key === ROOM_MENTION ? undefined : id };
-    if (id !== undefined) return { kind: "room", text: shown, room: id };
+    const exact = index.get(key);
+    if (is_person && (exact === undefined || key === ROOM_MENTION)) {
+      const several = { kind: "person", text: shown, user: undefined } as const;
+      const group = names.groups?.get(key);
+      if (KEYWORD.test(key)) return several;
+      if (group !== undefined) return { ...several, group };
+    }
+    const id = exact ?? index.get(searchKey(name));
+    if (id !== undefined)
+      return is_person
+        ? { kind: "person", text: shown, user: id }
+        : { kind: "room", text: shown, room: id };
   }
   return undefined;
 }

@@ -11,7 +11,12 @@ import "../fakes/seed.ts";
 
 const cases = JSON.parse(
   readFileSync(new URL("../../../tests/cases/text.json", import.meta.url), "utf8"),
-) as { people: string[]; mentions: [string, string[]][] };
+) as {
+  people: string[];
+  mentions: [string, string[]][];
+  groups: Record<string, string[]>;
+  group_mentions: [string, string[]][];
+};
 
 function index(...names: string[]) {
   return indexNames(names.map((name, id) => ({ id: id + 1, name })));
@@ -33,6 +38,23 @@ test("finds people and @room like the state machine", () => {
     );
     assert.deepEqual(people, wanted, text);
   }
+});
+
+test("finds groups like the state machine", () => {
+  const groups = Object.keys(cases.groups);
+  for (const [text, wanted] of cases.group_mentions) {
+    const named = mentions(text, { ...NAMES, groups: index(...groups) }).flatMap((part) => {
+      if (part.kind !== "person") return [];
+      return part.group === undefined ? cases.people[(part.user ?? 0) - 1] : groups[part.group - 1];
+    });
+    assert.deepEqual(named, wanted, text);
+  }
+});
+
+test("leaves a keyword to an account with exactly this name, but never @room", () => {
+  const parts = mentions("@all @here @room", { ...NAMES, people: index("All", "Hére", "Room") });
+  const users = parts.flatMap((part) => (part.kind === "person" ? [part.user] : []));
+  assert.deepEqual(users, [1, undefined, undefined]);
 });
 
 test("finds rooms", () => {

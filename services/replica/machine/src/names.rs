@@ -17,6 +17,18 @@ use crate::{limits, room_kind};
 /// `@room` mentions all members, so no account may have this name.
 pub(crate) const ROOM_KEYWORD: &str = "room";
 
+/// What other chats call `@room`. Accounts that had one of these names before
+/// [`Rule::TEAM_MENTIONS`] keep it, and their mentions.
+pub(crate) const ROOM_ALIASES: [&str; 3] = ["channel", "all", "everyone"];
+
+/// `@here` mentions the members who are online. It is reserved like [`ROOM_ALIASES`].
+pub(crate) const HERE_KEYWORD: &str = "here";
+
+/// Whether this key of a name calls several members of a room.
+pub(crate) fn is_keyword(key: &str) -> bool {
+    key == ROOM_KEYWORD || key == HERE_KEYWORD || ROOM_ALIASES.contains(&key)
+}
+
 /// A valid name.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Name {

@@ -8,7 +8,7 @@ pub(crate) mod settings;
 mod token_parents;
 pub(crate) mod tokens;
 
-use proto::v1::{AccountCreated, AuditAction, AuditRecord, CreateAccount, outcome};
+use proto::v1::{AccountCreated, AuditAction, AuditRecord, CreateAccount, TeamChanges, outcome};
 use rusqlite::params;
 
 use crate::commands::accounts::profiles::require_password;
@@ -19,12 +19,13 @@ use crate::ids::{RoomId, UserId, from_sql, next, to_sql};
 use crate::names::Name;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::rules::Rule;
 use crate::storage::cache::Account;
 use crate::storage::sql::Sql as _;
 use crate::{names, room_kind};
 
 impl Context<'_> {
-    /// Creates an account with its first session. It joins the default room; a guest joins only the
+    /// Creates an account with its first session. It joins the default rooms; a guest joins only the
     /// room of its invitation.
     pub(crate) fn create_account(
         &mut self,
@@ -70,10 +71,15 @@ impl Context<'_> {
         }
         if role != Role::Guest {
             self.add_joining_member(RoomId::GENERAL, user)?;
+            for room in settings::read(self.connection)?.default_rooms {
+                self.join_unless_archived(user, RoomId(room))?;
+            }
         }
         if let Some(invitation) = invitation {
-            self.use_invitation(&command.invitation)?;
-            self.join_invited_room(user, invitation.room)?;
+            self.use_invitation(invitation)?;
+            if let Some(room) = invitation.room {
+                self.join_unless_archived(user, room)?;
+            }
         }
         self.record(user, AuditAction::SignedUp, AuditRecord::default())?;
         let created = AccountCreated {
@@ -83,11 +89,32 @@ impl Context<'_> {
         Ok(outcome::Result::AccountCreated(created).into())
     }
 
+    /// Whether `@` and this name means something already: an account, a group or a keyword.
     pub(crate) fn is_name_taken(&self, name: &Name) -> rusqlite::Result<bool> {
+        if self.rules.has(Rule::TEAM_MENTIONS) && names::is_keyword(&name.folded) {
+            return Ok(true);
+        }
         self.connection.exists(
-            "SELECT 1 FROM accounts WHERE name_folded = ?1",
+            "SELECT 1 WHERE EXISTS (SELECT 1 FROM accounts WHERE name_folded = ?1)
+               OR EXISTS (SELECT 1 FROM user_groups WHERE name_folded = ?1)",
             [&name.folded],
         )
+    }
+
+    /// As [`Self::require_new_name`], but an account may keep its name, even a reserved one.
+    pub(crate) fn require_own_or_new_name(
+        &self,
+        user: UserId,
+        name: &Name,
+    ) -> Result<(), CommandError> {
+        let is_own = self.connection.exists(
+            "SELECT 1 FROM accounts WHERE name_folded = ?1 AND id = ?2",
+            params![name.folded, user],
+        )?;
+        match is_own {
+            true => Ok(()),
+            false => self.require_new_name(name),
+        }
     }
 
     pub(crate) fn require_new_name(&self, name: &Name) -> Result<(), CommandError> {
@@ -98,7 +125,11 @@ impl Context<'_> {
     }
 
     /// Without a password or a session.
-    pub(crate) fn insert_account(&self, name: &Name, role: Role) -> Result<UserId, StorageError> {
+    pub(crate) fn insert_account(
+        &mut self,
+        name: &Name,
+        role: Role,
+    ) -> Result<UserId, StorageError> {
         let user = UserId(self.next_id("SELECT max(id) FROM accounts")?);
         self.connection.run(
             "INSERT INTO accounts (id, name, name_folded, role, user_seq, password, password_slot,
@@ -114,15 +145,11 @@ impl Context<'_> {
             ],
         )?;
         names::store_searched_name(self.connection, user, name, self.rules)?;
+        self.team_changes.include(&TeamChanges::of_person(user.0));
         Ok(user)
     }
 
-    fn join_invited_room(
-        &mut self,
-        user: UserId,
-        room: Option<RoomId>,
-    ) -> Result<(), CommandError> {
-        let Some(room) = room else { return Ok(()) };
+    fn join_unless_archived(&mut self, user: UserId, room: RoomId) -> Result<(), CommandError> {
         let is_archived = self.cache.room_mut(self.connection, room)?.archived;
         if !is_archived && !self.cache.is_member(self.connection, room, user)? {
             self.add_joining_member(room, user)?;

@@ -1,10 +1,14 @@
-//! Mentions in a text: `@` and an account's name, or `@room`.
+//! Mentions in a text: `@` and the name of an account or a group, or a keyword such as `@room`.
 //!
 //! A name ends where readers see its end: at the end of a word, or anywhere in scripts without
 //! spaces. Names contain spaces, so several may match. The longest one counts whose account was
 //! created *before the slot of the message*: the result is then the same when the log is applied
 //! again. `@Renee` means Renée if no other user has that name without accents. Addresses contain no
 //! mentions. Markdown is ignored: a name in code is a mention, too.
+//!
+//! Of equally long names, the first of these counts: `@room`, an account with exactly this name,
+//! another keyword, a group, an account with other accents. So a new account `Àll` does not take
+//! `@all` away from the team. calls.rs turns `@here` and groups into accounts.
 //!
 //! The page has the same rules (web/src/markdown/mentions.ts), and the cases in
 //! tests/cases/text.json hold for both. A text without `@` costs nothing.
@@ -13,7 +17,7 @@ use rusqlite::{Connection, OptionalExtension as _, params};
 
 use crate::fold::{fold_for_search, fold_name, is_letter, is_mark, is_unspaced};
 use crate::ids::{EventId, RoomId, Seq, UserId, from_sql, to_sql};
-use crate::names::ROOM_KEYWORD;
+use crate::names::{HERE_KEYWORD, ROOM_ALIASES, ROOM_KEYWORD};
 use crate::permissions::share_a_room;
 use crate::rules::{Rule, Rules};
 use crate::storage::sql::Sql as _;
@@ -21,6 +25,15 @@ use crate::{limits, names};
 
 /// Stands for all members of the room.
 pub(crate) const WHOLE_ROOM: u64 = 0;
+
+/// What one `@` names.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Mention {
+    Account(u64),
+    Room,
+    Here,
+    Group(u64),
+}
 
 /// The accounts that a text can mention.
 pub(crate) struct Mentionable<'a> {
@@ -33,12 +46,9 @@ pub(crate) struct Mentionable<'a> {
 }
 
 impl Mentionable<'_> {
-    /// The accounts that the text mentions, ascending, without its author; or [`WHOLE_ROOM`].
-    pub(crate) fn find(&self, text: &str, author: UserId) -> rusqlite::Result<Vec<u64>> {
+    /// What the text mentions, each once.
+    pub(crate) fn find(&self, text: &str) -> rusqlite::Result<Vec<Mention>> {
         let mut found = Vec::new();
-        if !text.contains('@') {
-            return Ok(found);
-        }
         if self.rules.has(Rule::UNICODE_FOLDING) {
             for start in starts(text).take(limits::MENTION_CANDIDATES_MAX) {
                 found.extend(self.longest_name(text.get(start..).unwrap_or_default())?);
@@ -48,37 +58,66 @@ impl Mentionable<'_> {
                 found.extend(self.first_existing(candidates)?);
             }
         }
-        found.retain(|user| *user != author.0);
         found.sort_unstable();
         found.dedup();
         Ok(found)
     }
 
-    /// The account with the longest name at the beginning of the text.
-    fn longest_name(&self, text: &str) -> rusqlite::Result<Option<u64>> {
+    /// What has the longest name at the beginning of the text.
+    fn longest_name(&self, text: &str) -> rusqlite::Result<Option<Mention>> {
         let mut next_name = self.connection.prepare_cached(
             "SELECT folded FROM searched_names WHERE folded >= ?1 ORDER BY folded LIMIT 1",
         )?;
         let mut longest = None;
         for end in name_ends(text) {
             let name = text.get(..end).unwrap_or_default();
-            let folded = fold_for_search(name);
+            let (key, folded) = (fold_name(name), fold_for_search(name));
+            if key == ROOM_KEYWORD {
+                longest = Some(Mention::Room);
+                continue;
+            }
             let next: Option<String> = next_name
                 .query_row([&folded], |row| row.get(0))
                 .optional()?;
-            match next {
-                _ if fold_name(name) == ROOM_KEYWORD => longest = Some(WHOLE_ROOM),
-                Some(next) if next == folded => longest = self.named(name, &folded)?.or(longest),
-                Some(next) if next.starts_with(&folded) => {}
-                // No name begins like this.
-                _ => break,
+            let account = match &next {
+                Some(next) if *next == folded => self.named(name, &folded)?,
+                _ => None,
+            };
+            let (several, begins_group) = self.keyword_or_group(&key)?;
+            let found = match account {
+                Some((user, true)) => Some(Mention::Account(user)),
+                _ => several.or_else(|| account.map(|(user, _)| Mention::Account(user))),
+            };
+            longest = found.or(longest);
+            if !begins_group && !next.is_some_and(|next| next.starts_with(&folded)) {
+                break;
             }
         }
         Ok(longest)
     }
 
-    /// The account with this name, or the only one that has it without accents.
-    fn named(&self, name: &str, folded: &str) -> rusqlite::Result<Option<u64>> {
+    /// The keyword or the group with this key, and whether the name of a group begins with it.
+    fn keyword_or_group(&self, key: &str) -> rusqlite::Result<(Option<Mention>, bool)> {
+        if !self.rules.has(Rule::TEAM_MENTIONS) {
+            return Ok((None, false));
+        }
+        let next: Option<(i64, String)> = self.connection.find_row(
+            "SELECT id, name_folded FROM user_groups WHERE name_folded >= ?1
+             ORDER BY name_folded LIMIT 1",
+            [key],
+            |row| Ok((row.get(0)?, row.get(1)?)),
+        )?;
+        let found = match &next {
+            _ if key == HERE_KEYWORD => Some(Mention::Here),
+            _ if ROOM_ALIASES.contains(&key) => Some(Mention::Room),
+            Some((group, name)) if name == key => Some(Mention::Group(from_sql(*group))),
+            _ => None,
+        };
+        Ok((found, next.is_some_and(|(_, name)| name.starts_with(key))))
+    }
+
+    /// The account with this name (`true`), or the only one that has it without accents (`false`).
+    fn named(&self, name: &str, folded: &str) -> rusqlite::Result<Option<(u64, bool)>> {
         let [released, key] = names::keys(name);
         let mut statement = self.connection.prepare_cached(
             "SELECT a.id, a.name_folded IN (?2, ?3)
@@ -97,23 +136,23 @@ impl Mentionable<'_> {
                 continue;
             }
             if is_exact {
-                return Ok(Some(user));
+                return Ok(Some((user, true)));
             }
             if only.replace(user).is_some() {
                 return Ok(None);
             }
         }
-        Ok(only)
+        Ok(only.map(|user| (user, false)))
     }
 
     /// The first name that an account has, by the rules of batch version 7.
-    fn first_existing(&self, names: Vec<String>) -> rusqlite::Result<Option<u64>> {
+    fn first_existing(&self, names: Vec<String>) -> rusqlite::Result<Option<Mention>> {
         let mut statement = self.connection.prepare_cached(
             "SELECT id FROM accounts WHERE name_folded = ?1 AND created_slot < ?2",
         )?;
         for name in names {
             if name == ROOM_KEYWORD {
-                return Ok(Some(WHOLE_ROOM));
+                return Ok(Some(Mention::Room));
             }
             let row = params![name, to_sql(self.event.slot().0)];
             let account: Option<i64> = statement.query_row(row, |row| row.get(0)).optional()?;
@@ -121,7 +160,7 @@ impl Mentionable<'_> {
                 continue;
             };
             if self.is_visible(account)? {
-                return Ok(Some(account));
+                return Ok(Some(Mention::Account(account)));
             }
         }
         Ok(None)
@@ -272,7 +311,12 @@ pub(crate) fn store(
     Ok(())
 }
 
+/// Deletes the mentions of a message, and what calls.rs has stored about them.
 pub(crate) fn delete(connection: &Connection, room: RoomId, message: Seq) -> rusqlite::Result<()> {
+    connection.run(
+        "DELETE FROM message_calls WHERE room = ?1 AND seq = ?2",
+        params![room, message],
+    )?;
     connection.run(
         "DELETE FROM mentions WHERE room = ?1 AND seq = ?2",
         params![room, message],

@@ -1,17 +1,20 @@
-//! Accounts: their profiles, credentials and sessions, and the invitations of the workspace.
+//! Accounts: their profiles, credentials and sessions, and the settings and invitations of the
+//! workspace.
+
+use std::collections::BTreeSet;
 
 use proto::v1::{
-    GetSessionResponse, GetSettingsResponse, InvitationInfo, PersonInfo, Profile, ProfileDetails,
-    SessionInfo,
+    CheckInvitationResponse, GetSessionResponse, GetSettingsResponse, GetTeamResponse,
+    InvitationInfo, InvitationState, PersonInfo, Profile, ProfileDetails, SessionInfo, SignUpMode,
 };
 use rusqlite::{Connection, Row, params};
 
-use crate::commands::accounts::settings;
+use crate::commands::accounts::{invitations, settings};
 use crate::error::StorageError;
-use crate::ids::{UserId, from_sql};
+use crate::ids::{UserId, from_sql, to_sql};
 use crate::permissions::programs::is_program;
-use crate::permissions::{Read, known_accounts, reader_role};
-use crate::queries::reader::{Reader, View};
+use crate::permissions::{Read, known_accounts, reader_role, share_a_room};
+use crate::queries::reader::{Caller, Reader, View};
 use crate::roles::Role;
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
@@ -55,6 +58,27 @@ pub(crate) fn profile_of(row: &Row<'_>, first: usize) -> Result<Profile, Storage
         status: details.status.clone(),
         details: Some(details),
     })
+}
+
+/// From a row with id, name, whether the account is active, and [`PROFILE_COLUMNS`].
+fn person_of(row: &Row<'_>) -> Result<PersonInfo, StorageError> {
+    let profile = profile_of(row, 3)?;
+    Ok(PersonInfo {
+        user: from_sql(row.get(0)?),
+        name: row.get(1)?,
+        active: row.get(2)?,
+        role: profile.role,
+        colour: profile.colour,
+        status: profile.status,
+        details: profile.details,
+    })
+}
+
+/// The time at which invitations are judged: the caller's, unless the log is ahead of it.
+fn latest_time(connection: &Connection, now_ms: u64) -> rusqlite::Result<u64> {
+    let applied: Option<i64> =
+        connection.find_value("SELECT timestamp FROM applied WHERE id = 1", [])?;
+    Ok(now_ms.max(applied.map_or(0, from_sql)))
 }
 
 /// Whether a stored session counts. A program has only the token that it was created with.
@@ -186,18 +210,98 @@ impl Reader {
             let mut found = statement.query(params![caller, limit])?;
             let mut people = Vec::new();
             while let Some(row) = found.next()? {
-                let profile = profile_of(row, 3)?;
-                people.push(PersonInfo {
-                    user: from_sql(row.get(0)?),
-                    name: row.get(1)?,
-                    active: row.get(2)?,
-                    role: profile.role,
-                    colour: profile.colour,
-                    status: profile.status,
-                    details: profile.details,
-                });
+                people.push(person_of(row)?);
             }
             Ok(people)
+        })
+    }
+
+    /// As [`Self::people`], but only those among `users`.
+    pub fn some_people(
+        &mut self,
+        caller: Caller,
+        users: &[u64],
+    ) -> Result<View<Vec<PersonInfo>>, Error> {
+        self.read(|connection| {
+            let only_shared_with = match caller {
+                Caller::Gateway => None,
+                Caller::User(caller) => match reader_role(connection, caller, Read::People)? {
+                    None => return Ok(Vec::new()),
+                    Some(role) => (!role.is_insider()).then_some(caller),
+                },
+            };
+            let mut statement = connection.prepare_cached(&format!(
+                "SELECT a.id, a.name, a.deactivated_slot = 0, {PROFILE_COLUMNS}
+                 FROM accounts a WHERE a.id = ?1"
+            ))?;
+            let mut people = Vec::new();
+            for user in users.iter().copied().collect::<BTreeSet<u64>>() {
+                let mut found = statement.query([to_sql(user)])?;
+                let Some(row) = found.next()? else { continue };
+                let is_visible = match only_shared_with {
+                    Some(caller) if caller.0 != user => {
+                        share_a_room(connection, caller, UserId(user))?
+                    }
+                    _ => true,
+                };
+                if is_visible {
+                    people.push(person_of(row)?);
+                }
+            }
+            Ok(people)
+        })
+    }
+
+    /// The settings that need an account. Public rooms do not exist for guests and bots.
+    pub fn team(&mut self, caller: UserId) -> Result<View<GetTeamResponse>, Error> {
+        self.read(|connection| {
+            let Some(role) = reader_role(connection, caller, Read::Own)? else {
+                return Ok(GetTeamResponse::default());
+            };
+            let stored = settings::read(connection)?;
+            let mut default_rooms = Vec::new();
+            for room in stored.default_rooms {
+                if role.is_insider() && settings::is_open_to_newcomers(connection, room)? {
+                    default_rooms.push(room);
+                }
+            }
+            Ok(GetTeamResponse {
+                default_rooms,
+                call_url: stored.call_url,
+            })
+        })
+    }
+
+    /// What a sign-up with this invitation would find at the time `now_ms`.
+    pub fn check_invitation(
+        &mut self,
+        secret_hash: &[u8],
+        now_ms: u64,
+    ) -> Result<View<CheckInvitationResponse>, Error> {
+        self.read(|connection| {
+            let mut response = CheckInvitationResponse::default();
+            let now_ms = latest_time(connection, now_ms)?;
+            let Some(invitation) = invitations::find(connection, secret_hash, now_ms)? else {
+                return Ok(response);
+            };
+            // The same conditions as in `Context::may_still_invite`.
+            let may_invite = connection.exists(
+                "SELECT 1 FROM accounts a
+                 WHERE a.id = ?1 AND a.role <= 2 AND a.deactivated_slot = 0
+                   AND (?2 IS NULL OR EXISTS (SELECT 1 FROM members WHERE room = ?2 AND user = ?1))",
+                params![invitation.inviter, invitation.room],
+            )?;
+            let settings = settings::read(connection)?;
+            response.set_state(match invitation.state {
+                InvitationState::Valid if !may_invite => InvitationState::Revoked,
+                InvitationState::Valid if settings.sign_up() == SignUpMode::Closed => InvitationState::Closed,
+                state => state,
+            });
+            if response.state() == InvitationState::Valid {
+                response.set_role(invitation.role.to_wire());
+                response.team = settings.team;
+            }
+            Ok(response)
         })
     }
 
@@ -219,23 +323,36 @@ impl Reader {
         &mut self,
         caller: UserId,
     ) -> Result<View<Option<Vec<InvitationInfo>>>, Error> {
+        self.invitations_at(caller, 0)
+    }
+
+    /// As [`Self::invitations`], without those that have expired at the time `now_ms`.
+    pub fn invitations_at(
+        &mut self,
+        caller: UserId,
+        now_ms: u64,
+    ) -> Result<View<Option<Vec<InvitationInfo>>>, Error> {
         self.read(|connection| {
             if reader_role(connection, caller, Read::Invitations)?.is_none() {
                 return Ok(None);
             }
+            let now_ms = i64::try_from(latest_time(connection, now_ms)?).unwrap_or(i64::MAX);
             let invitations = connection.rows(
                 // The same conditions as in `Context::may_still_invite`.
                 "SELECT i.id, a.name, i.created_ms, i.uses_left, i.role,
                         iif(r.kind = 1 OR EXISTS (SELECT 1 FROM members m
                                                   WHERE m.room = i.room AND m.user = ?2),
-                            i.room, 0)
+                            i.room, 0),
+                        ifnull(t.until_ms, 0), ifnull(t.unlimited, 0)
                  FROM invitations i CROSS JOIN accounts a ON a.id = i.created_by
                  LEFT JOIN rooms r ON r.id = i.room
+                 LEFT JOIN invitation_terms t ON t.invitation = i.id
                  WHERE i.uses_left > 0 AND a.role <= 2 AND a.deactivated_slot = 0
+                   AND ifnull(t.until_ms, 0) NOT BETWEEN 1 AND ?3
                    AND (i.room = 0 OR EXISTS (SELECT 1 FROM members m
                                               WHERE m.room = i.room AND m.user = a.id))
                  ORDER BY i.id DESC LIMIT ?1",
-                params![limits::INVITATIONS_LISTED_MAX as i64, caller],
+                params![limits::INVITATIONS_LISTED_MAX as i64, caller, now_ms],
                 |row| {
                     Ok(InvitationInfo {
                         invitation: from_sql(row.get(0)?),
@@ -244,6 +361,8 @@ impl Reader {
                         uses_left: row.get(3)?,
                         role: row.get(4)?,
                         room: from_sql(row.get(5)?),
+                        until_ms: from_sql(row.get(6)?),
+                        unlimited: row.get(7)?,
                     })
                 },
             )?;

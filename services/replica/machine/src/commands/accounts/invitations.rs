@@ -1,14 +1,14 @@
 //! Who can sign up, and invitations.
 //!
 //! Must hold: while sign-up is not open, its refusal reveals no account. An invitation creates at
-//! most as many accounts as it allows, and none once its author could not create it any more.
-//! Tests: tests/suite/commands/invitations.rs.
+//! most as many accounts as it allows, and none after its end or once its author could not create it
+//! any more. Tests: tests/suite/commands/{invitations,invitation_terms}.rs.
 
 use proto::v1::{
-    AuditAction, AuditRecord, CreateInvitation, InvitationCreated, RevokeInvitation, SignUpMode,
-    outcome,
+    AuditAction, AuditRecord, CreateInvitation, CreateInvitationWithTerms, InvitationCreated,
+    InvitationState, RevokeInvitation, SignUpMode, outcome,
 };
-use rusqlite::params;
+use rusqlite::{Connection, params};
 
 use crate::commands::accounts::sessions::require_token_hash;
 use crate::commands::accounts::settings;
@@ -18,13 +18,58 @@ use crate::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::limits;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::rules::Rule;
 use crate::storage::sql::Sql as _;
 
-/// What an invitation grants to a new account.
+/// A stored invitation.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Invitation {
+    id: i64,
     pub(crate) role: Role,
     pub(crate) room: Option<RoomId>,
+    pub(crate) inviter: UserId,
+    is_unlimited: bool,
+    /// Without regard to the rights of the inviter and to the settings.
+    pub(crate) state: InvitationState,
+}
+
+/// The invitation with this secret, as it is at the time `now_ms`.
+pub(crate) fn find(
+    connection: &Connection,
+    secret_hash: &[u8],
+    now_ms: u64,
+) -> Result<Option<Invitation>, StorageError> {
+    let mut statement = connection.prepare_cached(
+        "SELECT i.id, i.role, i.room, i.created_by, ifnull(t.unlimited, 0), ifnull(t.revoked, 0),
+                i.uses_left, ifnull(t.until_ms, 0)
+         FROM invitations i LEFT JOIN invitation_terms t ON t.invitation = i.id
+         WHERE i.secret_hash = ?1",
+    )?;
+    let mut found = statement.query([secret_hash])?;
+    let Some(row) = found.next()? else {
+        return Ok(None);
+    };
+    let role = row.get(1)?;
+    let role = Role::from_number(role)
+        .ok_or_else(|| StorageError::Damaged(format!("unknown role {role} of an invitation")))?;
+    let (is_revoked, uses_left): (bool, i64) = (row.get(5)?, row.get(6)?);
+    let state = if is_revoked {
+        InvitationState::Revoked
+    } else if uses_left <= 0 {
+        InvitationState::UsedUp
+    } else if (1..=now_ms).contains(&from_sql(row.get(7)?)) {
+        InvitationState::Expired
+    } else {
+        InvitationState::Valid
+    };
+    Ok(Some(Invitation {
+        id: row.get(0)?,
+        role,
+        room: Some(RoomId(from_sql(row.get(2)?))).filter(|room| room.0 != 0),
+        inviter: UserId(from_sql(row.get(3)?)),
+        is_unlimited: row.get(4)?,
+        state,
+    }))
 }
 
 impl Context<'_> {
@@ -33,6 +78,40 @@ impl Context<'_> {
         author: UserId,
         command: &CreateInvitation,
     ) -> Result<Answer, CommandError> {
+        self.insert_invitation(author, command).map(created)
+    }
+
+    pub(crate) fn create_invitation_with_terms(
+        &mut self,
+        author: UserId,
+        command: CreateInvitationWithTerms,
+    ) -> Result<Answer, CommandError> {
+        let until_ms = command.until_ms;
+        let is_ahead = until_ms > self.timestamp.0 && i64::try_from(until_ms).is_ok();
+        if until_ms != 0 && !is_ahead {
+            return Err(CommandRefusal::InvitationEndInvalid.into());
+        }
+        let mut invitation = command.invitation.unwrap_or_default();
+        let is_unlimited = invitation.uses == 0;
+        if is_unlimited {
+            // Released programs know only a count, and get the highest one.
+            invitation.uses = limits::INVITATION_USES_MAX;
+        }
+        let id = self.insert_invitation(author, &invitation)?;
+        self.connection.run(
+            "INSERT INTO invitation_terms (invitation, until_ms, unlimited, revoked)
+             VALUES (?1, ?2, ?3, 0)",
+            params![to_sql(id), to_sql(until_ms), is_unlimited],
+        )?;
+        Ok(created(id))
+    }
+
+    /// Returns its id.
+    fn insert_invitation(
+        &mut self,
+        author: UserId,
+        command: &CreateInvitation,
+    ) -> Result<u64, CommandError> {
         require_token_hash(&command.secret_hash)?;
         let role = Role::from_number(i64::from(command.role));
         let role = role.filter(|role| matches!(role, Role::Member | Role::Guest));
@@ -72,8 +151,7 @@ impl Context<'_> {
             ..AuditRecord::default()
         };
         self.record(author, AuditAction::InvitationCreated, invited)?;
-        let created = InvitationCreated { invitation: id };
-        Ok(outcome::Result::InvitationCreated(created).into())
+        Ok(id)
     }
 
     /// Revoking an invitation that does not exist succeeds, too.
@@ -83,6 +161,14 @@ impl Context<'_> {
         command: RevokeInvitation,
     ) -> Result<Answer, CommandError> {
         self.require_role(author, None)?;
+        if self.rules.has(Rule::INVITATION_STATES) {
+            self.connection.run(
+                "INSERT INTO invitation_terms (invitation, until_ms, unlimited, revoked)
+                 SELECT id, 0, 0, 1 FROM invitations WHERE id = ?1 AND uses_left > 0
+                 ON CONFLICT (invitation) DO UPDATE SET revoked = 1",
+                [to_sql(command.invitation)],
+            )?;
+        }
         self.connection.run(
             "UPDATE invitations SET uses_left = 0 WHERE id = ?1",
             [to_sql(command.invitation)],
@@ -110,30 +196,38 @@ impl Context<'_> {
                 _ => Err(CommandRefusal::InvitationNeeded.into()),
             };
         }
-        let found: Option<(i64, i64, i64)> = self.connection.find_row(
-            "SELECT role, room, created_by FROM invitations
-             WHERE secret_hash = ?1 AND uses_left > 0",
-            [secret_hash],
-            |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?)),
-        )?;
-        let Some((role, room, inviter)) = found else {
-            return Err(CommandRefusal::InvitationInvalid.into());
+        let refusal = match find(self.connection, secret_hash, self.timestamp.0)? {
+            None => CommandRefusal::InvitationUnknown,
+            Some(invitation) => match invitation.state {
+                InvitationState::Valid
+                    if self.may_still_invite(invitation.inviter, invitation.room)? =>
+                {
+                    return Ok(Some(invitation));
+                }
+                InvitationState::UsedUp => CommandRefusal::InvitationUsedUp,
+                InvitationState::Expired => CommandRefusal::InvitationExpired,
+                _ => CommandRefusal::InvitationRevoked,
+            },
         };
-        let role = Role::from_number(role).ok_or_else(|| {
-            StorageError::Damaged(format!("unknown role {role} of an invitation"))
-        })?;
-        let room = Some(RoomId(from_sql(room))).filter(|room| room.0 != 0);
-        if !self.may_still_invite(UserId(from_sql(inviter)), room)? {
-            return Err(CommandRefusal::InvitationInvalid.into());
-        }
-        Ok(Some(Invitation { role, room }))
+        // The number of a refusal is stored, so it must be the one that a released replica stores.
+        Err(match self.rules.has(Rule::INVITATION_STATES) {
+            true => refusal.into(),
+            false => CommandRefusal::InvitationInvalid.into(),
+        })
     }
 
     /// Records that an account was created with the invitation.
-    pub(crate) fn use_invitation(&self, secret_hash: &[u8]) -> rusqlite::Result<()> {
+    pub(crate) fn use_invitation(&self, invitation: Invitation) -> rusqlite::Result<()> {
+        if invitation.is_unlimited {
+            return Ok(());
+        }
         self.connection.run(
-            "UPDATE invitations SET uses_left = uses_left - 1 WHERE secret_hash = ?1",
-            [secret_hash],
+            "UPDATE invitations SET uses_left = uses_left - 1 WHERE id = ?1",
+            [invitation.id],
         )
     }
+}
+
+fn created(invitation: u64) -> Answer {
+    outcome::Result::InvitationCreated(InvitationCreated { invitation }).into()
 }

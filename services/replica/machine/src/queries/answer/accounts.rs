@@ -1,12 +1,13 @@
-//! Answers the queries about one account.
+//! Answers the queries about some accounts.
 
 use proto::v1 as pb;
 use proto::v1::get_credentials_request::Of;
 
 use super::QueryError::{self, Invalid, NotFound};
 use crate::ids::UserId;
+use crate::limits::PEOPLE_REQUESTED_MAX;
 use crate::queries::directory::AccountKey;
-use crate::queries::reader::Reader;
+use crate::queries::reader::{Caller, Reader};
 
 pub(super) fn user_state(
     reader: &mut Reader,
@@ -18,6 +19,18 @@ pub(super) fn user_state(
         applied: view.applied.0,
         ..state
     })
+}
+
+pub(super) fn people(
+    reader: &mut Reader,
+    request: &pb::GetPeopleRequest,
+) -> Result<pb::ListPeopleResponse, QueryError> {
+    if request.people.len() > PEOPLE_REQUESTED_MAX {
+        return Err(Invalid(format!("people: at most {PEOPLE_REQUESTED_MAX}")));
+    }
+    let caller = Caller::from_wire(request.user);
+    let people = reader.some_people(caller, &request.people)?.value;
+    Ok(pb::ListPeopleResponse { people })
 }
 
 pub(super) fn credentials(
