@@ -30,6 +30,9 @@ pub enum AuditAction {
     RoomRestored,
     MemberRemoved,
     MessageRemoved,
+    GroupCreated,
+    GroupChanged,
+    GroupDeleted,
     /// A later version of the replicas has recorded it.
     Other,
 }
@@ -57,6 +60,9 @@ impl AuditAction {
             v1::AuditAction::RoomReopened => Self::RoomRestored,
             v1::AuditAction::MemberRemoved => Self::MemberRemoved,
             v1::AuditAction::MessageRemoved => Self::MessageRemoved,
+            v1::AuditAction::GroupCreated => Self::GroupCreated,
+            v1::AuditAction::GroupChanged => Self::GroupChanged,
+            v1::AuditAction::GroupDeleted => Self::GroupDeleted,
             v1::AuditAction::Unspecified => Self::Other,
         }
     }
@@ -89,6 +95,9 @@ pub struct AuditEntry {
     /// Empty for a private room that the caller is not in, and left out without a room.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub room_name: Option<String>,
+    /// The name of the group that it concerned, at that time.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub group: Option<String>,
     /// The role that was granted.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub role: Option<AccountRole>,
@@ -114,6 +123,7 @@ impl AuditEntry {
             user: (record.user > 0).then(|| person(record.user, entry.user_name)),
             room: is_named.then_some(RoomId(record.room)),
             room_name: (record.room > 0).then_some(entry.room_name),
+            group: Some(record.group).filter(|group| !group.is_empty()),
             role: role.map(AccountRole::from_wire),
             address: Some(record.address).filter(|address| !address.is_empty()),
         }

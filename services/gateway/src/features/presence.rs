@@ -26,6 +26,7 @@ use crate::shared::limits::{
     TYPING_RELAYED_BURST, TYPING_RELAYED_PER_SECOND,
 };
 use crate::shared::replicas::Replicas;
+use crate::shared::replicas::online::OnlineUsers;
 use crate::shared::replicas::reads::Reads;
 use frames::ids::{RoomId, Slot, UserId};
 use frames::{Person, PersonEntry, Presence, ServerFrame};
@@ -68,6 +69,12 @@ pub(crate) struct PresenceService {
     typing: Mutex<TokenBucket>,
 }
 
+impl OnlineUsers for PresenceService {
+    fn online_users(&self, limit: usize) -> Vec<UserId> {
+        self.table().online_users(limit)
+    }
+}
+
 impl PresenceService {
     /// Starts the relay and the task that receives from it.
     pub(crate) fn start(replicas: &Replicas, sockets: Arc<dyn Sockets>) -> Arc<Self> {
@@ -80,6 +87,7 @@ impl PresenceService {
             relay,
             typing: Mutex::new(TokenBucket::new(TYPING_RATE, Instant::now())),
         });
+        replicas.router.online.set_source(Arc::downgrade(&service));
         tokio::spawn(Arc::clone(&service).run(received));
         tokio::spawn(Arc::clone(&service).follow_profiles());
         service

@@ -1,34 +1,43 @@
-//! The directory of users, and what owners and admins manage: roles, settings, invitations.
+//! The directory of users, and what owners and admins manage: roles, settings, invitations, groups.
+
+mod groups;
+mod invitations;
 
 use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
-use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{
-    self, GetSettingsRequest, ListInvitationsRequest, RevokeInvitation, SetActive, SetRole,
+    self, GetSettingsRequest, GetTeamRequest, Ids, ListPeopleRequest, SetActive, SetRole,
     SetSignUpMode, command,
 };
-use uuid::Uuid;
+use reqwest::Url;
+use schemars::JsonSchema;
+use serde::Deserialize;
 
 use crate::shared::auth::Auth;
 use crate::shared::auth::passwords;
-use crate::shared::auth::secret_hash;
 use crate::shared::convert;
-use crate::shared::describe::{Created, Describe as _, api_routes};
+use crate::shared::describe::api_routes;
 use crate::shared::errors::Error;
-use crate::shared::extract::{Admin, Caller, JsonBody, READ, TrustedOrigin, path_id};
+use crate::shared::extract::{Admin, Caller, JsonBody, Params, READ, TrustedOrigin, path_id};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{NotFound, NotMember, RoomArchived};
-use frames::ids::{Cid, UserId};
+use frames::ids::{RoomId, Slot, UserId};
 use frames::{
-    ChangePerson, ChangeSettings, CreateInvitation, InvitationAnswer, InvitationsAnswer,
-    PeopleAnswer, ResetPassword, SettingsAnswer, SignUpMode,
+    ChangePerson, ChangeSettings, ChangeTeam, PeopleAnswer, PersonEntry, ResetPassword,
+    SettingsAnswer, SignUpMode, TeamAnswer,
 };
 
+#[derive(Deserialize, JsonSchema)]
+struct Freshness {
+    /// The answer contains at least this slot, such as that of a `changed` frame.
+    #[serde(default)]
+    min_slot: Slot,
+}
+
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
-    api_routes! {
+    let own = api_routes! {
         tag "workspace";
         get "/api/v1/people" => list, "getPeople", "The people whom the caller can see";
         patch "/api/v1/people/{id}" => change,
@@ -38,18 +47,28 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
         get "/api/v1/settings" => settings, "getSettings", "Who can sign up, and the name of the team";
         patch "/api/v1/settings" => change_settings,
             "changeSettings", "Changes who can sign up, or the name of the team";
-        get "/api/v1/invitations" => invitations, "getInvitations", "The valid invitations";
-        post "/api/v1/invitations" => create_invitation, "createInvitation", "Creates an invitation",
-            |op| op.fails(&[NotFound, NotMember, RoomArchived]);
-        delete "/api/v1/invitations/{id}" => revoke_invitation, "deleteInvitation", "Revokes an invitation";
-    }
+        get "/api/v1/team" => team, "getTeam", "The default rooms, and the address for calls";
+        patch "/api/v1/team" => change_team,
+            "changeTeam", "Changes the default rooms, or the address for calls";
+    };
+    own.merge(invitations::routes()).merge(groups::routes())
 }
 
 async fn list(
     State(replicas): State<Replicas>,
     Caller(caller): Caller<READ>,
+    Params(query): Params<Freshness>,
 ) -> Result<Json<PeopleAnswer>, Error> {
-    let people = replicas.reads.people(caller.user.id).await?;
+    let request = ListPeopleRequest {
+        user: caller.user.id.0,
+        ..Default::default()
+    };
+    let found = replicas.reads.query_at(query.min_slot, request).await?;
+    let people = found
+        .people
+        .into_iter()
+        .map(PersonEntry::from_wire)
+        .collect();
     Ok(Json(PeopleAnswer { people }))
 }
 
@@ -124,50 +143,56 @@ async fn change_settings(
     Ok(NoContent)
 }
 
-async fn invitations(
+async fn team(
     State(replicas): State<Replicas>,
-    Admin(admin): Admin,
-) -> Result<Json<InvitationsAnswer>, Error> {
-    let request = ListInvitationsRequest {
-        user: admin.user.id.0,
-        ..Default::default()
+    Caller(caller): Caller<READ>,
+    Params(query): Params<Freshness>,
+) -> Result<Json<TeamAnswer>, Error> {
+    let request = GetTeamRequest {
+        user: caller.user.id.0,
     };
-    let answer = replicas.reads.query_as_admin(request).await?;
-    let invitations = answer.invitations.into_iter();
-    let invitations = invitations.map(convert::invitation).collect();
-    Ok(Json(InvitationsAnswer { invitations }))
+    let found = replicas.reads.query_at(query.min_slot, request).await?;
+    Ok(Json(TeamAnswer {
+        default_rooms: found.default_rooms.into_iter().map(RoomId).collect(),
+        call_url: Some(found.call_url).filter(|url| !url.is_empty()),
+    }))
 }
 
-async fn create_invitation(
+async fn change_team(
     State(replicas): State<Replicas>,
     _: TrustedOrigin,
     Admin(admin): Admin,
-    JsonBody(request): JsonBody<CreateInvitation>,
-) -> Result<Created<InvitationAnswer>, Error> {
-    let body = command::Body::CreateInvitation(v1::CreateInvitation {
-        secret_hash: secret_hash("invitation", &request.secret)?,
-        uses: request.uses,
-        role: request.role.to_wire().into(),
-        room: request.room.map_or(0, |room| room.0),
-    });
-    match replicas.submit(admin.user.id, request.cid, body).await? {
-        CommandResult::InvitationCreated(created) => {
-            let id = created.invitation;
-            Ok(Created(InvitationAnswer { id }))
-        }
-        _ => Err(Error::reused_cid()),
-    }
-}
-
-async fn revoke_invitation(
-    State(replicas): State<Replicas>,
-    _: TrustedOrigin,
-    Admin(admin): Admin,
-    Path(id): Path<String>,
+    JsonBody(request): JsonBody<ChangeTeam>,
 ) -> Result<NoContent, Error> {
-    let invitation = path_id(&id, "invitation")?;
-    let body = command::Body::RevokeInvitation(RevokeInvitation { invitation });
-    let cid = Cid(Uuid::now_v7());
-    replicas.submit(admin.user.id, cid, body).await?;
+    match request.call_url.as_deref().map(str::trim) {
+        None if request.default_rooms.is_none() => {
+            return Err(Error::bad_request("send default_rooms, call_url or both"));
+        }
+        None | Some("") => {}
+        Some(url) => require_call_url(url)?,
+    }
+    let default_rooms = request.default_rooms.map(|rooms| Ids {
+        ids: rooms.iter().map(|room| room.0).collect(),
+    });
+    let body = command::Body::ChangeTeam(v1::ChangeTeam {
+        default_rooms,
+        call_url: request.call_url,
+    });
+    replicas.submit(admin.user.id, request.cid, body).await?;
     Ok(NoContent)
+}
+
+/// Every call posts the address into a room, so it must be a link, and must not contain a password.
+fn require_call_url(template: &str) -> Result<(), Error> {
+    let example = template.replace("{room}", "room");
+    let is_valid = !example.contains(['{', '}'])
+        && Url::parse(&example).is_ok_and(|url| {
+            url.scheme() == "https" && url.username().is_empty() && url.password().is_none()
+        });
+    is_valid.then_some(()).ok_or_else(|| {
+        Error::bad_request(
+            "call_url: must be an https address without a user or password, such as \
+             https://meet.example.org; its only placeholder is {room}",
+        )
+    })
 }

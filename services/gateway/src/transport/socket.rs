@@ -22,6 +22,7 @@ mod fanout;
 mod replay;
 
 pub(crate) mod cluster_updates;
+mod team_updates;
 
 /// Why a socket is closed: docs/protocol.md, section 3.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

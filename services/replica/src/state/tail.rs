@@ -1,16 +1,19 @@
 //! Sends applied events to the gateways that follow this replica.
 
+mod recent_changes;
+
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use ops::traces::Context;
 use paxos::ids::Slot;
 use prost::Message as _;
-use proto::v1::{Effect, TailResponse};
+use proto::v1::{Effect, TailResponse, TeamChanges};
 use tokio::sync::mpsc;
 
 use crate::limits::{TAIL_EFFECTS_MAX, TAIL_QUEUE_BYTES_MAX, TAIL_QUEUE_MAX, TAILS_MAX};
 use crate::wire::traces;
+use recent_changes::RecentChanges;
 
 /// The effects of one transaction. All followers share them.
 type Shared = Arc<Vec<TailResponse>>;
@@ -24,6 +27,7 @@ struct State {
     /// The last slot that was published.
     last: Slot,
     followers: Vec<Follower>,
+    team_changes: RecentChanges,
 }
 
 #[derive(Debug)]
@@ -58,6 +62,7 @@ impl TailHub {
         Self(Mutex::new(State {
             last: applied,
             followers: Vec::new(),
+            team_changes: RecentChanges::new(applied),
         }))
     }
 
@@ -86,18 +91,29 @@ impl TailHub {
 
     /// Sends the effects of applied slots, in order, to all followers. A slow follower is dropped
     /// and never delays the others. `traces` belong to commands in these slots.
-    /// `jobs_changed`: as in [`TailResponse`], for any of the slots.
+    /// `jobs_changed` and `team_changes`: as in [`TailResponse`], for any of the slots.
     pub(crate) fn publish(
         &self,
         effects: Vec<(Slot, Vec<Effect>)>,
         jobs_changed: bool,
+        mut team_changes: Option<TeamChanges>,
         traces: &[(Slot, Context)],
     ) {
         let Some(last) = effects.last().map(|(slot, _)| *slot) else {
             return;
         };
         let mut state = self.lock();
+        // A snapshot has replaced the slots in between.
+        if effects
+            .first()
+            .is_some_and(|(first, _)| *first > state.last.next())
+        {
+            team_changes = Some(TeamChanges::EVERYTHING);
+        }
         state.last = last;
+        if let Some(changes) = &team_changes {
+            state.team_changes.note(last, changes.clone());
+        }
         if state.followers.is_empty() {
             return;
         }
@@ -105,6 +121,7 @@ impl TailHub {
         // The last response is the one that reaches a gateway which has some of the slots already.
         if let Some(response) = responses.last_mut() {
             response.jobs_changed = jobs_changed;
+            response.team_changes = team_changes;
         }
         for traced in traces::to_wire(traces) {
             let of_slot = responses
@@ -119,6 +136,11 @@ impl TailHub {
         state
             .followers
             .retain(|follower| follower.offer(&shared, bytes));
+    }
+
+    /// At least what the published slots above this one have changed for the team.
+    pub(crate) fn team_changes_after(&self, slot: Slot) -> Option<TeamChanges> {
+        self.lock().team_changes.after(slot)
     }
 
     fn lock(&self) -> MutexGuard<'_, State> {
@@ -186,18 +208,24 @@ mod tests {
     #[tokio::test]
     async fn sends_followers_what_is_applied_after_they_subscribed() {
         let tail_hub = TailHub::new(Slot(1030));
-        tail_hub.publish(vec![(Slot(1031), effects(1))], false, &[]);
+        tail_hub.publish(vec![(Slot(1031), effects(1))], false, None, &[]);
         let mut subscription = tail_hub.subscribe().expect("below the limit");
         assert_eq!(subscription.from, Slot(1031));
         tail_hub.publish(
             vec![(Slot(1032), effects(2)), (Slot(1033), Vec::new())],
             true,
+            Some(TeamChanges::of_person(7)),
             &[],
         );
         let responses = subscription.next().await.expect("in time").expect("live");
         assert_eq!(responses.len(), 1);
         assert_eq!((responses[0].slot, responses[0].effects.len()), (1033, 2));
         assert!(responses[0].jobs_changed);
+        assert_eq!(responses[0].team_changes, Some(TeamChanges::of_person(7)));
+        assert_eq!(
+            tail_hub.team_changes_after(Slot(1031)),
+            responses[0].team_changes
+        );
         drop(tail_hub);
         assert_eq!(subscription.next().await, Ok(None));
     }
@@ -207,7 +235,7 @@ mod tests {
         let tail_hub = TailHub::new(Slot(1023));
         let mut subscription = tail_hub.subscribe().expect("below the limit");
         for slot in 0..=TAIL_QUEUE_MAX as u64 {
-            tail_hub.publish(vec![(Slot(1024 + slot), effects(1))], false, &[]);
+            tail_hub.publish(vec![(Slot(1024 + slot), effects(1))], false, None, &[]);
         }
         for _ in 0..TAIL_QUEUE_MAX {
             assert!(subscription.next().await.expect("queued").is_some());

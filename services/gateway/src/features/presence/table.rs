@@ -77,6 +77,28 @@ impl PresenceTable {
             .unwrap_or(Presence::Offline)
     }
 
+    /// At most `limit` of the users who are active at any gateway, ascending.
+    pub(super) fn online_users(&self, limit: usize) -> Vec<UserId> {
+        let local = self
+            .local
+            .iter()
+            .map(|(user, local)| (*user, local.presence()));
+        let remote = self
+            .remote
+            .iter()
+            .map(|((user, _), lease)| (*user, lease.presence));
+        let mut online = BTreeSet::new();
+        for (user, presence) in local.chain(remote) {
+            if online.len() == limit {
+                break;
+            }
+            if presence == Presence::Online {
+                online.insert(user);
+            }
+        }
+        online.into_iter().collect()
+    }
+
     /// Runs a change that affects a user, and notifies the watchers if the user's presence differs.
     fn change<T>(&mut self, user: UserId, change: impl FnOnce(&mut Self) -> T) -> T {
         let before = self.presence_of(user);

@@ -20,6 +20,7 @@ use crate::shared::limits::{
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::{Cluster, Node, SHARD, View};
+use crate::shared::replicas::team_changes::TeamFeed;
 use crate::shared::telemetry::traces::FanOut;
 use frames::ids::{NodeId, Slot};
 
@@ -44,6 +45,7 @@ pub(crate) struct Tail<C> {
     channels: Arc<Channels>,
     consumer: Arc<C>,
     jobs: Jobs,
+    team: Arc<TeamFeed>,
     /// The name of this gateway, for traces.
     gateway: String,
     /// The replica that was left last. Another one is preferred until the log advances again.
@@ -53,12 +55,19 @@ pub(crate) struct Tail<C> {
 }
 
 impl<C: LogConsumer> Tail<C> {
-    pub(crate) fn new(replicas: &Replicas, consumer: Arc<C>, jobs: Jobs, gateway: String) -> Self {
+    pub(crate) fn new(
+        replicas: &Replicas,
+        consumer: Arc<C>,
+        jobs: Jobs,
+        team: Arc<TeamFeed>,
+        gateway: String,
+    ) -> Self {
         Self {
             cluster: replicas.cluster.clone(),
             channels: Arc::clone(&replicas.channels),
             consumer,
             jobs,
+            team,
             gateway,
             avoid: None,
             leader: None,
@@ -186,6 +195,9 @@ impl<C: LogConsumer> Tail<C> {
             .apply(slot, effects.filter(|kind| self.is_new(kind)));
         fan_out.end(&self.gateway);
         self.jobs.announce(news);
+        if let Some(changes) = &response.team_changes {
+            self.team.announce(slot, changes);
+        }
     }
 
     /// A response covers a range of slots. The range may begin below the slot up to which another

@@ -64,6 +64,8 @@ pub(super) struct Session {
     /// The last user event that the client has received.
     pub(super) user_seq: UserSeq,
     pub(super) presence: PresenceState,
+    /// Sends `changed` frames if the client has asked for them. It never ends.
+    pub(super) team_updates: Pin<Box<dyn Future<Output = ()> + Send>>,
     in_flight: usize,
     /// A ping was sent since the client's last frame.
     pinged: bool,
@@ -108,6 +110,7 @@ pub(super) async fn run(
         user_seq: UserSeq(0),
         presence: PresenceState::new(identity.user.role),
         user: identity.user,
+        team_updates: Box::pin(std::future::pending()),
         in_flight: 0,
         pinged: false,
         malformed: 0,
@@ -198,6 +201,7 @@ impl Session {
             Some(reply) = self.replies.recv() => self.on_reply(reply),
             Some(event) = self.events.recv() => self.on_event(event),
             () = next_replay(&mut self.replays) => {}
+            () = self.team_updates.as_mut() => {}
             watchable = self.presence.watchable() => self.on_watchable(watchable),
             () = idle.as_mut(), if drained.is_none() => {
                 if self.pinged {

@@ -10,6 +10,8 @@
 //! 4. The heads of the rooms are read in a state that is at least as new as step 3.
 //! 5. Each room is replayed up to the events that the hub has.
 
+use std::sync::Arc;
+
 use tokio::time::{Instant, sleep};
 
 use crate::shared::convert::UserState;
@@ -18,9 +20,9 @@ use crate::shared::limits::{CATCH_UP_TIMEOUT, OVERLOADED_BACKOFF};
 use frames::ids::{RoomId, Slot};
 use frames::{ClientFrame, Joined, Me, RoomSeqs, ServerFrame};
 
-use super::CloseReason;
 use super::replay::ReplayFrom;
 use super::session::{START_COMES_FIRST, Session};
+use super::{CloseReason, team_updates};
 
 const AHEAD_OF_ROOM: CloseReason =
     CloseReason::BadRequest("bad_request: seq above the head of its room");
@@ -33,10 +35,13 @@ impl Session {
             min_slot,
             rooms,
             focus,
+            changes,
         } = start
         else {
             return Err(START_COMES_FIRST);
         };
+        // Subscribed before anything is read, so that no change falls between the two.
+        let updates = changes.then(|| self.app.team.subscribe());
         if !self.app.hub.wait_for(min_slot, CATCH_UP_TIMEOUT).await {
             return Err(self.behind(&Error::behind()));
         }
@@ -63,6 +68,11 @@ impl Session {
         });
         if let Some(text) = self.app.cluster_frame() {
             self.connection.outbox.push_cluster(text);
+        }
+        if let Some(updates) = updates {
+            let (app, connection) = (Arc::clone(&self.app), Arc::clone(&self.connection));
+            let forward = team_updates::forward(app, connection, updates, self.user.role);
+            self.team_updates = Box::pin(forward);
         }
         self.replay_all(&rooms, focus);
         Ok(())

@@ -72,7 +72,7 @@ async fn follow(
     let ended = match live {
         Some(live) => {
             let sent = live.from;
-            go_live(live, sent, sender).await
+            go_live(member, live, sent, sent, sender).await
         }
         None => catch_up(member, Slot(after_slot).max(Slot::GENESIS), sender).await,
     };
@@ -85,7 +85,7 @@ async fn catch_up(member: &Member, after: Slot, sender: &Responses) -> Result<En
     let sent = replay(member, after, member.signals.applied(), sender).await?;
     let live = subscribe(member)?;
     let sent = replay(member, sent, live.from, sender).await?;
-    go_live(live, sent, sender).await
+    go_live(member, live, after, sent, sender).await
 }
 
 /// Sends the slots in `(after, up_to]` from the state. Returns the last slot that was sent.
@@ -108,6 +108,7 @@ async fn replay(
         for mut response in responses(page.slots, page.up_to) {
             // The state does not record which slots have concerned jobs.
             response.jobs_changed = true;
+            response.team_changes = member.tail_hub.team_changes_after(from);
             send(sender, response).await?;
         }
         if page.up_to <= sent {
@@ -120,7 +121,16 @@ async fn replay(
 
 /// Sends live events above the slot `sent`. A gateway may be ahead of this replica, if it followed
 /// another one before. Then it receives only what it does not have.
-async fn go_live(mut live: Subscription, sent: Slot, sender: &Responses) -> Result<End, End> {
+///
+/// `after`: the gateway's position when it connected. The replay may have sent slots that were applied
+/// but not yet published, so their changes of the team follow here.
+async fn go_live(
+    member: &Member,
+    mut live: Subscription,
+    after: Slot,
+    sent: Slot,
+    sender: &Responses,
+) -> Result<End, End> {
     // Report the position first, because the next event may be hours away. Jobs may have changed
     // since the gateway has read them, in slots that it does not ask for.
     send(
@@ -128,6 +138,7 @@ async fn go_live(mut live: Subscription, sent: Slot, sender: &Responses) -> Resu
         TailResponse {
             slot: sent.0,
             jobs_changed: true,
+            team_changes: member.tail_hub.team_changes_after(after),
             ..TailResponse::default()
         },
     )
@@ -136,7 +147,10 @@ async fn go_live(mut live: Subscription, sent: Slot, sender: &Responses) -> Resu
         let Some(group) = live.next().await.map_err(|_| RpcError::ReaderTooSlow)? else {
             return Ok(End::Error(RpcError::Stopping));
         };
-        for response in group.into_iter().filter(|response| response.slot > sent.0) {
+        let is_new = |response: &TailResponse| {
+            response.slot > sent.0 || response.slot > after.0 && response.team_changes.is_some()
+        };
+        for response in group.into_iter().filter(is_new) {
             send(sender, above(response, sent)).await?;
         }
     }
@@ -151,6 +165,7 @@ fn above(mut response: TailResponse, sent: Slot) -> TailResponse {
         None => true,
     });
     response.traces.retain(|traced| traced.slot > sent.0);
+    response.slot = response.slot.max(sent.0);
     response
 }
 

@@ -187,7 +187,8 @@ fn reference(tag: &str) -> Option<String> {
     }
     Some(match target.chars().next()? {
         '!' => match target {
-            "!here" | "!channel" | "!everyone" | "!all" => "@room".to_owned(),
+            "!here" => "@here".to_owned(),
+            "!channel" | "!everyone" | "!all" => "@room".to_owned(),
             _ if target.contains('^') => label,
             _ => return None,
         },
@@ -314,6 +315,7 @@ mod tests {
             ("<javascript:alert(1)|x>", "<javascript:alert(1)|x>"),
             ("<www.a.example|x>", "[x](http://www.a.example)"),
             ("<!channel|x> <!subteam^S1|@crew>", "@room @crew"),
+            ("<!here> <!here|here> <!everyone>", "@here @here @room"),
             ("<!date^17^{date} at {time}|9 March>", "9 March"),
             (
                 "<@U1|ben> <#C1|ops> <mailto:a@b.example|a>",

@@ -132,7 +132,7 @@ mod tests {
             ("<https://a.example/W|W>", "[W](https://a.example/W)"),
             ("https://a.example/_W_/W", "https://a.example/_W_/W"),
             ("<@U1|W>", "@W"),
-            ("<!here>", "@room"),
+            ("<!here>", "@here"),
             (":fire:", "🔥"),
         ];
         const MARKS: [(&str, &str); 4] = [("", ""), ("*", "**"), ("_", "*"), ("~", "~~")];

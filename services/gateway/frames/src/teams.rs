@@ -1,0 +1,171 @@
+//! Groups, the team's settings for signed-in users, the check of an invitation, and changes that
+//! clients load again: docs/protocol.md, sections 1.7 and 2.10.
+
+use proto::v1;
+use serde::{Deserialize, Serialize};
+
+use crate::ids::{Cid, RoomId, UserId};
+use crate::{AccountRole, limits};
+
+/// A group to mention.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct GroupEntry {
+    pub id: u64,
+    /// Without the `@`.
+    pub name: String,
+    /// May be empty.
+    pub description: String,
+    /// The members whom the caller can see, deactivated ones included. Ascending.
+    pub members: Vec<UserId>,
+}
+
+impl From<v1::GroupInfo> for GroupEntry {
+    fn from(group: v1::GroupInfo) -> Self {
+        Self {
+            id: group.group,
+            name: group.name,
+            description: group.description,
+            members: group.members.into_iter().map(UserId).collect(),
+        }
+    }
+}
+
+/// Answers `GET /api/v1/groups`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct GroupsAnswer {
+    /// Sorted by name.
+    pub groups: Vec<GroupEntry>,
+}
+
+/// `POST /api/v1/groups`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct CreateGroup {
+    pub cid: Cid,
+    /// Without the `@`. No person and no other group may have it.
+    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
+    pub name: String,
+    #[serde(skip_serializing_if = "String::is_empty", default)]
+    #[schemars(length(max = limits::GROUP_DESCRIPTION_CHARS_MAX))]
+    pub description: String,
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = limits::GROUP_MEMBERS_MAX))]
+    pub members: Vec<UserId>,
+}
+
+/// Answers `POST /api/v1/groups`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct GroupAnswer {
+    pub id: u64,
+}
+
+/// `PATCH /api/v1/groups/{id}`. Absent fields stay.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct ChangeGroup {
+    pub cid: Cid,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
+    pub name: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(max = limits::GROUP_DESCRIPTION_CHARS_MAX))]
+    pub description: Option<String>,
+    /// New members.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = limits::GROUP_MEMBERS_MAX))]
+    pub add: Vec<UserId>,
+    /// Members to remove, even if they are in `add`.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub remove: Vec<UserId>,
+}
+
+/// Answers `GET /api/v1/team`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct TeamAnswer {
+    /// The rooms that new members join beside the first room, without archived ones. Empty for
+    /// guests and bots.
+    pub default_rooms: Vec<RoomId>,
+    /// The address for calls. A client replaces `{room}` in it by a random name, or appends one to
+    /// its path.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub call_url: Option<String>,
+}
+
+/// `PATCH /api/v1/team`. At least one setting; absent ones stay.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct ChangeTeam {
+    pub cid: Cid,
+    /// Replaces the list. The rooms must be public, and not archived.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(max = limits::DEFAULT_ROOMS_MAX))]
+    pub default_rooms: Option<Vec<RoomId>>,
+    /// An https address, or empty for none.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(max = limits::CALL_URL_BYTES_MAX))]
+    pub call_url: Option<String>,
+}
+
+/// `POST /api/v1/check-invitation`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct CheckInvitation {
+    /// The secret in the link.
+    pub invitation: String,
+}
+
+/// Whether an account can be created with an invitation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum InvitationState {
+    Valid,
+    UsedUp,
+    Expired,
+    /// Also if its creator could not create it any more.
+    Revoked,
+    /// It would be valid, but sign-up is closed.
+    Closed,
+    /// No invitation has this secret.
+    Unknown,
+}
+
+/// Answers `POST /api/v1/check-invitation`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct InvitationCheck {
+    pub state: InvitationState,
+    /// The role of the new account. Only for a valid invitation.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub role: Option<AccountRole>,
+    /// The name of the team. Only for a valid invitation.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub team: Option<String>,
+}
+
+impl From<v1::CheckInvitationResponse> for InvitationCheck {
+    fn from(found: v1::CheckInvitationResponse) -> Self {
+        let state = match found.state() {
+            v1::InvitationState::Valid => InvitationState::Valid,
+            v1::InvitationState::UsedUp => InvitationState::UsedUp,
+            v1::InvitationState::Expired => InvitationState::Expired,
+            v1::InvitationState::Revoked => InvitationState::Revoked,
+            v1::InvitationState::Closed => InvitationState::Closed,
+            v1::InvitationState::Unspecified => InvitationState::Unknown,
+        };
+        let role = AccountRole::from_wire(found.role());
+        Self {
+            state,
+            role: (state == InvitationState::Valid).then_some(role),
+            team: Some(found.team).filter(|team| !team.is_empty()),
+        }
+    }
+}
+
+/// What a client should load again. Clients ignore kinds that they do not know.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Reload {
+    /// `GET /people`.
+    People,
+    /// `GET /groups`.
+    Groups,
+    /// The custom emoji.
+    Emoji,
+    /// `GET /settings` and `GET /team`.
+    Settings,
+}

@@ -1,0 +1,119 @@
+//! Collects the changes of the team from the followed log, and passes them on to the sessions.
+//!
+//! In: `TailResponse.team_changes`. Out: an [`Update`] for all subscribers, at most one per
+//! [`TEAM_UPDATE_INTERVAL`].
+//! Must hold: the log never waits for this. The changed people are read once per gateway, however
+//! many sockets it has. Tests: `product::team_changes` of the quick scenarios.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use proto::v1::{GetPeopleRequest, TeamChanges};
+use tokio::sync::{Notify, broadcast};
+use tokio::time::sleep;
+
+use crate::shared::limits::{TEAM_UPDATE_INTERVAL, TEAM_UPDATES_MAX};
+use crate::shared::replicas::reads::Reads;
+use frames::ids::{Slot, UserId};
+use frames::{PersonEntry, Reload};
+
+/// What has changed up to a slot.
+#[derive(Debug)]
+pub(crate) struct Update {
+    pub(crate) slot: Slot,
+    /// As an insider sees them.
+    pub(crate) people: Vec<PersonEntry>,
+    pub(crate) reload: Vec<Reload>,
+}
+
+#[derive(Debug)]
+pub(crate) struct TeamFeed {
+    /// The changes since the last update, and the slot that includes them.
+    pending: Mutex<(Slot, TeamChanges)>,
+    has_pending: Notify,
+    updates: broadcast::Sender<Arc<Update>>,
+}
+
+impl TeamFeed {
+    /// Starts the task that sends the updates. It runs as long as the process.
+    pub(crate) fn start(reads: Reads) -> Arc<Self> {
+        let feed = Arc::new(Self {
+            pending: Mutex::default(),
+            has_pending: Notify::new(),
+            updates: broadcast::Sender::new(TEAM_UPDATES_MAX),
+        });
+        tokio::spawn(Arc::clone(&feed).run(reads));
+        feed
+    }
+
+    pub(crate) fn subscribe(&self) -> broadcast::Receiver<Arc<Update>> {
+        self.updates.subscribe()
+    }
+
+    /// Notes the changes of the slots up to this one.
+    pub(crate) fn announce(&self, slot: Slot, changes: &TeamChanges) {
+        let mut pending = self.pending.lock().unwrap_or_else(PoisonError::into_inner);
+        pending.0 = pending.0.max(slot);
+        pending.1.include(changes);
+        drop(pending);
+        self.has_pending.notify_one();
+    }
+
+    fn take_pending(&self) -> (Slot, TeamChanges) {
+        std::mem::take(&mut *self.pending.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    async fn run(self: Arc<Self>, reads: Reads) {
+        loop {
+            self.has_pending.notified().await;
+            let (slot, changes) = self.take_pending();
+            if self.updates.receiver_count() > 0
+                && let Some(changes) = changes.unless_empty()
+            {
+                let update = read_update(&reads, slot, changes).await;
+                // It fails only if the last subscriber has left meanwhile.
+                let _ = self.updates.send(Arc::new(update));
+                sleep(TEAM_UPDATE_INTERVAL).await;
+            }
+        }
+    }
+}
+
+async fn read_update(reads: &Reads, slot: Slot, changes: TeamChanges) -> Update {
+    let people = match changes.people.is_empty() {
+        true => Some(Vec::new()),
+        false => read_people(reads, None, changes.people, slot).await,
+    };
+    let kinds = [
+        (Reload::People, changes.all_people || people.is_none()),
+        (Reload::Groups, changes.groups),
+        (Reload::Emoji, changes.emoji),
+        (Reload::Settings, changes.settings),
+    ];
+    let changed = kinds.into_iter().filter(|(_, has_changed)| *has_changed);
+    Update {
+        slot,
+        people: people.unwrap_or_default(),
+        reload: changed.map(|(kind, _)| kind).collect(),
+    }
+}
+
+/// Those of the accounts that `reader` can see, or all of them. `None`: no replica has answered.
+pub(crate) async fn read_people(
+    reads: &Reads,
+    reader: Option<UserId>,
+    people: Vec<u64>,
+    slot: Slot,
+) -> Option<Vec<PersonEntry>> {
+    let user = reader.map_or(0, |user| user.0);
+    let found = reads
+        .query_at(slot, GetPeopleRequest { user, people })
+        .await;
+    Some(
+        found
+            .ok()?
+            .people
+            .into_iter()
+            .map(PersonEntry::from_wire)
+            .collect(),
+    )
+}

@@ -1,0 +1,113 @@
+//! The frame `changed`, by which open pages learn of changes of people, groups and settings.
+
+use anyhow::Result;
+use scenarios::client::GENERAL;
+use serde_json::{Value, json};
+use tokio::time::timeout;
+use wire::{Account, Socket};
+
+use super::support::chat::Chat;
+use super::support::user::{User, assert_fields};
+use super::support::wait::TIMEOUT;
+
+async fn open(chat: &Chat, user: &User, changes: bool) -> Result<Socket> {
+    let account = Account {
+        user: user.id,
+        token: user.token.clone(),
+    };
+    let mut socket = Socket::open(&chat.gateway.url, &account).await?;
+    let start = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": {}, "changes": changes});
+    socket.write(start.to_string().into()).await?;
+    changes_until(&mut socket, |frame| frame["t"] == "ready").await?;
+    Ok(socket)
+}
+
+/// The `changed` frames up to and including the first frame for which `is_last` holds.
+async fn changes_until(
+    socket: &mut Socket,
+    is_last: impl Fn(&Value) -> bool,
+) -> Result<Vec<Value>> {
+    let mut changes = Vec::new();
+    loop {
+        let frame: Value = serde_json::from_str(&timeout(TIMEOUT, socket.next()).await??)?;
+        let is_done = is_last(&frame);
+        if frame["t"] == "changed" {
+            changes.push(frame);
+        }
+        if is_done {
+            return Ok(changes);
+        }
+    }
+}
+
+fn reloads(frame: &Value, kind: &str) -> bool {
+    frame["reload"]
+        .as_array()
+        .is_some_and(|kinds| kinds.contains(&json!(kind)))
+}
+
+/// The newest entry of this person in the frames.
+fn entry(frames: &[Value], user: &User) -> Option<Value> {
+    let people = frames.iter().filter_map(|frame| frame["people"].as_array());
+    people
+        .flatten()
+        .rfind(|person| person["id"] == user.id)
+        .cloned()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn reports_changes_to_those_who_ask_and_may_know() -> Result<()> {
+    let chat = Chat::start().await?;
+    let owner = &chat.owner;
+    let (ann, hidden) = (chat.member("Ann").await?, chat.member("Hidden").await?);
+    let visitor = chat.member("Visitor").await?;
+    hidden
+        .over_socket(json!({"t": "leave", "room": GENERAL}))
+        .await?;
+    let mut insider = open(&chat, owner, true).await?;
+    let mut demoted = open(&chat, &visitor, true).await?;
+    let mut released = open(&chat, owner, false).await?;
+
+    chat.change(visitor.id, json!({"role": "guest"})).await?;
+    owner
+        .expect(201, "POST groups", json!({"name": "design"}))
+        .await?;
+    for socket in [&mut insider, &mut demoted] {
+        let frames = changes_until(socket, |frame| reloads(frame, "groups")).await?;
+        assert_eq!(
+            entry(&frames, &visitor).unwrap_or_default()["role"],
+            "guest"
+        );
+    }
+
+    ann.expect(204, "PATCH me", json!({"name": "Anna", "title": "Cook"}))
+        .await?;
+    chat.change(hidden.id, json!({"active": false})).await?;
+    let newcomer = chat.member("Newcomer").await?;
+    owner
+        .expect(
+            204,
+            "PATCH team",
+            json!({"call_url": "https://meet.example.org"}),
+        )
+        .await?;
+    for (socket, sees_everyone) in [(&mut insider, true), (&mut demoted, false)] {
+        let frames = changes_until(socket, |frame| reloads(frame, "settings")).await?;
+        assert_fields(
+            &entry(&frames, &ann).unwrap_or_default(),
+            &json!({"name": "Anna", "title": "Cook"}),
+        );
+        assert!(entry(&frames, &newcomer).is_some(), "{frames:?}");
+        let active = entry(&frames, &hidden).map(|person| person["active"].clone());
+        assert_eq!(active, sees_everyone.then_some(json!(false)));
+        assert!(
+            !frames.iter().any(|frame| reloads(frame, "people")),
+            "{frames:?}"
+        );
+    }
+
+    owner.post(GENERAL, "last").await?;
+    let frames = changes_until(&mut released, |frame| frame["ev"]["body"] == "last").await?;
+    assert!(frames.is_empty(), "{frames:?}");
+    Ok(())
+}
