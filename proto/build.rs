@@ -7,6 +7,7 @@ use std::path::PathBuf;
 const FILES: [&str; 13] = [
     "chatterbox/v1/threads.proto",
     "chatterbox/v1/jobs.proto",
+    "chatterbox/v1/teams.proto",
     "chatterbox/v1/command.proto",
     "chatterbox/v1/files.proto",
     "chatterbox/v1/trace.proto",

@@ -6,6 +6,7 @@
 
 pub mod limits;
 mod query;
+mod team_changes;
 
 pub use query::Query;
 

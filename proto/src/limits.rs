@@ -25,6 +25,22 @@ pub const PRONOUNS_CHARS_MAX: usize = 40;
 pub const TEAM_NAME_CHARS_MAX: usize = 64;
 /// Accounts that one invitation can create.
 pub const INVITATION_USES_MAX: u32 = 1000;
+/// Groups to mention. Every page loads all of them.
+pub const GROUPS_MAX: usize = 200;
+/// A larger group is better served by a room.
+pub const GROUP_MEMBERS_MAX: usize = 500;
+/// One line of the list of groups.
+pub const GROUP_DESCRIPTION_CHARS_MAX: usize = 100;
+/// The users who are online, as a message with `@here` carries them through the log: about 3 kB.
+pub const ONLINE_USERS_MAX: usize = 1000;
+/// Rooms that new members join. Each costs a sign-up two events.
+pub const DEFAULT_ROOMS_MAX: usize = 20;
+/// The address for calls, which becomes part of a message.
+pub const CALL_URL_BYTES_MAX: usize = 512;
+/// Changed accounts that are reported one by one. Beyond it, clients load all accounts again.
+pub const CHANGED_PEOPLE_MAX: usize = 50;
+/// Accounts that one query can name.
+pub const PEOPLE_REQUESTED_MAX: usize = 100;
 /// Words that notify a user. Every message is searched for those of all users.
 pub const KEYWORDS_MAX: usize = 20;
 /// Each keyword of a user.

@@ -69,6 +69,10 @@ macro_rules! queries {
 
 queries! {
     GetJobs(GetJobsRequest) -> GetJobsResponse;
+    ListGroups(ListGroupsRequest) -> ListGroupsResponse;
+    GetTeam(GetTeamRequest) -> GetTeamResponse;
+    CheckInvitation(CheckInvitationRequest) -> CheckInvitationResponse;
+    GetPeople(GetPeopleRequest) -> ListPeopleResponse;
     GetSession(GetSessionRequest) -> GetSessionResponse, released with [min_slot, linearizable];
     GetUserState(GetUserStateRequest) -> GetUserStateResponse, released with [min_slot];
     ListRooms(ListRoomsRequest) -> ListRoomsResponse, released with [min_slot];

@@ -246,6 +246,27 @@ fn body(command: &Command) -> (&'static str, Value) {
             "create_invitation",
             json!({"uses": c.uses, "role": c.role().as_str_name(), "room": c.room}),
         ),
+        Body::CreateInvitationWithTerms(c) => {
+            let uses = c.invitation.as_ref().map(|invitation| invitation.uses);
+            (
+                "create_invitation_with_terms",
+                json!({"uses": uses, "until_ms": c.until_ms}),
+            )
+        }
+        Body::CreateGroup(c) => (
+            "create_group",
+            json!({"name": c.name, "members": c.members}),
+        ),
+        Body::ChangeGroup(c) => (
+            "change_group",
+            json!({"group": c.group, "name": c.name, "add": c.add, "remove": c.remove}),
+        ),
+        Body::DeleteGroup(c) => ("delete_group", json!({"group": c.group})),
+        // The address for calls may contain a secret.
+        Body::ChangeTeam(c) => {
+            let rooms = c.default_rooms.as_ref().map(|rooms| &rooms.ids);
+            ("change_team", json!({"default_rooms": rooms}))
+        }
         Body::ResetPassword(c) => ("reset_password", json!({"user": c.user})),
         Body::RevokeInvitation(c) => ("revoke_invitation", json!({"invitation": c.invitation})),
         Body::CreateFile(c) => ("create_file", json!({"name": c.name, "size": c.size})),

@@ -26,6 +26,7 @@ use crate::shared::replicas::router::Router;
 use crate::shared::replicas::seen::SeenSlot;
 use crate::shared::replicas::tail::LogConsumer as _;
 use crate::shared::replicas::tail::Tail;
+use crate::shared::replicas::team_changes::TeamFeed;
 use crate::shared::smtp::Smtp;
 use crate::shared::state::{Config, SharedState};
 use crate::transport::server::port::connection_limiter::ConnectionLimiter;
@@ -54,6 +55,8 @@ pub(crate) struct App {
     /// Typing notifications and presence, of this gateway's users and of those elsewhere. Losing it
     /// costs nothing that the next announcements do not restore.
     pub(crate) presence: Arc<PresenceService>,
+    /// Changes of people, groups and settings, for the sockets that ask for them.
+    pub(crate) team: Arc<TeamFeed>,
     /// Limits connections to the public port. Each connection holds a permit and returns it on
     /// drop.
     pub(crate) connection_limiter: Arc<ConnectionLimiter>,
@@ -95,7 +98,17 @@ impl App {
             mailer.as_ref(),
         );
         let name = options.name.clone();
-        tokio::spawn(Tail::new(&replicas, Arc::clone(&hub), jobs.clone(), name).run());
+        let team = TeamFeed::start(replicas.reads.clone());
+        tokio::spawn(
+            Tail::new(
+                &replicas,
+                Arc::clone(&hub),
+                jobs.clone(),
+                Arc::clone(&team),
+                name,
+            )
+            .run(),
+        );
         Arc::new(Self {
             files: Files::new(replicas.clone(), options.clone()),
             integrations: Integrations::new(&auth, options.clone(), outgoing.clone()),
@@ -107,6 +120,7 @@ impl App {
             hub,
             presence,
             jobs,
+            team,
             stopping: Stop::new(),
             sockets: TaskTracker::new(),
         })

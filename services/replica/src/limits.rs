@@ -206,6 +206,9 @@ pub const TAIL_QUEUE_BYTES_MAX: usize = 16 * 1024 * 1024;
 pub const TAILS_MAX: usize = 64;
 /// Effects in one response, so that it stays below gRPC's limit of 4 MiB.
 pub const TAIL_EFFECTS_MAX: usize = 256;
+/// Transactions whose changes of the team are remembered. A gateway misses a few seconds of them when
+/// it turns to another replica.
+pub(crate) const TAIL_TEAM_CHANGES_MAX: usize = 1024;
 
 // Relay messages, which carry typing and presence between gateways.
 

@@ -6,6 +6,7 @@
 
 mod bodies;
 mod draw;
+mod teams;
 
 use machine::Applied;
 use machine::limits::{BATCH_VERSION, BATCH_VERSION_RELEASED, REGISTER_NODE_VERSION};

@@ -437,6 +437,7 @@ impl Client {
             min_slot: Slot(self.min_slot),
             rooms: seqs(resume),
             focus: None,
+            changes: false,
         };
         socket.write(encode(&start)?).await?;
         loop {

@@ -69,6 +69,7 @@ pub(crate) async fn attempt(
         min_slot: Slot(0),
         rooms: RoomSeqs::default(),
         focus: None,
+        changes: false,
     };
     socket.write(encode(&start)?).await?;
     loop {

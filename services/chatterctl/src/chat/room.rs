@@ -86,6 +86,7 @@ impl Client {
             min_slot: self.min_slot,
             rooms: self.seen(),
             focus: self.current,
+            changes: false,
         }
     }
 

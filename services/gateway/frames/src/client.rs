@@ -21,6 +21,9 @@ pub enum ClientFrame {
         /// The room on the screen, which is replayed first.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         focus: Option<RoomId>,
+        /// The client wants `changed` frames.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        changes: bool,
     },
     /// Posts a message.
     Send {

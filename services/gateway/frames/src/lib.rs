@@ -25,6 +25,7 @@ mod presence;
 mod reminders;
 mod room_kind;
 mod room_seqs;
+mod teams;
 mod threads;
 
 pub use administration::*;
@@ -53,6 +54,7 @@ pub use presence::{PersonPresence, Presence};
 pub use reminders::{AddReminder, ReminderEntry, RemindersAnswer};
 pub use room_kind::{About, RoomKind};
 pub use room_seqs::{ReadMarker, RoomSeqs};
+pub use teams::*;
 pub use threads::{FollowThread, MarkThreadRead, ThreadState, UnreadCounts};
 
 /// A user, with the name that they had at that time.
@@ -328,6 +330,16 @@ pub enum ServerFrame {
     /// who changed.
     Presence {
         people: Vec<PersonPresence>,
+    },
+    /// Something has changed for the whole team. Only for clients whose `start` asks for it.
+    Changed {
+        /// A read with this `min_slot` contains the changes.
+        slot: Slot,
+        /// New and changed entries of `GET /people`.
+        #[serde(skip_serializing_if = "Vec::is_empty", default)]
+        people: Vec<PersonEntry>,
+        #[serde(skip_serializing_if = "Vec::is_empty", default)]
+        reload: Vec<Reload>,
     },
     Pong {
         /// Copied from the `ping`.

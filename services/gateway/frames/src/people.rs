@@ -449,9 +449,22 @@ pub struct CreateInvitation {
     /// 32 to 128 random characters, created by the client. The link is `#/invitation/SECRET`.
     #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: String,
-    /// How many accounts can be created with it: 1 to 1000.
+    /// How many accounts can be created with it: 1 to 1000. Send either this or `max_uses`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = limits::INVITATION_USES_MAX))]
-    pub uses: u32,
+    pub uses: Option<u32>,
+    /// As `uses`, but 0 stands for any number.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(range(max = limits::INVITATION_USES_MAX))]
+    pub max_uses: Option<u32>,
+    /// When it expires, in milliseconds since 1970; absent or 0: never. Only with `max_uses`, so that
+    /// a gateway that would ignore the end refuses the request.
+    #[serde(
+        skip_serializing_if = "super::event::is_zero",
+        deserialize_with = "number",
+        default
+    )]
+    pub until_ms: u64,
     /// The role of these accounts: member or guest.
     #[schemars(extend("enum" = ["member", "guest"]))]
     pub role: AccountRole,
@@ -477,6 +490,12 @@ pub struct InvitationEntry {
     pub created_ms: u64,
     /// How many accounts can still be created with it.
     pub uses_left: u32,
+    /// Any number of accounts can be created with it. `uses_left` then stays 1000.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub unlimited: bool,
+    /// When it expires, in milliseconds since 1970. Absent: never.
+    #[serde(skip_serializing_if = "super::event::is_zero", default)]
+    pub until_ms: u64,
     /// The role of these accounts.
     pub role: AccountRole,
     /// The room that they join.

@@ -392,6 +392,8 @@ pub(crate) fn invitation(invitation: v1::InvitationInfo) -> InvitationEntry {
         created_by: invitation.created_by,
         created_ms: invitation.created_ms,
         uses_left: invitation.uses_left,
+        unlimited: invitation.unlimited,
+        until_ms: invitation.until_ms,
         room: (invitation.room > 0).then_some(RoomId(invitation.room)),
     }
 }

@@ -201,6 +201,10 @@ pub(crate) const POLL_TIMEOUT: Duration = Duration::from_millis(400);
 pub(crate) const POLL_MISSES_MAX: u32 = 2;
 /// Between two `cluster` frames.
 pub(crate) const CLUSTER_FRAME_INTERVAL: Duration = Duration::from_millis(250);
+/// Changes of people, groups and settings within this time share a frame.
+pub(crate) const TEAM_UPDATE_INTERVAL: Duration = Duration::from_millis(250);
+/// Such frames that a session can be behind. After more, its client loads everything again.
+pub(crate) const TEAM_UPDATES_MAX: usize = 64;
 /// The same when only slots advanced, as they do with each message.
 pub(crate) const CLUSTER_SLOTS_INTERVAL: Duration = Duration::from_secs(1);
 /// Between two requests to the membership service, unless it asks for others.

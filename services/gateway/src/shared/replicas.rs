@@ -6,6 +6,7 @@ pub(crate) mod channels;
 pub(crate) mod cluster;
 
 // Commands.
+pub(crate) mod online;
 pub(crate) mod router;
 
 // Reads, which are never older than what clients have already seen.
@@ -14,6 +15,7 @@ pub(crate) mod seen;
 
 // The log, which brings all events.
 pub(crate) mod tail;
+pub(crate) mod team_changes;
 
 use std::sync::Arc;
 

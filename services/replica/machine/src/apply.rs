@@ -8,12 +8,12 @@ use bytes::Bytes;
 use paxos::config::Configuration;
 use paxos::entry::{Entry, EntryKind};
 use prost::Message as _;
-use proto::v1::{Batch, Command, Outcome, command, outcome};
+use proto::v1::{Batch, Command, Outcome, TeamChanges, command, outcome};
 use rusqlite::Connection;
 
 use crate::applied::AppliedEntry;
 use crate::commands::producers::SequencePosition;
-use crate::commands::{jobs, nodes};
+use crate::commands::{jobs, nodes, team_changes};
 use crate::context::{Answer, Context, command_outcome};
 use crate::error::{CommandError, StorageError};
 use crate::failure::{self, Part, Steps};
@@ -39,8 +39,17 @@ pub fn understands(command: &Command) -> bool {
 #[must_use]
 pub const fn batch_version_needed(command: &Command) -> u32 {
     match &command.body {
-        Some(command::Body::MarkThreadRead(_) | command::Body::FollowThread(_)) => 12,
-        Some(command::Body::RenewLease(_) | command::Body::RecordTestMail(_)) => 12,
+        Some(
+            command::Body::RenewLease(_)
+            | command::Body::RecordTestMail(_)
+            | command::Body::MarkThreadRead(_)
+            | command::Body::FollowThread(_)
+            | command::Body::CreateGroup(_)
+            | command::Body::ChangeGroup(_)
+            | command::Body::DeleteGroup(_)
+            | command::Body::ChangeTeam(_)
+            | command::Body::CreateInvitationWithTerms(_),
+        ) => 12,
         Some(
             command::Body::CreateFile(_)
             | command::Body::AppendFile(_)
@@ -139,6 +148,7 @@ pub(crate) fn apply_entry(
         effects: Vec::new(),
         file_changes: Vec::new(),
         jobs_changed: false,
+        team_changes: TeamChanges::default(),
     };
     if let (EntryKind::Seal, Some(next)) = (entry.kind, active)
         && does_its_part()?
@@ -172,6 +182,7 @@ pub(crate) fn apply_entry(
         registration,
         file_changes,
         jobs_changed,
+        team_changes: context.team_changes,
     })
 }
 
@@ -282,11 +293,17 @@ impl Context<'_> {
         let slot = self.slot;
         let effects_before = self.effects.len();
         let concerns_jobs = body.as_ref().is_some_and(jobs::concerns_jobs);
+        let team_changes = body
+            .as_ref()
+            .and_then(|body| team_changes::of(author, body));
         let executed = match body {
             Some(body) => self.execute(index, author, cid, body),
             None => Err(CommandRefusal::Skipped.into()),
         };
         self.jobs_changed |= concerns_jobs && executed.is_ok();
+        if let (Some(changes), Ok(_)) = (&team_changes, &executed) {
+            self.team_changes.include(changes);
+        }
         let result = match executed {
             Ok(answer) if expected.is_some() => {
                 assert_eq!(answer.event, expected, "a message is the next event");
@@ -388,6 +405,13 @@ impl Context<'_> {
             command::Body::SetSignUpMode(command) => self.change_settings(author, &command),
             command::Body::CreateInvitation(command) => self.create_invitation(author, &command),
             command::Body::RevokeInvitation(command) => self.revoke_invitation(author, command),
+            command::Body::CreateInvitationWithTerms(command) => {
+                self.create_invitation_with_terms(author, command)
+            }
+            command::Body::CreateGroup(command) => self.create_group(author, &command),
+            command::Body::ChangeGroup(command) => self.change_group(author, &command),
+            command::Body::DeleteGroup(command) => self.delete_group(author, command),
+            command::Body::ChangeTeam(command) => self.change_team(author, command),
             command::Body::OpenDirectRoom(command) => self.open_direct_room(author, &command),
             command::Body::AddMember(command) => self.add_member(author, command),
             command::Body::RemoveMember(command) => self.remove_member(author, command),

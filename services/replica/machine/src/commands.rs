@@ -9,6 +9,7 @@
 pub(crate) mod authorization;
 pub(crate) mod events;
 
+pub(crate) mod calls;
 pub(crate) mod erasure;
 pub(crate) mod files;
 pub(crate) mod mentions;
@@ -23,10 +24,12 @@ pub(crate) mod rooms;
 
 pub(crate) mod accounts;
 pub(crate) mod audit;
+pub(crate) mod groups;
 pub(crate) mod hooks;
 pub(crate) mod jobs;
 pub(crate) mod outgoing_hooks;
 pub(crate) mod producers;
+pub(crate) mod team_changes;
 
 pub(crate) mod cluster_events;
 pub(crate) mod epochs;

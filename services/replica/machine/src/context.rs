@@ -1,7 +1,7 @@
 //! The entry that is being applied. Every command is a method of [`Context`].
 
 use paxos::ids::{Slot, Timestamp};
-use proto::v1::{Done, Effect, Outcome, RoomChanged, outcome};
+use proto::v1::{Done, Effect, Outcome, RoomChanged, TeamChanges, outcome};
 use rusqlite::Connection;
 
 use crate::applied::FileChange;
@@ -32,6 +32,7 @@ pub(crate) struct Context<'a> {
     pub(crate) file_changes: Vec<FileChange>,
     /// As in [`crate::AppliedEntry`].
     pub(crate) jobs_changed: bool,
+    pub(crate) team_changes: TeamChanges,
 }
 
 /// The successful result of a command.

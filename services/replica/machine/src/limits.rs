@@ -53,6 +53,9 @@ pub const PINS_PER_PERSON_MAX: u64 = 50;
 /// Positions of an `@` at which a mention is searched for. A text with more is no message to
 /// people.
 pub const MENTION_CANDIDATES_MAX: usize = 32;
+/// Members that `@here` and groups call in one message, each with a row and a number in its event. A
+/// message that would call more calls the whole room.
+pub const CALLED_MEMBERS_MAX: usize = 500;
 /// Word ends at which a name may end, up to batch version 7.
 pub const MENTION_WORDS_MAX: usize = 8;
 /// Accounts that are compared if they have the same name apart from accents.
@@ -177,6 +180,10 @@ pub const CHUNK_BYTES_MAX: usize = 1024 * 1024;
 /// What a crash can cost of a download. Each portion costs two syncs of the disk.
 pub const RECEIVED_SYNC_BYTES: u64 = 16 * 1024 * 1024;
 
+const _: () = assert!(
+    (DEFAULT_ROOMS_MAX + 2) * 2 <= COMMAND_EFFECTS_MAX,
+    "a sign-up emits two events for `general`, its invitation's room and each default room"
+);
 const _: () = assert!(
     DIRECT_MEMBERS_MAX < COMMAND_EFFECTS_MAX,
     "a new direct room emits `created`, and `joined` for each member"

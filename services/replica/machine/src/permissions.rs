@@ -145,6 +145,11 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         Body::CreateInvitation(_) | Body::CreateHook(_) | Body::CreateOutgoingHook(_) => {
             Permission::new(Allowed::Admins, MANAGES_ROOM)
         }
+        Body::CreateInvitationWithTerms(_) => Permission::new(Allowed::Admins, MANAGES_ROOM),
+        Body::CreateGroup(_)
+        | Body::ChangeGroup(_)
+        | Body::DeleteGroup(_)
+        | Body::ChangeTeam(_) => Permission::new(Allowed::Admins, &[]),
         Body::DeleteHook(_) | Body::CreateBot(_) => Permission::new(Allowed::Admins, &[]),
         Body::RevokeInvitation(_) | Body::RecordTestMail(_) => {
             Permission::new(Allowed::Admins, &[])
@@ -206,7 +211,8 @@ const fn released_permission(body: &Body, permission: Permission) -> Permission 
 pub(crate) enum Read {
     /// The user's own account, sessions and rooms, and the rooms that the user can join.
     Own,
-    /// Accounts: all for insiders, for others those that share a room with the user.
+    /// Accounts, also as members of groups: all for insiders, for others those that share a room
+    /// with the user.
     People,
     /// Messages of all rooms that the user is in.
     Search,

@@ -8,6 +8,7 @@ pub(crate) mod reader;
 
 pub(crate) mod audit;
 pub(crate) mod directory;
+pub(crate) mod groups;
 pub(crate) mod history;
 pub(crate) mod jobs;
 pub(crate) mod mail;

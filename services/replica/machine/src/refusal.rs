@@ -183,6 +183,27 @@ command_refusals! {
          with a kind and an error of at most {} characters",
         limits::LEASE_HOLDER_BYTES, limits::LEASE_MS_MAX, limits::JOB_PROGRESS_MAX,
         limits::JOB_KINDS_MAX, limits::JOB_ERROR_CHARS_MAX;
+    NoSuchGroup = 100, NotFound, "there is no such group";
+    TooManyGroups = 101, BadRequest,
+        "there are {} groups, which is the limit: delete some first", limits::GROUPS_MAX;
+    TooManyGroupMembers = 102, BadRequest,
+        "members: a group can have at most {}", limits::GROUP_MEMBERS_MAX;
+    GroupDescriptionInvalid = 103, BadRequest,
+        "description: must have at most {} characters and no control characters",
+        limits::GROUP_DESCRIPTION_CHARS_MAX;
+    DefaultRoomsInvalid = 104, BadRequest,
+        "default_rooms: must be at most {} public rooms that are not archived",
+        limits::DEFAULT_ROOMS_MAX;
+    CallUrlInvalid = 105, BadRequest,
+        "call_url: must be an https address of at most {} bytes, without spaces",
+        limits::CALL_URL_BYTES_MAX;
+    InvitationEndInvalid = 106, BadRequest,
+        "until_ms: must be a time in the future, in milliseconds since 1970";
+    InvitationUsedUp = 107, SignUpClosed, "the invitation is used up: ask for a new one";
+    InvitationExpired = 108, SignUpClosed, "the invitation has expired: ask for a new one";
+    InvitationRevoked = 109, SignUpClosed, "the invitation was revoked: ask for a new one";
+    InvitationUnknown = 110, SignUpClosed,
+        "there is no such invitation: check that the link is complete";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";

@@ -67,6 +67,10 @@ impl Rule {
     pub(crate) const FAR_REMINDERS: Self = Self(12);
     /// A profile has a title, pronouns and a time zone.
     pub(crate) const PERSON_DETAILS: Self = Self(12);
+    /// `@channel`, `@all`, `@everyone`, `@here` and the names of groups call several members.
+    pub(crate) const TEAM_MENTIONS: Self = Self(12);
+    /// A revocation is recorded, and a sign-up learns why its invitation has ended.
+    pub(crate) const INVITATION_STATES: Self = Self(12);
 }
 
 /// All rules up to a batch version.

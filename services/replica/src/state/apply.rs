@@ -439,15 +439,18 @@ impl Listeners {
             return;
         };
         let jobs_changed = applied.iter().any(|entry| entry.jobs_changed);
+        let mut team_changes = proto::v1::TeamChanges::default();
         let mut outcomes = Vec::new();
         let mut effects = Vec::with_capacity(applied.len());
         for entry in applied {
+            team_changes.include(&entry.team_changes);
             outcomes.extend(entry.outcomes);
             self.files.note_changes(entry.file_changes);
             effects.push((entry.slot, entry.effects));
         }
         self.signals.note_acknowledged(slot);
-        self.tail_hub.publish(effects, jobs_changed, traced);
+        self.tail_hub
+            .publish(effects, jobs_changed, team_changes.unless_empty(), traced);
         if has_commands {
             failpoints::pass(failpoints::AFTER_APPLY_BEFORE_ACK);
         }

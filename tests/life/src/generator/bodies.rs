@@ -166,6 +166,11 @@ impl Draw<'_> {
                     }),
                 )
             }
+            Kind::CreateInvitationWithTerms => self.invitation_with_terms(),
+            Kind::CreateGroup => self.create_group(),
+            Kind::ChangeGroup => self.change_group(),
+            Kind::DeleteGroup => self.delete_group(),
+            Kind::ChangeTeam => self.change_team(),
             Kind::RevokeInvitation => {
                 let ids: Vec<u64> = team.invitations.iter().map(|(id, _, _)| *id).collect();
                 let invitation = self.id(&ids);
@@ -635,6 +640,7 @@ impl Draw<'_> {
             also_in_room: self.chance(200),
             files,
             shown_name: self.word(&["", "", "", "", "Builder"]),
+            online: self.online(),
             calls_room: self.chance(300),
             shown_emoji: if self.chance(200) {
                 self.emoji()

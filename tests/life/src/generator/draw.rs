@@ -321,7 +321,7 @@ impl Draw<'_> {
     pub(super) fn text(&mut self) -> String {
         let team = self.team;
         let mention = match self.random.index(8) {
-            0 => "@room ".to_owned(),
+            0 => self.word(&["@room ", "@room ", "@all ", "@here ", "@design "]),
             1..4 => {
                 let account = team.accounts.get(&self.account(|_| true));
                 format!("@{} ", account.map_or("", |found| found.name.as_str()))

@@ -48,10 +48,18 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         Body::SetRole(_)
         | Body::ResetPassword(_)
         | Body::RevokeInvitation(_)
+        | Body::CreateGroup(_)
+        | Body::ChangeGroup(_)
+        | Body::DeleteGroup(_)
+        | Body::ChangeTeam(_)
         | Body::DeleteHook(_)
         | Body::RecordTestMail(_)
         | Body::CreateBot(_) => is_admin,
         Body::CreateInvitation(new) => is_admin && (new.room == 0 || is_in(new.room)),
+        Body::CreateInvitationWithTerms(new) => {
+            let room = new.invitation.as_ref().map_or(0, |new| new.room);
+            is_admin && (room == 0 || is_in(room))
+        }
         Body::CreateHook(new) => is_admin && is_in(new.room),
         Body::CreateOutgoingHook(new) => is_admin && (!new.command.is_empty() || is_in(new.room)),
         Body::CreateRoom(_) => is_insider,

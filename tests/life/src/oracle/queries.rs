@@ -133,6 +133,19 @@ impl Inspection<'_> {
             let may = team.may_see_account(user, person.user);
             allow(may, user, "people", person)?;
         }
+        let everyone: Vec<u64> = team.accounts.keys().copied().collect();
+        for person in self.reader.some_people(Caller::User(id), &everyone)?.value {
+            let may = team.may_see_account(user, person.user);
+            allow(may, user, "some people", &person)?;
+        }
+        for group in self.reader.groups(id)?.value {
+            let mut members = group.members.iter();
+            let may = members.all(|member| team.may_see_account(user, *member));
+            allow(may, user, "groups", &group)?;
+        }
+        for room in self.reader.team(id)?.value.default_rooms {
+            allow(team.may_see_room(user, room), user, "team", &room)?;
+        }
         Ok(())
     }
 

@@ -54,6 +54,12 @@ impl Team {
                 let (hash, role) = (invitation.secret_hash.clone(), invitation.role());
                 self.invitations.push((created.invitation, hash, role));
             }
+            (Body::CreateInvitationWithTerms(terms), Answer::InvitationCreated(created)) => {
+                let invitation = terms.invitation.clone().unwrap_or_default();
+                let role = invitation.role();
+                self.invitations
+                    .push((created.invitation, invitation.secret_hash, role));
+            }
             (Body::CreateFile(file), Answer::FileCreated(created)) => {
                 let upload = File {
                     owner: author,

@@ -7,7 +7,9 @@
 mod audit_log;
 mod bots;
 mod deleted_text;
+mod groups;
 mod incoming_webhooks;
+mod invitations;
 mod jobs;
 mod mail;
 mod outgoing_webhooks;
@@ -16,5 +18,6 @@ mod reminders;
 mod retry_after;
 mod slash_commands;
 mod support;
+mod team_changes;
 mod threads;
 mod tokens;

@@ -15,6 +15,8 @@ pub(super) fn row(entry: &AuditEntry) -> String {
     let time = i64::try_from(entry.ts).unwrap_or(i64::MAX);
     let time = Timestamp::from_millisecond(time).unwrap_or(Timestamp::MAX);
     let user = entry.user.as_ref();
+    // People and groups share their names, so one column serves both.
+    let subject = user.map(|user| &user.name).or(entry.group.as_ref());
     // No room can have this name.
     let room = entry.room_name.as_deref().map(|name| match name {
         "" => "(private)",
@@ -25,7 +27,7 @@ pub(super) fn row(entry: &AuditEntry) -> String {
         text(&entry.author.name),
         entry.author.id.to_string(),
         word(&entry.action),
-        user.map_or(String::new(), |user| text(&user.name)),
+        subject.map_or(String::new(), |name| text(name)),
         user.map_or(String::new(), |user| user.id.to_string()),
         room.map_or(String::new(), text),
         entry.role.as_ref().map_or(String::new(), word),
@@ -79,6 +81,7 @@ mod tests {
             action: AuditAction::RoleChanged,
             user: Some(person(2, "=1+1")),
             room: None,
+            group: None,
             room_name: Some(String::new()),
             role: Some(AccountRole::Admin),
             address: Some("192.0.2.7".to_owned()),

@@ -29,6 +29,8 @@ enum Key {
     AttemptsFrom(ClientAddress),
     /// HTTP requests of any kind from such an address.
     RequestsFrom(ClientAddress),
+    /// Checks of invitations from such an address, which must not use up its password attempts.
+    InvitationChecksFrom(ClientAddress),
 }
 
 /// One token bucket per account and address.
@@ -78,6 +80,11 @@ impl RateLimiter {
             })
     }
 
+    /// Counts the check of an invitation from this address.
+    pub(crate) fn invitation_check_from(&self, client: ClientAddress) -> Result<(), Error> {
+        self.take(Key::InvitationChecksFrom(client.prefix()))
+    }
+
     /// Counts an HTTP request from this address.
     pub(crate) fn request_from(&self, client: ClientAddress) -> Result<(), Error> {
         self.take(Key::RequestsFrom(client.prefix()))
@@ -101,7 +108,9 @@ impl RateLimiter {
     fn rate(&self, key: &Key) -> Rate {
         let (rate, client) = match key {
             Key::Account(_) | Key::Name(_) => return self.attempts_per_account,
-            Key::AttemptsFrom(client) => (self.attempts_per_address, client),
+            Key::AttemptsFrom(client) | Key::InvitationChecksFrom(client) => {
+                (self.attempts_per_address, client)
+            }
             Key::RequestsFrom(client) => (self.requests_per_address, client),
         };
         let factor = client.limit_factor();

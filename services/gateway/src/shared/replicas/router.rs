@@ -22,6 +22,7 @@ use crate::shared::errors::Error;
 use crate::shared::limits::{COMMAND_RETRY_PAUSE, IN_FLIGHT_MAX, SUBMIT_QUEUE_MAX};
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::Cluster;
+use crate::shared::replicas::online::Online;
 use crate::shared::replicas::seen::SeenSlot;
 use frames::SendState;
 use frames::ids::{Cid, Slot, UserId};
@@ -64,6 +65,7 @@ pub(crate) enum Reply {
 #[derive(Clone, Debug)]
 pub(crate) struct Router {
     submissions: mpsc::Sender<Submission>,
+    pub(crate) online: Online,
 }
 
 impl Router {
@@ -71,11 +73,15 @@ impl Router {
     pub(crate) fn start(cluster: Cluster, channels: Arc<Channels>, seen: Arc<SeenSlot>) -> Self {
         let (submissions, inbox) = mpsc::channel(SUBMIT_QUEUE_MAX);
         tokio::spawn(actor::Actor::new(cluster, channels, seen).run(inbox));
-        Self { submissions }
+        Self {
+            submissions,
+            online: Online::default(),
+        }
     }
 
     /// Submits a command. After an error there are no replies.
-    pub(crate) fn submit(&self, submit: Submission) -> Result<(), Error> {
+    pub(crate) fn submit(&self, mut submit: Submission) -> Result<(), Error> {
+        self.online.add_to(&mut submit.command);
         self.submissions
             .try_send(submit)
             .map_err(|_| Error::overloaded("this gateway has too many commands in flight", 200))

@@ -309,7 +309,7 @@ fn limits_access_tokens_to_their_scope() {
                 Some(scope) => assert_eq!(scope, expected, "{method} {path}"),
                 None => assert!(
                     method == "options"
-                        || begins("/sign-up /sign-in /mail/")
+                        || begins("/sign-up /sign-in /check-invitation /mail/")
                         || reads && begins("/settings /cluster /openapi.json /docs"),
                     "{method} {path} needs no session"
                 ),

@@ -197,7 +197,12 @@ fn edit(room: RoomId, seq: Seq, body: String) -> Result<command::Body, Error> {
         validate::body(&body)?;
     }
     let (room, seq) = (room.0, seq.0);
-    Ok(command::Body::EditMessage(EditMessage { room, seq, body }))
+    Ok(command::Body::EditMessage(EditMessage {
+        room,
+        seq,
+        body,
+        online: None,
+    }))
 }
 
 fn pin(room: RoomId, seq: Seq, on: bool) -> command::Body {

@@ -15,12 +15,13 @@ use proto::v1::{
 use rusqlite::params;
 
 use crate::commands::audit;
-use crate::commands::mentions::{self, Mentionable, WHOLE_ROOM};
+use crate::commands::calls::Text;
+use crate::commands::mentions::{self, WHOLE_ROOM};
 use crate::commands::threads::Reply;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::fold::same_emoji;
-use crate::ids::{EventId, RoomId, Seq, UserId, from_sql, next, to_sql};
+use crate::ids::{RoomId, Seq, UserId, from_sql, next};
 use crate::permissions::limit_per_person;
 use crate::queries::thread_states::ThreadId;
 use crate::refusal::CommandRefusal;
@@ -54,6 +55,7 @@ impl Context<'_> {
             shown_name,
             calls_room,
             shown_emoji,
+            online,
         } = command;
         if files.is_empty() || !body.is_empty() {
             require_text(&body)?;
@@ -68,12 +70,15 @@ impl Context<'_> {
         state.messages = next(state.messages)?;
         let msg_no = state.messages;
         let event = self.next_event_id()?;
-        let mut mentioned = self.mentionable(author, event)?.find(&body, author)?;
         let is_bot =
             self.rules.has(Rule::BOT_MESSAGES) && self.known_account(author)?.role == Role::Bot;
-        if is_bot && !calls_room {
-            mentioned.retain(|user| *user != WHOLE_ROOM);
-        }
+        let text = Text {
+            author,
+            room,
+            body: &body,
+            online: online.as_ref(),
+        };
+        let mentioned = self.mentions_of_new_message(text, !is_bot || calls_room)?;
         // The page recognises the messages of bots by it.
         let shown_name = match names::has_length(&shown_name, limits::PERSON_NAME_CHARS_MAX) {
             _ if !is_bot => String::new(),
@@ -131,20 +136,6 @@ impl Context<'_> {
         })
     }
 
-    fn mentionable(
-        &mut self,
-        author: UserId,
-        event: EventId,
-    ) -> Result<Mentionable<'_>, CommandError> {
-        let only_shared_with = self.only_shared_rooms(author)?;
-        Ok(Mentionable {
-            connection: self.connection,
-            event,
-            only_shared_with,
-            rules: self.rules,
-        })
-    }
-
     pub(crate) fn edit_message(
         &mut self,
         author: UserId,
@@ -161,15 +152,13 @@ impl Context<'_> {
         if newest.as_deref() == Some(&command.body) {
             return Ok(Answer::room_changed(target.room));
         }
-        let event = self.next_event_id()?;
-        let mut mentioned = self
-            .mentionable(author, event)?
-            .find(&command.body, author)?;
-        if !self.may_call_room_in_edit(&target)? {
-            mentioned.retain(|user| *user != WHOLE_ROOM);
-        }
-        mentions::delete(self.connection, target.room, target.seq)?;
-        mentions::store(self.connection, target.room, target.seq, &mentioned)?;
+        let text = Text {
+            author,
+            room: target.room,
+            body: &command.body,
+            online: command.online.as_ref(),
+        };
+        let mentioned = self.replace_mentions(text, target.seq)?;
         let edited = EditedEvent {
             target: target.seq.0,
             body: command.body,
@@ -192,20 +181,6 @@ impl Context<'_> {
             own.and_then(|event| event.kind),
             Some(room_event::Kind::Message(message)) if !message.files.is_empty()
         ))
-    }
-
-    /// A bot's `@room` counts in an edit only if it counts in the text before.
-    fn may_call_room_in_edit(&mut self, target: &Target) -> Result<bool, CommandError> {
-        let is_bot = self.known_account(target.author)?.role == Role::Bot;
-        if !is_bot || !self.rules.has(Rule::NO_ROOM_CALL_BY_EDIT) {
-            return Ok(true);
-        }
-        let key = [WHOLE_ROOM, target.room.0, target.seq.0].map(to_sql);
-        let calls_room = self.connection.exists(
-            "SELECT 1 FROM mentions WHERE user = ?1 AND room = ?2 AND seq = ?3",
-            key,
-        )?;
-        Ok(calls_room)
     }
 
     pub(crate) fn delete_message(

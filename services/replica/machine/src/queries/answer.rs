@@ -70,10 +70,22 @@ impl Reader {
             }
             Request::GetSettings(_) => Response::GetSettings(self.settings()?.value),
             Request::ListInvitations(request) => {
-                let invitations = self.invitations(UserId(request.user))?.value;
+                let invitations = self
+                    .invitations_at(UserId(request.user), request.now_ms)?
+                    .value;
                 let invitations = invitations.ok_or(RoleTooLow)?;
                 Response::ListInvitations(pb::ListInvitationsResponse { invitations })
             }
+            Request::CheckInvitation(request) => {
+                let found = self.check_invitation(&request.secret_hash, request.now_ms)?;
+                Response::CheckInvitation(found.value)
+            }
+            Request::GetPeople(request) => Response::GetPeople(accounts::people(self, &request)?),
+            Request::ListGroups(request) => {
+                let groups = self.groups(UserId(request.user))?.value;
+                Response::ListGroups(pb::ListGroupsResponse { groups })
+            }
+            Request::GetTeam(request) => Response::GetTeam(self.team(UserId(request.user))?.value),
             Request::ListAudit(request) => {
                 let (user, limit) = (UserId(request.user), request.limit as usize);
                 let entries = self.audit(user, request.before, limit)?.value;

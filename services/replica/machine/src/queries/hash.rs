@@ -24,7 +24,16 @@ use crate::storage::{checksum, encoded};
 const HASHED_FORMAT: i32 = 14;
 /// Tables of later formats, which count only if they have rows. They stay empty until all voters
 /// know them.
-const LATER_TABLES: [&str; 4] = ["token_parents", "jobs", "thread_markers", "thread_replies"];
+const LATER_TABLES: &[&str] = &[
+    "token_parents",
+    "jobs",
+    "invitation_terms",
+    "user_groups",
+    "group_members",
+    "message_calls",
+    "thread_markers",
+    "thread_replies",
+];
 
 /// Splits a column into the values that format 14 has in its place, and the bytes that this format
 /// cannot hold. Those are empty until all voters know them.

@@ -8,7 +8,7 @@ use crate::commands::read_markers;
 use crate::error::StorageError;
 use crate::fold::{fold_for_search, fold_name};
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
-use crate::names::ROOM_KEYWORD;
+use crate::names::is_keyword;
 use crate::permissions::{Read, reader_role};
 use crate::queries::newest::{Entry, List, Newest, rooms_of};
 use crate::queries::reader::{Reader, View};
@@ -167,7 +167,7 @@ fn split<'t>(text: &'t str, own_name: &str) -> Option<(&'t str, &'t str, &'t str
         let rest = text.get(start..)?;
         let is_mentioned = |end: &usize| {
             let name = rest.get(..*end).unwrap_or_default();
-            fold_name(name) == ROOM_KEYWORD || fold_for_search(name) == own_name
+            is_keyword(&fold_name(name)) || fold_for_search(name) == own_name
         };
         if let Some(end) = name_ends(rest).filter(is_mentioned).last() {
             let (at, end) = (start - 1, start + end);

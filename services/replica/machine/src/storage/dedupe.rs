@@ -23,7 +23,7 @@
 
 use paxos::ids::Slot;
 use proto::v1::{
-    AccountCreated, Done, FileCreated, InvitationCreated, MessagePosted, RoomChanged,
+    AccountCreated, Done, FileCreated, GroupCreated, InvitationCreated, MessagePosted, RoomChanged,
     SenderSessionOpened, command, outcome, room_event,
 };
 use rusqlite::{Connection, OptionalExtension as _, params};
@@ -48,6 +48,7 @@ mod kind {
     pub(super) const PRODUCER_SESSION_OPENED: i64 = 6;
     pub(super) const INVITATION_CREATED: i64 = 40;
     pub(super) const FILE_CREATED: i64 = 41;
+    pub(super) const GROUP_CREATED: i64 = 90;
 }
 
 /// How long the answer to a command is stored.
@@ -147,6 +148,7 @@ pub(crate) fn find_answer<'a>(
             outcome::Result::InvitationCreated(InvitationCreated { invitation })
         }
         (kind::FILE_CREATED, Some(file)) => outcome::Result::FileCreated(FileCreated { file }),
+        (kind::GROUP_CREATED, Some(group)) => outcome::Result::GroupCreated(GroupCreated { group }),
         (kind::REFUSAL, Some(number)) => {
             let refusal = CommandRefusal::from_number(number)
                 .filter(|refusal| !refusal.is_sequencing())
@@ -227,6 +229,9 @@ pub(crate) fn store_answer<'a>(
         }
         (outcome::Result::InvitationCreated(created), None) => {
             (kind::INVITATION_CREATED, at_slot, Some(created.invitation))
+        }
+        (outcome::Result::GroupCreated(created), None) => {
+            (kind::GROUP_CREATED, at_slot, Some(created.group))
         }
         (outcome::Result::FileCreated(created), None) => {
             (kind::FILE_CREATED, at_slot, Some(created.file))

@@ -135,6 +135,36 @@ CREATE TABLE invitations (
     room        INTEGER NOT NULL  -- 0: none
 ) STRICT;
 
+-- What an invitation has beyond its row in `invitations`. Without a row, all values are 0.
+CREATE TABLE invitation_terms (
+    invitation INTEGER PRIMARY KEY,
+    until_ms   INTEGER NOT NULL, -- by the leader's clock, milliseconds since 1970; 0: never
+    unlimited  INTEGER NOT NULL, -- 1: a sign-up does not lower `uses_left`
+    revoked    INTEGER NOT NULL  -- 1: `uses_left` is 0 because of a revocation
+) STRICT;
+
+-- Groups to mention (groups.rs). A deleted one keeps an empty row: `max(id) + 1` is the next id.
+CREATE TABLE user_groups (
+    id          INTEGER PRIMARY KEY,
+    name        TEXT NOT NULL,
+    name_folded TEXT UNIQUE, -- as in `accounts`, none of which has it; NULL: deleted
+    description TEXT NOT NULL
+) STRICT;
+
+CREATE TABLE group_members (
+    user_group INTEGER NOT NULL,
+    user       INTEGER NOT NULL,
+    PRIMARY KEY (user_group, user)
+) STRICT, WITHOUT ROWID;
+
+-- Messages that have called several members by `@here` or a group (calls.rs).
+CREATE TABLE message_calls (
+    room  INTEGER NOT NULL,
+    seq   INTEGER NOT NULL,
+    calls BLOB    NOT NULL, -- `StoredCalls`, encoded
+    PRIMARY KEY (room, seq)
+) STRICT, WITHOUT ROWID;
+
 -- Open producer sessions: each orders the commands of one producer (producers.rs). Rows of closed
 -- ones are deleted. Ids are never assigned twice, so a missing session is closed or never existed.
 CREATE TABLE producer_sessions (
@@ -454,7 +484,7 @@ CREATE TABLE dedupe (
     author INTEGER NOT NULL, -- 0 for a sign-up
     kind   INTEGER NOT NULL, -- 1 message posted, 2 account created, 3 done, 4 room changed,
                              -- 5 refusal, 6 producer session opened, 40 invitation created,
-                             -- 41 file created
+                             -- 41 file created, 90 group created
     place  INTEGER NOT NULL, -- message posted: the `eid` of its event; else the slot
     number INTEGER,          -- the id of the account, room, session or invitation;
                              -- refusal: its number (refusal.rs); else NULL

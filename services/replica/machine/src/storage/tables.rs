@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 44] = [
+pub(crate) const TABLES: [Table; 48] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -102,6 +102,26 @@ pub(crate) const TABLES: [Table; 44] = [
         name: "invitations",
         columns: "id, secret_hash, created_by, created_ms, uses_left, role, room",
         key: &["id"],
+    },
+    Table {
+        name: "invitation_terms",
+        columns: "invitation, until_ms, unlimited, revoked",
+        key: &["invitation"],
+    },
+    Table {
+        name: "user_groups",
+        columns: "id, name, name_folded, description",
+        key: &["id"],
+    },
+    Table {
+        name: "group_members",
+        columns: "user_group, user",
+        key: &["user_group", "user"],
+    },
+    Table {
+        name: "message_calls",
+        columns: "room, seq, calls",
+        key: &["room", "seq"],
     },
     Table {
         name: "producer_sessions",

@@ -21,9 +21,12 @@ mod apply {
 mod commands {
     mod accounts;
     mod audit;
+    mod calls;
     mod cluster_events;
     mod epochs;
     mod files;
+    mod groups;
+    mod invitation_terms;
     mod invitations;
     mod jobs;
     mod limits;
@@ -39,6 +42,7 @@ mod commands {
     mod rooms;
     mod rules;
     mod settings;
+    mod team;
     mod threads;
 
     mod integrations {

@@ -378,6 +378,7 @@ fn rich(value: &Value, is_quoted: bool) -> String {
         "text" => text(value, "text"),
         "link" => link(&text(value, "text"), &text(value, "url")),
         "emoji" => plain(&format!(":{}:", text(value, "name"))),
+        "broadcast" if text(value, "range") == "here" => "@here".to_owned(),
         "broadcast" => "@room".to_owned(),
         "user" => format!("@{}", text(value, "user_id")),
         "usergroup" => format!("@{}", text(value, "usergroup_id")),

@@ -191,13 +191,7 @@ impl Context<'_> {
 
     fn rename_account(&mut self, user: UserId, name: &str) -> Result<(), CommandError> {
         let name = names::person(name, self.rules)?;
-        let is_taken = self.connection.exists(
-            "SELECT 1 FROM accounts WHERE name_folded = ?1 AND id <> ?2",
-            params![name.folded, user],
-        )?;
-        if is_taken {
-            return Err(CommandRefusal::PersonNameTaken.into());
-        }
+        self.require_own_or_new_name(user, &name)?;
         let until = self.next_event_id()?;
         let former = std::mem::replace(&mut self.known_account(user)?.name, name.text.clone());
         // Of two changes without an event between them, only the first name was ever shown.

@@ -87,6 +87,11 @@ reset_password:admin    O
 set_sign_up_mode        O
 create_invitation       OA
 revoke_invitation       OA
+create_invitation_with_terms OA
+create_group            OA
+change_group            OA
+delete_group            OA
+change_team             OA
 delete_hook             OA
 create_bot              OA
 record_test_mail        OA

@@ -4,6 +4,7 @@
 
 pub mod logs;
 pub mod model;
+pub mod team;
 pub mod workspace;
 
 use std::path::PathBuf;
@@ -299,7 +300,12 @@ pub fn reply(number: u64, author: u64, room: u64, body: &str, reply_to: u64) -> 
 
 pub fn edit(number: u64, author: u64, room: u64, seq: u64, body: &str) -> Command {
     let body = body.to_owned();
-    let edit = EditMessage { room, seq, body };
+    let edit = EditMessage {
+        room,
+        seq,
+        body,
+        online: None,
+    };
     command(number, author, Body::EditMessage(edit))
 }
 

@@ -77,6 +77,11 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::SetSignUpMode(_) => "set_sign_up_mode",
         Body::CreateInvitation(_) => "create_invitation",
         Body::RevokeInvitation(_) => "revoke_invitation",
+        Body::CreateInvitationWithTerms(_) => "create_invitation_with_terms",
+        Body::CreateGroup(_) => "create_group",
+        Body::ChangeGroup(_) => "change_group",
+        Body::DeleteGroup(_) => "delete_group",
+        Body::ChangeTeam(_) => "change_team",
         Body::OpenDirectRoom(_) => "open_direct_room",
         Body::AddMember(_) => "add_member",
         Body::RemoveMember(_) => "remove_member",
@@ -242,6 +247,7 @@ pub(crate) fn room_commands(
             room,
             seq: own,
             body: "new".to_owned(),
+            online: None,
         }),
         Body::DeleteMessage(DeleteMessage { room, seq: own }),
         Body::TakeAwayMessage(TakeAwayMessage { room, seq }),
@@ -412,6 +418,24 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         }),
         invitation(0, fresh),
         Body::RevokeInvitation(RevokeInvitation { invitation: 1 }),
+        Body::CreateInvitationWithTerms(CreateInvitationWithTerms {
+            invitation: Some(CreateInvitation {
+                secret_hash: token(fresh + (1 << 42)),
+                role: Role::Member.to_wire().into(),
+                ..CreateInvitation::default()
+            }),
+            until_ms: 0,
+        }),
+        Body::CreateGroup(CreateGroup {
+            name: format!("group{fresh}"),
+            ..CreateGroup::default()
+        }),
+        Body::ChangeGroup(ChangeGroup {
+            group: 1,
+            ..ChangeGroup::default()
+        }),
+        Body::DeleteGroup(DeleteGroup { group: 0 }),
+        Body::ChangeTeam(ChangeTeam::default()),
         crate::support::sign_up(0, &format!("New {fresh}"), fresh)
             .body
             .unwrap(),
