@@ -41,7 +41,7 @@ fixtures! {
     revives_the_condemned_cluster_of_2925fb2b: revives("state14-log2-condemned"),
     revives_the_quarantined_cluster_of_2925fb2b: revives("state14-log2-quarantined"),
     // No release has the present format yet.
-    opens_state_16: migrates("state16-log2"),
+    opens_state_17: migrates("state17-log2"),
 }
 
 #[test]

@@ -124,9 +124,17 @@ fn migrates_each_kind_of_event() {
     assert_eq!(kinds.len(), 16 + 7, "{kinds:?}");
 }
 
+/// The tables of format 14. All others are dropped, so that the tests cover each new one.
+const TABLES_14: &str = "
+    applied rules nodes watched accounts searched_names former_names sessions tokens token_uses
+    settings invitations producer_sessions rooms members read_markers notification_settings
+    notification_preferences notification_keywords push_subscriptions hooks outgoing_hooks audit
+    reminders service_accounts mail_addresses push events message_states reactions mentions
+    removed_messages texts_to_forget user_events latest_user_events dedupe recent_answers files
+    file_chunks file_usage";
+
 /// Turns a file of this format into one of format 14, except for the values in the messages.
 const FORMAT_14: &str = "
-    DROP TABLE token_parents; DROP TABLE jobs;
     ALTER TABLE mail_addresses DROP COLUMN mailed_ms;
     ALTER TABLE accounts ADD COLUMN colour INTEGER NOT NULL DEFAULT 0;
     ALTER TABLE accounts ADD COLUMN status_emoji TEXT NOT NULL DEFAULT '';
@@ -184,6 +192,7 @@ const FORMAT_7: &str = "
 /// `format`: that of a release.
 pub(super) fn downgrade(path: &Path, format: i32) {
     let connection = Connection::open(path).unwrap();
+    drop_later_tables(&connection);
     connection.execute_batch(FORMAT_14).unwrap();
     for (id, details) in messages::<ProfileDetails>(&connection, "id, profile FROM accounts") {
         let status = details.status.unwrap_or_default();
@@ -204,6 +213,17 @@ pub(super) fn downgrade(path: &Path, format: i32) {
     if format == 7 {
         old_events::downgrade(&connection);
         connection.execute_batch(FORMAT_7).unwrap();
+    }
+}
+
+fn drop_later_tables(connection: &Connection) {
+    let query = "SELECT group_concat(name, ' ') FROM sqlite_schema WHERE type = 'table'";
+    let names: String = connection.query_row(query, [], |row| row.get(0)).unwrap();
+    let released: BTreeSet<&str> = TABLES_14.split_whitespace().collect();
+    for name in names.split(' ').filter(|name| !released.contains(name)) {
+        connection
+            .execute_batch(&format!("DROP TABLE {name}"))
+            .unwrap();
     }
 }
 
