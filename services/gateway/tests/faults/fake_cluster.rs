@@ -63,7 +63,7 @@ pub(crate) struct Faults {
     pub(crate) tail_repeats: u64,
     /// Its log streams stay open, but send nothing.
     pub(crate) tail_stalls: bool,
-    /// Has no method `Query`, like a replica of a release.
+    /// Has no method `Query`, and ends its stream at a new command, like a replica of a release.
     pub(crate) is_release: bool,
 }
 
@@ -385,6 +385,17 @@ impl FakeReplica {
         }
         if !*lock(&self.cluster.quorum) {
             return refuse(Reason::NoQuorum, 0);
+        }
+        if machine::batch_version_needed(&command) >= proto::versions::BATCH_VERSION_GUARDED {
+            if self.faults(|faults| faults.is_release) {
+                return Err(Status::invalid_argument("unknown kind of command"));
+            }
+            if lock(&self.cluster.faults)
+                .values()
+                .any(|faults| faults.is_release)
+            {
+                return refuse(Reason::Upgrading, 0);
+            }
         }
         let on_submit = self.faults(|faults| {
             let now = faults.on_submit;

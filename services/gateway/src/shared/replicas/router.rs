@@ -4,7 +4,8 @@
 //! In: [`Submission`]. Out: [`Reply`], exactly one final one per submission.
 //! Must hold: success is reported only with an `Outcome` of the state machine. A command whose fate
 //! is unknown is sent again with its `cid`, never as a new one: it may have been committed.
-//! Tests: tests/faults/send.rs
+//! During an upgrade, a command that some voter is too old for fails at once, and delays no other.
+//! Tests: tests/faults/send.rs, tests/faults/upgrade.rs
 
 mod actor;
 mod client_address;

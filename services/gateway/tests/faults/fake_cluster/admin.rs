@@ -40,6 +40,10 @@ impl Admin for FakeReplica {
             leader,
             epoch: 1,
             voters: vec![1, 2, 3],
+            batch_version: match self.faults(|faults| faults.is_release) {
+                true => 0,
+                false => machine::limits::BATCH_VERSION,
+            },
             decided: applied,
             applied,
             quorum_connected: *lock(&self.cluster.quorum),

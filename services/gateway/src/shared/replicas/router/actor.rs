@@ -5,7 +5,8 @@ use std::sync::Arc;
 use proto::v1::not_accepted::Reason;
 use proto::v1::progress::Stage;
 use proto::v1::submit_response::Kind;
-use proto::v1::{NotAccepted, Outcome, Progress, SubmitRequest, SubmitResponse};
+use proto::v1::{Command, NotAccepted, Outcome, Progress, SubmitRequest, SubmitResponse};
+use proto::versions::{BATCH_VERSION_GUARDED, batch_version_needed};
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::time::{Duration, Instant, MissedTickBehavior, interval};
@@ -129,10 +130,14 @@ impl Actor {
             return;
         };
         let now = Instant::now();
-        let mut closed = false;
+        let (mut closed, mut too_new) = (false, Vec::new());
         for (index, pending) in self.pending.starting_at(self.cursor) {
             if self.blocked {
                 break;
+            }
+            if is_too_new(&pending.command, &self.cluster, link.node) {
+                too_new.push(pending.key);
+                continue;
             }
             match link.requests.try_send(pending.request()) {
                 Ok(()) => {
@@ -147,8 +152,18 @@ impl Actor {
                 }
             }
         }
+        for key in too_new {
+            self.give_up(&key, Reason::Upgrading);
+        }
         if closed {
             self.drop_link("the stream ended", LINK_BACKOFF);
+        }
+    }
+
+    /// Ends a command that no quick repetition can help.
+    fn give_up(&mut self, key: &CommandKey, reason: Reason) {
+        if let Some(pending) = self.pending.remove(key) {
+            pending.finish(&Err(Error::from_rejection(Some(reason), 0, true)));
         }
     }
 
@@ -253,11 +268,7 @@ impl Actor {
             pending.not_before = Some(Instant::now() + wait);
         }
         match reason {
-            Reason::TooLarge => {
-                if let Some(pending) = self.pending.remove(&key) {
-                    pending.finish(&Err(Error::from_rejection(Some(reason), 0, true)));
-                }
-            }
+            Reason::TooLarge | Reason::Upgrading => self.give_up(&key, reason),
             Reason::Overloaded | Reason::NoSpace => {}
             Reason::NotLeader | Reason::Unspecified | Reason::ShuttingDown => {
                 let asked = self.link.as_ref().map(|link| link.node);
@@ -335,6 +346,18 @@ impl Actor {
             pending.not_before = Some(Instant::now() + OVERLOADED_BACKOFF);
         }
     }
+}
+
+/// Whether the leader's program does not know the command. It would end the stream, which carries the
+/// commands of all users of this gateway. A leader that knows the command checks the other voters.
+fn is_too_new(command: &Command, cluster: &Cluster, leader: NodeId) -> bool {
+    let needed = batch_version_needed(command);
+    if needed < BATCH_VERSION_GUARDED {
+        return false;
+    }
+    let view = cluster.view();
+    let status = view.node(leader).and_then(|node| node.status.as_ref());
+    status.is_some_and(|status| status.batch_version < needed)
 }
 
 fn command_key(author: u64, cid: &[u8]) -> Option<CommandKey> {

@@ -1,0 +1,56 @@
+//! Which programs understand which command. Gateways and leaders both ask, so that during an upgrade
+//! no command reaches a replica that is too old for it.
+
+use crate::v1::{Command, command};
+
+/// The highest batch version that the first release understands.
+pub const BATCH_VERSION_RELEASED: u32 = 7;
+/// The lowest batch version whose replicas report their version in their status, and whose gateways
+/// know the rejection `UPGRADING`.
+pub const BATCH_VERSION_GUARDED: u32 = 12;
+
+/// The batch version of the first programs that understand the command. It may be proposed only once
+/// all voters understand this version, or it would stop the replicas of a release.
+#[must_use]
+pub const fn batch_version_needed(command: &Command) -> u32 {
+    match &command.body {
+        Some(command::Body::RenewLease(_) | command::Body::RecordTestMail(_)) => 12,
+        Some(
+            command::Body::SaveMessage(_)
+            | command::Body::RemindOfMessage(_)
+            | command::Body::MoveReminder(_)
+            | command::Body::ScheduleMessage(_)
+            | command::Body::ChangeScheduled(_)
+            | command::Body::DeleteScheduled(_)
+            | command::Body::SendScheduledNow(_)
+            | command::Body::SendScheduled(_),
+        ) => 12,
+        Some(
+            command::Body::CreateFile(_)
+            | command::Body::AppendFile(_)
+            | command::Body::DeleteFile(_)
+            | command::Body::ChangeNotifications(_)
+            | command::Body::SubscribePush(_)
+            | command::Body::StartPush(_)
+            | command::Body::ClaimNotifications(_)
+            | command::Body::SetMailAddress(_)
+            | command::Body::ClaimMail(_)
+            | command::Body::CreateHook(_)
+            | command::Body::DeleteHook(_)
+            | command::Body::AddReminder(_)
+            | command::Body::DeleteReminder(_)
+            | command::Body::SendReminder(_)
+            | command::Body::CreateToken(_)
+            | command::Body::CreateBot(_)
+            | command::Body::CreateOutgoingHook(_)
+            | command::Body::ClaimDelivery(_)
+            | command::Body::ReportTokenUse(_),
+        ) => 11,
+        Some(command::Body::PostMessage(message))
+            if !message.files.is_empty() || !message.shown_name.is_empty() =>
+        {
+            11
+        }
+        _ => BATCH_VERSION_RELEASED,
+    }
+}
