@@ -15,7 +15,9 @@ use crate::shared::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE, path_
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
 use frames::ids::Cid;
-use frames::{AddReminder, ReminderEntry, RemindersAnswer};
+use frames::{
+    AddReminder, ErrorCode, MoveReminder, RemindOfMessage, ReminderEntry, RemindersAnswer,
+};
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
@@ -24,6 +26,12 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
         post "/api/v1/reminders" => add, "createReminder", "Adds a reminder";
         delete "/api/v1/reminders/{id}" => delete, "deleteReminder", "Deletes a reminder",
             |op| op.path_text("id", LONG_ID);
+        post "/api/v1/later/reminders" => remind_of_message,
+            "remindOfMessage", "Adds a reminder of a message",
+            |op| op.fails(&[ErrorCode::NotFound, ErrorCode::NotMember]);
+        patch "/api/v1/later/reminders/{id}" => change_time,
+            "moveReminder", "Changes the time of a reminder",
+            |op| op.path_text("id", LONG_ID).fails(&[ErrorCode::NotFound]);
     }
 }
 
@@ -54,6 +62,37 @@ async fn add(
     let body = command::Body::AddReminder(v1::AddReminder {
         at_ms: request.at_ms,
         text: request.text,
+    });
+    replicas.submit(caller.user.id, request.cid, body).await?;
+    Ok(NoContent)
+}
+
+async fn remind_of_message(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    JsonBody(request): JsonBody<RemindOfMessage>,
+) -> Result<NoContent, Error> {
+    let body = command::Body::RemindOfMessage(v1::RemindOfMessage {
+        at_ms: request.at_ms,
+        text: request.text,
+        room: request.room.0,
+        seq: request.seq.0,
+    });
+    replicas.submit(caller.user.id, request.cid, body).await?;
+    Ok(NoContent)
+}
+
+async fn change_time(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    Path(id): Path<String>,
+    JsonBody(request): JsonBody<MoveReminder>,
+) -> Result<NoContent, Error> {
+    let body = command::Body::MoveReminder(v1::MoveReminder {
+        reminder: path_id(&id, "reminder")?,
+        at_ms: request.at_ms,
     });
     replicas.submit(caller.user.id, request.cid, body).await?;
     Ok(NoContent)

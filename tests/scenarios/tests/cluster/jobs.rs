@@ -1,5 +1,5 @@
-//! Mails, push notifications, calls of webhooks and reminders all arrive at real servers, while
-//! users write and the gateways and the leader are killed.
+//! Mails, push notifications, calls of webhooks, reminders and scheduled messages all arrive at real
+//! servers, while users write and the gateways and the leader are killed.
 
 /// The servers and users of the product tests.
 #[allow(dead_code, reason = "those tests use the rest")]
@@ -18,10 +18,11 @@ use serde_json::{Value, json};
 
 use product::support::browser::Browser;
 use product::support::chat::Chat;
+use product::support::clock::MINUTE_MS;
 use product::support::program::Program;
 use product::support::smtp::MailServer;
 use product::support::user::User;
-use product::support::wait::TIMEOUT;
+use product::support::wait::{Deadline, TIMEOUT};
 
 /// Each round makes 200 jobs of each kind, and kills processes while they are under way.
 const ROUNDS: usize = 5;
@@ -55,6 +56,7 @@ async fn delivers_a_thousand_jobs_of_each_kind_while_gateways_and_leaders_die() 
 
     for round in 0..ROUNDS {
         let text = format!("@room round {round}");
+        schedule_messages(&mut chat, &users, round).await?;
         make_jobs(&chat, &users, round, &text).await?;
         // No request has been answered yet. Either gateway may hold the lease, so both die in the
         // even rounds. In the odd ones, one lives through the change of leader.
@@ -86,6 +88,38 @@ async fn delivers_a_thousand_jobs_of_each_kind_while_gateways_and_leaders_die() 
         let room = user.direct_room("Reminders").await?.context("a reminder")?;
         user.wait_for_message(room, &expected[ROUNDS - 1]).await?;
         assert_eq!(user.texts(room).await?, json!(expected), "{}", user.name);
+    }
+    require_each_scheduled_message_once(&chat, &users).await
+}
+
+/// Schedules a message of each user, and moves the clock so that all are due.
+async fn schedule_messages(chat: &mut Chat, users: &[User], round: usize) -> Result<()> {
+    let at_ms = chat.clock.now_ms() + MINUTE_MS;
+    let message = json!({"room": GENERAL, "at_ms": at_ms, "body": format!("entry {round}")});
+    for some in users.chunks(20) {
+        let add = some
+            .iter()
+            .map(|user| user.expect(204, "POST later/scheduled", message.clone()));
+        try_join_all(add).await?;
+    }
+    chat.clock.advance(MINUTE_MS)
+}
+
+async fn require_each_scheduled_message_once(chat: &Chat, users: &[User]) -> Result<()> {
+    let deadline = Deadline::start();
+    for user in users {
+        while user.get("later").await?["scheduled"] != json!([]) {
+            deadline.retry("a scheduled message is not sent").await?;
+        }
+    }
+    let history = chat.owner.connect().await?.whole_history(GENERAL).await?;
+    let expected: Vec<String> = (0..ROUNDS).map(|round| format!("entry {round}")).collect();
+    for user in users {
+        let own = history
+            .iter()
+            .filter(|event| event["author"]["id"] == user.id);
+        let texts: Vec<&str> = own.filter_map(|event| event["body"].as_str()).collect();
+        assert_eq!(texts, expected, "{}", user.name);
     }
     Ok(())
 }

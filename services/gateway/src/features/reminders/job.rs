@@ -1,9 +1,10 @@
-//! Sends the reminders that are due. The state machine deletes each as it posts it, so a repeated
-//! attempt has no second effect, and there is no progress to report.
+//! Sends the reminders and the scheduled messages that are due. The state machine deletes each as it
+//! posts it, so a repeated attempt has no second effect, and there is no progress to report.
 
 use ops::clock::now_ms;
+use proto::v1::command::Body;
 use proto::v1::{
-    GetJobsRequest, JobKind, ListRemindersRequest, Reminder, SendReminder, command, effect,
+    GetJobsRequest, JobKind, ListDueMessagesRequest, ListRemindersRequest, SendReminder, effect,
 };
 use uuid::Uuid;
 
@@ -24,13 +25,41 @@ impl ReminderJob {
         Self { replicas }
     }
 
-    /// The first reminders of all users that are due, in the order of their times.
-    async fn due(&self) -> Result<Vec<Reminder>, Error> {
+    /// The commands for the first reminders of all users that are due, in the order of their times.
+    async fn due_reminders(&self) -> Result<Vec<Body>, Error> {
         let request = ListRemindersRequest {
             until_ms: now_ms(),
             ..Default::default()
         };
-        Ok(self.replicas.reads.query(request).await?.reminders)
+        let due = self.replicas.reads.query(request).await?.reminders;
+        let ids = due.into_iter().map(|one| one.reminder);
+        Ok(ids
+            .map(|reminder| Body::SendReminder(SendReminder { reminder }))
+            .collect())
+    }
+
+    /// The same for scheduled messages.
+    async fn due_messages(&self) -> Result<Vec<Body>, Error> {
+        let request = ListDueMessagesRequest { until_ms: now_ms() };
+        let due = self.replicas.reads.query(request).await?.due;
+        Ok(due.into_iter().map(Body::SendScheduled).collect())
+    }
+
+    async fn due(&self) -> Result<(Vec<Body>, Vec<Body>), Error> {
+        tokio::try_join!(self.due_reminders(), self.due_messages())
+    }
+
+    /// Submits one command after the other, so that the messages keep their order.
+    async fn send(&self, commands: &[Body]) -> Result<(), Error> {
+        for command in commands {
+            let (router, cid) = (&self.replicas.router, Cid(Uuid::now_v7()));
+            let outcome = router.execute(UserId(0), cid, command.clone()).await?;
+            if let Err(refusal) = accepted(outcome) {
+                // The commands after it are still sent. None of them contains a text.
+                tracing::warn!(?command, %refusal, "cannot post a reminder or a scheduled message");
+            }
+        }
+        Ok(())
     }
 }
 
@@ -59,21 +88,15 @@ impl Kind for ReminderJob {
     }
 
     async fn attempt(&self, (): &()) -> Result<Attempt, Error> {
-        let due = self.due().await?;
-        if due.is_empty() {
+        let (reminders, messages) = self.due().await?;
+        if reminders.is_empty() && messages.is_empty() {
             return Ok(Attempt::Idle);
         }
-        for &Reminder { reminder, .. } in &due {
-            let body = command::Body::SendReminder(SendReminder { reminder });
-            let router = &self.replicas.router;
-            let outcome = router.execute(UserId(0), Cid(Uuid::now_v7()), body).await?;
-            if let Err(refusal) = accepted(outcome) {
-                // The reminders after it are still sent.
-                tracing::warn!(reminder, %refusal, "cannot post a reminder");
-            }
-        }
-        // The leader ignores a reminder that is not due by its own clock.
-        Ok(match self.due().await?.first() == due.first() {
+        tokio::try_join!(self.send(&reminders), self.send(&messages))?;
+        // The leader ignores what is not due by its own clock.
+        let left = self.due().await?;
+        let is_stuck = left.0.first() == reminders.first() && left.1.first() == messages.first();
+        Ok(match is_stuck {
             true => Attempt::Wait(REMINDER_CLOCK_PAUSE),
             false => Attempt::Done(None),
         })

@@ -166,7 +166,7 @@ fn require_indexed(
             event_rows::kind_of(row.get_ref("event")?)?
     {
         // The answer is stored under the author of the command, which is not always the author of
-        // the message: a gateway (author 0) sends a reminder, and a bot posts it.
+        // the message: a gateway (author 0) sends a reminder or a scheduled message.
         let key: (Vec<u8>, i64, i64) = (message.cid, row.get("author")?, eid);
         let is_answered = connection
             .prepare_cached(

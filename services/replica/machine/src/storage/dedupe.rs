@@ -88,6 +88,11 @@ impl Retention {
             | Body::SetMailAddress(_)
             | Body::AddReminder(_)
             | Body::DeleteReminder(_)
+            | Body::SaveMessage(_)
+            | Body::RemindOfMessage(_)
+            | Body::MoveReminder(_)
+            | Body::ChangeScheduled(_)
+            | Body::DeleteScheduled(_)
             | Body::SubscribePush(_) => Self::Recent,
             _ => Self::Forever,
         }

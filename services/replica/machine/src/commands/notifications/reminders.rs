@@ -1,21 +1,26 @@
 //! Reminders: direct messages of a bot to one user, at a time that this user has chosen.
 //!
-//! Must hold: each is sent once. The command that sends it deletes it. Tests:
-//! tests/suite/commands/notifications/reminders.rs.
+//! Must hold: each is sent once. The command that sends it deletes it. A reminder of a message has
+//! only the place of that message, so its text stays under the rights of its room. Tests:
+//! tests/suite/commands/notifications/reminders.rs, tests/suite/commands/later.rs.
 
-use proto::v1::{AddReminder, DeleteReminder, PostMessage, SendReminder, command};
+use proto::v1::{
+    AddReminder, DeleteReminder, LaterNote, MoveReminder, PostMessage, RemindOfMessage,
+    SendReminder, command,
+};
 use rusqlite::params;
 
 use crate::commands::messages::require_text;
 use crate::commands::notifications::require_gateway;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
-use crate::ids::{EventId, UserId, from_sql, to_sql, to_sql_saturating};
+use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
+use crate::queries::later::subject_of;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
 use crate::rules::Rule;
 use crate::storage::sql::Sql as _;
-use crate::{Error, limits, names, permissions};
+use crate::{limits, names, permissions};
 
 /// A value of `service_accounts.purpose`.
 const REMINDERS: i64 = 1;
@@ -24,27 +29,70 @@ impl Context<'_> {
     pub(crate) fn add_reminder(
         &mut self,
         author: UserId,
-        index: usize,
         command: &AddReminder,
     ) -> Result<Answer, CommandError> {
         require_text(&command.text)?;
-        require_text(&message(&command.text))?;
+        self.insert_reminder(author, command.at_ms, &command.text)?;
+        Ok(Answer::done())
+    }
+
+    pub(crate) fn remind_of_message(
+        &mut self,
+        author: UserId,
+        command: &RemindOfMessage,
+    ) -> Result<Answer, CommandError> {
+        let (room, seq) = self.require_readable_message(author, command.room, command.seq)?;
+        self.require_future(command.at_ms)?;
+        let id = self.insert_reminder(author, command.at_ms, command.text.trim())?;
+        self.connection.run(
+            "INSERT INTO reminder_subjects (reminder, room, seq) VALUES (?1, ?2, ?3)",
+            params![id, room, seq],
+        )?;
+        Ok(Answer::done())
+    }
+
+    /// Returns its id.
+    fn insert_reminder(
+        &mut self,
+        user: UserId,
+        at_ms: u64,
+        text: &str,
+    ) -> Result<i64, CommandError> {
+        require_text(&message(text))?;
         let waiting: i64 = self
             .connection
-            .value("SELECT count(*) FROM reminders WHERE user = ?1", [author])?;
+            .value("SELECT count(*) FROM reminders WHERE user = ?1", [user])?;
         if waiting >= limits::REMINDERS_PER_PERSON_MAX {
             return Err(CommandRefusal::TooManyReminders.into());
         }
-        let id = EventId::new(self.slot, index as u64);
-        let id = id.ok_or(Error::Unnumberable { slot: self.slot })?;
+        let id = self.command_place()?;
         let at_ms = match self.rules.has(Rule::FAR_REMINDERS) {
-            true => to_sql_saturating(command.at_ms),
-            false => to_sql(command.at_ms),
+            true => to_sql_saturating(at_ms),
+            false => to_sql(at_ms),
         };
         self.connection.run(
             "INSERT INTO reminders (id, user, at_ms, text) VALUES (?1, ?2, ?3, ?4)",
-            params![id.to_sql(), author, at_ms, command.text],
+            params![id, user, at_ms, text],
         )?;
+        self.later_changed(user)?;
+        Ok(id)
+    }
+
+    pub(crate) fn move_reminder(
+        &mut self,
+        author: UserId,
+        command: MoveReminder,
+    ) -> Result<Answer, CommandError> {
+        let id = to_sql(command.reminder);
+        if !self.has_reminder(author, id)? {
+            return Err(CommandRefusal::NoSuchReminder.into());
+        }
+        self.require_future(command.at_ms)?;
+        self.connection.run(
+            "UPDATE reminders SET at_ms = ?2 WHERE id = ?1",
+            [id, to_sql_saturating(command.at_ms)],
+        )?;
+        self.later_changed(author)?;
         Ok(Answer::done())
     }
 
@@ -53,11 +101,26 @@ impl Context<'_> {
         author: UserId,
         command: DeleteReminder,
     ) -> Result<Answer, CommandError> {
-        self.connection.run(
-            "DELETE FROM reminders WHERE id = ?1 AND user = ?2",
-            params![to_sql(command.reminder), author],
-        )?;
+        let id = to_sql(command.reminder);
+        if self.has_reminder(author, id)? {
+            self.remove_reminder(id)?;
+            self.later_changed(author)?;
+        }
         Ok(Answer::done())
+    }
+
+    fn has_reminder(&self, user: UserId, id: i64) -> rusqlite::Result<bool> {
+        self.connection.exists(
+            "SELECT 1 FROM reminders WHERE id = ?1 AND user = ?2",
+            params![id, user],
+        )
+    }
+
+    fn remove_reminder(&self, id: i64) -> rusqlite::Result<()> {
+        self.connection
+            .run("DELETE FROM reminder_subjects WHERE reminder = ?1", [id])?;
+        self.connection
+            .run("DELETE FROM reminders WHERE id = ?1", [id])
     }
 
     pub(crate) fn send_reminder(
@@ -76,12 +139,27 @@ impl Context<'_> {
         let Some((user, text)) = due else {
             return Ok(Answer::done());
         };
-        self.connection
-            .run("DELETE FROM reminders WHERE id = ?1", [id])?;
-        let user = UserId(from_sql(user));
+        let note = subject_of(self.connection, id)?.map(|(room, seq)| LaterNote {
+            room: room.0,
+            seq: seq.0,
+            ..LaterNote::default()
+        });
+        self.remove_reminder(id)?;
+        self.notify_by_bot(UserId(from_sql(user)), cid, message(&text), note)
+    }
+
+    /// Reports to an active user what has become of a reminder or a scheduled message.
+    pub(crate) fn notify_by_bot(
+        &mut self,
+        user: UserId,
+        cid: &[u8],
+        text: String,
+        note: Option<LaterNote>,
+    ) -> Result<Answer, CommandError> {
         if !self.known_account(user)?.active {
             return Ok(Answer::done());
         }
+        self.later_changed(user)?;
         let bot = self.reminder_bot()?;
         // The bot can set a reminder like any account, but there is no direct room with oneself.
         if user == bot {
@@ -92,13 +170,13 @@ impl Context<'_> {
         let room = self.direct_room_of(bot, &people)?;
         let post = PostMessage {
             room: room.0,
-            body: message(&text),
+            body: text,
             shown_name: self.author_name(bot)?,
             ..PostMessage::default()
         };
         let body = command::Body::PostMessage(post.clone());
         self.permission = permissions::permission_for(&body, self.rules);
-        self.post_message(bot, cid, post)
+        self.post_with_note(bot, cid, post, note)
     }
 
     /// Created for the first reminder, with a name that is free.
@@ -127,5 +205,8 @@ impl Context<'_> {
 
 /// The same in all languages.
 fn message(text: &str) -> String {
-    format!("⏰ {text}")
+    match text {
+        "" => "⏰".to_owned(),
+        text => format!("⏰ {text}"),
+    }
 }

@@ -1,0 +1,114 @@
+//! "Later": one read of the caller's saved messages, reminders and scheduled messages, and the
+//! requests that save a message.
+
+mod scheduled;
+
+use aide::axum::ApiRouter;
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::response::NoContent;
+use proto::v1::{self, GetLaterRequest, SaveMessage, command};
+use schemars::JsonSchema;
+use serde::Deserialize;
+use uuid::Uuid;
+
+use crate::shared::convert;
+use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::errors::Error;
+use crate::shared::extract::{Caller, Params, READ, TrustedOrigin, WRITE, path_id};
+use crate::shared::replicas::Replicas;
+use crate::shared::state::SharedState;
+use frames::ids::{Cid, RoomId, Seq, Slot, UserId};
+use frames::{ErrorCode, LaterAnswer, MessageReference, WaitingReminder};
+
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+    let routes: ApiRouter<S> = api_routes! {
+        tag "account";
+        get "/api/v1/later" => list,
+            "getLater", "The caller's saved messages, reminders and scheduled messages";
+        put "/api/v1/later/saved/{room}/{seq}" => save, "saveMessage", "Saves a message for later",
+            |op| op.fails(&[ErrorCode::BadRequest, ErrorCode::NotFound, ErrorCode::NotMember]);
+        delete "/api/v1/later/saved/{room}/{seq}" => unsave,
+            "unsaveMessage", "Removes a message from the saved ones";
+    };
+    routes.merge(scheduled::routes())
+}
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct ListParams {
+    /// Whether to add the messages that are saved, or that reminders are about.
+    messages: bool,
+    /// The highest slot that the client has seen from any gateway: the answer is not older.
+    min_slot: Slot,
+}
+
+async fn list(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Params(params): Params<ListParams>,
+) -> Result<Json<LaterAnswer>, Error> {
+    let request = GetLaterRequest {
+        user: caller.user.id.0,
+        with_messages: params.messages,
+    };
+    let found = replicas.reads.query_at(params.min_slot, request).await?;
+    let saved = found.saved.into_iter().map(reference);
+    let reminders = found.reminders.into_iter().map(reminder);
+    let scheduled = found.scheduled.into_iter().map(scheduled::from_wire);
+    Ok(Json(LaterAnswer {
+        saved: saved.collect::<Result<_, _>>()?,
+        reminders: reminders.collect::<Result<_, _>>()?,
+        scheduled: scheduled.collect::<Result<_, _>>()?,
+        slot: Slot(found.applied),
+    }))
+}
+
+fn reference(found: v1::MessageReference) -> Result<MessageReference, Error> {
+    Ok(MessageReference {
+        room: RoomId(found.room),
+        seq: Seq(found.seq),
+        gone: found.gone,
+        message: found.message.map(convert::event).transpose()?,
+    })
+}
+
+fn reminder(found: v1::WaitingReminder) -> Result<WaitingReminder, Error> {
+    Ok(WaitingReminder {
+        id: found.reminder.to_string(),
+        at_ms: found.at_ms,
+        text: found.text,
+        about: found.about.map(reference).transpose()?,
+    })
+}
+
+async fn save(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    Path((room, seq)): Path<(String, String)>,
+) -> Result<NoContent, Error> {
+    set_saved(&replicas, caller.user.id, &room, &seq, true).await
+}
+
+async fn unsave(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    Path((room, seq)): Path<(String, String)>,
+) -> Result<NoContent, Error> {
+    set_saved(&replicas, caller.user.id, &room, &seq, false).await
+}
+
+async fn set_saved(
+    replicas: &Replicas,
+    user: UserId,
+    room: &str,
+    seq: &str,
+    saved: bool,
+) -> Result<NoContent, Error> {
+    let (room, seq) = (path_id(room, "room")?, path_id(seq, "message")?);
+    let body = command::Body::SaveMessage(SaveMessage { room, seq, saved });
+    replicas.submit(user, Cid(Uuid::now_v7()), body).await?;
+    Ok(NoContent)
+}

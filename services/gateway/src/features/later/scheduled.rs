@@ -1,0 +1,166 @@
+//! The requests about the caller's scheduled messages. The job of reminders sends them.
+
+use aide::axum::ApiRouter;
+use axum::extract::{Path, State};
+use axum::response::NoContent;
+use proto::v1::{self, command, outcome};
+use uuid::Uuid;
+
+use crate::shared::auth::Auth;
+use crate::shared::auth::tokens::parent_hash;
+use crate::shared::describe::{ANY_TEXT, Created, Describe as _, api_routes};
+use crate::shared::errors::Error;
+use crate::shared::extract::{Caller, JsonBody, TrustedOrigin, WRITE};
+use crate::shared::replicas::Replicas;
+use crate::shared::replicas::router::accepted;
+use crate::shared::state::SharedState;
+use crate::shared::{convert, validate};
+use frames::ids::{Cid, MsgNo, RoomId, Seq, Slot};
+use frames::{
+    ChangeScheduled, ErrorCode, Posted, ScheduleMessage, ScheduledMessage, SendFailure,
+    SendScheduledNow,
+};
+
+/// The errors of posting a message.
+const REFUSALS: &[ErrorCode] = &[
+    ErrorCode::NotFound,
+    ErrorCode::NotMember,
+    ErrorCode::RoomArchived,
+    ErrorCode::RateLimited,
+];
+
+pub(super) fn routes<S: SharedState>() -> ApiRouter<S> {
+    api_routes! {
+        tag "account";
+        post "/api/v1/later/scheduled" => schedule,
+            "scheduleMessage", "Schedules a message", |op| op.fails(REFUSALS);
+        patch "/api/v1/later/scheduled/{id}" => change,
+            "changeScheduledMessage", "Changes the time or the text of a scheduled message",
+            |op| op.path_text("id", ANY_TEXT).fails(REFUSALS);
+        delete "/api/v1/later/scheduled/{id}" => delete,
+            "deleteScheduledMessage", "Deletes a scheduled message",
+            |op| op.path_text("id", ANY_TEXT).fails(&[ErrorCode::NotFound]);
+        post "/api/v1/later/scheduled/{id}/send" => send_now,
+            "sendScheduledMessage", "Posts a scheduled message at once",
+            |op| op.path_text("id", ANY_TEXT).fails(REFUSALS);
+    }
+}
+
+pub(super) fn from_wire(found: v1::ScheduledMessage) -> Result<ScheduledMessage, Error> {
+    let id = Cid::from_bytes(&found.id);
+    Ok(ScheduledMessage {
+        id: id.ok_or_else(|| Error::internal("a scheduled message has no valid id"))?,
+        failed: SendFailure::from_wire(found.failure()),
+        at_ms: found.at_ms,
+        room: RoomId(found.room),
+        body: found.body,
+        reply_to: (found.reply_to > 0).then_some(Seq(found.reply_to)),
+        files: found.files.into_iter().map(convert::file).collect(),
+    })
+}
+
+fn scheduled_id(text: &str) -> Result<Vec<u8>, Error> {
+    let id = Cid::parse(text).ok_or_else(|| Error::no_such("scheduled message"))?;
+    Ok(id.0.as_bytes().to_vec())
+}
+
+/// An empty text is valid with files, which the state machine checks.
+fn validate_body(body: &str) -> Result<(), Error> {
+    if body.is_empty() {
+        return Ok(());
+    }
+    validate::body(body)
+}
+
+async fn schedule(
+    State(replicas): State<Replicas>,
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    JsonBody(request): JsonBody<ScheduleMessage>,
+) -> Result<NoContent, Error> {
+    auth.user_limiter.count_request(caller.user.id)?;
+    validate_body(&request.body)?;
+    let body = command::Body::ScheduleMessage(v1::ScheduleMessage {
+        room: request.room.0,
+        body: request.body,
+        reply_to: request.reply_to.map_or(0, |seq| seq.0),
+        files: request.files.iter().map(|file| file.0).collect(),
+        at_ms: request.at_ms,
+        token_hash: parent_hash(&caller),
+    });
+    match replicas.submit(caller.user.id, request.cid, body).await? {
+        outcome::Result::Done(_) => Ok(NoContent),
+        _ => Err(Error::reused_cid()),
+    }
+}
+
+async fn change(
+    State(replicas): State<Replicas>,
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    Path(id): Path<String>,
+    JsonBody(request): JsonBody<ChangeScheduled>,
+) -> Result<NoContent, Error> {
+    auth.user_limiter.count_request(caller.user.id)?;
+    validate_body(request.body.as_deref().unwrap_or_default())?;
+    let body = command::Body::ChangeScheduled(v1::ChangeScheduled {
+        id: require_new_cid(&id, request.cid)?,
+        // On the wire 0 keeps the time, but a client that sends 0 names a time in the past.
+        at_ms: request.at_ms.map_or(0, |at_ms| at_ms.max(1)),
+        body: request.body,
+        remove_files: request.remove_files,
+        token_hash: parent_hash(&caller),
+    });
+    replicas.submit(caller.user.id, request.cid, body).await?;
+    Ok(NoContent)
+}
+
+/// Returns the id. As the `cid` of a request, it would get the stored answer to the scheduling.
+fn require_new_cid(id: &str, cid: Cid) -> Result<Vec<u8>, Error> {
+    let id = scheduled_id(id)?;
+    if id == cid.0.as_bytes() {
+        return Err(Error::reused_cid());
+    }
+    Ok(id)
+}
+
+async fn delete(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    Path(id): Path<String>,
+) -> Result<NoContent, Error> {
+    let id = scheduled_id(&id)?;
+    let body = command::Body::DeleteScheduled(v1::DeleteScheduled { id });
+    let cid = Cid(Uuid::now_v7());
+    replicas.submit(caller.user.id, cid, body).await?;
+    Ok(NoContent)
+}
+
+async fn send_now(
+    State(replicas): State<Replicas>,
+    State(auth): State<Auth>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    Path(id): Path<String>,
+    JsonBody(request): JsonBody<SendScheduledNow>,
+) -> Result<Created<Posted>, Error> {
+    let (user, cid) = (caller.user.id, request.cid);
+    auth.user_limiter.count_request(user)?;
+    let id = require_new_cid(&id, cid)?;
+    let body = command::Body::SendScheduledNow(v1::SendScheduledNow { id });
+    let outcome = replicas.router.execute(user, cid, body).await?;
+    let (slot, dup) = (Slot(outcome.slot), outcome.duplicate);
+    let outcome::Result::MessagePosted(posted) = accepted(outcome)? else {
+        return Err(Error::reused_cid());
+    };
+    Ok(Created(Posted {
+        seq: Seq(posted.seq),
+        msg_no: MsgNo(posted.msg_no),
+        slot,
+        ts: posted.timestamp_ms,
+        dup,
+    }))
+}
