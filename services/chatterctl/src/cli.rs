@@ -67,9 +67,13 @@ pub(crate) enum Command {
     ResetPassword(ResetPasswordArgs),
     /// Compare the logs and states of all replicas. Exits with 1 if one differs.
     Verify(VerifyArgs),
-    /// Show the replicated log of one replica.
+    /// Show the entries of the replicated log, which are the commands that the replicas agreed on.
+    ///
+    /// For the output of the processes, use `logs`.
     Log(LogArgs),
-    /// Show the log files of the local cluster.
+    /// Show what the processes of the local cluster have logged, such as warnings and errors.
+    ///
+    /// For the entries of the replicated log, use `log`.
     Logs(LogsArgs),
     /// Kill a process of the local cluster (SIGKILL); the supervisor restarts it.
     Kill(NameArgs),
@@ -130,8 +134,8 @@ pub(crate) struct UpArgs {
     /// Port of the first replica [default: the gateway's port + 11].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=65_000))]
     pub(crate) base_port: Option<u16>,
-    /// Address on which the gateways serve the page; 0.0.0.0 for all of this machine [default:
-    /// 127.0.0.1, or as before].
+    /// Address on which the gateways serve the page; 0.0.0.0 lets colleagues in your network reach
+    /// it [default: 127.0.0.1, or as before].
     #[arg(long, value_name = "ADDRESS")]
     pub(crate) host: Option<IpAddr>,
     /// Number of gateways [default: 1].
@@ -507,9 +511,19 @@ pub(crate) struct UserArgs {
     /// file SSL_CERT_FILE.
     #[arg(long, default_value = "http://localhost:1050", env = "CHATTERBOX_URL")]
     pub(crate) url: String,
-    /// Your user name; a new one creates an account [default: the last one used here].
+    /// Data directory of a local cluster, whose gateway is used instead of --url.
+    #[arg(long, value_name = "DIR")]
+    pub(crate) data: Option<PathBuf>,
+    /// Your user name [default: the last one used here]. Without a stored session or
+    /// CHATTERBOX_PASSWORD it creates an account, at a terminal after a question.
     #[arg(long)]
     pub(crate) name: Option<String>,
+    /// Create the account without a question.
+    #[arg(long)]
+    pub(crate) sign_up: bool,
+    /// Fail instead of creating an account.
+    #[arg(long, conflicts_with = "sign_up")]
+    pub(crate) no_sign_up: bool,
     /// Link or secret of an invitation, if a new account requires one.
     #[arg(long, value_name = "LINK")]
     pub(crate) invitation: Option<String>,
@@ -623,6 +637,8 @@ mod tests {
             "chatterbox ca show d",
             "chatterbox status --tls d --membership h:1",
             "chatterbox chat --url http://localhost:1050 --name alice --room general",
+            "chatterbox chat --data d --name alice --sign-up",
+            "chatterbox send --data d --no-sign-up hello",
             "chatterbox demo --url http://localhost:1050 --invitation secret",
             "chatterbox health grpc://127.0.0.1:1061",
             "chatterbox health --alive grpc://127.0.0.1:1061",
@@ -653,6 +669,7 @@ mod tests {
             "chatterbox restore b",
             "chatterbox restore b --data d --voter d=h:1",
             "chatterbox rescue --data d",
+            "chatterbox chat --sign-up --no-sign-up",
             "chatterctl nonsense",
         ] {
             assert!(parse(line).is_err(), "{line}");

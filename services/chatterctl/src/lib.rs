@@ -6,6 +6,7 @@ mod chat;
 mod cli;
 mod demo;
 mod health;
+mod help;
 mod http;
 mod local;
 mod log;
@@ -47,7 +48,7 @@ pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
         Some("chatterctl") => "chatterctl",
         _ => "chatterbox",
     };
-    let command = cli::with_services(Cli::command().name(name), services);
+    let command = help::with_groups(cli::with_services(Cli::command().name(name), services));
     let cli =
         Cli::from_arg_matches(&command.get_matches_from(args)).unwrap_or_else(|error| error.exit());
     let runtime = match tokio::runtime::Runtime::new() {

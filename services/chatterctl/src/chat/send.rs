@@ -1,6 +1,6 @@
 //! `chatterbox send`: one message, with files, for scripts.
 
-use std::io::Read as _;
+use std::io::{IsTerminal as _, Read as _, Write as _, stderr, stdin};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
@@ -11,10 +11,9 @@ use uuid::Uuid;
 
 use super::api::{Api, Failure};
 use super::tokens::Tokens;
-use super::{RETRY, sign_in};
-use crate::cli::SendArgs;
+use super::{RETRY, account};
+use crate::cli::{SendArgs, UserArgs};
 use crate::output::Output;
-use crate::remote;
 
 /// How long a request is repeated.
 const RETRY_TIMEOUT: Duration = Duration::from_secs(60);
@@ -49,19 +48,12 @@ async fn send(args: SendArgs, output: &mut Output) -> anyhow::Result<()> {
         .into_iter()
         .map(Attached::open)
         .collect::<Result<_, _>>()?;
-    let url = remote::gateway(&args.user.url)?;
-    let mut api = Api::new(url.clone())?;
+    let mut api = Api::new(account::gateway(&args.user)?)?;
     // Not an option, because everyone on the machine can read those.
     let token = std::env::var("CHATTERBOX_TOKEN").ok();
     api.token = token.filter(|token| !token.is_empty());
     if api.token.is_none() {
-        let mut tokens = Tokens::open()?;
-        let name = args.user.name.clone().or_else(|| tokens.last(&url));
-        let name = name.context("no name was given; use --name, or set CHATTERBOX_TOKEN")?;
-        let signed_in = sign_in(&mut api, &mut tokens, &name, &args.user, output);
-        let signed_in = tokio::time::timeout(RETRY_TIMEOUT, signed_in).await;
-        signed_in
-            .unwrap_or_else(|_| bail!(Failure::Unreachable(format!("{url} does not answer"))))?;
+        sign_in(&mut api, &args.user, output).await?;
     }
     let room = room(&api, room_name.trim_start_matches('#')).await?;
     let mut ids = Vec::new();
@@ -71,6 +63,30 @@ async fn send(args: SendArgs, output: &mut Output) -> anyhow::Result<()> {
     let cid = Uuid::now_v7();
     repeat(async || api.post(room, cid, &text, &ids).await).await?;
     Ok(())
+}
+
+async fn sign_in(api: &mut Api, user: &UserArgs, output: &mut Output) -> anyhow::Result<()> {
+    let url = api.url.clone();
+    let silent = |_| Failure::Unreachable(format!("{url} does not answer"));
+    let mut tokens = Tokens::open()?;
+    let name = user.name.clone().or_else(|| tokens.last(&url));
+    let name = name.context("no name was given; use --name, or set CHATTERBOX_TOKEN")?;
+    let signing_in = account::sign_in(api, &mut tokens, &name, output);
+    let signed_in = tokio::time::timeout(RETRY_TIMEOUT, signing_in).await;
+    if signed_in.map_err(silent)??.is_some() {
+        return Ok(());
+    }
+    // A script that has redirected either stream would wait for ever.
+    let is_at_terminal = stdin().is_terminal() && stderr().is_terminal();
+    if let Some(question) = account::question(user, &name, is_at_terminal)? {
+        write!(stderr(), "{question}")?;
+        let mut answer = String::new();
+        stdin().read_line(&mut answer).context("read stdin")?;
+        account::require_yes(&name, &answer)?;
+    }
+    let signing_up = account::sign_up(api, &mut tokens, &name, user, output);
+    let signed_up = tokio::time::timeout(RETRY_TIMEOUT, signing_up).await;
+    signed_up.map_err(silent)?.map(drop)
 }
 
 /// `#ops "disk full"`, or only one of them.
@@ -96,7 +112,7 @@ fn text(given: Option<String>, has_files: bool) -> anyhow::Result<String> {
         None if has_files => return Ok(String::new()),
         _ => {
             let mut text = Vec::new();
-            std::io::stdin()
+            stdin()
                 .lock()
                 .read_to_end(&mut text)
                 .context("read stdin")?;

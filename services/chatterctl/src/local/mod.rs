@@ -11,6 +11,7 @@ pub(crate) mod plan;
 pub(crate) mod process;
 mod programs;
 pub(crate) mod purge;
+mod reach;
 pub(crate) mod ready;
 mod rebuild;
 pub(crate) mod rotate;

@@ -149,6 +149,11 @@ impl Plan {
         format!("{}://{host}:{}", scheme(self.https), self.port)
     }
 
+    /// The address on which the gateways listen.
+    pub(crate) const fn listens_on(&self) -> IpAddr {
+        self.host
+    }
+
     /// Where this machine reaches the gateways.
     fn gateway_host(&self) -> IpAddr {
         match self.host {

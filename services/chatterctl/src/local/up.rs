@@ -16,7 +16,7 @@ use super::kind::Kind;
 use super::plan::{LOCAL_CLUSTER, PORT, Plan, certificates};
 use super::programs::Programs;
 use super::state::{Lock, Process, State};
-use super::{ready, supervisor};
+use super::{reach, ready, supervisor};
 use crate::cli::UpArgs;
 use crate::output::{Output, shell_word};
 use crate::remote;
@@ -47,10 +47,14 @@ pub(crate) async fn run(
     let starting = lock_start(&data).await?;
     let before = State::load(&data)?;
     if starting.is_none() {
+        let host = before.as_ref().map(|state| state.plan.listens_on());
         let url = before.map(|state| state.url).unwrap_or_default();
         output.line(&format!(
             "Already running: {url}  (chatterbox status, chatterbox down)"
         ))?;
+        if args.host.is_some() && args.host != host {
+            output.line("--host takes effect only at a start: run `chatterbox down` first.")?;
+        }
         return Ok(ExitCode::SUCCESS);
     }
     Programs::find(services)?;
@@ -347,8 +351,10 @@ fn welcome(plan: &Plan, data: &Path, elapsed: Duration) -> String {
         .map(|(command, _)| command.len())
         .max()
         .unwrap_or(0);
+    let restart = format!("{program} down{option} && {program} up{option}");
+    let reach = reach::advice(plan, &restart, &reach::own_addresses());
     let mut text = format!(
-        "Ready in {:.1} s:  {url}\n\nTry next:",
+        "Ready in {:.1} s:  {url}\n\n{reach}\n\nTry next:",
         elapsed.as_secs_f64()
     );
     for (command, explanation) in commands {

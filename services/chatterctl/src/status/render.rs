@@ -177,7 +177,7 @@ fn row(replica: &Replica) -> Vec<String> {
     vec![
         replica.name.clone(),
         replica.role.clone(),
-        replica.ballot.clone().unwrap_or_else(|| "-".to_owned()),
+        replica.short_ballot().unwrap_or_else(|| "-".to_owned()),
         number(replica.decided),
         number(replica.applied),
         number(replica.lag),
@@ -203,8 +203,8 @@ mod tests {
 cluster local 6b1f · epoch 1 · voters r1 r2 r3
 
 NODE  ROLE         BALLOT  DECIDED  APPLIED  LAG      LOG  STATE  COMMIT  UPTIME  SUSPECTED  ADDRESS
-r1    follower     1.7@r2     1030     1030    2  1.5 KiB    0 B  0.0 ms   1m 1s  -          127.0.0.1:1061
-r2    leader       1.7@r2     1032     1032    0  1.5 KiB    0 B  0.0 ms   1m 1s  -          127.0.0.1:1062
+r1    follower     7.2        1030     1030    2  1.5 KiB    0 B  0.0 ms   1m 1s  -          127.0.0.1:1061
+r2    leader       7.2        1032     1032    0  1.5 KiB    0 B  0.0 ms   1m 1s  -          127.0.0.1:1062
 r3    unreachable  -             -        -    -        -      -       -       -  yes        127.0.0.1:1063
 
 GATEWAY    STATE  CONNECTIONS  ADDRESS

@@ -136,6 +136,12 @@ pub(crate) struct Gateway {
 }
 
 impl Replica {
+    /// The ballot as the page writes it, `round.node`. The head of the status has the epoch.
+    pub(super) fn short_ballot(&self) -> Option<String> {
+        let (_, round, node) = self.detail.ballot;
+        self.ballot.is_some().then(|| format!("{round}.{node}"))
+    }
+
     pub(crate) fn new(
         address: String,
         known: Option<&v1::Server>,
