@@ -4,11 +4,13 @@
 use std::error::Error;
 use std::path::PathBuf;
 
-const FILES: [&str; 13] = [
+const FILES: &[&str] = &[
     "chatterbox/v1/threads.proto",
     "chatterbox/v1/jobs.proto",
     "chatterbox/v1/teams.proto",
     "chatterbox/v1/command.proto",
+    "chatterbox/v1/later.proto",
+    "chatterbox/v1/later_lists.proto",
     "chatterbox/v1/files.proto",
     "chatterbox/v1/trace.proto",
     "chatterbox/v1/snapshot.proto",

@@ -7,6 +7,7 @@
 pub mod limits;
 mod query;
 mod team_changes;
+pub mod versions;
 
 pub use query::Query;
 

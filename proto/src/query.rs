@@ -73,6 +73,8 @@ queries! {
     GetTeam(GetTeamRequest) -> GetTeamResponse;
     CheckInvitation(CheckInvitationRequest) -> CheckInvitationResponse;
     GetPeople(GetPeopleRequest) -> ListPeopleResponse;
+    GetLater(GetLaterRequest) -> GetLaterResponse;
+    ListDueMessages(ListDueMessagesRequest) -> ListDueMessagesResponse;
     GetSession(GetSessionRequest) -> GetSessionResponse, released with [min_slot, linearizable];
     GetUserState(GetUserStateRequest) -> GetUserStateResponse, released with [min_slot];
     ListRooms(ListRoomsRequest) -> ListRoomsResponse, released with [min_slot];

@@ -36,6 +36,7 @@ pub(crate) fn steps() -> Box<dyn FnMut() -> Result<()>> {
                 files: Vec::new(),
                 shown_name: String::new(),
                 shown_emoji: String::new(),
+                later: None,
                 replies: 0,
                 reactions: Vec::new(),
                 mentions: Vec::new(),

@@ -6,6 +6,7 @@
 
 mod bodies;
 mod draw;
+mod later;
 mod teams;
 
 use machine::Applied;

@@ -80,6 +80,9 @@ pub enum EventKind {
         /// The emoji that it shows as its picture.
         #[serde(skip_serializing_if = "String::is_empty", default)]
         shown_emoji: String,
+        /// What a message of the bot for reminders refers to.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        later: Option<Box<crate::LaterNote>>,
     },
     /// A message was edited.
     Edited {

@@ -18,6 +18,7 @@ mod hooks;
 mod http;
 pub mod ids;
 mod jobs;
+mod later;
 pub mod limits;
 mod notification_settings;
 mod people;
@@ -45,6 +46,7 @@ pub use http::{
     ThreadsAnswer, UnreadAnswer,
 };
 pub use jobs::*;
+pub use later::*;
 pub use notification_settings::{
     ChangeNotifications, NotificationLevel, NotificationPreferences, NotificationSettings,
     NotificationsAnswer, PushKeys, SetEmail, SubscribePush,
@@ -272,6 +274,9 @@ pub enum ServerFrame {
         /// The user's name, colour, role or password changed: `GET /me` has the new profile.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         profile: bool,
+        /// The user's saved messages, reminders or scheduled messages changed: `GET /later` has them.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        later: bool,
     },
     /// The progress of a message that the client sent.
     State {

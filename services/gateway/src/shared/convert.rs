@@ -92,6 +92,10 @@ fn message(message: v1::MessageEvent) -> Option<EventKind> {
     Some(EventKind::Message {
         msg_no: MsgNo(message.msg_no),
         cid: Cid::from_bytes(&message.cid)?,
+        later: message
+            .later
+            .map(frames::LaterNote::from_wire)
+            .map(Box::new),
         body: message.body,
         reply_to: known(message.reply_to),
         also_in_room: message.also_in_room,

@@ -201,6 +201,10 @@ impl Error {
                 ErrorCode::TooLarge,
                 "the command is too large for the replicas",
             ),
+            Some(Reason::Upgrading) => Self::overloaded(
+                "this needs the new version on all replicas: finish the upgrade, and start them all",
+                crate::shared::limits::UPGRADE_RETRY_MS,
+            ),
             Some(Reason::NoSpace) => Self::new(ErrorCode::NoSpace, "the replicas' disks are full"),
             _ if !quorum => Self::no_quorum(),
             Some(Reason::Overloaded) => Self::overloaded(

@@ -83,6 +83,8 @@ pub(crate) const AUDIT_READS_MAX: u32 = 20;
 pub(crate) const BOT_READS_MAX: usize = 8;
 /// An answer of a replica. A history page of full size fits.
 pub(crate) const REPLY_BYTES_MAX: usize = 16 * 1024 * 1024;
+/// When a client may repeat a command that waits for an upgrade, which takes minutes.
+pub(crate) const UPGRADE_RETRY_MS: u32 = 5000;
 
 /// Commands of all clients without an outcome. The leader's window is full long before, at 60,000
 /// commands per second and a timeout of 5 s.

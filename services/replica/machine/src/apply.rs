@@ -34,52 +34,6 @@ pub fn understands(command: &Command) -> bool {
     command.body.is_some()
 }
 
-/// The batch version of the first programs that understand the command. It may be proposed only once
-/// all voters understand this version, or it would stop the replicas of a release.
-#[must_use]
-pub const fn batch_version_needed(command: &Command) -> u32 {
-    match &command.body {
-        Some(
-            command::Body::RenewLease(_)
-            | command::Body::RecordTestMail(_)
-            | command::Body::MarkThreadRead(_)
-            | command::Body::FollowThread(_)
-            | command::Body::CreateGroup(_)
-            | command::Body::ChangeGroup(_)
-            | command::Body::DeleteGroup(_)
-            | command::Body::ChangeTeam(_)
-            | command::Body::CreateInvitationWithTerms(_),
-        ) => 12,
-        Some(
-            command::Body::CreateFile(_)
-            | command::Body::AppendFile(_)
-            | command::Body::DeleteFile(_)
-            | command::Body::ChangeNotifications(_)
-            | command::Body::SubscribePush(_)
-            | command::Body::StartPush(_)
-            | command::Body::ClaimNotifications(_)
-            | command::Body::SetMailAddress(_)
-            | command::Body::ClaimMail(_)
-            | command::Body::CreateHook(_)
-            | command::Body::DeleteHook(_)
-            | command::Body::AddReminder(_)
-            | command::Body::DeleteReminder(_)
-            | command::Body::SendReminder(_)
-            | command::Body::CreateToken(_)
-            | command::Body::CreateBot(_)
-            | command::Body::CreateOutgoingHook(_)
-            | command::Body::ClaimDelivery(_)
-            | command::Body::ReportTokenUse(_),
-        ) => 11,
-        Some(command::Body::PostMessage(message))
-            if !message.files.is_empty() || !message.shown_name.is_empty() =>
-        {
-            11
-        }
-        _ => limits::BATCH_VERSION_RELEASED,
-    }
-}
-
 /// The payload of a `Batch` entry, for a cluster whose voters all run this program.
 #[must_use]
 pub fn encode_batch(commands: Vec<Command>) -> Bytes {
@@ -441,9 +395,19 @@ impl Context<'_> {
             command::Body::ReportTokenUse(command) => self.report_token_use(author, &command),
             command::Body::CreateToken(command) => self.create_token(author, &command),
             command::Body::CreateBot(command) => self.create_bot(author, &command),
-            command::Body::AddReminder(command) => self.add_reminder(author, index, &command),
+            command::Body::AddReminder(command) => self.add_reminder(author, &command),
             command::Body::DeleteReminder(command) => self.delete_reminder(author, command),
             command::Body::SendReminder(command) => self.send_reminder(author, cid, command),
+            command::Body::SaveMessage(command) => self.save_message(author, command),
+            command::Body::RemindOfMessage(command) => self.remind_of_message(author, &command),
+            command::Body::MoveReminder(command) => self.move_reminder(author, command),
+            command::Body::ScheduleMessage(command) => self.schedule_message(author, cid, command),
+            command::Body::ChangeScheduled(command) => self.change_scheduled(author, command),
+            command::Body::DeleteScheduled(command) => self.delete_scheduled(author, &command),
+            command::Body::SendScheduledNow(command) => {
+                self.send_scheduled_now(author, cid, &command)
+            }
+            command::Body::SendScheduled(command) => self.send_scheduled(author, cid, &command),
             command::Body::RenewLease(command) => self.renew_lease(author, command),
             command::Body::RecordTestMail(_) => self.record_test_mail(author),
             command::Body::StartPush(command) => self.start_push(author, &command),

@@ -12,6 +12,7 @@ pub(crate) mod events;
 pub(crate) mod calls;
 pub(crate) mod erasure;
 pub(crate) mod files;
+pub(crate) mod later;
 pub(crate) mod mentions;
 pub(crate) mod messages;
 pub(crate) mod read_markers;

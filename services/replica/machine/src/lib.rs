@@ -53,13 +53,14 @@ pub mod snapshot;
 use sqlite as _;
 
 pub use applied::{Applied, AppliedEntry, ChunkHash, FileChange};
-pub use apply::{batch_version_needed, encode_batch, encode_batch_for, understands};
+pub use apply::{encode_batch, encode_batch_for, understands};
 pub use commands::cluster_events::command as cluster_event_command;
 pub use commands::nodes::{Node, Registered, Registration, encode_register_node};
 pub use error::Error;
 pub use failure::{Failure, Part, Step, note_panic};
 pub use ids::{FileId, ProducerSessionId, RoomId, Seq, UserId};
 pub use machine::Machine;
+pub use proto::versions::batch_version_needed;
 pub use queries::answer::QueryError;
 pub use queries::deletions::Deletions;
 pub use queries::directory::{AccountKey, Credentials};

@@ -4,6 +4,7 @@
 //! the log means, and needs a new batch version.
 
 pub use proto::limits::*;
+pub use proto::versions::BATCH_VERSION_RELEASED;
 
 /// The oldest SQLite that this program accepts. Earlier ones can corrupt a WAL that several
 /// connections use (the WAL-reset bug, fixed in 3.51.3).
@@ -11,7 +12,7 @@ pub const SQLITE_VERSION_MIN: i32 = 3_051_003;
 /// `PRAGMA application_id` of `state.db`: "CBXS".
 pub const APPLICATION_ID: i32 = 0x4342_5853;
 /// `PRAGMA user_version`: the format that this program writes.
-pub const FORMAT_VERSION: i32 = 16;
+pub const FORMAT_VERSION: i32 = 17;
 /// The format of the first release. Snapshots may have it, too.
 pub const FORMAT_VERSION_OLDEST: i32 = 7;
 /// The formats of the releases, which are migrated (storage/migrate.rs). All others are refused.
@@ -22,8 +23,6 @@ pub const MIGRATED_ROWS: i64 = 1000;
 /// The highest batch version that this program understands. It writes this version once all voters
 /// understand it. rules.rs lists what each version has changed.
 pub const BATCH_VERSION: u32 = 12;
-/// The highest batch version that the first release understands.
-pub const BATCH_VERSION_RELEASED: u32 = 7;
 /// The lowest batch version whose programs know the cluster events about bugs.
 pub const BATCH_VERSION_BUG_EVENTS: u32 = 12;
 /// For how many slots upkeep rests after it was skipped.
@@ -226,6 +225,14 @@ pub const TOKENS_PER_PERSON_MAX: i64 = 50;
 
 /// Reminders of a user that are not sent yet.
 pub const REMINDERS_PER_PERSON_MAX: i64 = 100;
+/// Saved messages of a user. Their list is read at once.
+pub const SAVED_PER_PERSON_MAX: usize = 500;
+/// Scheduled messages of a user, with those that have failed. Their texts are read at once.
+pub const SCHEDULED_PER_PERSON_MAX: i64 = 100;
+/// Enough for next year's birthday. A later time is more likely a mistake.
+pub const SCHEDULED_AHEAD_DAYS_MAX: u64 = 366;
+/// [`SCHEDULED_AHEAD_DAYS_MAX`] in milliseconds.
+pub const SCHEDULED_AHEAD_MS_MAX: u64 = SCHEDULED_AHEAD_DAYS_MAX * 24 * 60 * 60 * 1000;
 
 /// Webhooks. Their list is read at once.
 pub const HOOKS_MAX: i64 = 1000;

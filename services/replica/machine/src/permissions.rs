@@ -117,6 +117,7 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         | Body::ClaimNotifications(_)
         | Body::ClaimMail(_)
         | Body::SendReminder(_)
+        | Body::SendScheduled(_)
         | Body::ClaimDelivery(_)
         | Body::RenewLease(_)
         | Body::ReportTokenUse(_) => Permission::ANONYMOUS,
@@ -135,6 +136,8 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         | Body::AddReminder(_)
         | Body::CreateToken(_)
         | Body::DeleteReminder(_)
+        | Body::MoveReminder(_)
+        | Body::DeleteScheduled(_)
         | Body::SubscribePush(_) => Permission::new(Allowed::AnyAccount, &[]),
         // Other accounts. Any account may deactivate itself.
         Body::SetActive(_) | Body::SetRole(_) | Body::ResetPassword(_) => {
@@ -167,6 +170,13 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         | Body::PinMessage(_)
         | Body::UnpinMessage(_) => Permission::new(Allowed::AnyAccount, CHANGES_MESSAGES),
         Body::TakeAwayMessage(_) => Permission::new(Allowed::Managers, MANAGES_ROOM),
+        // Later. Removing a saved message, and changing a scheduled text, concern no room.
+        Body::SaveMessage(_) | Body::RemindOfMessage(_) => {
+            Permission::new(Allowed::AnyAccount, AS_MEMBER)
+        }
+        Body::ScheduleMessage(_) | Body::ChangeScheduled(_) | Body::SendScheduledNow(_) => {
+            Permission::new(Allowed::AnyAccount, CHANGES_MESSAGES)
+        }
         // A member's own view of a room.
         Body::MarkRead(_) | Body::MarkThreadRead(_) | Body::FollowThread(_) => {
             Permission::new(Allowed::AnyAccount, AS_MEMBER)

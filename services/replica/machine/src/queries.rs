@@ -11,6 +11,7 @@ pub(crate) mod directory;
 pub(crate) mod groups;
 pub(crate) mod history;
 pub(crate) mod jobs;
+pub(crate) mod later;
 pub(crate) mod mail;
 pub(crate) mod mentions;
 pub(crate) mod message_states;

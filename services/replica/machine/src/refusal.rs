@@ -152,6 +152,16 @@ command_refusals! {
         "there are {} webhooks, which is the limit: delete some first", limits::HOOKS_MAX;
     TooManyReminders = 68, BadRequest,
         "there are {} reminders, which is the limit: delete some first", limits::REMINDERS_PER_PERSON_MAX;
+    TimeInPast = 140, BadRequest, "at_ms: this time has passed: choose one in the future";
+    TimeTooFar = 141, BadRequest,
+        "at_ms: must be at most {} days from now", limits::SCHEDULED_AHEAD_DAYS_MAX;
+    TooManySaved = 142, BadRequest,
+        "there are {} saved messages, which is the limit: remove some first", limits::SAVED_PER_PERSON_MAX;
+    TooManyScheduled = 143, BadRequest,
+        "there are {} scheduled messages, which is the limit: send or delete some first",
+        limits::SCHEDULED_PER_PERSON_MAX;
+    NoSuchScheduled = 144, NotFound, "there is no such scheduled message: it may have been sent";
+    NoSuchReminder = 145, NotFound, "there is no such reminder: it may have been sent";
     TooManyTokens = 69, BadRequest,
         "there are {} access tokens, with those of the bots that they created, which is the limit: end some first",
         limits::TOKENS_PER_PERSON_MAX;

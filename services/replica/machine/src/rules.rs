@@ -65,6 +65,8 @@ impl Rule {
     pub(crate) const MAIL_TIMES: Self = Self(12);
     /// A reminder for a time beyond `i64::MAX` is never due.
     pub(crate) const FAR_REMINDERS: Self = Self(12);
+    /// A change to a user's reminders emits a user event.
+    pub(crate) const LATER: Self = Self(12);
     /// A profile has a title, pronouns and a time zone.
     pub(crate) const PERSON_DETAILS: Self = Self(12);
     /// `@channel`, `@all`, `@everyone`, `@here` and the names of groups call several members.

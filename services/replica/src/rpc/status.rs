@@ -46,6 +46,7 @@ pub(crate) fn non_member(shared: &Shared) -> pb::GetStatusResponse {
         log_bytes: bytes_of(shared.data(), "log.db"),
         state_bytes: bytes_of(shared.data(), "state.db"),
         version: env!("CARGO_PKG_VERSION").to_owned(),
+        batch_version: machine::limits::BATCH_VERSION,
         why,
         remedy: remedy.to_owned(),
         client_epoch: shared
@@ -83,6 +84,7 @@ pub(crate) async fn member(shared: &Shared, member: &Member) -> pb::GetStatusRes
         state_bytes: bytes_of(shared.data(), "state.db"),
         commit_latency_us: member.signals.commit_us(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
+        batch_version: machine::limits::BATCH_VERSION,
         learners: learners(member, &status),
         voter: status.is_voter,
         admitted: status.admitted,

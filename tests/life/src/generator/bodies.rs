@@ -457,6 +457,14 @@ impl Draw<'_> {
                 let owner = team.reminders.get(&reminder).map(|(user, _)| *user);
                 (self.owner_or_any(owner), body!(DeleteReminder { reminder }))
             }
+            Kind::SaveMessage => self.save_message(),
+            Kind::RemindOfMessage => self.remind_of_message(),
+            Kind::MoveReminder => self.move_reminder(),
+            Kind::ScheduleMessage => self.schedule_message(),
+            Kind::ChangeScheduled => self.change_scheduled(),
+            Kind::DeleteScheduled => self.delete_scheduled(),
+            Kind::SendScheduledNow => self.send_scheduled_now(),
+            Kind::SendScheduled => self.send_scheduled(),
             Kind::SendReminder => {
                 let until_ms = if self.chance(800) {
                     self.now_ms

@@ -38,6 +38,7 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         | Body::ClaimDelivery(_)
         | Body::RenewLease(_)
         | Body::SendReminder(_)
+        | Body::SendScheduled(_)
         | Body::ReportTokenUse(_) => author == GATEWAY,
         Body::SetSignUpMode(_) => team.is(author, Account::is_owner),
         Body::SetActive(set) => is_admin || (set.user == author && team.is_active(author)),
@@ -78,6 +79,9 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         Body::RemoveReaction(change) => is_in(change.room),
         Body::PinMessage(change) => is_in(change.room),
         Body::UnpinMessage(change) => is_in(change.room),
+        Body::SaveMessage(change) if change.saved => is_in(change.room),
+        Body::RemindOfMessage(change) => is_in(change.room),
+        Body::ScheduleMessage(change) => is_in(change.room),
         Body::MarkRead(change) => is_in(change.room),
         Body::MarkThreadRead(change) => is_in(change.room),
         Body::FollowThread(change) => is_in(change.room),

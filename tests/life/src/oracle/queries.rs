@@ -194,6 +194,8 @@ impl Inspection<'_> {
         self.shows(user, "sessions", &sessions)?;
         let reminders = self.reader.reminders_of(id)?.value;
         self.shows(user, "reminders", &reminders)?;
+        let later = self.reader.later(id, true)?;
+        self.shows(user, "later", &later)?;
         let preferences = self.reader.notification_preferences(id)?.value;
         self.shows(user, "preferences", &preferences)
     }

@@ -91,6 +91,35 @@ impl Team {
                     self.learn_service_account();
                 }
             }
+            (Body::RemindOfMessage(reminder), _) => {
+                let id = (outcome.slot << 16) | index as u64;
+                self.reminders.insert(id, (author, reminder.at_ms));
+                self.places.add(&reminder.text, own);
+            }
+            (Body::MoveReminder(moved), _) => {
+                self.reminders.insert(moved.reminder, (author, moved.at_ms));
+            }
+            (Body::ScheduleMessage(new), _) => {
+                self.scheduled
+                    .insert((author, command.cid.to_vec()), new.room);
+                self.places.add(&new.body, own);
+            }
+            (Body::ChangeScheduled(change), _) => self.places.add(change.body(), own),
+            (Body::DeleteScheduled(delete), _) => {
+                self.scheduled.remove(&(author, delete.id.clone()));
+            }
+            (Body::SendScheduledNow(send), _) => {
+                self.scheduled.remove(&(author, send.id.clone()));
+            }
+            (Body::SendScheduled(send), Answer::MessagePosted(posted)) => {
+                let key = (send.user, send.id.clone());
+                // A message in another room is the report of a failure.
+                if self.scheduled.get(&key) == Some(&posted.room) {
+                    self.scheduled.remove(&key);
+                } else {
+                    self.learn_service_account();
+                }
+            }
             (Body::SubscribePush(push), _) => self.places.add(&push.endpoint, own),
             (Body::SetMailAddress(mail), _) => {
                 self.mails.insert(author, now_ms);

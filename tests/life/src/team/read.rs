@@ -30,6 +30,9 @@ impl Team {
                 self.reminders
                     .insert(waiting.reminder, (user.0, waiting.at_ms));
             }
+            for one in reader.later(user, false)?.scheduled {
+                self.scheduled.insert((user.0, one.id), one.room);
+            }
             for session in reader.sessions(user)?.value {
                 self.secrets.push((user.0, session.token_hash));
             }

@@ -302,7 +302,7 @@ fn limits_access_tokens_to_their_scope() {
             let managed = "/me/ /invitations /hooks /outgoing-hooks /bots /audit /storage /jobs";
             let expected = match reads {
                 true if !begins(managed) => "read",
-                false if begins("/rooms/ /files/ /uploads /reminders") => "write",
+                false if begins("/rooms/ /files/ /uploads /reminders /later/") => "write",
                 _ => "all",
             };
             match operation.get(TOKEN_SCOPE) {

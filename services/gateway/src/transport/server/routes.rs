@@ -18,8 +18,8 @@ use tracing::Level;
 
 use crate::app::App;
 use crate::features::{
-    accounts, activity, audit, cluster, files, integrations, jobs, notifications, reminders, rooms,
-    search, team, tokens,
+    accounts, activity, audit, cluster, files, integrations, jobs, later, notifications, reminders,
+    rooms, search, team, tokens,
 };
 use crate::shared::errors::Error;
 use crate::shared::extract::{Encrypted, peer};
@@ -97,6 +97,7 @@ pub(crate) fn json_routes() -> ApiRouter<Arc<App>> {
         .merge(integrations::http::routes())
         .merge(jobs::routes())
         .merge(notifications::http::routes())
+        .merge(later::routes())
         .merge(reminders::routes())
         .merge(rooms::routes())
         .merge(search::routes())

@@ -102,6 +102,8 @@ pub(crate) enum SessionEvent {
     Notifications(UserSeq, NotificationSettings),
     /// The user's name, colour, role or password changed.
     Profile(UserSeq),
+    /// The user's saved messages, reminders or scheduled messages changed.
+    Later(UserSeq),
     /// The client reads too slowly: its queue overflowed and was cleared.
     Lags,
     /// The gateway is shutting down.

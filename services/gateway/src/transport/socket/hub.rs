@@ -129,6 +129,12 @@ impl Hub {
                     SessionEvent::Notifications(user_seq, settings),
                 )
             }
+            Some(user_event::Kind::LaterChanged(_)) => {
+                for connection in state.record_user_event(user, user_seq) {
+                    connection.notify(SessionEvent::Later(user_seq));
+                }
+                return;
+            }
             Some(user_event::Kind::SessionRevoked(token_hash)) => {
                 state.end_sessions(user, |connection| {
                     connection.token_hash[..] == token_hash[..]

@@ -411,6 +411,13 @@ impl Session {
                     ..UserChange::default()
                 });
             }
+            SessionEvent::Later(user_seq) if user_seq > self.user_seq => {
+                self.user_seq = user_seq;
+                self.send_user_event(UserChange {
+                    later: true,
+                    ..UserChange::default()
+                });
+            }
             SessionEvent::Read(user_seq, marker) if user_seq > self.user_seq => {
                 self.user_seq = user_seq;
                 self.send_user_event(UserChange {
@@ -442,6 +449,7 @@ impl Session {
             // Included in `ready`.
             SessionEvent::Joined(..)
             | SessionEvent::Left(..)
+            | SessionEvent::Later(..)
             | SessionEvent::Read(..)
             | SessionEvent::Thread(..)
             | SessionEvent::Preferences(..)
@@ -470,6 +478,7 @@ impl Session {
             preferences: change.preferences,
             notifications: change.notifications,
             profile: change.profile,
+            later: change.later,
         });
     }
 
@@ -549,4 +558,5 @@ struct UserChange {
     preferences: bool,
     notifications: Option<NotificationSettings>,
     profile: bool,
+    later: bool,
 }

@@ -27,6 +27,11 @@ pub(crate) const fn concerns_jobs(body: &Body) -> bool {
         Body::AddReminder(_)
             | Body::DeleteReminder(_)
             | Body::SendReminder(_)
+            | Body::RemindOfMessage(_)
+            | Body::MoveReminder(_)
+            | Body::ScheduleMessage(_)
+            | Body::ChangeScheduled(_)
+            | Body::SendScheduled(_)
             // Webhooks, and the rights without which they are suspended.
             | Body::CreateHook(_)
             | Body::CreateOutgoingHook(_)

@@ -46,6 +46,17 @@ impl Context<'_> {
         cid: &[u8],
         command: PostMessage,
     ) -> Result<Answer, CommandError> {
+        self.post_with_note(author, cid, command, None)
+    }
+
+    /// `later`: what a message of the bot for reminders refers to. No command can set it.
+    pub(crate) fn post_with_note(
+        &mut self,
+        author: UserId,
+        cid: &[u8],
+        command: PostMessage,
+        later: Option<proto::v1::LaterNote>,
+    ) -> Result<Answer, CommandError> {
         let PostMessage {
             room,
             body,
@@ -93,6 +104,7 @@ impl Context<'_> {
         let message = MessageEvent {
             msg_no,
             cid: cid.to_vec(),
+            later,
             body,
             reply_to,
             also_in_room,

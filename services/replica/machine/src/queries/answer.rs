@@ -165,6 +165,13 @@ impl Reader {
                 };
                 Response::ListReminders(pb::ListRemindersResponse { reminders })
             }
+            Request::GetLater(request) => {
+                Response::GetLater(self.later(UserId(request.user), request.with_messages)?)
+            }
+            Request::ListDueMessages(request) => {
+                let due = self.due_messages(request.until_ms)?.value;
+                Response::ListDueMessages(pb::ListDueMessagesResponse { due })
+            }
             Request::GetJobs(request) => {
                 let jobs = self.jobs(Caller::from_wire(request.user))?.value;
                 Response::GetJobs(jobs.ok_or(RoleTooLow)?)

@@ -33,6 +33,9 @@ const LATER_TABLES: &[&str] = &[
     "message_calls",
     "thread_markers",
     "thread_replies",
+    "reminder_subjects",
+    "saved_messages",
+    "scheduled_messages",
 ];
 
 /// Splits a column into the values that format 14 has in its place, and the bytes that this format

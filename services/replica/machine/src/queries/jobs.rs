@@ -8,7 +8,6 @@ use crate::commands::jobs;
 use crate::ids::from_sql;
 use crate::permissions::{Read, reader_role};
 use crate::queries::reader::{Caller, Reader, View};
-use crate::storage::sql::Sql as _;
 
 impl Reader {
     /// `None` if a user has no permission to see them.
@@ -19,9 +18,7 @@ impl Reader {
             {
                 return Ok(None);
             }
-            // A negative time is never due: see `Reader::due_reminders`.
-            let next_ms: Option<i64> =
-                connection.value("SELECT min(at_ms) FROM reminders WHERE at_ms >= 0", [])?;
+            let next_ms = super::later::next_due_ms(connection)?;
             Ok(Some(GetJobsResponse {
                 jobs: Some(jobs::read(connection)?),
                 // A reminder for the time 0 must not read as none.

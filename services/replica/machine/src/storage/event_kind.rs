@@ -39,6 +39,7 @@ pub(crate) const fn latest_only(kind: &user_event::Kind) -> Option<(i64, u64)> {
         Kind::Thread(state) => Some((number::THREAD, state.room.rotate_left(32) ^ state.thread)),
         Kind::PreferencesChanged(_) => Some((number::PREFERENCES_CHANGED, 0)),
         Kind::ProfileChanged(_) => Some((number::PROFILE_CHANGED, 0)),
+        Kind::LaterChanged(_) => Some((number::LATER_CHANGED, 0)),
         Kind::Wishes(settings) => Some((number::NOTIFICATION_SETTINGS, settings.room)),
         Kind::Joined(_) | Kind::Left(_) | Kind::SessionRevoked(_) | Kind::SessionsEnded(_) => None,
     }
@@ -76,6 +77,7 @@ pub(crate) mod user_event_kind {
     pub(crate) const SESSIONS_ENDED: i64 = 40;
     pub(crate) const PROFILE_CHANGED: i64 = 41;
     pub(crate) const NOTIFICATION_SETTINGS: i64 = 42;
+    pub(crate) const LATER_CHANGED: i64 = 110;
 
     pub(crate) const READ_MARKER: i64 = 70;
 

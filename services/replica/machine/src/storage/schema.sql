@@ -333,6 +333,36 @@ CREATE INDEX reminders_by_time ON reminders (at_ms);
 
 CREATE INDEX reminders_by_user ON reminders (user, at_ms);
 
+-- The messages that waiting reminders are about.
+CREATE TABLE reminder_subjects (
+    reminder INTEGER PRIMARY KEY, -- as `id` in `reminders`
+    room     INTEGER NOT NULL,
+    seq      INTEGER NOT NULL
+) STRICT;
+
+-- The messages that each user has saved, also those that the user cannot read any more (saved.rs).
+CREATE TABLE saved_messages (
+    user  INTEGER NOT NULL,
+    room  INTEGER NOT NULL,
+    seq   INTEGER NOT NULL,
+    place INTEGER NOT NULL, -- `slot << 16 | n` of the command that saved it
+    PRIMARY KEY (user, room, seq)
+) STRICT, WITHOUT ROWID;
+
+-- Messages that wait for their time, or have failed at it (scheduled.rs).
+CREATE TABLE scheduled_messages (
+    place      INTEGER PRIMARY KEY, -- `slot << 16 | n` of the command that scheduled it
+    user       INTEGER NOT NULL,
+    cid        BLOB    NOT NULL, -- of that command; the id that clients know
+    due_ms     INTEGER,          -- milliseconds since 1970; NULL: it has failed
+    token_hash BLOB    NOT NULL, -- as in `tokens`, if a token wrote it last; else empty
+    message    BLOB    NOT NULL  -- `ScheduledMessage`, encoded
+) STRICT;
+
+CREATE UNIQUE INDEX scheduled_by_user ON scheduled_messages (user, cid);
+
+CREATE INDEX scheduled_by_time ON scheduled_messages (due_ms) WHERE due_ms IS NOT NULL;
+
 -- Bots that the chat itself needs, created when they are first used.
 CREATE TABLE service_accounts (
     purpose INTEGER PRIMARY KEY, -- 1: sends reminders

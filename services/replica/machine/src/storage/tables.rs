@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 48] = [
+pub(crate) const TABLES: [Table; 51] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -194,6 +194,21 @@ pub(crate) const TABLES: [Table; 48] = [
         name: "reminders",
         columns: "id, user, at_ms, text",
         key: &["id"],
+    },
+    Table {
+        name: "reminder_subjects",
+        columns: "reminder, room, seq",
+        key: &["reminder"],
+    },
+    Table {
+        name: "saved_messages",
+        columns: "user, room, seq, place",
+        key: &["user", "room", "seq"],
+    },
+    Table {
+        name: "scheduled_messages",
+        columns: "place, user, cid, due_ms, token_hash, message",
+        key: &["place"],
     },
     Table {
         name: "service_accounts",

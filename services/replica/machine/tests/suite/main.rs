@@ -29,6 +29,7 @@ mod commands {
     mod invitation_terms;
     mod invitations;
     mod jobs;
+    mod later;
     mod limits;
     mod messages;
     mod names;

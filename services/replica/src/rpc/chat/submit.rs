@@ -207,7 +207,13 @@ fn unmet_condition(command: &pb::Command, member: &Member) -> Option<Reason> {
         || member.signals.has_rules(needed)
         || member.signals.all_understand_newest();
     if !is_understood {
-        return Some(Reason::Overloaded);
+        // A gateway of a release would take the newer reason for a change of leader.
+        let is_guarded = needed >= proto::versions::BATCH_VERSION_GUARDED;
+        return Some(if is_guarded {
+            Reason::Upgrading
+        } else {
+            Reason::Overloaded
+        });
     }
     let Some(Body::AppendFile(append)) = &command.body else {
         return None;

@@ -164,6 +164,7 @@ impl Context<'_> {
         )?;
         self.known_account(user)?.active = command.active;
         if !command.active {
+            self.stop_scheduled(user)?;
             self.end_sessions(author, user, &[])?;
         }
         let action = match command.active {

@@ -66,7 +66,7 @@ impl Context<'_> {
     }
 
     /// When the token expires. `None` unless the hash is that of an access token of this user.
-    pub(super) fn end_of_token(&self, user: UserId, hash: &[u8]) -> rusqlite::Result<Option<u64>> {
+    pub(crate) fn end_of_token(&self, user: UserId, hash: &[u8]) -> rusqlite::Result<Option<u64>> {
         self.connection.find_row(
             "SELECT t.until_ms FROM sessions s CROSS JOIN tokens t ON t.token_hash = s.token_hash
              WHERE s.token_hash = ?1 AND s.user = ?2",

@@ -40,6 +40,9 @@ add_reaction               all      all     -         -          all     -      
 remove_reaction            all      all     -         -          all     -        -
 pin_message                all      all     -         -          all     -        -
 unpin_message              all      all     -         -          all     -        -
+save_message               all      all     all       all        all     -        -
+remind_of_message          all      all     all       all        all     -        -
+schedule_message           all      all     -         -          all     -        -
 mark_read                  all      all     all       all        all     -        -
 mark_thread_read           all      all     all       all        all     -        -
 follow_thread              all      all     all       all        all     -        -
@@ -103,6 +106,7 @@ claim_mail              -
 claim_delivery          -
 report_token_use        -
 send_reminder           -
+send_scheduled          -
 renew_lease             -
 ";
 
@@ -289,6 +293,15 @@ fn enforces_permissions_in_the_workspace() {
     missing.retain(|command| !named.contains(command));
     // Needs a file of the account: tests/suite/commands/files.rs.
     assert!(missing.remove("append_file"));
+    // These need a reminder or a scheduled message of the account: tests/suite/commands/later.rs.
+    for command in [
+        "move_reminder",
+        "change_scheduled",
+        "delete_scheduled",
+        "send_scheduled_now",
+    ] {
+        assert!(missing.remove(command));
+    }
     assert_eq!(
         missing,
         BTreeSet::new(),
@@ -342,6 +355,7 @@ fn denies_everything_to_deactivated_accounts() {
                             | Body::ClaimDelivery(_)
                             | Body::ReportTokenUse(_)
                             | Body::SendReminder(_)
+                            | Body::SendScheduled(_)
                             | Body::RenewLease(_)
                     );
                     let answer = workspace.answer(SUBJECT, body.clone());

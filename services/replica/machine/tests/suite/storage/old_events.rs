@@ -162,6 +162,7 @@ fn user_columns(kind: user_event::Kind) -> [Value; 6] {
         Kind::SessionRevoked(hash) => [number(3), null(), null(), null(), null(), hash.into()],
         Kind::SessionsEnded(kept) => [number(40), null(), null(), null(), null(), kept.into()],
         Kind::ProfileChanged(_) => [number(41), null(), null(), null(), null(), null()],
+        Kind::LaterChanged(_) => panic!("no release has this kind"),
         Kind::Wishes(settings) => {
             let level = Value::Integer(settings.level.into());
             let favourite = Value::Integer(settings.favourite.into());

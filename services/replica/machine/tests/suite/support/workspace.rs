@@ -107,6 +107,14 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::AddReminder(_) => "add_reminder",
         Body::DeleteReminder(_) => "delete_reminder",
         Body::SendReminder(_) => "send_reminder",
+        Body::SaveMessage(_) => "save_message",
+        Body::RemindOfMessage(_) => "remind_of_message",
+        Body::MoveReminder(_) => "move_reminder",
+        Body::ScheduleMessage(_) => "schedule_message",
+        Body::ChangeScheduled(_) => "change_scheduled",
+        Body::DeleteScheduled(_) => "delete_scheduled",
+        Body::SendScheduledNow(_) => "send_scheduled_now",
+        Body::SendScheduled(_) => "send_scheduled",
         Body::CreateOutgoingHook(_) => "create_outgoing_hook",
         Body::ClaimDelivery(_) => "claim_delivery",
         Body::ReportTokenUse(_) => "report_token_use",
@@ -263,6 +271,24 @@ pub(crate) fn room_commands(
         }),
         Body::PinMessage(PinMessage { room, seq }),
         Body::UnpinMessage(UnpinMessage { room, seq }),
+        Body::SaveMessage(SaveMessage {
+            room,
+            seq,
+            saved: true,
+        }),
+        Body::RemindOfMessage(RemindOfMessage {
+            at_ms: u64::MAX,
+            text: String::new(),
+            room,
+            seq,
+        }),
+        Body::ScheduleMessage(ScheduleMessage {
+            room,
+            body: "later".to_owned(),
+            // Some days after the first entry of a log.
+            at_ms: 1_701_000_000_000,
+            ..ScheduleMessage::default()
+        }),
         Body::MarkRead(MarkRead {
             room,
             seq,
@@ -404,6 +430,7 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         }),
         Body::DeleteReminder(DeleteReminder { reminder: 0 }),
         Body::SendReminder(SendReminder { reminder: 0 }),
+        Body::SendScheduled(SendScheduled::default()),
         Body::ClaimDelivery(ClaimDelivery::default()),
         Body::ReportTokenUse(ReportTokenUse::default()),
         Body::RenewLease(RenewLease {

@@ -136,6 +136,7 @@ mod tests {
             files: Vec::new(),
             shown_name: shown_name.to_owned(),
             shown_emoji: String::new(),
+            later: None,
         })
     }
 
