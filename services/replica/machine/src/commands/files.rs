@@ -2,7 +2,7 @@
 //!
 //! The log has the hashes of a file's content. The content itself is on the disks of a majority
 //! before a hash is proposed, and [`FileChange`] tells the replica what to fetch and what to delete.
-//! A file belongs to one message and is deleted with it.
+//! A file belongs to one message, or has another [`Place`], and is deleted with it.
 //!
 //! Must hold: nothing here depends on the content, or replicas that lack it would differ. Tests:
 //! tests/suite/commands/files.rs.
@@ -24,6 +24,43 @@ use crate::{Error, limits};
 const UNKNOWN_TYPE: &str = "application/octet-stream";
 /// The owner of the sum of all files.
 const EVERYONE: UserId = UserId(0);
+
+/// What a file belongs to, which determines its readers. Only uploads expire, and only they count
+/// against [`limits::UPLOADS_MAX`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Place {
+    Upload,
+    Message(RoomId),
+    /// The picture of its owner.
+    Profile,
+    Emoji,
+    /// The picture in the preview of a link. The list of the room's files leaves it out.
+    LinkPreview(RoomId),
+}
+
+impl Place {
+    /// From the columns `room` and `seq` of `files`.
+    pub(crate) fn from_columns(room: i64, seq: i64) -> Self {
+        match room {
+            0 => Self::Upload,
+            -1 => Self::Profile,
+            -2 => Self::Emoji,
+            -3 => Self::LinkPreview(RoomId(from_sql(seq))),
+            room => Self::Message(RoomId(from_sql(room))),
+        }
+    }
+
+    /// The columns `room` and `seq`. [`Context::attach_files`] adds the `seq` of a message.
+    fn columns(self) -> (i64, i64) {
+        match self {
+            Self::Upload => (0, 0),
+            Self::Message(room) => (to_sql(room.0), 0),
+            Self::Profile => (-1, 0),
+            Self::Emoji => (-2, 0),
+            Self::LinkPreview(room) => (-3, to_sql(room.0)),
+        }
+    }
+}
 
 /// A file that no message contains yet.
 struct Upload {
@@ -205,6 +242,31 @@ impl Context<'_> {
             self.cache.forget_oldest_upload();
         }
         Ok(())
+    }
+
+    pub(crate) fn is_complete_upload(&self, owner: UserId, id: FileId) -> rusqlite::Result<bool> {
+        let upload = self.upload(owner, id)?;
+        Ok(upload.is_some_and(|upload| upload.received >= upload.file.size))
+    }
+
+    /// Gives a complete upload a place outside of the messages.
+    pub(crate) fn place_file(&mut self, id: FileId, place: Place) -> rusqlite::Result<()> {
+        let (room, seq) = place.columns();
+        self.cache.forget_oldest_upload();
+        self.connection.run(
+            "UPDATE files SET room = ?2, seq = ?3 WHERE id = ?1",
+            params![id, room, seq],
+        )
+    }
+
+    /// Deletes a file that [`Self::place_file`] has placed. The id 0 stands for none.
+    pub(crate) fn delete_placed_file(&mut self, id: FileId) -> Result<(), StorageError> {
+        let files = self.connection.rows(
+            "SELECT id, owner, size FROM files WHERE id = ?1 AND room < 0",
+            [id],
+            Deleted::from_row,
+        )?;
+        self.remove_files(files)
     }
 
     pub(crate) fn delete_files_of(&mut self, room: RoomId, seq: Seq) -> Result<(), StorageError> {

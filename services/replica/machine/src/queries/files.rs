@@ -1,6 +1,6 @@
 //! Files as users and replicas read them.
 //!
-//! Must hold: a user can read a file exactly as long as its message, and no answer reveals that
+//! Must hold: a user can read a file exactly as long as what it belongs to, and no answer reveals that
 //! another file exists. Tests: tests/suite/commands/files.rs.
 
 use std::collections::BTreeSet;
@@ -10,8 +10,10 @@ use proto::v1::{File, FileChunk, GetFileResponse};
 use rusqlite::{Connection, Row, params};
 
 use crate::applied::ChunkHash;
+use crate::commands::files::Place;
 use crate::error::StorageError;
-use crate::ids::{FileId, RoomId, UserId, from_sql, to_sql};
+use crate::ids::{FileId, UserId, from_sql, to_sql};
+use crate::permissions::{Read, reader_role, share_a_room};
 use crate::queries::reader::{Caller, Reader, View};
 use crate::queries::rooms;
 use crate::storage::sql::Sql as _;
@@ -143,24 +145,32 @@ fn readable_file(
     id: FileId,
 ) -> Result<Option<GetFileResponse>, StorageError> {
     let found = connection.find_row(
-        "SELECT name, size, media_type, width, height, blurhash, created_ms, owner, room
+        "SELECT name, size, media_type, width, height, blurhash, created_ms, owner, room, seq
          FROM files
          WHERE id = ?1",
         [id],
         |row| {
             let file = from_row(id, row)?;
             let created_ms = from_sql(row.get(6)?);
-            let (owner, room) = (from_sql(row.get(7)?), from_sql(row.get(8)?));
-            Ok((file, created_ms, UserId(owner), RoomId(room)))
+            let place = Place::from_columns(row.get(8)?, row.get(9)?);
+            Ok((file, created_ms, UserId(from_sql(row.get(7)?)), place))
         },
     )?;
-    let Some((file, created_ms, owner, room)) = found else {
+    let Some((file, created_ms, owner, place)) = found else {
         return Ok(None);
     };
-    let sent = room != RoomId(0);
-    let may_read = match sent {
-        false => owner == user,
-        true => rooms::readable_head(connection, Caller::User(user), room)?.is_ok(),
+    let may_read = match place {
+        Place::Upload => owner == user,
+        Place::Message(room) | Place::LinkPreview(room) => {
+            rooms::readable_head(connection, Caller::User(user), room)?.is_ok()
+        }
+        Place::Profile => match reader_role(connection, user, Read::People)? {
+            Some(role) => {
+                role.is_insider() || owner == user || share_a_room(connection, user, owner)?
+            }
+            None => false,
+        },
+        Place::Emoji => reader_role(connection, user, Read::Emoji)?.is_some(),
     };
     if !may_read {
         return Ok(None);
@@ -179,7 +189,8 @@ fn readable_file(
     Ok(Some(GetFileResponse {
         file: Some(file),
         chunks,
-        sent,
+        sent: place != Place::Upload,
+        cacheable: matches!(place, Place::Profile | Place::Emoji),
         created_ms,
     }))
 }

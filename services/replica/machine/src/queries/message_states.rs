@@ -7,7 +7,7 @@
 use proto::v1::{ListMessagesResponse, MessageState, Reaction, Reactor, RoomEvent, room_event};
 use rusqlite::{Connection, params};
 
-use crate::commands::mentions;
+use crate::commands::{link_previews, mentions};
 use crate::error::StorageError;
 use crate::fold::same_emoji;
 use crate::ids::{RoomId, Seq, from_sql, to_sql};
@@ -99,6 +99,7 @@ pub(crate) fn add_current_state(
             pinned_seq: pinned.map_or(0, from_sql),
             replies: from_sql(replies),
             reactions: reactions(connection, room, seq)?,
+            link_previews: link_previews::read(connection, room, seq)?.shown,
             ..MessageState::default()
         };
         if let Some(edit) = edit.map(from_sql) {
