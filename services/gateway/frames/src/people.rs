@@ -7,7 +7,7 @@ use std::time::Duration;
 use proto::v1;
 use serde::{Deserialize, Serialize};
 
-use crate::ids::{Cid, RoomId, UserId, number};
+use crate::ids::{Cid, FileId, RoomId, UserId, number};
 use crate::limits;
 
 /// A password in clear text. `Debug` does not print it, so that it cannot get into a log.
@@ -109,6 +109,9 @@ pub struct PersonDetails {
     /// A name such as `Europe/Berlin`.
     #[serde(skip_serializing_if = "String::is_empty", default)]
     pub time_zone: String,
+    /// The profile picture: a square at `files/{id}`, whose content never changes.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub picture: Option<FileId>,
 }
 
 impl From<v1::ProfileDetails> for PersonDetails {
@@ -117,6 +120,7 @@ impl From<v1::ProfileDetails> for PersonDetails {
             title: details.title,
             pronouns: details.pronouns,
             time_zone: details.time_zone,
+            picture: (details.picture > 0).then_some(FileId(details.picture)),
         }
     }
 }

@@ -13,6 +13,7 @@ pub(crate) mod download;
 pub(crate) mod media_type;
 pub(crate) mod metadata;
 pub(crate) mod names;
+mod pictures;
 pub(crate) mod preview;
 #[cfg(any(test, fuzzing))]
 pub(crate) mod properties;

@@ -1,7 +1,7 @@
 //! Answers requests for the content of a file.
 //!
 //! Must hold: a file of one user runs nothing in the browser of another. Its type comes from its
-//! content, only pictures, sounds and videos are shown, and all have a policy that allows nothing.
+//! content, only pictures, sounds, videos and PDF are shown, and all have a policy that loads nothing.
 
 use std::ops::Range;
 
@@ -24,6 +24,12 @@ use frames::ids::{FileId, UserId};
 
 /// Nothing in the file can run, load or navigate, wherever it is opened.
 const POLICY: &str = "sandbox; default-src 'none'; style-src 'unsafe-inline'; media-src 'self'";
+/// A sandbox keeps the PDF viewers of some browsers from starting. These viewers give a document no
+/// access to the origin that it came from, and `nosniff` keeps it from being read as anything else.
+const PDF_POLICY: &str =
+    "default-src 'none'; style-src 'unsafe-inline'; object-src 'self'; frame-ancestors 'self'";
+/// For profile pictures and emoji: another picture gets another id.
+const KEEP: &str = "private, max-age=31536000, immutable";
 
 impl Files {
     /// `save`: the client wants a file and not a picture.
@@ -61,6 +67,9 @@ impl Files {
         let mut response = (status, body).into_response();
         let headers = response.headers_mut();
         describe(headers, &file.media_type, &file.name, is_shown, tag);
+        if found.cacheable && status != StatusCode::RANGE_NOT_SATISFIABLE {
+            headers.insert(header::CACHE_CONTROL, HeaderValue::from_static(KEEP));
+        }
         let length = (status != StatusCode::NOT_MODIFIED).then(|| length.to_string());
         for (name, value) in [
             (header::ACCEPT_RANGES, Some("bytes".to_owned())),
@@ -139,13 +148,17 @@ pub(super) fn describe(
     is_shown: bool,
     tag: String,
 ) {
+    let policy = match media_type {
+        media_type::PDF if is_shown => PDF_POLICY,
+        _ => POLICY,
+    };
     for (header, value) in [
         (header::CONTENT_TYPE, media_type.to_owned()),
         (
             header::CONTENT_DISPOSITION,
             names::disposition(name, is_shown),
         ),
-        (header::CONTENT_SECURITY_POLICY, POLICY.to_owned()),
+        (header::CONTENT_SECURITY_POLICY, policy.to_owned()),
         // Asks each time whether the user may still read it, which costs no content.
         (header::CACHE_CONTROL, "private, no-cache".to_owned()),
         (header::ETAG, tag),

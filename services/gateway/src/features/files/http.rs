@@ -27,7 +27,7 @@ use crate::shared::extract::{Caller, Params, READ, TrustedOrigin, WRITE};
 use crate::shared::limits::{FILE_RETRY_DELAY, FILE_STORE_TIMEOUT};
 use crate::shared::state::SharedState;
 use frames::ErrorCode::{BadRequest, TooLarge};
-use frames::ids::{Cid, FileId, Slot};
+use frames::ids::{Cid, FileId, Slot, UserId};
 use frames::{ErrorCode, FileAnswer};
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
@@ -117,7 +117,7 @@ async fn upload_whole(
         name,
         ..Metadata::default()
     };
-    let file = create(&files, &caller, size, metadata).await?;
+    let file = create(&files, caller.user.id, size, metadata).await?;
     let position = Position {
         user: caller.user.id,
         file,
@@ -130,7 +130,7 @@ async fn upload_whole(
         Err(error) => Err(error),
     };
     // The first attempt precedes the response, so that the client's next upload finds the space.
-    if stored.is_err() && delete(&files, position).await.is_err() {
+    if stored.is_err() && delete(&files, position.user, position.file).await.is_err() {
         tokio::spawn(delete_after_outage(files, position));
     }
     stored
@@ -140,7 +140,7 @@ async fn delete_after_outage(files: Files, position: Position) {
     let until = Instant::now() + FILE_STORE_TIMEOUT;
     loop {
         sleep(FILE_RETRY_DELAY).await;
-        match delete(&files, position).await {
+        match delete(&files, position.user, position.file).await {
             Ok(()) => return,
             Err(error) if error.is_temporary() && Instant::now() < until => {}
             Err(error) => {
@@ -153,18 +153,16 @@ async fn delete_after_outage(files: Files, position: Position) {
 }
 
 /// Deletes an upload that no message contains.
-pub(super) async fn delete(files: &Files, position: Position) -> Result<(), Error> {
-    let body = command::Body::DeleteFile(DeleteFile {
-        file: position.file.0,
-    });
+pub(super) async fn delete(files: &Files, user: UserId, file: FileId) -> Result<(), Error> {
+    let body = command::Body::DeleteFile(DeleteFile { file: file.0 });
     let cid = Cid(Uuid::now_v7());
-    files.replicas.submit(position.user, cid, body).await?;
+    files.replicas.submit(user, cid, body).await?;
     Ok(())
 }
 
 pub(super) async fn create(
     files: &Files,
-    caller: &Identity,
+    user: UserId,
     size: u64,
     new: Metadata,
 ) -> Result<FileId, Error> {
@@ -191,7 +189,7 @@ pub(super) async fn create(
     };
     let body = command::Body::CreateFile(create);
     let cid = Cid(Uuid::now_v7());
-    match files.replicas.submit(caller.user.id, cid, body).await? {
+    match files.replicas.submit(user, cid, body).await? {
         outcome::Result::FileCreated(created) => Ok(FileId(created.file)),
         other => {
             tracing::error!(?other, "the outcome belongs to another kind of command");

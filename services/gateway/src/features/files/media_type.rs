@@ -1,16 +1,22 @@
 //! The type of a file, from its first bytes.
 //!
 //! Must hold: whatever a file claims to be, browsers get a type under which they run nothing. Pictures,
-//! sounds and videos can be shown; all others are saved.
+//! sounds, videos and PDF can be shown; all others are saved.
+
+use html5gum::{Token, Tokenizer};
 
 /// The type of a file that can only be saved.
 pub(crate) const UNKNOWN: &str = "application/octet-stream";
 /// Any text, also the source of a page.
 const TEXT: &str = "text/plain";
+pub(crate) const PDF: &str = "application/pdf";
+pub(crate) const SVG: &str = "image/svg+xml";
+
+/// Enough for the licence and the declarations before the first element.
+const SVG_PROLOG_BYTES_MAX: usize = 16 << 10;
 
 /// The types of the crate `infer`, and the names that browsers know.
 const KNOWN: &[(&str, &str)] = &[
-    ("application/pdf", "application/pdf"),
     ("audio/aac", "audio/aac"),
     ("audio/m4a", "audio/mp4"),
     ("audio/mpeg", "audio/mpeg"),
@@ -19,9 +25,12 @@ const KNOWN: &[(&str, &str)] = &[
     ("audio/x-flac", "audio/flac"),
     ("audio/x-wav", "audio/wav"),
     ("image/avif", "image/avif"),
+    ("image/bmp", "image/bmp"),
     ("image/gif", "image/gif"),
+    ("image/heif", "image/heic"),
     ("image/jpeg", "image/jpeg"),
     ("image/png", "image/png"),
+    ("image/tiff", "image/tiff"),
     ("image/webp", "image/webp"),
     ("video/mp4", "video/mp4"),
     ("video/quicktime", "video/quicktime"),
@@ -31,50 +40,82 @@ const KNOWN: &[(&str, &str)] = &[
 
 /// `start`: the first chunk, or the whole file.
 pub(crate) fn of(start: &[u8]) -> &'static str {
+    // A PDF can consist of letters alone.
+    if start.starts_with(b"%PDF-") {
+        return PDF;
+    }
+    // Text comes before the signatures, because many are letters: `MZ`, `BM`, `ID3`.
+    if is_text_in_bytes(start) {
+        return if is_svg(start) { SVG } else { TEXT };
+    }
     let found = infer::get(start).map(|kind| kind.mime_type());
     let known = KNOWN.iter().find(|(inferred, _)| Some(*inferred) == found);
-    if let Some((_, name)) = known {
-        return name;
-    }
-    let is_binary = found.is_some_and(|found| !found.starts_with("text/"));
-    if !is_binary && is_text(start) {
-        TEXT
-    } else {
-        UNKNOWN
+    match known {
+        Some((_, "image/bmp")) if !has_bmp_header(start) => UNKNOWN,
+        Some((_, name)) => name,
+        None if is_utf16(start) => TEXT,
+        None => UNKNOWN,
     }
 }
 
-/// Whether a browser may show it in a page.
+/// Whether a browser may show it in a tab. SVG can contain scripts, so it is saved instead. An
+/// `<img>` shows it nevertheless, and never runs them.
 pub(crate) fn is_shown(media_type: &str) -> bool {
-    ["image/", "audio/", "video/"]
-        .iter()
-        .any(|kind| media_type.starts_with(kind))
+    let kinds = ["image/", "audio/", "video/", PDF];
+    media_type != SVG && kinds.iter().any(|kind| media_type.starts_with(kind))
 }
 
-fn is_text(start: &[u8]) -> bool {
-    let is_readable = |c: char| !c.is_control() || c.is_whitespace() || c == '\u{1b}';
-    // Spreadsheets save "Unicode text" in UTF-16, with a mark for the order of its bytes.
-    let unit: Option<fn([u8; 2]) -> u16> = match start {
-        [0xff, 0xfe, ..] => Some(u16::from_le_bytes),
-        [0xfe, 0xff, ..] => Some(u16::from_be_bytes),
-        _ => None,
-    };
-    if let Some(unit) = unit {
-        let (pairs, _) = start.as_chunks::<2>();
+/// Controls that texts contain: white space, the end of a file of DOS, and the colours of a terminal.
+fn is_readable(c: char) -> bool {
+    !c.is_control() || c.is_whitespace() || matches!(c, '\u{1a}' | '\u{1b}')
+}
+
+/// UTF-8, the code pages of Windows and Shift-JIS all use the bytes below 32 for controls only. The
+/// reader has to find out which of them it is, so the type names no charset.
+fn is_text_in_bytes(start: &[u8]) -> bool {
+    let fits = |byte: &u8| !byte.is_ascii() || is_readable(char::from(*byte));
+    !start.is_empty() && start.iter().all(fits)
+}
+
+fn is_utf16(start: &[u8]) -> bool {
+    let (pairs, _) = start.as_chunks::<2>();
+    let orders: [fn([u8; 2]) -> u16; 2] = [u16::from_le_bytes, u16::from_be_bytes];
+    orders.into_iter().any(|unit| {
         let mut units: Vec<u16> = pairs.iter().map(|pair| unit(*pair)).collect();
         // The chunk ends within a character.
         units.pop_if(|unit| (0xd800..0xdc00).contains(unit));
-        return units.len() > 1 && char::decode_utf16(units).all(|c| c.is_ok_and(is_readable));
-    }
-    let text = match std::str::from_utf8(start) {
-        Ok(text) => text,
-        // The chunk ends within a character.
-        Err(error) if error.error_len().is_none() => {
-            std::str::from_utf8(&start[..error.valid_up_to()]).unwrap_or_default()
-        }
-        Err(_) => return false,
-    };
-    !text.is_empty() && text.chars().all(is_readable)
+        // Most pairs of bytes are some character. Without a byte order mark, it takes the spaces,
+        // digits and line ends that a text has in any script.
+        let ascii = units.iter().filter(|unit| **unit < 0x80).count();
+        let is_likely = units.first() == Some(&0xfeff) || ascii * 32 >= units.len();
+        let is_long = units.len() > 1;
+        is_likely && is_long && char::decode_utf16(units).all(|c| c.is_ok_and(is_readable))
+    })
+}
+
+/// Whether the first element is `svg`, with the namespace without which browsers draw nothing.
+fn is_svg(start: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(&start[..start.len().min(SVG_PROLOG_BYTES_MAX)]);
+    let text = text.trim_start_matches('\u{feff}').trim_start();
+    let first = Tokenizer::new(text)
+        .flatten()
+        .find_map(|token| match token {
+            Token::StartTag(tag) => Some(tag),
+            _ => None,
+        });
+    text.starts_with('<')
+        && first.is_some_and(|tag| {
+            let mut names = tag.attributes.keys();
+            tag.name.as_slice() == b"svg" && names.any(|name| name.as_slice() == b"xmlns")
+        })
+}
+
+/// Its signature has two bytes only. The size of the second header is one of a few.
+fn has_bmp_header(start: &[u8]) -> bool {
+    matches!(
+        start.get(14..18),
+        Some([12 | 40 | 52 | 56 | 64 | 108 | 124, 0, 0, 0])
+    )
 }
 
 #[cfg(test)]
@@ -96,7 +137,14 @@ mod tests {
                 "audio/ogg",
             ),
             (b"<!DOCTYPE html><script>alert(1)</script>", TEXT),
-            (b"<svg xmlns=\"http://www.w3.org/2000/svg\"/>", TEXT),
+            (b"<svg xmlns=\"http://www.w3.org/2000/svg\"/>", SVG),
+            (b"<?xml version='1.0'?>\n<!-- a -->\n<svg xmlns='x'>", SVG),
+            (b"<html><svg xmlns='x'/></html>", TEXT),
+            (b"An icon: <svg xmlns='x'/>", TEXT),
+            (b"BM\x46\0\0\0\0\0\0\0\x36\0\0\0\x28\0\0\0", "image/bmp"),
+            (b"BM\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0", UNKNOWN),
+            (b"II*\0\x08\0\0\0\x0e\0\0\x01", "image/tiff"),
+            (b"\0\0\0\x18ftypheic\0\0\0\0mif1heic", "image/heic"),
             ("fn main() {} // größer\n".as_bytes(), TEXT),
             // Ends within a character.
             (&"schön".as_bytes()[..4], TEXT),
@@ -111,6 +159,30 @@ mod tests {
         ] {
             assert_eq!(of(start), expected, "{:?}", String::from_utf8_lossy(start));
         }
-        assert!(is_shown("image/png") && !is_shown("application/pdf") && !is_shown(TEXT));
+        assert!(is_shown("image/png") && is_shown(PDF));
+        assert!(!is_shown(TEXT) && !is_shown(SVG) && !is_shown(UNKNOWN));
+    }
+
+    #[test]
+    fn recognises_text_as_spreadsheets_and_editors_save_it() {
+        use encoding_rs::{SHIFT_JIS, UTF_8, WINDOWS_1251, WINDOWS_1252};
+        for (encoding, text) in [
+            (WINDOWS_1252, "Name;Größe\r\nMüller;5 €\r\n"),
+            (WINDOWS_1251, "Имя;Город\r\nИван;Москва\r\n"),
+            (SHIFT_JIS, "名前,都市\r\n田中,東京\r\n"),
+            (UTF_8, "MZ;Mainz\n"),
+            (UTF_8, "BMW;München\n"),
+            (UTF_8, "ID3,Title\n"),
+            (UTF_8, "GIF or PNG?\n"),
+            (UTF_8, "%PDF is how they begin\n"),
+        ] {
+            assert_eq!(of(&encoding.encode(text).0), TEXT, "{text}");
+            for text in [text.to_owned(), format!("\u{feff}{text}")] {
+                for bytes in [u16::to_le_bytes, u16::to_be_bytes] {
+                    let saved: Vec<u8> = text.encode_utf16().flat_map(bytes).collect();
+                    assert_eq!(of(&saved), TEXT, "{text} in UTF-16");
+                }
+            }
+        }
     }
 }

@@ -44,8 +44,12 @@ pub(crate) fn tidy(name: &str) -> String {
     }
 }
 
+/// Keeps one dot directly before the name, as in `.gitignore`.
 fn trim(name: &str) -> &str {
-    name.trim_matches(|c: char| c.is_whitespace() || c == '.')
+    let is_padding = |c: char| c.is_whitespace() || c == '.';
+    let name = name.trim_end_matches(is_padding);
+    let start = name.len() - name.trim_start_matches(is_padding).len();
+    &name[start - usize::from(name[..start].ends_with('.'))..]
 }
 
 /// Marks that change the direction of text: they would show `gpj.exe` as `exe.jpg`.
@@ -109,7 +113,10 @@ mod tests {
             ("../../etc/passwd", "passwd"),
             ("photo\u{202e}gpj.exe", "photogpj.exe"),
             ("a\r\nSet-Cookie: x.txt", "aSet-Cookie: x.txt"),
-            (" .htaccess. ", "htaccess"),
+            (" .htaccess. ", ".htaccess"),
+            (".gitignore", ".gitignore"),
+            ("...env.local", ".env.local"),
+            (". notes", "notes"),
             ("con.txt", "_con.txt"),
             ("COM1", "_COM1"),
             ("COMMON.md", "COMMON.md"),

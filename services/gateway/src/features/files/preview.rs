@@ -3,15 +3,17 @@
 //! Must hold: a picture that breaks its decoder costs its preview and nothing else. So [`process`]
 //! runs as a process of its own, one at a time.
 
+pub(crate) mod conversion;
 pub(crate) mod process;
 
 use std::path::PathBuf;
-use std::process::Stdio;
+use std::process::{ExitStatus, Stdio};
 
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use futures_util::StreamExt as _;
+use futures_util::stream::BoxStream;
 use proto::v1::{FileChunk, GetFileResponse};
 use quick_cache::Weighter;
 use quick_cache::sync::Cache;
@@ -19,11 +21,14 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::process::Command;
 use tokio::time::timeout;
 
+use self::conversion::Purpose;
 use super::shares::Shares;
 use super::{Files, download, media_type};
 use crate::shared::convert;
 use crate::shared::errors::Error;
-use crate::shared::limits::{PREVIEW_SOURCE_MAX, PREVIEW_TIMEOUT, PREVIEWS_CACHED_BYTES_MAX};
+use crate::shared::limits::{
+    PREVIEW_SOURCE_MAX, PREVIEW_TIMEOUT, PREVIEWS_CACHED_BYTES_MAX, SVG_PREVIEW_BYTES_MAX,
+};
 use frames::ErrorCode;
 use frames::ids::{FileId, UserId};
 
@@ -56,7 +61,7 @@ impl Weighter<FileId, Preview> for Size {
 pub(super) struct Previews {
     cache: Cache<FileId, Preview, Size>,
     /// One preview is made at a time, and users take turns.
-    turn: Shares,
+    pub(super) turn: Shares,
 }
 
 impl Default for Previews {
@@ -77,14 +82,13 @@ impl Files {
     ) -> Result<Response, Error> {
         let file = convert::file(found.file.clone().unwrap_or_default());
         let preview = match file.media_type.as_str() {
-            "image/gif" | "image/jpeg" | "image/png" | "image/webp"
-                if file.size <= PREVIEW_SOURCE_MAX =>
-            {
+            decoded if process::DECODED.contains(&decoded) && file.size <= PREVIEW_SOURCE_MAX => {
                 let chunks = found.chunks.clone();
                 self.cached_preview(user, file.id, file.size, chunks)
                     .await?
             }
             "image/avif" => Preview::Original,
+            media_type::SVG if file.size <= SVG_PREVIEW_BYTES_MAX => Preview::Original,
             _ => Preview::Impossible,
         };
         let bytes = match preview {
@@ -129,51 +133,7 @@ impl Files {
         size: u64,
         chunks: Vec<FileChunk>,
     ) -> Result<Preview, Error> {
-        let failed = |error: std::io::Error| {
-            tracing::warn!(%error, "cannot start the process that makes previews");
-            Error::internal("no preview can be made now")
-        };
-        let mut command = Command::new(program().map_err(failed)?);
-        command
-            .arg0("gateway")
-            .arg(process::COMMAND)
-            .env_clear()
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .kill_on_drop(true);
-        let mut child = command.spawn().map_err(failed)?;
-        let (input, output) = (child.stdin.take(), child.stdout.take());
-        let mut content = self.content(file, chunks, 0..size);
-        let write = async {
-            let Some(mut input) = input else {
-                return Ok::<(), Error>(());
-            };
-            while let Some(piece) = content.next().await {
-                let piece = piece.map_err(|_| Error::internal("the file cannot be read now"))?;
-                // It may have seen enough.
-                if input.write_all(&piece).await.is_err() {
-                    break;
-                }
-            }
-            Ok(())
-        };
-        let read = async {
-            let mut picture = Vec::new();
-            if let Some(output) = output {
-                let mut output = output.take(process::PREVIEW_BYTES_MAX + 1);
-                output.read_to_end(&mut picture).await?;
-            }
-            Ok::<_, std::io::Error>((picture, child.wait().await?))
-        };
-        let ended = timeout(PREVIEW_TIMEOUT, async { tokio::join!(write, read) }).await;
-        let Ok((written, ended)) = ended else {
-            // A picture that is too much work ends at the process's limit of CPU time, before this.
-            tracing::info!(%file, "no preview now: the replicas or this machine are too slow");
-            return Err(Error::overloaded("the preview took too long", 1000));
-        };
-        written?;
-        let (picture, status) = ended.map_err(failed)?;
+        let (picture, status) = run_process(None, self.content(file, chunks, 0..size)).await?;
         let is_picture = ["image/jpeg", "image/png"].contains(&media_type::of(&picture));
         Ok(match (status.success(), picture.is_empty()) {
             (true, true) => Preview::Original,
@@ -184,6 +144,58 @@ impl Files {
             }
         })
     }
+}
+
+/// Passes a picture through the process, and returns its output. The caller has the turn.
+pub(super) async fn run_process(
+    purpose: Option<Purpose>,
+    mut content: BoxStream<'static, Result<Bytes, Error>>,
+) -> Result<(Vec<u8>, ExitStatus), Error> {
+    let failed = |error: std::io::Error| {
+        tracing::warn!(%error, "cannot start the process that makes previews");
+        Error::internal("no preview can be made now")
+    };
+    let mut command = Command::new(program().map_err(failed)?);
+    command
+        .arg0("gateway")
+        .arg(process::COMMAND)
+        .args(purpose.map(Purpose::argument))
+        .env_clear()
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::null())
+        .kill_on_drop(true);
+    let mut child = command.spawn().map_err(failed)?;
+    let (input, output) = (child.stdin.take(), child.stdout.take());
+    let write = async {
+        let Some(mut input) = input else {
+            return Ok::<(), Error>(());
+        };
+        while let Some(piece) = content.next().await {
+            let piece = piece.map_err(|_| Error::internal("the file cannot be read now"))?;
+            // It may have seen enough.
+            if input.write_all(&piece).await.is_err() {
+                break;
+            }
+        }
+        Ok(())
+    };
+    let read = async {
+        let mut picture = Vec::new();
+        if let Some(output) = output {
+            let mut output = output.take(process::PREVIEW_BYTES_MAX + 1);
+            output.read_to_end(&mut picture).await?;
+        }
+        Ok::<_, std::io::Error>((picture, child.wait().await?))
+    };
+    let ended = timeout(PREVIEW_TIMEOUT, async { tokio::join!(write, read) }).await;
+    let Ok((written, ended)) = ended else {
+        // A picture that is too much work ends at the process's limit of CPU time, before this.
+        tracing::info!("no preview now: the replicas or this machine are too slow");
+        return Err(Error::overloaded("the preview took too long", 1000));
+    };
+    written?;
+    ended.map_err(failed)
 }
 
 /// This program, also after an update has replaced its file.

@@ -42,7 +42,8 @@ pub(crate) fn check_stored_name(sent: &str) {
     let is_unsafe = |c: char| c.is_control() || turns_text(c) || c == '/' || c == '\\';
     assert!((1..=FILE_NAME_BYTES_MAX).contains(&stored.len()));
     assert!(!stored.chars().any(is_unsafe) && !is_reserved(&stored));
-    assert!(!stored.starts_with(['.', ' ']) && !stored.ends_with(['.', ' ']));
+    let visible = stored.strip_prefix('.').unwrap_or(&stored);
+    assert!(!visible.starts_with(['.', ' ']) && !stored.ends_with(['.', ' ']));
     assert_eq!(tidy(&stored), stored);
 }
 

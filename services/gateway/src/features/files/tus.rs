@@ -218,7 +218,7 @@ async fn begin(
     })?;
     let metadata = headers.get(METADATA).map(HeaderValue::as_bytes);
     let metadata = parse_metadata(metadata.unwrap_or_default());
-    let file = create(&files, &caller, size, metadata).await?;
+    let file = create(&files, caller.user.id, size, metadata).await?;
     // The location is relative, because a proxy may serve the API below a path.
     let location = match uri.path().ends_with('/') {
         true => format!("./{file}"),
@@ -297,7 +297,7 @@ async fn end(
     Path(id): Path<String>,
 ) -> Result<Response, Invalid> {
     let (_, position) = upload(&files, &caller, &id).await?;
-    delete(&files, position).await?;
+    delete(&files, position.user, position.file).await?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
