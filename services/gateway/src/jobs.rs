@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
+use crate::features::files::Files;
 use crate::features::integrations::programs::delivery::WebhookJob;
+use crate::features::link_previews::job::LinkPreviewJob;
 use crate::features::notifications::job::PushJob;
 use crate::features::notifications::mail::MailJob;
 use crate::features::notifications::mail::mailer::Mailer;
@@ -17,6 +19,7 @@ use crate::shared::replicas::Replicas;
 pub(crate) fn start(
     options: &Options,
     replicas: &Replicas,
+    files: &Files,
     presence: &Arc<PresenceService>,
     outgoing: Option<&Outgoing>,
     mailer: Option<&Mailer>,
@@ -26,6 +29,10 @@ pub(crate) fn start(
     if let Some(outgoing) = outgoing {
         jobs.add(PushJob::new(replicas, presence, outgoing, options));
         jobs.add(WebhookJob::new(replicas, outgoing));
+        match Outgoing::for_link_previews(options) {
+            Ok(outgoing) => jobs.add(LinkPreviewJob::new(replicas, files, outgoing, options)),
+            Err(error) => tracing::warn!(%error, "no previews of links: TLS is not possible"),
+        }
     }
     if let Some(mailer) = mailer {
         jobs.add(MailJob::new(replicas, presence, mailer, options));

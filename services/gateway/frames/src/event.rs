@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, FileId, MsgNo, Seq, Slot, UserId};
 
-use super::{Author, ClusterEvent, Person};
+use super::{Author, ClusterEvent, LinkPreview, Person};
 
 /// An event of a room. Replicas keep all of them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -23,6 +23,7 @@ pub struct Event {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(tag = "kind", rename_all = "snake_case")]
+#[allow(clippy::large_enum_variant, reason = "most events are messages")]
 pub enum EventKind {
     /// A message was posted.
     Message {
@@ -65,10 +66,13 @@ pub enum EventKind {
         /// In the order in which its author attached them.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         files: Vec<File>,
+        /// The previews of its links as of `rev`, in their order.
+        #[serde(skip_serializing_if = "Vec::is_empty", default)]
+        previews: Vec<LinkPreview>,
         /// The name that a program gave itself, to be shown instead of the author's.
         #[serde(skip_serializing_if = "String::is_empty", default)]
         shown_name: String,
-        /// The emoji that it shows as its picture.
+        /// The emoji that it shows as its picture; `:name:` for a custom one.
         #[serde(skip_serializing_if = "String::is_empty", default)]
         shown_emoji: String,
     },
@@ -91,7 +95,7 @@ pub enum EventKind {
         of: Seq,
         emoji: String,
     },
-    /// `author` removed a reaction.
+    /// `author` removed a reaction. With an empty `emoji`: the previews of the message have changed.
     ReactionRemoved {
         of: Seq,
         emoji: String,

@@ -13,13 +13,15 @@ pub enum JobKind {
     Mail,
     Webhook,
     Reminder,
+    LinkPreview,
 }
 
 /// How the latest attempts of a job have ended. Times are milliseconds since 1970.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct JobEntry {
     pub kind: JobKind,
-    /// `false` if the gateway lacks a mail server or certificates for this job.
+    /// `false` if the gateway lacks a mail server or certificates for this job, or if admins have
+    /// not switched it on.
     pub enabled: bool,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub succeeded_ms: Option<u64>,

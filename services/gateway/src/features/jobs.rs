@@ -5,6 +5,7 @@ use axum::Json;
 use axum::extract::{FromRef, State};
 use proto::v1::{self, GetJobsRequest, RecordTestMail, command};
 
+use crate::features::link_previews;
 use crate::features::notifications::http::{Senders, mail_address};
 use crate::shared::describe::api_routes;
 use crate::shared::errors::Error;
@@ -34,11 +35,13 @@ async fn list(
     let found = replicas.reads.query_as_admin(GetJobsRequest { user });
     let statuses = found.await?.jobs.unwrap_or_default().statuses;
     let (can_mail, can_request) = (senders.mailer.is_some(), senders.outgoing.is_some());
+    let can_preview = can_request && link_previews::is_enabled(&replicas).await?;
     let jobs = [
         (JobKind::Push, v1::JobKind::Push, can_request),
         (JobKind::Mail, v1::JobKind::Mail, can_mail),
         (JobKind::Webhook, v1::JobKind::Webhook, can_request),
         (JobKind::Reminder, v1::JobKind::Reminder, true),
+        (JobKind::LinkPreview, v1::JobKind::LinkPreview, can_preview),
     ];
     let jobs = jobs.map(|(kind, stored, enabled)| {
         let status = statuses.iter().find(|status| status.kind() == stored);

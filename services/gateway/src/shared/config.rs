@@ -136,8 +136,11 @@ ops::settings! {
         /// Networks besides the public internet that the gateway may send requests to for users, such
         /// as 10.1.2.0/24 for a program with slash commands, or a push service of your own.
         pub outgoing_networks: Vec<String> = Vec::new(),
-        /// Proxy for push, outgoing webhooks and slash commands, such as
-        /// `http://USER:PASSWORD@proxy.example.org:3128`; none when empty. Requests to `outgoing_networks`
+        /// Networks besides the public internet whose pages get previews of links, such as 10.1.3.0/24
+        /// for a wiki. Every user can then read the titles and pictures of all pages there.
+        pub link_preview_networks: Vec<String> = Vec::new(),
+        /// Proxy for push, outgoing webhooks, slash commands and previews of links, such as
+        /// `http://USER:PASSWORD@proxy.example.org:3128`; none when empty. Requests to the networks above
         /// bypass it.
         pub outgoing_proxy: String = String::new(),
         /// Lets owners and admins kill, pause and isolate replicas that have the same setting. Not
@@ -257,6 +260,7 @@ impl Settings for Options {
         for (setting, networks) in [
             ("trusted_proxies", &self.trusted_proxies),
             ("outgoing_networks", &self.outgoing_networks),
+            ("link_preview_networks", &self.link_preview_networks),
         ] {
             for network in networks {
                 errors.check(

@@ -2,6 +2,7 @@
 //!
 //! Must hold: they reach the public internet and `outgoing_networks`, nothing else. So the address is
 //! checked after the name is resolved, and the connection goes to that address. No redirect is followed.
+//! Previews of links have a guard of their own, with `link_preview_networks` in place of that setting.
 //! A proxy resolves the name once more, so with `outgoing_proxy` the last check is the proxy's.
 
 mod proxy;
@@ -44,7 +45,19 @@ impl Outgoing {
     /// # Errors
     /// When the certificates of the system cannot be read.
     pub(crate) fn new(options: &Options) -> Result<Self, reqwest::Error> {
-        let networks = options.outgoing_networks.iter();
+        Self::with_networks(options, &options.outgoing_networks)
+    }
+
+    /// Admins choose the addresses in `outgoing_networks`, but any user chooses a link.
+    ///
+    /// # Errors
+    /// As [`Outgoing::new`].
+    pub(crate) fn for_link_previews(options: &Options) -> Result<Self, reqwest::Error> {
+        Self::with_networks(options, &options.link_preview_networks)
+    }
+
+    fn with_networks(options: &Options, networks: &[String]) -> Result<Self, reqwest::Error> {
+        let networks = networks.iter();
         let networks: Arc<[IpNet]> = networks.filter_map(|one| parse_network(one)).collect();
         let proxy = options.proxy();
         let proxy_name = proxy.as_ref().and_then(Url::domain).map(str::to_owned);
@@ -68,10 +81,19 @@ impl Outgoing {
 
     /// A POST request, to be completed and sent.
     pub(crate) fn post(&self, url: &Url) -> Result<RequestBuilder, Refused> {
+        Ok(self.client(url)?.post(url.clone()))
+    }
+
+    /// A GET request, to be completed and sent.
+    pub(crate) fn get(&self, url: &Url) -> Result<RequestBuilder, Refused> {
+        Ok(self.client(url)?.get(url.clone()))
+    }
+
+    fn client(&self, url: &Url) -> Result<&Client, Refused> {
         self.check(url)?;
         Ok(match url.scheme() {
-            "http" => self.http.post(url.clone()),
-            _ => self.https.post(url.clone()),
+            "http" => &self.http,
+            _ => &self.https,
         })
     }
 

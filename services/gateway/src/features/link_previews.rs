@@ -1,0 +1,99 @@
+//! Previews of links to other sites: the team's setting, and the previews of a message.
+
+mod fetch;
+pub(crate) mod job;
+mod links;
+mod page;
+
+use aide::axum::ApiRouter;
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::response::NoContent;
+use proto::v1::{self, GetSettingsRequest, ListLinkPreviewsRequest, command};
+
+use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::errors::Error;
+use crate::shared::extract::{Admin, Caller, JsonBody, READ, TrustedOrigin, WRITE, path_id};
+use crate::shared::replicas::Replicas;
+use crate::shared::state::SharedState;
+use frames::ErrorCode::{NotMember, RoomArchived};
+use frames::{
+    EnableLinkPreviews, LinkPreview, LinkPreviewSettingsAnswer, LinkPreviewsAnswer,
+    RemoveLinkPreview,
+};
+
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+    let of_team = api_routes! {
+        tag "workspace";
+        get "/api/v1/link-previews" => settings,
+            "getLinkPreviewSettings", "Whether links get previews";
+        put "/api/v1/link-previews" => enable,
+            "setLinkPreviewSettings", "Switches previews of links on or off";
+    };
+    of_team.merge(api_routes! {
+        tag "rooms";
+        get "/api/v1/rooms/{room}/messages/{seq}/previews" => list,
+            "getLinkPreviews", "The previews of the links in a message",
+            |op| op.fails(&[NotMember]);
+        post "/api/v1/rooms/{room}/messages/{seq}/previews/remove" => remove,
+            "removeLinkPreview", "Removes a preview from the caller's message",
+            |op| op.fails(&[NotMember, RoomArchived]);
+    })
+}
+
+/// Whether an admin has switched the previews on.
+pub(crate) async fn is_enabled(replicas: &Replicas) -> Result<bool, Error> {
+    let found = replicas.reads.query(GetSettingsRequest::default()).await?;
+    Ok(found.settings.is_some_and(|all| all.link_previews))
+}
+
+async fn settings(
+    State(replicas): State<Replicas>,
+    _: Admin,
+) -> Result<Json<LinkPreviewSettingsAnswer>, Error> {
+    let enabled = is_enabled(&replicas).await?;
+    Ok(Json(LinkPreviewSettingsAnswer { enabled }))
+}
+
+async fn enable(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    JsonBody(request): JsonBody<EnableLinkPreviews>,
+) -> Result<NoContent, Error> {
+    let enabled = request.enabled;
+    let body = command::Body::EnableLinkPreviews(v1::EnableLinkPreviews { enabled });
+    replicas.submit(admin.user.id, request.cid, body).await?;
+    Ok(NoContent)
+}
+
+async fn list(
+    State(replicas): State<Replicas>,
+    Caller(caller): Caller<READ>,
+    Path((room, seq)): Path<(String, String)>,
+) -> Result<Json<LinkPreviewsAnswer>, Error> {
+    let request = ListLinkPreviewsRequest {
+        user: caller.user.id.0,
+        room: path_id(&room, "room")?,
+        seq: path_id(&seq, "message")?,
+    };
+    let found = replicas.reads.query(request).await?.previews;
+    let previews = found.into_iter().map(LinkPreview::from).collect();
+    Ok(Json(LinkPreviewsAnswer { previews }))
+}
+
+async fn remove(
+    State(replicas): State<Replicas>,
+    _: TrustedOrigin,
+    Caller(caller): Caller<WRITE>,
+    Path((room, seq)): Path<(String, String)>,
+    JsonBody(request): JsonBody<RemoveLinkPreview>,
+) -> Result<NoContent, Error> {
+    let body = command::Body::RemoveLinkPreview(v1::RemoveLinkPreview {
+        room: path_id(&room, "room")?,
+        seq: path_id(&seq, "message")?,
+        url: request.url,
+    });
+    replicas.submit(caller.user.id, request.cid, body).await?;
+    Ok(NoContent)
+}

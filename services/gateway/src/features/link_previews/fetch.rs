@@ -1,0 +1,116 @@
+//! Fetches a page or a picture from an address that a user has chosen.
+//!
+//! Must hold: each redirect passes the guard again, and all of them together with the body stay
+//! within one limit of time. No request has a cookie or names the user.
+
+use bytes::{Bytes, BytesMut};
+use reqwest::header::{ACCEPT, CONTENT_TYPE, HeaderName, LOCATION};
+use reqwest::{Response, Url};
+use tokio::time::timeout;
+
+use super::links::is_plain_web_address;
+use crate::shared::limits::{LINK_REDIRECTS_MAX, LINK_RESPONSE_BYTES_MAX, LINK_TIMEOUT};
+use crate::shared::outgoing::Outgoing;
+
+/// Only formats that the process of previews decodes, because some servers choose by this.
+const ACCEPTED: &str = "text/html, application/xhtml+xml, image/png, image/jpeg, */*;q=0.1";
+
+pub(super) struct Fetched {
+    /// The address after the redirects.
+    pub(super) url: Url,
+    /// In small letters.
+    pub(super) content_type: String,
+    pub(super) content: Content,
+}
+
+pub(super) enum Content {
+    /// Its beginning, if it exceeds the limit.
+    Page(Bytes),
+    Picture(Bytes),
+    /// Another type, or a picture that exceeds the limit.
+    Other,
+}
+
+/// Admins read these texts, so they name no address: it is a part of a message.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Failure {
+    #[error("A link leads neither to the public internet by HTTPS nor to link_preview_networks.")]
+    Refused,
+    #[error("A site cannot be reached, or its address is not allowed.")]
+    Unreachable,
+    #[error("A site did not respond within {} s.", LINK_TIMEOUT.as_secs())]
+    Slow,
+    #[error("A site responded with the status {0}.")]
+    Status(u16),
+    #[error("A site redirected more than {LINK_REDIRECTS_MAX} times.")]
+    Redirects,
+}
+
+pub(super) async fn fetch(outgoing: &Outgoing, url: Url) -> Result<Fetched, Failure> {
+    let fetched = async { read(follow(outgoing, url).await?).await };
+    let fetched = timeout(LINK_TIMEOUT, fetched).await;
+    fetched.map_err(|_| Failure::Slow)?
+}
+
+async fn follow(outgoing: &Outgoing, mut url: Url) -> Result<Response, Failure> {
+    for _ in 0..=LINK_REDIRECTS_MAX {
+        if !is_plain_web_address(&url) {
+            return Err(Failure::Refused);
+        }
+        // The guard allows plain HTTP in listed networks only, and most public sites have both.
+        if url.scheme() == "http" && outgoing.check_resolved(&url).await.is_err() {
+            url.set_scheme("https").map_err(|()| Failure::Refused)?;
+        }
+        let request = outgoing.get(&url).map_err(|_| Failure::Refused)?;
+        let response = request.header(ACCEPT, ACCEPTED).send().await;
+        let response = response.map_err(|_| Failure::Unreachable)?;
+        let (status, location) = (response.status(), header(&response, LOCATION));
+        if status.is_success() {
+            return Ok(response);
+        }
+        if !status.is_redirection() || location.is_empty() {
+            return Err(Failure::Status(status.as_u16()));
+        }
+        url = url.join(&location).map_err(|_| Failure::Refused)?;
+    }
+    Err(Failure::Redirects)
+}
+
+async fn read(mut response: Response) -> Result<Fetched, Failure> {
+    let content_type = header(&response, CONTENT_TYPE).to_ascii_lowercase();
+    let is = |prefix: &str| content_type.starts_with(prefix);
+    let content = if is("text/html") || is("application/xhtml+xml") {
+        Content::Page(beginning(&mut response).await?.0)
+    } else if is("image/") {
+        match beginning(&mut response).await? {
+            (content, true) => Content::Picture(content),
+            (_, false) => Content::Other,
+        }
+    } else {
+        Content::Other
+    };
+    Ok(Fetched {
+        url: response.url().clone(),
+        content_type,
+        content,
+    })
+}
+
+/// The body up to the limit, and whether that is all of it.
+async fn beginning(response: &mut Response) -> Result<(Bytes, bool), Failure> {
+    let mut content = BytesMut::new();
+    while let Some(piece) = response.chunk().await.map_err(|_| Failure::Unreachable)? {
+        let space = LINK_RESPONSE_BYTES_MAX - content.len();
+        content.extend_from_slice(&piece[..piece.len().min(space)]);
+        if piece.len() > space {
+            return Ok((content.freeze(), false));
+        }
+    }
+    Ok((content.freeze(), true))
+}
+
+fn header(response: &Response, name: HeaderName) -> String {
+    let value = response.headers().get(name);
+    let text = value.map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned());
+    text.unwrap_or_default()
+}
