@@ -11,6 +11,18 @@ pub const FILES_PER_MESSAGE_MAX: usize = 10;
 pub const FILE_CHUNKS_MAX: usize = 8192;
 /// In UTF-8. The longest emoji sequences have 35 bytes.
 pub const EMOJI_BYTES_MAX: usize = 64;
+/// The name of a custom emoji, without its colons.
+pub const EMOJI_NAME_BYTES_MAX: usize = 48;
+/// Links of a message that get a preview.
+pub const LINK_PREVIEWS_MAX: usize = 3;
+/// Longer links get no preview.
+pub const LINK_BYTES_MAX: usize = 2048;
+/// The name of a site in a preview.
+pub const LINK_SITE_CHARS_MAX: usize = 100;
+/// Two lines of a preview.
+pub const LINK_TITLE_CHARS_MAX: usize = 200;
+/// Three lines of a preview.
+pub const LINK_DESCRIPTION_CHARS_MAX: usize = 300;
 /// What a message list can show on a phone.
 pub const PERSON_NAME_CHARS_MAX: usize = 32;
 /// The size of the page's palette.
@@ -65,3 +77,10 @@ pub const HOOK_DESCRIPTION_CHARS_MAX: usize = 100;
 pub const TRIGGER_WORDS_MAX: usize = 20;
 /// Each trigger word.
 pub const TRIGGER_WORD_CHARS_MAX: usize = 32;
+
+/// Whether a custom emoji can have this name, which is without its colons.
+#[must_use]
+pub fn is_emoji_name(name: &str) -> bool {
+    let is_allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-' | b'+');
+    (1..=EMOJI_NAME_BYTES_MAX).contains(&name.len()) && name.bytes().all(is_allowed)
+}

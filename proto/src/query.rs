@@ -75,6 +75,9 @@ queries! {
     GetPeople(GetPeopleRequest) -> ListPeopleResponse;
     GetLater(GetLaterRequest) -> GetLaterResponse;
     ListDueMessages(ListDueMessagesRequest) -> ListDueMessagesResponse;
+    ListEmoji(ListEmojiRequest) -> ListEmojiResponse;
+    ListLinkPreviews(ListLinkPreviewsRequest) -> ListLinkPreviewsResponse;
+    ListLinkPreviewJobs(ListLinkPreviewJobsRequest) -> ListLinkPreviewJobsResponse;
     GetSession(GetSessionRequest) -> GetSessionResponse, released with [min_slot, linearizable];
     GetUserState(GetUserStateRequest) -> GetUserStateResponse, released with [min_slot];
     ListRooms(ListRoomsRequest) -> ListRoomsResponse, released with [min_slot];

@@ -344,6 +344,18 @@ fn body(command: &Command) -> (&'static str, Value) {
             json!({"for_ms": c.for_ms, "progress": c.progress.len(), "results": c.results.len()}),
         ),
         Body::RecordTestMail(_) => ("record_test_mail", json!({})),
+        Body::SetPicture(c) => ("set_picture", json!({"user": c.user, "file": c.file})),
+        Body::AddEmoji(c) => ("add_emoji", json!({"name": c.name, "file": c.file})),
+        Body::DeleteEmoji(c) => ("delete_emoji", json!({"name": c.name})),
+        Body::EnableLinkPreviews(c) => ("enable_link_previews", json!({"enabled": c.enabled})),
+        // Links are parts of messages.
+        Body::StoreLinkPreviews(c) => (
+            "store_link_previews",
+            json!({"room": c.room, "seq": c.seq, "previews": c.previews.len()}),
+        ),
+        Body::RemoveLinkPreview(c) => {
+            ("remove_link_preview", json!({"room": c.room, "seq": c.seq}))
+        }
     }
 }
 

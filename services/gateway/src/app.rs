@@ -90,9 +90,11 @@ impl App {
         let outgoing = outgoing.ok();
         let smtp = Smtp::new(&options.smtp_url, &options.mail_from, &options.public_url);
         let mailer = smtp.map(Mailer::new);
+        let files = Files::new(replicas.clone(), options.clone());
         let jobs = crate::jobs::start(
             &options,
             &replicas,
+            &files,
             &presence,
             outgoing.as_ref(),
             mailer.as_ref(),
@@ -110,7 +112,7 @@ impl App {
             .run(),
         );
         Arc::new(Self {
-            files: Files::new(replicas.clone(), options.clone()),
+            files,
             integrations: Integrations::new(&auth, options.clone(), outgoing.clone()),
             senders: Senders { mailer, outgoing },
             connection_limiter: Arc::new(ConnectionLimiter::new(&options)),

@@ -43,7 +43,7 @@ pub fn main(args: Vec<OsString>) -> ExitCode {
         .get(1)
         .is_some_and(|name| name == preview_process::COMMAND)
     {
-        return preview_process::main();
+        return preview_process::main(args.get(2));
     }
     ops::process::run(args, async |options: Options, shutdown| {
         let listener = ops::net::bind(&options.listen, "CHATTERBOX_GATEWAY_LISTEN").await?;

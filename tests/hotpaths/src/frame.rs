@@ -34,6 +34,7 @@ pub(crate) fn steps() -> Box<dyn FnMut() -> Result<()>> {
                 edited: None,
                 pinned: None,
                 files: Vec::new(),
+                previews: Vec::new(),
                 shown_name: String::new(),
                 shown_emoji: String::new(),
                 later: None,

@@ -7,6 +7,7 @@
 mod bodies;
 mod draw;
 mod later;
+mod pictures;
 mod teams;
 
 use machine::Applied;

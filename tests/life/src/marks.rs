@@ -12,6 +12,8 @@ pub(crate) enum Place {
     Room(u64),
     /// What only this account may read, such as a reminder or an upload.
     Account(u64),
+    /// The name of a profile picture or an emoji. The machine's tests check who reads which.
+    Team,
 }
 
 /// The last letter tells a whole mark from one that a snippet has cut.

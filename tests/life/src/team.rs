@@ -87,6 +87,8 @@ pub(crate) struct Message {
 
 #[derive(Clone, Copy, Default, Debug)]
 pub(crate) struct File {
+    /// The mark in its name.
+    pub(crate) mark: Option<u64>,
     pub(crate) owner: u64,
     pub(crate) size: u64,
     pub(crate) received: u64,
@@ -216,6 +218,7 @@ impl Team {
             Place::Message { room, .. } => self.may_read(user, room),
             Place::Room(room) => self.may_see_room(user, room),
             Place::Account(owner) => user == owner,
+            Place::Team => self.is_active(user),
         })
     }
 }

@@ -8,6 +8,7 @@
 mod conversation;
 mod integrations;
 mod make;
+mod pictures;
 mod stopped;
 
 use std::fs::File;

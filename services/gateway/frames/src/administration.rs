@@ -33,6 +33,10 @@ pub enum AuditAction {
     GroupCreated,
     GroupChanged,
     GroupDeleted,
+    PictureRemoved,
+    EmojiDeleted,
+    LinkPreviewsEnabled,
+    LinkPreviewsDisabled,
     /// A later version of the replicas has recorded it.
     Other,
 }
@@ -63,6 +67,10 @@ impl AuditAction {
             v1::AuditAction::GroupCreated => Self::GroupCreated,
             v1::AuditAction::GroupChanged => Self::GroupChanged,
             v1::AuditAction::GroupDeleted => Self::GroupDeleted,
+            v1::AuditAction::PictureRemoved => Self::PictureRemoved,
+            v1::AuditAction::EmojiDeleted => Self::EmojiDeleted,
+            v1::AuditAction::LinkPreviewsEnabled => Self::LinkPreviewsEnabled,
+            v1::AuditAction::LinkPreviewsDisabled => Self::LinkPreviewsDisabled,
             v1::AuditAction::Unspecified => Self::Other,
         }
     }
@@ -104,6 +112,9 @@ pub struct AuditEntry {
     /// The IP address of the client. Left out if it is unknown.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub address: Option<String>,
+    /// The name of the custom emoji that it concerned.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub emoji: Option<String>,
 }
 
 impl AuditEntry {
@@ -126,6 +137,7 @@ impl AuditEntry {
             group: Some(record.group).filter(|group| !group.is_empty()),
             role: role.map(AccountRole::from_wire),
             address: Some(record.address).filter(|address| !address.is_empty()),
+            emoji: Some(record.emoji).filter(|emoji| !emoji.is_empty()),
         }
     }
 }

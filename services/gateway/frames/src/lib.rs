@@ -22,6 +22,7 @@ mod later;
 pub mod limits;
 mod notification_settings;
 mod people;
+mod pictures;
 mod presence;
 mod reminders;
 mod room_kind;
@@ -52,6 +53,7 @@ pub use notification_settings::{
     NotificationsAnswer, PushKeys, SetEmail, SubscribePush,
 };
 pub use people::*;
+pub use pictures::*;
 pub use presence::{PersonPresence, Presence};
 pub use reminders::{AddReminder, ReminderEntry, RemindersAnswer};
 pub use room_kind::{About, RoomKind};

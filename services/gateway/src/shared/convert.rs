@@ -113,6 +113,7 @@ fn message(message: v1::MessageEvent) -> Option<EventKind> {
         reactions: state.reactions.into_iter().map(reaction).collect(),
         mentions: message.mentions.into_iter().map(UserId).collect(),
         files: message.files.into_iter().map(file).collect(),
+        previews: state.link_previews.into_iter().map(Into::into).collect(),
         shown_name: message.shown_name,
         shown_emoji: message.shown_emoji,
     })

@@ -147,10 +147,39 @@ pub(crate) const DOWNLOADS_MAX: usize = 64;
 pub(crate) const DOWNLOADS_PER_USER_MAX: usize = 8;
 /// Larger pictures have no preview.
 pub(crate) const PREVIEW_SOURCE_MAX: u64 = 32 << 20;
+/// A drawing is its own preview, which the browser of every reader has to draw.
+pub(crate) const SVG_PREVIEW_BYTES_MAX: u64 = 1 << 20;
 /// Previews in memory.
 pub(crate) const PREVIEWS_CACHED_BYTES_MAX: u64 = 32 << 20;
 /// How long a preview may take, with the time to read the picture.
 pub(crate) const PREVIEW_TIMEOUT: Duration = Duration::from_secs(15);
+/// A photo of a phone, as a program may send it.
+pub(crate) const PROFILE_PICTURE_BYTES_MAX: usize = 10 << 20;
+/// In pixels: a profile's card on a dense screen.
+pub(crate) const PROFILE_PICTURE_SIDE: u32 = 256;
+/// An animation is stored as it arrives, and a picker shows dozens of them.
+pub(crate) const EMOJI_PICTURE_BYTES_MAX: usize = 256 << 10;
+/// In pixels, of the picture that arrives.
+pub(crate) const EMOJI_SOURCE_SIDE_MAX: u32 = 1024;
+/// In pixels, of a stored emoji that does not move.
+pub(crate) const EMOJI_SIDE: u32 = 128;
+/// For the whole body of a profile picture or an emoji, which is held in memory.
+pub(crate) const PICTURE_BODY_TIMEOUT: Duration = Duration::from_secs(60);
+/// What is read of a linked page, and the size of its picture.
+pub(crate) const LINK_RESPONSE_BYTES_MAX: usize = 1_000_000;
+/// For a linked page with all its redirects, and once more for its picture.
+pub(crate) const LINK_TIMEOUT: Duration = Duration::from_secs(5);
+/// Enough for a short link that leads to a site that chooses a language.
+pub(crate) const LINK_REDIRECTS_MAX: usize = 5;
+pub(crate) const LINK_PREVIEW_PACE: Pace = Pace {
+    find_pause: Duration::from_millis(100),
+    // Messages, each with up to three links.
+    parallel_max: 16,
+    // The pictures also wait for their turn in the process of previews, and for the replicas.
+    timeout: Duration::from_secs(120),
+    retry_pause_min: Duration::from_secs(5),
+    retry_pause_max: Duration::from_secs(300),
+};
 /// How long a download waits for others to end.
 pub(crate) const DOWNLOAD_WAIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// An upload ends if nothing arrives for this long. What has arrived is kept.

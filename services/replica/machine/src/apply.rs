@@ -380,6 +380,14 @@ impl Context<'_> {
             command::Body::CreateFile(command) => self.create_file(author, index, &command),
             command::Body::AppendFile(command) => self.append_file(author, &command),
             command::Body::DeleteFile(command) => self.delete_file(author, command),
+            command::Body::SetPicture(command) => self.set_picture(author, command),
+            command::Body::AddEmoji(command) => self.add_emoji(author, &command),
+            command::Body::DeleteEmoji(command) => self.delete_emoji(author, command),
+            command::Body::EnableLinkPreviews(command) => {
+                self.enable_link_previews(author, command)
+            }
+            command::Body::StoreLinkPreviews(command) => self.store_link_previews(author, &command),
+            command::Body::RemoveLinkPreview(command) => self.remove_link_preview(author, command),
             command::Body::ChangeNotifications(command) => {
                 self.change_notification_preferences(author, command)
             }

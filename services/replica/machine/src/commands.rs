@@ -13,8 +13,10 @@ pub(crate) mod calls;
 pub(crate) mod erasure;
 pub(crate) mod files;
 pub(crate) mod later;
+pub(crate) mod link_previews;
 pub(crate) mod mentions;
 pub(crate) mod messages;
+pub(crate) mod pictures;
 pub(crate) mod read_markers;
 pub(crate) mod threads;
 

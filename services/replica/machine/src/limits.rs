@@ -45,6 +45,16 @@ pub const NODES_MAX: usize = 16 * 1024;
 pub const REACTIONS_PER_MESSAGE_MAX: u64 = 500;
 /// It takes 25 users to reach the limit per message.
 pub const REACTIONS_PER_PERSON_MAX: u64 = 20;
+/// Every page reads the whole list.
+pub const CUSTOM_EMOJI_MAX: u64 = 2000;
+/// Messages that wait for the previews of their links. Each further one reads all of them.
+pub const LINK_PREVIEW_JOBS_MAX: u64 = 1000;
+/// It takes 50 users to reach the limit of all.
+pub const LINK_PREVIEW_JOBS_PER_PERSON_MAX: u64 = 20;
+/// Messages of one user whose links are fetched at the same time.
+pub const LINK_PREVIEW_JOBS_LISTED_PER_PERSON: usize = 3;
+/// A message from which this many previews were removed gets no further ones.
+pub const LINK_PREVIEWS_REMOVED_MAX: usize = 10;
 /// The list is read at once.
 pub const PINS_PER_ROOM_MAX: u64 = 100;
 /// Half of the limit per room, so that others can still pin something.

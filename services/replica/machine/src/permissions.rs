@@ -157,6 +157,13 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         Body::RevokeInvitation(_) | Body::RecordTestMail(_) => {
             Permission::new(Allowed::Admins, &[])
         }
+        // Pictures. Any account may change its own picture, and delete an emoji that it created.
+        Body::SetPicture(_) | Body::DeleteEmoji(_) | Body::EnableLinkPreviews(_) => {
+            Permission::new(Allowed::Admins, &[])
+        }
+        Body::AddEmoji(_) => Permission::new(Allowed::Insiders, &[]),
+        Body::StoreLinkPreviews(_) => Permission::ANONYMOUS,
+        Body::RemoveLinkPreview(_) => Permission::new(Allowed::AnyAccount, CHANGES_MESSAGES),
         // Joining and leaving.
         Body::CreateRoom(_) => Permission::new(Allowed::Insiders, &[]),
         Body::OpenDirectRoom(_) | Body::JoinRoom(_) => Permission::new(Allowed::AnyAccount, &[]),
@@ -228,6 +235,8 @@ pub(crate) enum Read {
     Search,
     /// Events, messages and members of one room. See [`may_read_room`].
     Room,
+    /// Custom emoji and their files.
+    Emoji,
     Invitations,
     Audit,
     Storage,
@@ -237,6 +246,7 @@ pub(crate) enum Read {
 const fn allowed_to(read: Read) -> Allowed {
     match read {
         Read::Own | Read::People | Read::Search | Read::Room => Allowed::AnyAccount,
+        Read::Emoji => Allowed::AnyAccount,
         Read::Invitations | Read::Audit | Read::Storage | Read::Jobs => Allowed::Admins,
     }
 }

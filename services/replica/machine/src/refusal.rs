@@ -152,16 +152,16 @@ command_refusals! {
         "there are {} webhooks, which is the limit: delete some first", limits::HOOKS_MAX;
     TooManyReminders = 68, BadRequest,
         "there are {} reminders, which is the limit: delete some first", limits::REMINDERS_PER_PERSON_MAX;
-    TimeInPast = 140, BadRequest, "at_ms: this time has passed: choose one in the future";
-    TimeTooFar = 141, BadRequest,
+    TimeInPast = 85, BadRequest, "at_ms: this time has passed: choose one in the future";
+    TimeTooFar = 86, BadRequest,
         "at_ms: must be at most {} days from now", limits::SCHEDULED_AHEAD_DAYS_MAX;
-    TooManySaved = 142, BadRequest,
+    TooManySaved = 87, BadRequest,
         "there are {} saved messages, which is the limit: remove some first", limits::SAVED_PER_PERSON_MAX;
-    TooManyScheduled = 143, BadRequest,
+    TooManyScheduled = 88, BadRequest,
         "there are {} scheduled messages, which is the limit: send or delete some first",
         limits::SCHEDULED_PER_PERSON_MAX;
-    NoSuchScheduled = 144, NotFound, "there is no such scheduled message: it may have been sent";
-    NoSuchReminder = 145, NotFound, "there is no such reminder: it may have been sent";
+    NoSuchScheduled = 89, NotFound, "there is no such scheduled message: it may have been sent";
+    NoSuchReminder = 90, NotFound, "there is no such reminder: it may have been sent";
     TooManyTokens = 69, BadRequest,
         "there are {} access tokens, with those of the bots that they created, which is the limit: end some first",
         limits::TOKENS_PER_PERSON_MAX;
@@ -193,27 +193,36 @@ command_refusals! {
          with a kind and an error of at most {} characters",
         limits::LEASE_HOLDER_BYTES, limits::LEASE_MS_MAX, limits::JOB_PROGRESS_MAX,
         limits::JOB_KINDS_MAX, limits::JOB_ERROR_CHARS_MAX;
-    NoSuchGroup = 100, NotFound, "there is no such group";
-    TooManyGroups = 101, BadRequest,
+    NoSuchGroup = 91, NotFound, "there is no such group";
+    TooManyGroups = 92, BadRequest,
         "there are {} groups, which is the limit: delete some first", limits::GROUPS_MAX;
-    TooManyGroupMembers = 102, BadRequest,
+    TooManyGroupMembers = 93, BadRequest,
         "members: a group can have at most {}", limits::GROUP_MEMBERS_MAX;
-    GroupDescriptionInvalid = 103, BadRequest,
+    GroupDescriptionInvalid = 94, BadRequest,
         "description: must have at most {} characters and no control characters",
         limits::GROUP_DESCRIPTION_CHARS_MAX;
-    DefaultRoomsInvalid = 104, BadRequest,
+    DefaultRoomsInvalid = 95, BadRequest,
         "default_rooms: must be at most {} public rooms that are not archived",
         limits::DEFAULT_ROOMS_MAX;
-    CallUrlInvalid = 105, BadRequest,
+    CallUrlInvalid = 96, BadRequest,
         "call_url: must be an https address of at most {} bytes, without spaces",
         limits::CALL_URL_BYTES_MAX;
-    InvitationEndInvalid = 106, BadRequest,
+    InvitationEndInvalid = 97, BadRequest,
         "until_ms: must be a time in the future, in milliseconds since 1970";
-    InvitationUsedUp = 107, SignUpClosed, "the invitation is used up: ask for a new one";
-    InvitationExpired = 108, SignUpClosed, "the invitation has expired: ask for a new one";
-    InvitationRevoked = 109, SignUpClosed, "the invitation was revoked: ask for a new one";
-    InvitationUnknown = 110, SignUpClosed,
+    InvitationUsedUp = 98, SignUpClosed, "the invitation is used up: ask for a new one";
+    InvitationExpired = 99, SignUpClosed, "the invitation has expired: ask for a new one";
+    InvitationRevoked = 100, SignUpClosed, "the invitation was revoked: ask for a new one";
+    InvitationUnknown = 101, SignUpClosed,
         "there is no such invitation: check that the link is complete";
+    EmojiNameInvalid = 102, BadRequest,
+        "name: must have 1 to {} small letters, digits, _, - or +", limits::EMOJI_NAME_BYTES_MAX;
+    EmojiNameTaken = 103, NameTaken, "name: there is an emoji with this name already";
+    TooManyEmoji = 104, BadRequest,
+        "there are {} custom emoji, which is the limit: delete some first", limits::CUSTOM_EMOJI_MAX;
+    NoSuchEmoji = 105, BadRequest, "emoji: there is no custom emoji with this name";
+    LinkPreviewInvalid = 106, BadRequest,
+        "previews: at most {}, each with a link of at most {} bytes and short texts of one line",
+        limits::LINK_PREVIEWS_MAX, limits::LINK_BYTES_MAX;
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -274,7 +283,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=84).collect();
+        let expected: Vec<u64> = (1..=106).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -283,7 +292,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 85] {
+        for unknown in [0, 107] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

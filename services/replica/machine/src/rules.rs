@@ -73,6 +73,8 @@ impl Rule {
     pub(crate) const TEAM_MENTIONS: Self = Self(12);
     /// A revocation is recorded, and a sign-up learns why its invitation has ended.
     pub(crate) const INVITATION_STATES: Self = Self(12);
+    /// A reaction, and the picture of a bot's message, can be a custom emoji.
+    pub(crate) const CUSTOM_EMOJI: Self = Self(12);
 }
 
 /// All rules up to a batch version.

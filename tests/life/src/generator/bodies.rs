@@ -336,6 +336,14 @@ impl Draw<'_> {
                 )
             }
 
+            // Pictures, and previews of links.
+            Kind::SetPicture => self.set_picture(),
+            Kind::AddEmoji => self.add_emoji(),
+            Kind::DeleteEmoji => self.delete_emoji(),
+            Kind::EnableLinkPreviews => self.enable_link_previews(),
+            Kind::StoreLinkPreviews => self.store_link_previews(),
+            Kind::RemoveLinkPreview => self.remove_link_preview(),
+
             // Files.
             Kind::CreateFile => {
                 let name = self.marked("file ", limits::FILE_NAME_BYTES_MAX);

@@ -326,6 +326,7 @@ impl Draw<'_> {
                 let account = team.accounts.get(&self.account(|_| true));
                 format!("@{} ", account.map_or("", |found| found.name.as_str()))
             }
+            4 => format!("{} ", super::pictures::LINK),
             _ => String::new(),
         };
         self.marked(&format!("{mention}{COMMON_WORD} "), MESSAGE_BYTES_MAX)
@@ -355,6 +356,6 @@ impl Draw<'_> {
         if self.odd() {
             return self.word(&["", "ok", "👩\u{200d}👩\u{200d}👧"]);
         }
-        self.word(&["👍", "\u{2764}\u{fe0f}", "\u{2764}"])
+        self.word(&["👍", "\u{2764}\u{fe0f}", "\u{2764}", ":ship:"])
     }
 }

@@ -80,7 +80,7 @@ impl Draw<'_> {
         let (user, id) = self.scheduled();
         (
             self.or_anybody(user),
-            Body::SendScheduledNow(SendScheduledNow { id }),
+            Body::SendScheduledNow(SendScheduledNow { id, online: None }),
         )
     }
 
@@ -88,7 +88,11 @@ impl Draw<'_> {
         let (user, id) = self.scheduled();
         (
             self.or_anybody(GATEWAY),
-            Body::SendScheduled(SendScheduled { user, id }),
+            Body::SendScheduled(SendScheduled {
+                user,
+                id,
+                online: None,
+            }),
         )
     }
 

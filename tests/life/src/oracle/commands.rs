@@ -63,6 +63,11 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         }
         Body::CreateHook(new) => is_admin && is_in(new.room),
         Body::CreateOutgoingHook(new) => is_admin && (!new.command.is_empty() || is_in(new.room)),
+        Body::SetPicture(set) => is_admin || (set.user == author && team.is_active(author)),
+        Body::AddEmoji(_) => is_insider,
+        Body::EnableLinkPreviews(_) => is_admin,
+        Body::StoreLinkPreviews(_) => author == GATEWAY,
+        Body::RemoveLinkPreview(change) => is_in(change.room),
         Body::CreateRoom(_) => is_insider,
         Body::JoinRoom(join) => team.may_see_room(author, join.room),
         Body::AddMember(change) => is_insider && is_in(change.room),

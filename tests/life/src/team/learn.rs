@@ -7,7 +7,7 @@ use proto::v1::{
     job_progress, notice, room_event, user_event,
 };
 
-use crate::marks::Place;
+use crate::marks::{Place, mark, marks_in};
 use crate::oracle::{accepted, is_out_of_order};
 use crate::team::{Account, File, Message, Purpose, Team};
 
@@ -64,6 +64,7 @@ impl Team {
                 let upload = File {
                     owner: author,
                     size: file.size,
+                    mark: marks_in(&file.name).next(),
                     ..File::default()
                 };
                 self.files.insert(created.file, upload);
@@ -75,6 +76,8 @@ impl Team {
                     file.received = file.received.max(append.offset.saturating_add(bytes));
                 }
             }
+            (Body::SetPicture(set), _) => self.learn_picture(set.file),
+            (Body::AddEmoji(add), _) => self.learn_picture(add.file),
             (Body::AddReminder(reminder), _) => {
                 // The answer does not contain the id, which is the command's position in the log.
                 let id = (outcome.slot << 16) | index as u64;
@@ -140,6 +143,14 @@ impl Team {
                 Some(effect::Kind::User(event)) => self.learn_user_event(event),
                 None => {}
             }
+        }
+    }
+
+    fn learn_picture(&mut self, file: u64) {
+        if let Some(file) = self.files.get_mut(&file) {
+            file.sent = true;
+            let name = file.mark.map(mark).unwrap_or_default();
+            self.places.publish(&name, Place::Team);
         }
     }
 

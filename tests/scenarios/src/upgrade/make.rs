@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use wire::Account;
 
 use super::conversation::{NAMES, PASSWORD, arrive, live, live_on};
-use super::{BACKUP, Formats, Person, REPLICAS, SEEN, SOON, Seen, answer, integrations};
+use super::{BACKUP, Formats, Person, REPLICAS, SEEN, SOON, Seen, answer, integrations, pictures};
 use crate::client::GENERAL;
 use crate::released::Outside;
 use crate::{Client, Cluster};
@@ -22,6 +22,7 @@ const LAGGING: usize = 2;
 /// What every person reads, below `/api/v1`.
 const PATHS: &[&str] = &[
     "commands",
+    "emoji",
     "me",
     "me/notifications",
     "me/sessions",
@@ -54,7 +55,8 @@ const OWNER_PATHS: &[&str] = &[
 /// When the cluster does not do what it should, or its data are larger than a fixture may be.
 pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
     let mut outside = Outside::at(integrations::ADDRESS).await?;
-    let settings = outside.gateway_settings();
+    let mut settings = outside.gateway_settings();
+    settings.push((pictures::NETWORKS.0, pictures::NETWORKS.1.to_owned()));
     let mut cluster = Cluster::start_of(programs, REPLICAS, &[], &settings).await?;
     let base = cluster.gateway_urls[0].clone();
     let mut people = Vec::new();
@@ -66,6 +68,7 @@ pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
     let older = keep_state(&mut cluster).await?;
     let tail = live_on(&base, &mut people).await?;
     rooms.iter_mut().take(2).for_each(|rooms| rooms.push(tail));
+    pictures::add(&base, &people[0].1).await?;
     let integrations = integrations::add(&base, &people, &mut outside).await?;
     rooms[0].push(integrations.reminder_room);
     let mut seen = Seen {

@@ -85,6 +85,7 @@ mod tests {
             room_name: Some(String::new()),
             role: Some(AccountRole::Admin),
             address: Some("192.0.2.7".to_owned()),
+            emoji: None,
         };
         let expected = "\"2026-12-20T21:06:02Z\",\"Łukasz \"\"Luk\"\" 山田\",\"1\",\"role_changed\",\
                         \"'=1+1\",\"2\",\"(private)\",\"admin\",\"192.0.2.7\"\r\n";

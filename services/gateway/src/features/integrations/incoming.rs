@@ -5,7 +5,7 @@
 //! notifies if the webhook may.
 
 pub(crate) mod body;
-mod emoji;
+pub(crate) mod emoji;
 mod links;
 mod markup;
 mod payload;

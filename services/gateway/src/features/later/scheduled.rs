@@ -150,7 +150,7 @@ async fn send_now(
     let (user, cid) = (caller.user.id, request.cid);
     auth.user_limiter.count_request(user)?;
     let id = require_new_cid(&id, cid)?;
-    let body = command::Body::SendScheduledNow(v1::SendScheduledNow { id });
+    let body = command::Body::SendScheduledNow(v1::SendScheduledNow { id, online: None });
     let outcome = replicas.router.execute(user, cid, body).await?;
     let (slot, dup) = (Slot(outcome.slot), outcome.duplicate);
     let outcome::Result::MessagePosted(posted) = accepted(outcome)? else {

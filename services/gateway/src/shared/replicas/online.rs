@@ -30,14 +30,15 @@ impl Online {
 
     /// Without a list, `@here` calls the whole room.
     pub(crate) fn add_to(&self, command: &mut Command) {
-        let (text, online) = match &mut command.body {
-            Some(Body::PostMessage(post)) => (&post.body, &mut post.online),
-            Some(Body::EditMessage(edit)) => (&edit.body, &mut edit.online),
+        let (is_needed, online) = match &mut command.body {
+            Some(Body::PostMessage(post)) => (may_call_here(&post.body), &mut post.online),
+            Some(Body::EditMessage(edit)) => (may_call_here(&edit.body), &mut edit.online),
+            // Only the replicas know the text of a scheduled message.
+            Some(Body::SendScheduled(send)) => (true, &mut send.online),
+            Some(Body::SendScheduledNow(send)) => (true, &mut send.online),
             _ => return,
         };
-        if may_call_here(text)
-            && let Some(source) = self.0.get().and_then(Weak::upgrade)
-        {
+        if is_needed && let Some(source) = self.0.get().and_then(Weak::upgrade) {
             let users = source.online_users(ONLINE_USERS_MAX + 1);
             let ids: Vec<u64> = users.iter().map(|user| user.0).collect();
             *online = (ids.len() <= ONLINE_USERS_MAX).then_some(Ids { ids });

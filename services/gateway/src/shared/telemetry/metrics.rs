@@ -74,6 +74,7 @@ pub(crate) fn job_name(kind: JobKind) -> &'static str {
         JobKind::Mail => "mail",
         JobKind::Webhook => "webhook",
         JobKind::Reminder => "reminder",
+        JobKind::LinkPreview => "link_preview",
     }
 }
 

@@ -10,9 +10,8 @@ use schemars::generate::{Contract, SchemaSettings};
 use serde_json::{Map, Value, json};
 
 use super::variants::{merge_texts, name_kinds};
-use crate::features::files;
 use crate::shared::describe::{ERRORS, TOKEN_SCOPE, request_schema};
-use crate::transport::server::routes::json_routes;
+use crate::transport::server::routes::{file_routes, json_routes};
 use frames::ids::NUMBER_MAX;
 use frames::{ClientFrame, ErrorAnswer, ServerFrame};
 
@@ -234,7 +233,7 @@ fn description() -> Value {
         context.schema.subschema_for::<ServerFrame>();
     });
     let mut api = OpenApi::default();
-    let routes = json_routes().merge(files::http::routes());
+    let routes = json_routes().merge(file_routes());
     drop(routes.finish_api(&mut api));
     let mut api = serde_json::to_value(api).unwrap();
 
@@ -301,6 +300,9 @@ fn limits_access_tokens_to_their_scope() {
             let reads = method == "get" || method == "head";
             let managed = "/me/ /invitations /hooks /outgoing-hooks /bots /audit /storage /jobs";
             let expected = match reads {
+                _ if begins("/link-previews") => "all",
+                // For the tokens of bots. The handlers require `all` of other accounts.
+                false if begins("/me/picture /people/{id}/picture") => "write",
                 true if !begins(managed) => "read",
                 false if begins("/rooms/ /files/ /uploads /reminders /later/") => "write",
                 _ => "all",

@@ -18,8 +18,8 @@ use tracing::Level;
 
 use crate::app::App;
 use crate::features::{
-    accounts, activity, audit, cluster, files, integrations, jobs, later, notifications, reminders,
-    rooms, search, team, tokens,
+    accounts, activity, audit, cluster, files, integrations, jobs, later, link_previews,
+    notifications, pictures, reminders, rooms, search, team, tokens,
 };
 use crate::shared::errors::Error;
 use crate::shared::extract::{Encrypted, peer};
@@ -41,7 +41,7 @@ pub(super) fn router(app: Arc<App>) -> Router {
             Group::Hooks,
             with_fallback(integrations::http::incoming_routes()),
         ),
-        (Group::Files, with_fallback(files::http::routes())),
+        (Group::Files, with_fallback(file_routes())),
         (Group::Sockets, Router::new().route("/ws", get(upgrade))),
         (Group::Page, page_and_health()),
     ];
@@ -96,14 +96,21 @@ pub(crate) fn json_routes() -> ApiRouter<Arc<App>> {
         .merge(files::storage::routes())
         .merge(integrations::http::routes())
         .merge(jobs::routes())
+        .merge(link_previews::routes())
         .merge(notifications::http::routes())
         .merge(later::routes())
+        .merge(pictures::routes())
         .merge(reminders::routes())
         .merge(rooms::routes())
         .merge(search::routes())
         .merge(team::routes())
         .merge(tokens::routes())
         .merge(openapi::routes())
+}
+
+/// The routes of the API that carry the content of files.
+pub(crate) fn file_routes() -> ApiRouter<Arc<App>> {
+    files::http::routes().merge(pictures::upload_routes())
 }
 
 fn api(app: &Arc<App>) -> Router<Arc<App>> {

@@ -96,7 +96,8 @@ impl Context<'_> {
             true => shown_name,
             false => self.author_name(author)?,
         };
-        let has_emoji = is_bot && (shown_emoji.is_empty() || require_emoji(&shown_emoji).is_ok());
+        let has_emoji = is_bot && self.is_known_emoji(&shown_emoji)?;
+        let may_have_links = super::link_previews::may_have_links(&body);
         let is_threaded = reply_to != 0 && self.rules.has(Rule::THREAD_MARKERS);
         // A call to the whole room must be where its members look.
         let also_in_room = is_threaded && (also_in_room || mentioned.contains(&WHOLE_ROOM));
@@ -121,6 +122,9 @@ impl Context<'_> {
         };
         let seq = self.emit_room_event(room, author, room_event::Kind::Message(message))?;
         self.attach_files(room, seq, &files)?;
+        if may_have_links {
+            self.request_link_previews(author, room, seq, seq)?;
+        }
         mentions::store(self.connection, room, seq, &mentioned)?;
         if is_threaded {
             let reply = Reply {
@@ -178,6 +182,7 @@ impl Context<'_> {
         };
         let rev = self.emit_room_event(target.room, author, room_event::Kind::Edited(edited))?;
         self.update_state(&target, rev, "edit_seq = excluded.rev", Some(rev), None)?;
+        self.revise_link_previews(author, target.room, target.seq, rev)?;
         Ok(Answer::room_changed(target.room))
     }
 
@@ -251,6 +256,7 @@ impl Context<'_> {
         let (room, seq) = (target.room, target.seq);
         self.erase_texts(room, seq)?;
         self.delete_files_of(room, seq)?;
+        self.delete_link_previews(room, seq)?;
         mentions::delete(self.connection, room, seq)?;
         self.remove_from_thread(room, seq)?;
         self.connection.run(
@@ -274,7 +280,7 @@ impl Context<'_> {
         author: UserId,
         command: AddReaction,
     ) -> Result<Answer, CommandError> {
-        require_emoji(&command.emoji)?;
+        self.require_known_emoji(&command.emoji)?;
         let target = self.target_message(author, command.room, command.seq)?;
         let (room, seq) = (target.room, target.seq);
         let same = self.same_reactions(&target, &command.emoji)?;
@@ -317,7 +323,7 @@ impl Context<'_> {
         author: UserId,
         command: RemoveReaction,
     ) -> Result<Answer, CommandError> {
-        require_emoji(&command.emoji)?;
+        self.require_possible_emoji(&command.emoji)?;
         let target = self.target_message(author, command.room, command.seq)?;
         let (room, seq) = (target.room, target.seq);
         let mut own = self.same_reactions(&target, &command.emoji)?;

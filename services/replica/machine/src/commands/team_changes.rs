@@ -13,6 +13,7 @@ use crate::ids::UserId;
 pub(crate) fn of(author: UserId, body: &Body) -> Option<TeamChanges> {
     Some(match body {
         Body::ChangeProfile(_) => TeamChanges::of_person(author.0),
+        Body::SetPicture(command) => TeamChanges::of_person(command.user),
         Body::SetRole(command) => TeamChanges::of_person(command.user),
         Body::SetActive(command) => TeamChanges::of_person(command.user),
         // It deactivates the bot of the webhook.
@@ -21,8 +22,15 @@ pub(crate) fn of(author: UserId, body: &Body) -> Option<TeamChanges> {
             groups: true,
             ..TeamChanges::default()
         },
+        Body::AddEmoji(_) | Body::DeleteEmoji(_) => TeamChanges {
+            emoji: true,
+            ..TeamChanges::default()
+        },
         // A default room is not listed while it is archived.
-        Body::SetSignUpMode(_) | Body::ChangeTeam(_) | Body::ArchiveRoom(_) => TeamChanges {
+        Body::SetSignUpMode(_)
+        | Body::ChangeTeam(_)
+        | Body::EnableLinkPreviews(_)
+        | Body::ArchiveRoom(_) => TeamChanges {
             settings: true,
             ..TeamChanges::default()
         },

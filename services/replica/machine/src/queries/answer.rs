@@ -127,6 +127,22 @@ impl Reader {
                 Response::GetStorage(storage.ok_or(RoleTooLow)?)
             }
 
+            // Custom emoji, and previews of links.
+            Request::ListEmoji(request) => {
+                let emoji = self.emoji(UserId(request.user))?.value;
+                Response::ListEmoji(pb::ListEmojiResponse { emoji })
+            }
+            Request::ListLinkPreviews(request) => {
+                let (room, seq) = (RoomId(request.room), crate::Seq(request.seq));
+                let previews = self.link_previews(UserId(request.user), room, seq)?.value?;
+                Response::ListLinkPreviews(pb::ListLinkPreviewsResponse { previews })
+            }
+            Request::ListLinkPreviewJobs(request) => {
+                let (room, seq) = (RoomId(request.room), crate::Seq(request.seq));
+                let jobs = self.link_preview_jobs(room, seq)?.value;
+                Response::ListLinkPreviewJobs(pb::ListLinkPreviewJobsResponse { jobs })
+            }
+
             // Integrations.
             Request::GetHook(request) => {
                 let hook = self.hook(&request.secret_hash)?.value;

@@ -36,6 +36,9 @@ const LATER_TABLES: &[&str] = &[
     "reminder_subjects",
     "saved_messages",
     "scheduled_messages",
+    "emoji",
+    "link_previews",
+    "link_preview_jobs",
 ];
 
 /// Splits a column into the values that format 14 has in its place, and the bytes that this format

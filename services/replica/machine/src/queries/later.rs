@@ -63,7 +63,11 @@ impl Reader {
                 [to_sql_saturating(now_ms), limits::SCHEDULED_PER_PERSON_MAX],
                 |row| {
                     let (user, id) = (from_sql(row.get(0)?), row.get(1)?);
-                    Ok(SendScheduled { user, id })
+                    Ok(SendScheduled {
+                        user,
+                        id,
+                        online: None,
+                    })
                 },
             )?;
             Ok(due)

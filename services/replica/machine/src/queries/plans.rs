@@ -29,9 +29,11 @@ const SKIPPED_FILES: [&str; 8] = [
 ];
 
 /// Tables that stay small, whatever users do.
-const SMALL_TABLES: [&str; 10] = [
+const SMALL_TABLES: [&str; 12] = [
     "applied",
+    "emoji",
     "hooks",
+    "link_preview_jobs",
     "nodes",
     "outgoing_hooks",
     "progress",

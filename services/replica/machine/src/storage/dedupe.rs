@@ -72,6 +72,9 @@ impl Retention {
             Body::MarkThreadRead(command) if !command.unread => Self::None,
             // A second copy finds its chunks, or no file.
             Body::AppendFile(_) | Body::DeleteFile(_) => Self::None,
+            // A second copy finds no job.
+            Body::StoreLinkPreviews(_) => Self::None,
+            Body::SetPicture(_) => Self::Recent,
             // A second claim is the same claim.
             Body::StartPush(_)
             | Body::ClaimNotifications(_)

@@ -543,7 +543,7 @@ CREATE TABLE files (
     height     INTEGER NOT NULL,
     blurhash   TEXT    NOT NULL,    -- a placeholder of the picture; '' for none
     created_ms INTEGER NOT NULL,
-    room       INTEGER NOT NULL,    -- of its message; 0: not sent yet
+    room       INTEGER NOT NULL,    -- of its message; 0: not sent yet; below 0: `Place` in files.rs
     seq        INTEGER NOT NULL
 ) STRICT;
 
@@ -560,6 +560,32 @@ CREATE TABLE file_chunks (
     size   INTEGER NOT NULL,
     sha256 BLOB    NOT NULL CHECK (length(sha256) = 32),
     PRIMARY KEY (file, start)
+) STRICT, WITHOUT ROWID;
+
+-- Custom emoji (pictures.rs).
+CREATE TABLE emoji (
+    name       TEXT    PRIMARY KEY, -- without colons
+    file       INTEGER NOT NULL,
+    created_by INTEGER NOT NULL,
+    created_ms INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- The previews of the links in a message (link_previews.rs).
+CREATE TABLE link_previews (
+    room     INTEGER NOT NULL,
+    seq      INTEGER NOT NULL, -- the message
+    previews BLOB    NOT NULL, -- `LinkPreviews`, encoded
+    PRIMARY KEY (room, seq)
+) STRICT, WITHOUT ROWID;
+
+-- Messages whose links a gateway has yet to fetch.
+CREATE TABLE link_preview_jobs (
+    room    INTEGER NOT NULL,
+    seq     INTEGER NOT NULL, -- the message
+    author  INTEGER NOT NULL,
+    version INTEGER NOT NULL, -- the `seq` of the event with its text
+    slot    INTEGER NOT NULL, -- of that event
+    PRIMARY KEY (room, seq)
 ) STRICT, WITHOUT ROWID;
 
 -- The size of all files of an account, uploads included.

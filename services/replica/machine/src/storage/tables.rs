@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 51] = [
+pub(crate) const TABLES: [Table; 54] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -290,6 +290,21 @@ pub(crate) const TABLES: [Table; 51] = [
         name: "file_chunks",
         columns: "file, start, size, sha256",
         key: &["file", "start"],
+    },
+    Table {
+        name: "emoji",
+        columns: "name, file, created_by, created_ms",
+        key: &["name"],
+    },
+    Table {
+        name: "link_previews",
+        columns: "room, seq, previews",
+        key: &["room", "seq"],
+    },
+    Table {
+        name: "link_preview_jobs",
+        columns: "room, seq, author, version, slot",
+        key: &["room", "seq"],
     },
     Table {
         name: "file_usage",

@@ -31,12 +31,14 @@ mod commands {
     mod jobs;
     mod later;
     mod limits;
+    mod link_previews;
     mod messages;
     mod names;
     mod nodes;
     mod notifications;
     mod owner_password;
     mod permissions;
+    mod pictures;
     mod producers;
     mod read_markers;
     mod refusals;

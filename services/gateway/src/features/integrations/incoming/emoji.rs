@@ -42,6 +42,11 @@ fn by_name(name: &str) -> Option<&'static str> {
     in_gemoji.or_else(in_slack)
 }
 
+/// Whether texts use this name for a standard emoji, so that no custom one can have it.
+pub(crate) fn is_standard_name(name: &str) -> bool {
+    by_name(name).is_some()
+}
+
 /// Replaces the names outside of words and addresses.
 pub(super) fn with_emoji(text: &str) -> String {
     let mut out = String::with_capacity(text.len());

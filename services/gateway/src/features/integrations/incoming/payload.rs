@@ -73,10 +73,14 @@ pub(crate) fn read(payload: &Value, dialect: Dialect) -> Result<Message, &'stati
     })
 }
 
-/// `:fire:`, `fire` or the emoji itself. Empty for one that the chat does not know.
+/// `:fire:`, `fire` or the emoji itself. Another name may be that of a custom emoji, and stays in
+/// colons: the state machine drops it if there is none.
 fn emoji(name: &str) -> String {
     let found = with_emoji(&format!(":{}:", name.trim().trim_matches(':')));
     let found = found.trim_matches(':');
+    if frames::limits::is_emoji_name(found) {
+        return format!(":{found}:");
+    }
     if found.is_ascii() || found.len() > EMOJI_BYTES_MAX {
         return String::new();
     }

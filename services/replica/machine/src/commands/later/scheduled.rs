@@ -5,8 +5,8 @@
 
 use prost::Message as _;
 use proto::v1::{
-    ChangeScheduled, DeleteFile, DeleteScheduled, File, LaterNote, PostMessage, ScheduleMessage,
-    ScheduledMessage, SendFailure, SendScheduled, SendScheduledNow, command,
+    ChangeScheduled, DeleteFile, DeleteScheduled, File, Ids, LaterNote, PostMessage,
+    ScheduleMessage, ScheduledMessage, SendFailure, SendScheduled, SendScheduledNow, command,
 };
 use rusqlite::params;
 
@@ -116,7 +116,7 @@ impl Context<'_> {
         command: &SendScheduledNow,
     ) -> Result<Answer, CommandError> {
         let message = self.require_scheduled(author, &command.id)?;
-        self.post_scheduled(author, cid, &message)
+        self.post_scheduled(author, cid, &message, command.online.clone())
     }
 
     pub(crate) fn send_scheduled(
@@ -139,7 +139,7 @@ impl Context<'_> {
         if self.has_token_ended(user, &token_hash)? {
             return self.report_failure(user, cid, message, SendFailure::TokenEnded);
         }
-        let answer = match self.post_scheduled(user, cid, &message) {
+        let answer = match self.post_scheduled(user, cid, &message, command.online.clone()) {
             Err(CommandError::Refused(refusal)) => {
                 return self.report_failure(user, cid, message, failure_of(refusal));
             }
@@ -171,12 +171,14 @@ impl Context<'_> {
         user: UserId,
         cid: &[u8],
         message: &ScheduledMessage,
+        online: Option<Ids>,
     ) -> Result<Answer, CommandError> {
         let post = PostMessage {
             room: message.room,
             body: message.body.clone(),
             reply_to: message.reply_to,
             files: file_ids(message),
+            online,
             ..PostMessage::default()
         };
         let kind = command::Body::PostMessage(PostMessage::default());

@@ -282,7 +282,11 @@ fn posts_a_scheduled_message_once_as_its_author_and_not_early() {
     );
     lab.fixture.one(schedule.clone());
     let (user, id) = (BEN, cid(1).to_vec());
-    let send = Body::SendScheduled(SendScheduled { user, id });
+    let send = Body::SendScheduled(SendScheduled {
+        user,
+        id,
+        online: None,
+    });
     assert_eq!(lab.run(0, send.clone()), [], "it is not due");
 
     lab.fixture.log.later_ms += HOUR_MS;
@@ -431,7 +435,7 @@ fn lets_only_the_author_change_send_or_delete_a_scheduled_message() {
                 body,
                 ..change(&id)
             }),
-            Body::SendScheduledNow(SendScheduledNow { id }),
+            Body::SendScheduledNow(SendScheduledNow { id, online: None }),
             Body::DeleteScheduled(DeleteScheduled { id: other }),
         ];
         let mut effects = Vec::new();
@@ -458,7 +462,7 @@ fn checks_the_rights_again_for_a_new_time_and_for_sending_now() {
             at_ms,
             ..change(&id)
         }),
-        Body::SendScheduledNow(SendScheduledNow { id }),
+        Body::SendScheduledNow(SendScheduledNow { id, online: None }),
     ] {
         assert_eq!(lab.refused(BEN, body).0, RefusalCode::NotMember);
     }

@@ -43,6 +43,7 @@ unpin_message              all      all     -         -          all     -      
 save_message               all      all     all       all        all     -        -
 remind_of_message          all      all     all       all        all     -        -
 schedule_message           all      all     -         -          all     -        -
+remove_link_preview        all      all     -         -          all     -        -
 mark_read                  all      all     all       all        all     -        -
 mark_thread_read           all      all     all       all        all     -        -
 follow_thread              all      all     all       all        all     -        -
@@ -74,6 +75,12 @@ open_producer_session   all
 close_producer_session  all
 create_file             all
 delete_file             all
+set_picture             all
+set_picture:member      OA
+set_picture:admin       O
+delete_emoji            all
+enable_link_previews    OA
+store_link_previews     -
 change_notifications    all
 subscribe_push          all
 set_mail_address        all
@@ -302,6 +309,8 @@ fn enforces_permissions_in_the_workspace() {
     ] {
         assert!(missing.remove(command));
     }
+    // The same: tests/suite/commands/pictures.rs.
+    assert!(missing.remove("add_emoji"));
     assert_eq!(
         missing,
         BTreeSet::new(),
@@ -350,6 +359,7 @@ fn denies_everything_to_deactivated_accounts() {
                         Body::CreateAccount(_)
                             | Body::PostNotice(_)
                             | Body::StartPush(_)
+                            | Body::StoreLinkPreviews(_)
                             | Body::ClaimNotifications(_)
                             | Body::ClaimMail(_)
                             | Body::ClaimDelivery(_)

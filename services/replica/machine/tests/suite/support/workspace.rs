@@ -120,6 +120,12 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::ReportTokenUse(_) => "report_token_use",
         Body::RenewLease(_) => "renew_lease",
         Body::RecordTestMail(_) => "record_test_mail",
+        Body::SetPicture(_) => "set_picture",
+        Body::AddEmoji(_) => "add_emoji",
+        Body::DeleteEmoji(_) => "delete_emoji",
+        Body::EnableLinkPreviews(_) => "enable_link_previews",
+        Body::StoreLinkPreviews(_) => "store_link_previews",
+        Body::RemoveLinkPreview(_) => "remove_link_preview",
     }
 }
 
@@ -289,6 +295,11 @@ pub(crate) fn room_commands(
             at_ms: 1_701_000_000_000,
             ..ScheduleMessage::default()
         }),
+        Body::RemoveLinkPreview(RemoveLinkPreview {
+            room,
+            seq: own,
+            url: String::new(),
+        }),
         Body::MarkRead(MarkRead {
             room,
             seq,
@@ -372,6 +383,7 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         let password = PHC.to_owned();
         Body::ResetPassword(ResetPassword { user, password })
     };
+    let remove_picture = |user| Body::SetPicture(SetPicture { user, file: 0 });
     let own = [
         Body::CreateRoom(CreateRoom {
             name: format!("own{fresh}"),
@@ -404,6 +416,10 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
             ..CreateFile::default()
         }),
         Body::DeleteFile(DeleteFile { file: 1 }),
+        remove_picture(SUBJECT),
+        Body::DeleteEmoji(DeleteEmoji::default()),
+        Body::EnableLinkPreviews(EnableLinkPreviews::default()),
+        Body::StoreLinkPreviews(StoreLinkPreviews::default()),
         Body::ChangeNotifications(ChangeNotifications::default()),
         Body::SubscribePush(SubscribePush {
             token_hash: token(SUBJECT),
@@ -471,7 +487,12 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
     ];
     let mut workspace_commands: Vec<_> = own.map(|body| (name(&body).to_owned(), body)).into();
     for (target, user) in [("member", user), ("admin", ADMIN)] {
-        for body in [set_active(user), set_role(user, Role::Guest), reset(user)] {
+        for body in [
+            set_active(user),
+            set_role(user, Role::Guest),
+            reset(user),
+            remove_picture(user),
+        ] {
             workspace_commands.push((format!("{}:{target}", name(&body)), body));
         }
     }

@@ -135,6 +135,7 @@ mod tests {
             mentions: Vec::new(),
             files: Vec::new(),
             shown_name: shown_name.to_owned(),
+            previews: Vec::new(),
             shown_emoji: String::new(),
             later: None,
         })
