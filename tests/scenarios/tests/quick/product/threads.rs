@@ -138,7 +138,7 @@ async fn tells_open_pages_of_changed_notification_preferences() -> Result<()> {
 #[tokio::test(flavor = "multi_thread")]
 async fn mails_a_link_to_a_reply_unless_its_thread_is_read_or_left() -> Result<()> {
     let mut server = MailServer::start().await?;
-    let chat = Chat::start_with(&server.settings()).await?;
+    let mut chat = Chat::start_with(&server.settings()).await?;
     let reader = server.member(&chat, "reader").await?;
     let leaver = server.member(&chat, "leaver").await?;
     let ann = server.member(&chat, "ann").await?;
