@@ -103,7 +103,7 @@ setup: ## Install what the linters and the heavier tests need: FOR="lint browser
 	@tests/setup.sh $(FOR)
 
 .PHONY: test-browser
-test-browser: ## Test every feature of the page in Chromium
+test-browser: ## Test every feature of the page in Chromium, and the core walk in Firefox and WebKit
 	@tests/run.sh browser
 
 .PHONY: test-cluster

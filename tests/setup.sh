@@ -49,6 +49,10 @@ needs_lint() {
 needs_browser() {
     needs_test
     from_debian prometheus-alertmanager prometheus-alertmanager
+    from_debian firefox-esr firefox-esr
+    from_conda geckodriver geckodriver
+    from_debian WebKitWebDriver webkit2gtk-driver fonts-noto-color-emoji
+    from_debian Xvfb xvfb
 }
 
 needs_cluster() {

@@ -43,7 +43,8 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 20
+      # For actionlint and geckodriver, which Debian lacks.
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.target == 'lint'
+        if: matrix.target == 'lint' || matrix.target == 'test-browser'
       - run: make setup FOR="${TARGET#test-}"
       - run: make "$TARGET"

@@ -19,6 +19,12 @@ in_chromium() {
     in_directory tests/browser npm run "$1"
 }
 
+# The test itself reports a missing browser or driver as not run.
+in_other_engines() {
+    npm_packages tests/browser
+    in_directory tests/browser npm run engines
+}
+
 # `make test`: for every change.
 tier_quick() {
     has_chromium || print "Chromium is missing, so the walks in the browser will not run; 'make setup' installs it."
@@ -33,6 +39,7 @@ tier_quick() {
 tier_browser() {
     build
     suite "browser: all features" in_chromium test
+    suite "browser: the core walk in Firefox and WebKit" in_other_engines
 }
 
 # The crates of the workspace that `cargo test` leaves out, with the options of Cargo that follow. The

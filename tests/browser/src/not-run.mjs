@@ -9,10 +9,14 @@ import { test } from "node:test";
 /** The running test file, such as `messages/webhooks.test.mjs`. */
 export const TEST_FILE = path.relative(path.resolve(import.meta.dirname, ".."), process.argv[1]);
 
+/** `make setup` puts the programs that Debian lacks here. */
+const TOOLS = path.resolve(import.meta.dirname, "../../../target/tools/bin");
+
 /** The path of a program; undefined if it is not installed. */
 export function findProgram(name) {
+  const env = { ...process.env, PATH: `${process.env.PATH}:${TOOLS}` };
   try {
-    return execFileSync("sh", ["-c", 'command -v "$1"', "sh", name], { encoding: "utf8" }).trim();
+    return execFileSync("sh", ["-c", 'command -v "$1"', "sh", name], { encoding: "utf8", env }).trim();
   } catch {
     return undefined;
   }
@@ -24,10 +28,11 @@ function skip(name, listedAs, reason) {
   return test(name, { skip: reason });
 }
 
-/** Declares a test that starts another program. */
-export function testWith(program, name, run) {
-  if (findProgram(program) !== undefined) return test(name, run);
-  return skip(name, `tests/browser/${TEST_FILE} (${name})`, `${program} is not installed`);
+/** Declares a test that starts another program, or a list of them. */
+export function testWith(programs, name, run) {
+  const missing = [programs].flat().find((program) => findProgram(program) === undefined);
+  if (missing === undefined) return test(name, run);
+  return skip(name, `tests/browser/${TEST_FILE} (${name})`, `${missing} is not installed`);
 }
 
 /** Skips all tests of the running file. Never returns, because the rest of the file must not run. */

@@ -39,7 +39,7 @@ export const OUTPUT = path.resolve(import.meta.dirname, "../output");
 export const PASSWORD = "correct horse battery";
 
 /** Controls that are in a menu, with the button that opens it. `id` opens it before a click. */
-const IN_MENU = {
+export const IN_MENU = {
   account: "open-account-menu",
   notifications: "open-account-menu",
   administration: "open-account-menu",

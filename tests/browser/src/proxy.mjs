@@ -7,9 +7,11 @@ import { connect } from "node:net";
  * `folder`: where the chat is on the host. It is removed from the paths of requests, as nginx does
  * with `location /chat/ { proxy_pass http://gateway/; }`. Other paths have a site of their own.
  *
+ * `intercept(request, response)` returns true for a request that it answers itself.
+ *
  * While `asks` is set, the proxy sends people to a login page on another origin.
  */
-export async function startProxy(cluster, { folder = "/" } = {}) {
+export async function startProxy(cluster, { folder = "/", intercept } = {}) {
   const proxy = { asks: false, sockets: [] };
   const login = createServer((_, answer) => {
     answer.writeHead(200, { "content-type": "text/html" }).end("<h1>Company login</h1>");
@@ -21,6 +23,7 @@ export async function startProxy(cluster, { folder = "/" } = {}) {
       answer.writeHead(302, { location: `http://localhost:${login.address().port}/` }).end();
       return;
     }
+    if (intercept?.(incoming, answer)) return;
     const { method, headers } = incoming;
     const path = strip(incoming.url);
     if (path === undefined) {
