@@ -9,7 +9,7 @@ fake("localStorage", { getItem: () => null });
 fake("navigator", { languages: ["en-GB"] });
 const { loadLanguage } = await import("../../src/i18n/language.ts");
 await loadLanguage();
-const { dayName, fullDate } = await import("../../src/view/elements/dates.ts");
+const { dayName, fullDate, timeOfDay } = await import("../../src/view/elements/dates.ts");
 
 function seenAt(zone: string, now: string, written: string): string {
   const before = process.env["TZ"];
@@ -59,4 +59,17 @@ test("names yesterday at every hour of a year, in zones with and without summer 
 
 test("writes a date in full, without seconds", () => {
   assert.match(fullDate(Date.UTC(2026, 11, 18, 12)), /^Friday,? 18 December 2026 at \d\d:00$/);
+});
+
+test("follows the device into another time zone, but keeps a zone that is named", () => {
+  const [winter, summer] = [Date.UTC(2027, 0, 15, 12), Date.UTC(2027, 6, 15, 12)];
+  for (const [zone, expected] of [
+    ["Europe/Berlin", ["13:00", "14:00"]],
+    ["Pacific/Chatham", ["01:45", "00:45"]],
+    ["America/New_York", ["07:00", "08:00"]],
+  ] as const) {
+    process.env["TZ"] = zone;
+    assert.deepEqual([timeOfDay(winter), timeOfDay(summer)], expected, zone);
+    assert.equal(timeOfDay(winter, "Asia/Kolkata"), "17:30");
+  }
 });

@@ -1,7 +1,12 @@
 // Formats dates and times in the language and the time zone of the user.
 // Tests: test/view/dates.test.ts
 
+import { signal } from "@preact/signals";
+
 import { language, words } from "../../i18n/language.ts";
+
+/** Renders the times on the page again after the device has changed its zone: after-start.ts. */
+export const zoneOffset = signal(new Date().getTimezoneOffset());
 
 export function dayOf(ts: number): string {
   const date = new Date(ts);
@@ -50,13 +55,17 @@ export function exactDate(ts: number): string {
 const formatters = new Map<string, Intl.DateTimeFormat>();
 
 function format(ts: number, options: Intl.DateTimeFormatOptions): string {
+  void zoneOffset.value;
+  // A formatter keeps the zone in which it was created, whereas `Date` follows the device. So local
+  // times are shifted by the device's offset and formatted as UTC.
+  const shiftMs = options.timeZone ? 0 : new Date(ts).getTimezoneOffset() * 60_000;
   const key = locale() + JSON.stringify(options);
   let formatter = formatters.get(key);
   if (formatter === undefined) {
-    formatter = new Intl.DateTimeFormat(locale(), options);
+    formatter = new Intl.DateTimeFormat(locale(), { ...options, timeZone: options.timeZone || "UTC" });
     formatters.set(key, formatter);
   }
-  return formatter.format(ts);
+  return formatter.format(ts - shiftMs);
 }
 
 /** With the region from the browser's settings, if any: en-GB has 15:04, en-US has 3:04 PM. */
