@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { expect } from "../src/expect.mjs";
 import { PushService, signUp } from "../src/push-service.mjs";
 import { notificationsOf, ServiceWorker } from "../src/service-worker.mjs";
 import { setUp } from "../src/setup.mjs";
@@ -96,4 +97,27 @@ test("notifies while another window has the focus, until the message is read", a
   await ann.enter("general");
   await ann.send("Yes!");
   while ((await notificationsOf(ann.page)).length > 0) await sleep(200);
+});
+
+test("changes the notification of an edited message, and takes that of a deleted one away", async () => {
+  await ann.page.evaluate(() => {
+    document.hasFocus = () => false;
+  });
+  const shows = async (texts) => {
+    // Chromium may forget what is asked for while it appears.
+    await sleep(1_000);
+    const shown = async () => (await notificationsOf(ann.page)).map(({ body }) => body);
+    await expect.poll(shown, { intervals: [1_000] }).toEqual(texts);
+  };
+  // This one keeps the room unread.
+  await bob.send("Good morning");
+  await bob.send("@ann the code is tulip");
+  await shows(["@ann the code is tulip"]);
+  await bob.act("the code is", "edit");
+  await bob.id("edit-field").fill("@ann the code is secret");
+  await bob.id("edit-field").press("Enter");
+  await shows(["@ann the code is secret"]);
+  await bob.act("the code is", "delete");
+  await bob.id("confirm").click();
+  await shows([]);
 });

@@ -5,11 +5,12 @@ import { readdir, rm } from "node:fs/promises";
 import path from "node:path";
 import { test } from "node:test";
 
+import { expect } from "../src/expect.mjs";
 import { numbered, sendAll } from "../src/requests.mjs";
 import { finds, search } from "../src/search.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const { cluster, users } = await setUp({
+const { cluster, users, signUp } = await setUp({
   cluster: { replicas: 3 },
   users: ["alice", ["bob", { colorScheme: "dark" }]],
 });
@@ -26,14 +27,36 @@ test("finds messages of the user's rooms and highlights the words", async () => 
   await finds(bob, "quorum", 1);
 });
 
-test("supports operators, and explains that a word is needed", async () => {
+test("supports operators, and shows why the gateway refuses a search", async () => {
   await finds(alice, "quorum in:lab", 1);
   await finds(alice, "quorum from:alice -nine", 1);
   await finds(alice, "quorum from:bob", 0);
   await finds(alice, "quorum after:2020-01-01", 2);
   await finds(alice, "quorum before:2020-01-01", 0);
-  await search(alice, "from:alice");
-  await alice.id("side-panel").filter({ hasText: "Add at least one word" }).waitFor();
+  await search(alice, "quorum has:wings");
+  await alice.id("search-failure").filter({ hasText: /has:.*file/ }).waitFor();
+});
+
+test("searches by a filter alone", async () => {
+  await finds(alice, "from:alice", 2);
+  await alice.id("search-field").fill("");
+  await alice.id("search-room").fill("lab");
+  await expect(alice.id("search-hit")).toHaveText([/a quorum of one/]);
+  await alice.id("close-panel").click();
+});
+
+test("takes today as the day of the device's time zone", async (t) => {
+  // At any time, the date in one of these zones differs from that in UTC.
+  for (const [name, timezoneId] of [["east", "Pacific/Kiritimati"], ["west", "Etc/GMT+12"]]) {
+    const user = await signUp(t, name, { timezoneId });
+    await finds(user, "nine", 1);
+    const written = Date.parse(await user.id("search-hit").locator("time").getAttribute("datetime"));
+    await user.id("search-date").selectOption({ label: "Today" });
+    for (const [days, hits] of [[0, 1], [1, 0]]) {
+      await user.page.clock.setSystemTime(written + days * 86_400_000);
+      await finds(user, "nine", hits);
+    }
+  }
 });
 
 test("finds texts as people type them, in every script", async () => {

@@ -131,3 +131,16 @@ test("moves between regions with F6, and opens the cluster panel and the help", 
   await alice.id("help").waitFor({ state: "detached" });
   await roomOpens("general");
 });
+
+test("takes shortcuts by their letter in Dvorak, and by their place in Russian", async () => {
+  await alice.enter("general");
+  const field = alice.id("composer");
+  const press = (key, code) => field.dispatchEvent("keydown", { key, code, ctrlKey: true });
+  await field.fill("hello");
+  await field.selectText();
+  await press("c", "KeyI");
+  await press("b", "KeyN");
+  assert.equal(await field.inputValue(), "**hello**");
+  await press("л", "KeyK");
+  await alice.id("palette-field").waitFor();
+});

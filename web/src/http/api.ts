@@ -12,7 +12,6 @@ import type {
   Person,
   RoomsAnswer,
   RoomSummary,
-  SearchAnswer,
   SignUp,
   SlotAnswer,
   UnreadAnswer,
@@ -90,16 +89,6 @@ export function replies(
 /** The original message and its edits. */
 export function versions(room: RoomId, of: Seq, min_slot: number): Promise<MessagesAnswer> {
   return get(`api/v1/rooms/${room}/messages/${of}/versions?limit=200&min_slot=${min_slot}`);
-}
-
-/** `cursor`: the `next` of the page before. */
-export function search(
-  query: string,
-  cursor: number | undefined,
-  min_slot: number,
-): Promise<SearchAnswer> {
-  const page = cursor === undefined ? "" : `&cursor=${cursor}`;
-  return get(`api/v1/search?q=${encodeURIComponent(query)}${page}&min_slot=${min_slot}`);
 }
 
 /** The pinned messages, latest pin first. */

@@ -1,4 +1,5 @@
-// Shows messages outside of the page while it is open, and takes them away when they are read.
+// Shows messages outside of the page while it is open, follows their edits, and takes them away when
+// they are read or deleted.
 
 import { effect } from "@preact/signals";
 
@@ -9,8 +10,10 @@ import { plainText } from "../markdown/plain-text.ts";
 import { openRoom, showMessage } from "../store/route.ts";
 import { newEvents } from "../store/session.ts";
 import type { Workspace } from "../store/workspace.ts";
-import type { MessageEvent } from "../sync/event.ts";
+import { changesOf, currentMessage } from "../sync/current-message.ts";
+import type { MessageEvent, RoomId, Seq } from "../sync/event.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
+import { canSee, isAttended } from "../view/layout/seen.ts";
 import { ability, subscribe, worker } from "./device.ts";
 import { notifies } from "./reason.ts";
 import { playSound } from "./sound.ts";
@@ -30,7 +33,16 @@ interface Opened {
   open: { room: number; seq: number };
 }
 
+/** The `data` of a notification. `edit`: the edit whose text it shows. */
+interface Shown {
+  room?: RoomId;
+  seq?: Seq;
+  edit?: Seq;
+}
+
 let preferences = NONE;
+/** The notifications of a browser without a service worker, which could list them. */
+const withoutWorker = new Map<string, Notification>();
 
 export function preferencesChanged(changed: NotificationPreferences): void {
   preferences = changed;
@@ -44,11 +56,11 @@ export function showNotifications(workspace: Workspace): () => void {
   newEvents.notify = (room, event) => {
     const now = new Date();
     if (!notifies(room, event, workspace.user.id, preferences, now)) return;
-    const is_seen = document.visibilityState === "visible" && document.hasFocus();
-    if (is_seen && openRoom.value === room.id) return;
+    if (canSee("room") && openRoom.value === room.id) return;
     if (workspace.storage.has_sound) playSound();
-    if (!is_seen && workspace.storage.notifications === "on" && ability() === "granted")
-      void show(workspace, room, event);
+    if (!isAttended() && workspace.storage.notifications === "on" && ability() === "granted")
+      // The message may be deleted while its notification appears.
+      void show(workspace, room, event).then(() => update(workspace));
   };
   navigator.serviceWorker?.addEventListener(
     "message",
@@ -59,7 +71,7 @@ export function showNotifications(workspace: Workspace): () => void {
   );
   const stop = effect(() => {
     void workspace.changes.value;
-    void closeRead(workspace);
+    void update(workspace);
     const { calls } = workspace.overview.value;
     // On the icon of an installed page.
     void navigator.setAppBadge?.(calls).catch(() => {});
@@ -93,20 +105,43 @@ async function show(workspace: Workspace, room: RoomSync, event: MessageEvent): 
     const renotify = others.length > 0;
     return registration.showNotification(shown_title, { ...options, renotify } as NotificationOptions);
   }
-  const notification = new Notification(shown_title, options);
+  showWithoutWorker(shown_title, options);
+}
+
+function showWithoutWorker(title: string, options: NotificationOptions & { tag: string }): void {
+  const notification = new Notification(title, options);
+  withoutWorker.set(options.tag, notification);
+  notification.onclose = () => {
+    if (withoutWorker.get(options.tag) === notification) withoutWorker.delete(options.tag);
+  };
   notification.onclick = () => {
     window.focus();
-    showMessage(room.id, event.seq);
+    showMessage(options.data.room, options.data.seq);
     notification.close();
   };
 }
 
-/** Also what was read on another device. */
-async function closeRead(workspace: Workspace): Promise<void> {
-  const shown = (await (await worker())?.getNotifications()) ?? [];
-  for (const notification of shown) {
-    const { room: id } = (notification.data ?? {}) as { room?: number };
-    const room = workspace.rooms.peek().find((one) => one.id === id);
-    if (room !== undefined && workspace.unread(room).count === 0) notification.close();
+/** Brings the notifications up to date, also those that a push service has delivered. */
+async function update(workspace: Workspace): Promise<void> {
+  const registration = await worker();
+  for (const notification of (await registration?.getNotifications()) ?? [...withoutWorker.values()]) {
+    const data: Shown = notification.data ?? {};
+    const room = workspace.rooms.peek().find((one) => one.id === data.room);
+    if (room === undefined) continue;
+    const event = room.log.find(data.seq ?? 0);
+    const message = event?.kind === "message" ? currentMessage(event, changesOf(room.log.pieces)) : undefined;
+    // The room may have been read on another device.
+    if (message?.deleted || workspace.unread(room).count === 0) {
+      notification.close();
+      continue;
+    }
+    // A notification without a text belongs to a user who hides texts.
+    if (message?.edited === undefined || message.edited.seq <= (data.edit ?? 0) || notification.body === "")
+      continue;
+    const { title, tag, icon } = notification;
+    const body = plainText(message.body, TEXT_CHARS_MAX) || (message.files[0]?.name ?? "");
+    const options = { tag, icon, body, silent: true, data: { ...data, edit: message.edited.seq } };
+    if (registration === undefined) showWithoutWorker(title, options);
+    else await registration.showNotification(title, options);
   }
 }

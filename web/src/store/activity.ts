@@ -6,10 +6,9 @@ import { signal } from "@preact/signals";
 import { browserClock } from "../clock/clock.ts";
 import type { Person, Presence, UserId } from "../generated/api.ts";
 import type { BestEffortFrame, RoomId } from "../sync/event.ts";
+import { INPUT_EVENTS } from "../sync/away.ts";
 import { PresenceTracker } from "../sync/presence.ts";
 import { TypingNotifications } from "../sync/typing.ts";
-
-const INPUT_EVENTS = ["pointerdown", "pointermove", "keydown", "wheel", "touchstart"];
 
 export class Activity {
   readonly typing: TypingNotifications;

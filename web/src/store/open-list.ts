@@ -3,6 +3,7 @@
 import { computed, signal } from "@preact/signals";
 
 import type { RoomId } from "../sync/event.ts";
+import { arrival, moveTo } from "./browser-history.ts";
 import { openRoom, showRoom } from "./route.ts";
 
 /** `you`: the own profile and settings, on a phone. */
@@ -10,13 +11,12 @@ const LISTS = ["unread", "mentions", "threads", "you"] as const;
 export type ListName = (typeof LISTS)[number];
 
 /** Kept while a room is open, so that a phone returns from the room to the list. */
-const chosen = signal(parse(location.hash));
+const chosen = signal<ListName | undefined>(undefined);
 
 export const openList = computed(() => (openRoom.value === undefined ? chosen.value : undefined));
 
 export function showList(name: ListName): void {
-  const address = `#/${name}`;
-  if (location.hash !== address) history.pushState(null, "", address);
+  moveTo(`#/${name}`);
   chosen.value = name;
   openRoom.value = undefined;
 }
@@ -38,8 +38,8 @@ export function roomLink(room: RoomId): string {
   return new URL(`#/rooms/${room}`, location.href).href;
 }
 
-addEventListener("popstate", () => {
-  chosen.value = parse(location.hash);
+arrival.subscribe(({ place }) => {
+  chosen.value = parse(place);
 });
 
 function parse(hash: string): ListName | undefined {

@@ -1,9 +1,11 @@
 // The open room, kept in the address: it survives a reload, and on a phone "back" returns to the
 // list of rooms.
 
-import { signal } from "@preact/signals";
+import { batch, effect, signal } from "@preact/signals";
 
 import type { RoomId, Seq } from "../sync/event.ts";
+import { arrival, moveTo } from "./browser-history.ts";
+import { panel } from "./view-state.ts";
 
 interface Route {
   room: RoomId;
@@ -11,24 +13,19 @@ interface Route {
   seq?: Seq;
 }
 
-export const openRoom = signal<RoomId | undefined>(parse(location.hash)?.room);
+export const openRoom = signal<RoomId | undefined>(undefined);
 
 /** The message to scroll to. The history resets it; each value is a new object. */
-export const openMessage = signal<Required<Route> | undefined>(
-  messageOf(parse(location.hash)),
-);
+export const openMessage = signal<Required<Route> | undefined>(undefined);
 
 export function showRoom(room: RoomId | undefined, how: "push" | "replace" = "push"): void {
-  const address = room === undefined ? "#/" : `#/rooms/${room}`;
-  if (how === "push" && location.hash !== address) history.pushState(null, "", address);
-  else history.replaceState(null, "", address);
+  moveTo(room === undefined ? "#/" : `#/rooms/${room}`, how);
   openRoom.value = room;
 }
 
 /** Opens a room at one of its messages. */
 export function showMessage(room: RoomId, seq: Seq): void {
-  const address = addressOf(room, seq);
-  if (location.hash !== address) history.pushState(null, "", address);
+  moveTo(addressOf(room, seq));
   openRoom.value = room;
   openMessage.value = { room, seq };
 }
@@ -46,10 +43,20 @@ export function invitationAddress(secret: string): string {
   return `${location.origin}${location.pathname}#/invitation/${secret}`;
 }
 
-addEventListener("popstate", () => {
-  const route = parse(location.hash);
-  openRoom.value = route?.room;
-  openMessage.value = messageOf(route);
+arrival.subscribe(({ place }) => {
+  const route = parse(place);
+  batch(() => {
+    openRoom.value = route?.room;
+    // With a panel above it, the user has been at the message already.
+    openMessage.value = panel.peek() ? undefined : messageOf(route);
+  });
+});
+
+// The panel of a room closes when another room opens.
+effect(() => {
+  const room = openRoom.value;
+  const shown = panel.peek();
+  if (shown !== undefined && "room" in shown && shown.room !== room) panel.value = undefined;
 });
 
 // An invitation link was opened in a tab that already shows the page.
@@ -59,7 +66,7 @@ addEventListener("hashchange", () => {
 
 function takeInvitation(): string | undefined {
   const found = /^#\/invitation\/([\w-]{32,128})$/.exec(location.hash)?.[1];
-  if (found !== undefined) history.replaceState(null, "", "#/");
+  if (found !== undefined) moveTo("#/", "replace");
   return found;
 }
 

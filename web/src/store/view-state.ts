@@ -32,14 +32,23 @@ export function closeDialog(): void {
 }
 
 export type Panel =
-  | { kind: "thread"; room: RoomId; seq: Seq }
+  /** `reply`: scrolled to and marked. */
+  | { kind: "thread"; room: RoomId; seq: Seq; reply?: Seq }
   | { kind: "versions"; room: RoomId; seq: Seq }
   | { kind: "pins"; room: RoomId }
   | { kind: "files"; room: RoomId }
-  /** `text`: searched for at once. */
-  | { kind: "search"; text?: string };
+  /** `text`: searched for at once. `last`: the latest search, which Back and a reload repeat. */
+  | { kind: "search"; text?: string; last?: { words: string; filters: SearchFilters } };
 
-/** The panel on the right. */
+export interface SearchFilters {
+  /** The name of a room or a person; empty for all. */
+  room: string;
+  from: string;
+  /** The number of days until today; 0 for all. */
+  days: number;
+}
+
+/** The panel on the right. Plain data, because browser-history.ts stores it in the history. */
 export const panel = signal<Panel | undefined>(undefined);
 
 export function isThreadOpen(room: RoomId, seq: Seq): boolean {

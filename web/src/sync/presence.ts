@@ -5,9 +5,8 @@
 
 import type { Cancel, Clock } from "../clock/clock.ts";
 import type { ClientFrame, Presence, ServerFrame, UserId } from "../generated/api.ts";
+import { AWAY_AFTER_MS } from "./away.ts";
 
-/** Without input for this long, the user counts as away. */
-export const AWAY_AFTER_MS = 5 * 60_000;
 /** Collects the changes of a whole list into one `watch` frame. */
 export const WATCH_DELAY_MS = 200;
 /** The gateway's limit for one `watch` frame. */

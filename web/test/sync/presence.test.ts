@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import test from "node:test";
 
 import type { ClientFrame } from "../../src/generated/api.ts";
+import { AWAY_AFTER_MS } from "../../src/sync/away.ts";
 import {
-  AWAY_AFTER_MS,
   PresenceTracker,
   WATCH_DELAY_MS,
   WATCHED_MAX,

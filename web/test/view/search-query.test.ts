@@ -13,8 +13,20 @@ test("adds an operator for each filter", () => {
     searchQuery("plan", { room: "#design", from: "Ann Lee ", days: 0 }, now),
     'plan in:"design" from:"Ann Lee"',
   );
-  const [, day = ""] = /after:(.*)$/.exec(searchQuery("plan", { ...NO_FILTERS, days: 7 }, now)) ?? [];
-  const days = (now.getTime() - Date.parse(day)) / 86_400_000;
-  // The gateway counts days in UTC.
-  assert.ok(days > 6 && days < 8, day);
+});
+
+test("searches by filters alone", () => {
+  assert.equal(searchQuery(" ", { ...NO_FILTERS, from: "Ben" }, now), 'from:"Ben"');
+  assert.equal(searchQuery(" ", NO_FILTERS, now), "");
+});
+
+test("names the days of the user's calendar, east and west of Greenwich", () => {
+  for (const zone of ["Europe/Berlin", "Pacific/Kiritimati", "America/Los_Angeles"]) {
+    process.env["TZ"] = zone;
+    for (const hour of [0, 23]) {
+      const then = new Date(2026, 11, 3, hour, 30);
+      assert.equal(searchQuery("", { ...NO_FILTERS, days: 1 }, then), "after:2026-12-03", zone);
+      assert.equal(searchQuery("", { ...NO_FILTERS, days: 7 }, then), "after:2026-11-27", zone);
+    }
+  }
 });

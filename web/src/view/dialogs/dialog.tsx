@@ -1,4 +1,4 @@
-// A native modal dialog: keeps the focus inside, closes with Esc, then restores the focus.
+// A native modal dialog: keeps the focus inside, closes with Esc or Back, then restores the focus.
 
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
@@ -6,6 +6,7 @@ import { useId, useLayoutEffect, useRef } from "preact/hooks";
 import { words } from "../../i18n/language.ts";
 import { CloseIcon } from "../elements/icons.tsx";
 import { Toasts } from "../elements/toasts.tsx";
+import { useLayer } from "../elements/use-layer.ts";
 
 interface DialogProps {
   title: string;
@@ -18,6 +19,7 @@ interface DialogProps {
 export function Dialog({ title, wide = false, close, children }: DialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const title_id = useId();
+  useLayer(close);
 
   useLayoutEffect(() => {
     const element = dialog.current;

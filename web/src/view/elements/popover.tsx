@@ -6,6 +6,9 @@ import type { ComponentChildren } from "preact";
 import { Suspense } from "preact/compat";
 import { useEffect, useRef } from "preact/hooks";
 
+import { isPhone } from "../layout/widths.ts";
+import { useLayer } from "./use-layer.ts";
+
 const DISTANCE_PX = 6;
 /** Buttons at the left belong to the sidebar, and all their boxes begin at its edge. */
 const LEFT_PX = 12;
@@ -22,6 +25,7 @@ interface PopoverProps {
 export function Popover({ id, label, class: kind = "menu", closed, children }: PopoverProps) {
   const is_open = useSignal(false);
   const box = useRef<HTMLElement>(null);
+  useLayer(() => box.current?.hidePopover(), is_open.value && isPhone.value);
   useEffect(() => {
     if (!is_open.value) return;
     // Also when a tablet is turned.

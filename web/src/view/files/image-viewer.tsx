@@ -1,20 +1,38 @@
-// A picture at full size. The arrow keys go to the other pictures of the room; a click or Enter switches
-// between the whole picture and its real size.
+// A picture at full size. A swipe, the arrow buttons and the arrow keys go to the other pictures of the
+// room or panel; a click or Enter switches between the whole picture and its real size.
 
 import { useSignal } from "@preact/signals";
-import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import { allWords } from "../../i18n/on-demand/words.ts";
+import { panelWords } from "../../i18n/panels/words.ts";
 import { shown_image } from "../../store/view-state.ts";
-import { CloseIcon, DownIcon } from "../elements/icons.tsx";
+import { IconButton } from "../elements/buttons.tsx";
+import { CloseButton } from "../elements/close-button.tsx";
+import { BackIcon, DownIcon, NextIcon } from "../elements/icons.tsx";
+import { useLayer } from "../elements/use-layer.ts";
+import { panelCoversRoom } from "../layout/widths.ts";
 import { fileAddress } from "./address.ts";
-import "../styles/on-demand/files.css";
+import { useSwipe } from "./use-swipe.ts";
+import "../styles/on-demand/image-viewer.css";
 
 export function ImageViewer() {
   const dialog = useRef<HTMLDialogElement>(null);
   const is_zoomed = useSignal(false);
   const image = shown_image.value;
   const text = allWords.value.files;
+  const { viewer } = panelWords.value;
+  const [images] = useState(() => imagesAround(image?.id));
+  const index = images.findIndex((other) => other.id === image?.id);
+  const close = () => {
+    shown_image.value = undefined;
+  };
+  const show = (step: number) => {
+    shown_image.value = images[index + step] ?? image;
+  };
+  // At its real size, a finger moves the picture.
+  const swipe = useSwipe((step) => is_zoomed.value || show(step));
+  useLayer(close);
 
   useLayoutEffect(() => {
     const focused_before = document.activeElement;
@@ -29,15 +47,14 @@ export function ImageViewer() {
 
   if (image === undefined) return null;
   const { id, name } = image;
-  const close = () => {
-    shown_image.value = undefined;
-  };
   const toggleZoom = () => {
     is_zoomed.value = !is_zoomed.value;
   };
   const onKeyDown = (event: KeyboardEvent) => {
+    // With these keys, the browser zooms the page or goes back.
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
     const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-    if (step !== undefined && !is_zoomed.value) show(id, step);
+    if (step !== undefined && !is_zoomed.value) show(step);
     else if (["+", "-", "0"].includes(event.key)) toggleZoom();
     else return;
     event.preventDefault();
@@ -50,6 +67,7 @@ export function ImageViewer() {
       data-testid="image-viewer"
       aria-label={name}
       onKeyDown={onKeyDown}
+      {...swipe}
       onCancel={(event) => {
         event.preventDefault();
         close();
@@ -59,9 +77,14 @@ export function ImageViewer() {
       }}
     >
       <header>
-        <span class="file-name" dir="auto">
+        <span class="image-viewer-name" dir="auto">
           {name}
         </span>
+        {images.length > 1 && (
+          <span class="image-viewer-position" role="status" data-testid="image-position">
+            {viewer.position(index + 1, images.length)}
+          </span>
+        )}
         <a
           class="button-icon"
           href={`${fileAddress(id, name)}?save`}
@@ -71,9 +94,7 @@ export function ImageViewer() {
         >
           <DownIcon />
         </a>
-        <button type="button" class="button-icon" aria-label={allWords.value.close} onClick={close}>
-          <CloseIcon />
-        </button>
+        <CloseButton testid="close-image" close={close} />
       </header>
       <button
         type="button"
@@ -83,16 +104,34 @@ export function ImageViewer() {
         aria-pressed={is_zoomed.value}
         onClick={toggleZoom}
       >
-        <img src={fileAddress(id, name)} alt={name} />
+        <img key={id} src={fileAddress(id, name)} alt={name} />
       </button>
+      {images.length > 1 &&
+        [-1, 1].map((step) => (
+          // Not `disabled`, which would take the focus from the button at the last picture.
+          <IconButton
+            key={step}
+            class="image-viewer-step"
+            label={step < 0 ? viewer.previous : viewer.next}
+            testid={step < 0 ? "previous-image" : "next-image"}
+            data-step={step}
+            aria-disabled={images[index + step] === undefined}
+            onClick={() => show(step)}
+          >
+            {step < 0 ? <BackIcon /> : <NextIcon />}
+          </IconButton>
+        ))}
     </dialog>
   );
 }
 
-/** The next picture in the order of the page. */
-function show(id: string, step: number): void {
-  const images = [...document.querySelectorAll<HTMLElement>("[data-image]")];
-  const next = images[images.findIndex((image) => image.dataset["image"] === id) + step];
-  const { image, name } = next?.dataset ?? {};
-  if (image !== undefined && name !== undefined) shown_image.value = { id: image, name };
+/** The pictures of the room or the panel in which the user opened one, in the order of the page. */
+function imagesAround(id: string | undefined): { id: string; name: string }[] {
+  // The first message of a thread is in both, and Safari does not focus a button that is clicked.
+  const inPanel = panelCoversRoom.peek() || document.activeElement?.closest("aside");
+  const copies = [...document.querySelectorAll(`[data-image="${id}"]`)];
+  const region = copies.at(inPanel ? -1 : 0)?.closest("main, aside");
+  const found = [...(region?.querySelectorAll<HTMLElement>("[data-image]") ?? [])];
+  const names = new Map(found.map(({ dataset }) => [dataset["image"] ?? "", dataset["name"] ?? ""]));
+  return [...names].map(([image, name]) => ({ id: image, name }));
 }

@@ -1,9 +1,11 @@
 // What the page needs soon, but not to show a room: this file is not part of the first load.
 
 import { registerServiceWorker } from "../../service-worker/register.ts";
+import { zoneOffset } from "../elements/dates.ts";
 import { warnBeforeLoss } from "./loss-warning.ts";
 import { noticeProxySignIn } from "./proxy-sign-in.ts";
 import { followKeyboard } from "./screen-keyboard.ts";
+import { watchTyping } from "./watch-typing.ts";
 import "../styles/on-demand/screen-keyboard.css";
 // The last one, so that it overrides the others.
 import "../styles/on-demand/print.css";
@@ -13,4 +15,9 @@ export function afterStart(): void {
   warnBeforeLoss();
   noticeProxySignIn();
   followKeyboard();
+  watchTyping();
+  // Browsers have no event for a new time zone, but a user who has travelled returns to the page.
+  addEventListener("focus", () => {
+    zoneOffset.value = new Date().getTimezoneOffset();
+  });
 }

@@ -8,9 +8,11 @@ import { inSidebar } from "../../store/overview.ts";
 import { openRoom } from "../../store/route.ts";
 import { openDialog } from "../../store/view-state.ts";
 import type { Workspace } from "../../store/workspace.ts";
+import { isShortcut } from "../../text/shortcut.ts";
 import { toggleClusterPanel } from "../cluster/cluster-panel.tsx";
 import { composerField } from "../composer/composer-field.ts";
 import { useWorkspace } from "../use-workspace.ts";
+import { isTyping, stopTyping } from "./typing-hand.ts";
 
 const IS_MAC = /^(?:Mac|iP)/.test(navigator.platform);
 const REGIONS = ["rooms", "history", "composer", "panel"];
@@ -23,8 +25,10 @@ export function useKeyboard(): void {
       if (event.defaultPrevented || document.querySelector("dialog[open]") !== null) return;
       if (runShortcut(event, workspace)) {
         event.preventDefault();
+        stopTyping();
         return;
       }
+      if (isTyping()) return;
       const field = textFieldFor(event.target as Element);
       // The browser enters the character after this listener, so no character is lost.
       if (field !== null && entersText(event, IS_MAC)) field.focus();
@@ -37,13 +41,11 @@ export function useKeyboard(): void {
 /** Returns false if the key is not a shortcut. */
 function runShortcut(event: KeyboardEvent, workspace: Workspace): boolean {
   const { key, altKey, ctrlKey, metaKey, shiftKey } = event;
-  const is_command = (ctrlKey || metaKey) && !altKey;
-  if (is_command && !shiftKey && key.toLowerCase() === "k") {
+  if (isShortcut(event, "k")) {
     openDialog("palette");
     return true;
   }
-  // Shift is ignored, because many keyboards need it for `/`.
-  if (is_command && key === "/") {
+  if (isShortcut(event, "/")) {
     openDialog("help");
     return true;
   }
@@ -51,7 +53,7 @@ function runShortcut(event: KeyboardEvent, workspace: Workspace): boolean {
     stepRoom(workspace, key === "ArrowDown" ? 1 : -1, shiftKey);
     return true;
   }
-  if (is_command && key === ".") {
+  if (isShortcut(event, ".")) {
     toggleClusterPanel();
     return true;
   }

@@ -1,4 +1,5 @@
-// Shown for a link to a room that the user is not in: offers to join it.
+// Shown for a room that the user is not in, after a link to it or after losing it while it was open.
+// Offers to join it, and keeps the drafts readable.
 
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
@@ -6,13 +7,24 @@ import { useEffect } from "preact/hooks";
 import type { RoomSummary } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
+import { panelWords } from "../../i18n/panels/words.ts";
 import { showFromSidebar } from "../../store/open-list.ts";
+import { panel } from "../../store/view-state.ts";
 import type { RoomId } from "../../sync/event.ts";
+import type { RoomSync } from "../../sync/room-sync.ts";
+import { announce } from "../elements/announcer.tsx";
 import { Logo } from "../elements/icons.tsx";
 import { attempt } from "../messages/message-requests.ts";
 import { useWorkspace } from "../use-workspace.ts";
+import { UnsentTexts } from "./unsent-texts.tsx";
 
-export function OtherRoom({ id }: { id: RoomId }) {
+interface OtherRoomProps {
+  id: RoomId;
+  /** The room, if it was open when the user's membership ended. */
+  lost: RoomSync | undefined;
+}
+
+export function OtherRoom({ id, lost }: OtherRoomProps) {
   const workspace = useWorkspace();
   const text = allWords.value.otherRoom;
   const rooms = useSignal<readonly RoomSummary[] | undefined>(undefined);
@@ -26,23 +38,32 @@ export function OtherRoom({ id }: { id: RoomId }) {
     }
   };
   useEffect(() => void load(), []);
+  const { lostRoom } = panelWords.value;
+  const lostTitle = lost && lostRoom.title(workspace.titleOf(lost));
+  useEffect(() => {
+    if (lostTitle === undefined) return;
+    announce(lostTitle);
+    if (panel.peek()?.kind !== "search") panel.value = undefined;
+  }, []);
 
-  if (has_failed.value)
+  if (has_failed.value && lost === undefined)
     return (
       <div class="no-room" data-testid="other-room">
         <p>{allWords.value.lists.failed}</p>
         <button type="button" class="button" onClick={() => void load()}>
           {allWords.value.lists.retry}
         </button>
+        <UnsentTexts room={id} />
       </div>
     );
-  if (rooms.value === undefined) return null;
-  const room = rooms.value.find((one) => one.id === id);
+  if (rooms.value === undefined && lost === undefined) return null;
+  const room = rooms.value?.find((one) => one.id === id);
   return (
     <div class="no-room" data-testid="other-room">
       <Logo />
-      <h1>{room === undefined ? text.gone : text.title(room.name)}</h1>
-      <p>{room === undefined ? text.goneText : text.text}</p>
+      <h1>{lostTitle ?? (room === undefined ? text.gone : text.title(room.name))}</h1>
+      <p>{lost !== undefined ? lostRoom.text : room === undefined ? text.goneText : text.text}</p>
+      <UnsentTexts room={id} />
       {room === undefined ? (
         <button type="button" class="button" onClick={() => showFromSidebar(undefined)}>
           {allWords.value.back}

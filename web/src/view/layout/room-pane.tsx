@@ -4,10 +4,12 @@ import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
 import { words } from "../../i18n/language.ts";
+import { panel } from "../../store/view-state.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Composer } from "../composer/composer.tsx";
 import { History } from "../messages/history.tsx";
 import { useWorkspace } from "../use-workspace.ts";
+import { panelCoversRoom } from "./widths.ts";
 
 interface RoomPaneProps {
   room: RoomSync;
@@ -26,6 +28,10 @@ export function RoomPane({ room, addPeople }: RoomPaneProps) {
     const listener = (event: KeyboardEvent) => {
       if (event.key !== "Escape" || event.defaultPrevented || event.isComposing) return;
       if (document.querySelector("dialog[open], :popover-open") !== null) return;
+      if (panel.value !== undefined && panelCoversRoom.value) {
+        panel.value = undefined;
+        return;
+      }
       workspace.markRead(room);
       toLatest();
     };

@@ -3,7 +3,7 @@
 
 import { useComputed } from "@preact/signals";
 import { Suspense } from "preact/compat";
-import { useEffect, useLayoutEffect } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 
 import type { UserId } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
@@ -14,7 +14,7 @@ import { openRoom, showRoom } from "../../store/route.ts";
 import { newEvents, team } from "../../store/session.ts";
 import { closeDialog, dialog, inspecting, openDialog, panel, shown_image } from "../../store/view-state.ts";
 import type { Workspace } from "../../store/workspace.ts";
-import type { RoomEvent, RoomId } from "../../sync/event.ts";
+import type { RoomEvent } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { ROOM_MENTION } from "../../sync/unread.ts";
 import { ClusterPanel } from "../cluster/cluster-panel.tsx";
@@ -32,6 +32,7 @@ import { useKeyboard } from "./keyboard.ts";
 import { HANDLERS, PendingRequests } from "./deferred-parts.ts";
 import { RoomHeader } from "./room-header.tsx";
 import { RoomPane } from "./room-pane.tsx";
+import { isPhone } from "./widths.ts";
 
 // Dialogs and panels are not part of the first load.
 const Palette = onDemand(() => import("../dialogs/palette.tsx"), "Palette");
@@ -60,15 +61,16 @@ const Notifications = onDemand(() => import("../dialogs/notifications.tsx"), "No
 const NotificationCentre = onDemand(() => import("./notifications.tsx"), "NotificationCentre");
 const RoomSettings = onDemand(() => import("../dialogs/rooms/room-settings.tsx"), "RoomSettings");
 
-/** Wide enough for sidebar and room, so a room is always open. The same width as in layout.css. */
-const TWO_PANES = "(min-width: 720px)";
-
 export function Shell() {
   const workspace = useWorkspace();
   const open = useComputed(() => workspace.room(openRoom.value));
   const room = open.value;
   const list = openList.value;
-  const other = workspace.is_loaded.value ? otherRoom(workspace) : undefined;
+  // The page never opens another room by itself: the user may be typing.
+  const other = workspace.is_loaded.value && room === undefined ? openRoom.value : undefined;
+  /** The room that was open until the user lost it. */
+  const lost = useRef(room);
+  if (lost.current?.id !== other || room !== undefined) lost.current = room;
   const shown = panel.value;
   const panel_room_id = shown !== undefined && "room" in shown ? shown.room : undefined;
   const panel_room = workspace.room(panel_room_id);
@@ -76,7 +78,7 @@ export function Shell() {
 
   const closeAll = () => {
     closeDialog();
-    inspecting.value = undefined;
+    inspecting.value = shown_image.value = undefined;
   };
 
   useEffect(() => loadAll(HANDLERS), []);
@@ -95,10 +97,6 @@ export function Shell() {
   useEffect(() => {
     workspace.engine.setFocus(room?.id);
     if (room !== undefined) workspace.storage.lastRoom = room.id;
-    // The panel of another room is closed.
-    const current = panel.value;
-    if (current !== undefined && "room" in current && current.room !== room?.id)
-      panel.value = undefined;
   }, [room?.id]);
 
   return (
@@ -121,7 +119,7 @@ export function Shell() {
           )}
           <Suspense fallback={null}>
             {list !== undefined && <ListPane key={list} name={list} />}
-            {other !== undefined && <OtherRoom key={other} id={other} />}
+            {other !== undefined && <OtherRoom key={other} id={other} lost={lost.current} />}
           </Suspense>
           {(room ?? list ?? other) === undefined && workspace.is_loaded.value && <NoRoom />}
         </main>
@@ -215,13 +213,6 @@ function NoRoom() {
   );
 }
 
-/** The room in the address, if the user is not in it. After leaving a room, another one opens. */
-function otherRoom(workspace: Workspace): RoomId | undefined {
-  const id = openRoom.value;
-  const is_other = id !== workspace.storage.lastRoom && workspace.room(id) === undefined;
-  return is_other ? id : undefined;
-}
-
 /**
  * Opens the room of the last visit, or the first one: on a wide screen whenever none is open, on a
  * phone only at the first visit, so that a new user lands among messages.
@@ -229,15 +220,12 @@ function otherRoom(workspace: Workspace): RoomId | undefined {
 function useDefaultRoom(): void {
   const workspace = useWorkspace();
   const { lastRoom } = workspace.storage;
-  const has_place =
-    openList.value !== undefined ||
-    otherRoom(workspace) !== undefined ||
-    workspace.room(openRoom.value) !== undefined;
+  const has_place = (openList.value ?? openRoom.value) !== undefined;
   const rooms = inSidebar(workspace.overview.value);
   const wanted = has_place ? undefined : (rooms.find(({ id }) => id === lastRoom) ?? rooms[0])?.id;
   useLayoutEffect(() => {
     if (wanted === undefined) return;
-    if (lastRoom === undefined || matchMedia(TWO_PANES).matches) showRoom(wanted, "replace");
+    if (lastRoom === undefined || !isPhone.peek()) showRoom(wanted, "replace");
   }, [wanted]);
 }
 

@@ -6,7 +6,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 
 import { words } from "../../i18n/language.ts";
 import type { OutboxEntry } from "../../outbox/outbox.ts";
-import { openMessage } from "../../store/route.ts";
+import { openMessage, showRoom } from "../../store/route.ts";
 import {
   afterLoading,
   around,
@@ -26,10 +26,12 @@ import type { Workspace } from "../../store/workspace.ts";
 import { changesOf, currentMessage } from "../../sync/current-message.ts";
 import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
-import { dayOf } from "../elements/dates.ts";
+import { dayOf, zoneOffset } from "../elements/dates.ts";
 import { DownIcon } from "../elements/icons.tsx";
 import { tell } from "../elements/toast.tsx";
 import { DeleteMessage, MessageMenu, ProfileCard, Welcome } from "../layout/deferred-parts.ts";
+import { isTyping } from "../layout/typing-hand.ts";
+import { panelCoversRoom } from "../layout/widths.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { useReading } from "./reading.ts";
 import { useRowFocus } from "./row-focus.ts";
@@ -90,7 +92,7 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
   const reading = useReading({
     room,
     isAtEnd: () => !is_opening.current && is_following.current && view.current?.to === undefined,
-    returned: () => showNews(),
+    returned: () => is_opening.current || showNews(),
   });
   const rows_before = useRef<readonly Row[]>([]);
   const outbox = workspace.outbox.value;
@@ -107,7 +109,7 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
         }),
         rows_before.current,
       ),
-    [all, shown?.from, shown?.to, outbox, reading.line],
+    [all, shown?.from, shown?.to, outbox, reading.line, zoneOffset.value],
   );
   rows_before.current = rows;
 
@@ -228,9 +230,15 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
     } finally {
       is_opening.current = false;
     }
+    // The user has opened another room meanwhile.
+    if (!scroller.current?.isConnected) return;
     const event = room.log.find(seq);
     const thread = event?.kind === "message" ? event.reply_to : undefined;
-    if (thread !== undefined) panel.value = { kind: "thread", room: room.id, seq: thread };
+    if (thread !== undefined) {
+      // Back from the thread must lead to the room: the address of the reply would open it again.
+      showRoom(room.id, "replace");
+      panel.value = { kind: "thread", room: room.id, seq: thread, reply: seq };
+    } else if (panelCoversRoom.value) panel.value = undefined;
     // A reply has a row of its own only if its message is far away.
     const row = items(room.log.pieces).find(
       (item) => item.kind === "replies" && item.events.some((one) => one.seq === seq),
@@ -240,7 +248,7 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
     show(shown_seq, (list) => {
       const found = list.querySelector<HTMLElement>(`[data-seq="${shown_seq}"]`);
       found?.scrollIntoView({ block: "center" });
-      if (thread === undefined) found?.focus({ preventScroll: true });
+      if (thread === undefined && !isTyping()) found?.focus({ preventScroll: true });
     });
   };
   useEffect(() => {

@@ -6,6 +6,7 @@ import type { Row } from "../../store/timeline.ts";
 import { changesOf, currentMessage } from "../../sync/current-message.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
+import { useWorkspace } from "../use-workspace.ts";
 import { ThreadStrip } from "./thread-strip.tsx";
 
 const QUOTE_CHARS_MAX = 120;
@@ -35,13 +36,14 @@ export function LateReplies({ room, row, read }: LateRepliesProps) {
 
 /** The beginning of the message that the replies belong to. */
 function Quote({ room, of }: { room: RoomSync; of: Seq }) {
+  const workspace = useWorkspace();
   const text = words.value.actions;
   const original = room.log.find(of);
   if (original?.kind !== "message") return <span class="message-quote">{text.answers}</span>;
   const { body, deleted } = currentMessage(original, changesOf(room.log.pieces));
   return (
     <span class="message-quote" data-testid="quote" dir="auto">
-      {text.repliesTo(original.author.name)}{" "}
+      {text.repliesTo(workspace.authorOf(original).name)}{" "}
       {deleted ? text.deleted : plainText(body, QUOTE_CHARS_MAX)}
     </span>
   );

@@ -1,16 +1,17 @@
 // What the user has read of the open room: the "new" line, and when the room counts as read.
 
-import { useEffect, useRef } from "preact/hooks";
+import { useRef } from "preact/hooks";
 
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
+import { useSeen } from "../layout/seen.ts";
 import { useWorkspace } from "../use-workspace.ts";
 
 interface ReadingOptions {
   room: RoomSync;
   /** Whether the end of the room is on the screen. */
   isAtEnd(): boolean;
-  /** The page is visible again. */
+  /** The room is in view again, after it was covered or the user was away. */
   returned(): void;
 }
 
@@ -43,25 +44,11 @@ export function useReading({ room, isAtEnd, returned }: ReadingOptions): Reading
   if (read < highest.current) reading.current.line = reading.current.since = read;
   else highest.current = read;
 
-  const mark = () => {
-    const is_seen = document.visibilityState === "visible" && document.hasFocus() && isAtEnd();
-    if (is_seen && workspace.readSeq(room) >= highest.current) workspace.markRead(room);
-  };
-  useEffect(mark);
-  useEffect(() => {
-    const until = new AbortController();
-    const { signal } = until;
-    const visibilityChanged = () => {
-      if (document.visibilityState === "visible") returned();
-      mark();
-    };
-    const left = () => {
-      reading.current.line = workspace.readSeq(room);
-    };
-    document.addEventListener("visibilitychange", visibilityChanged, { signal });
-    addEventListener("focus", mark, { signal });
-    addEventListener("blur", left, { signal });
-    return () => until.abort();
-  }, []);
+  const is_seen = useSeen("room", (was_out_of_sight) => {
+    if (was_out_of_sight) returned();
+    if (isAtEnd() && workspace.readSeq(room) >= highest.current) workspace.markRead(room);
+  });
+  // What arrives unseen gets the "new" line.
+  if (!is_seen && workspace.isUnread(room)) reading.current.line = read;
   return reading.current;
 }

@@ -7,33 +7,38 @@ import { changesOf, currentMessage } from "../../sync/current-message.ts";
 import type { MessageEvent } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
-import { fullDate, timeOfDay } from "../elements/dates.ts";
+import { dayOf, fullDate, shortDate, timeOfDay } from "../elements/dates.ts";
 import { MessageFiles } from "../layout/deferred-parts.ts";
+import { panelCoversRoom } from "../layout/widths.ts";
 import { Body } from "../messages/message-body.tsx";
 import { Edited, Extras } from "../messages/message-extras.tsx";
+import { useWorkspace } from "../use-workspace.ts";
 
 export function PanelMessage({ room, event }: { room: RoomSync; event: MessageEvent }) {
+  const workspace = useWorkspace();
+  const author = workspace.authorOf(event);
+  const when = dayOf(event.ts) === dayOf(Date.now()) ? timeOfDay : shortDate;
   // Without replies, the message has no link to its thread.
   const current = { ...currentMessage(event, changesOf(room.log.pieces)), replies: 0 };
   const text = words.value;
   return (
     <section class="panel-message" data-testid="panel-message" data-seq={event.seq}>
       <header>
-        <Avatar id={event.author.id} name={event.author.name} />
-        <b>{event.author.name}</b>
+        <Avatar {...author} colour={workspace.colourOf(author.id)} />
+        <b dir="auto">{author.name}</b>
+        {event.shown_name !== undefined && <span class="message-bot">{text.timeline.bot}</span>}
         <button
           type="button"
           class="panel-jump"
           data-testid="panel-jump"
-          title={text.panel.jump}
-          aria-label={`${text.panel.jump}: ${fullDate(event.ts)}`}
+          title={`${text.panel.jump}: ${fullDate(event.ts)}`}
+          aria-label={`${text.panel.jump}: ${when(event.ts)}`}
           onClick={() => {
-            // On a phone the panel covers the room.
-            if (!matchMedia("(min-width: 1100px)").matches) panel.value = undefined;
+            if (panelCoversRoom.value) panel.value = undefined;
             showMessage(room.id, event.seq);
           }}
         >
-          <time dateTime={new Date(event.ts).toISOString()}>{timeOfDay(event.ts)}</time>
+          <time dateTime={new Date(event.ts).toISOString()}>{when(event.ts)}</time>
         </button>
       </header>
       <div class="message-body">

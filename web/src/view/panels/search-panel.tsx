@@ -5,17 +5,19 @@ import { useEffect, useId, useLayoutEffect, useRef } from "preact/hooks";
 
 import { bestMatches } from "../../composer/rank.ts";
 import type { SearchAnswer, SearchHit } from "../../generated/api.ts";
-import * as api from "../../http/api.ts";
+import * as api from "../../http/search.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
+import { panelWords } from "../../i18n/panels/words.ts";
 import { plainSnippet } from "../../markdown/snippet.ts";
 import { showMessage } from "../../store/route.ts";
-import { panel } from "../../store/view-state.ts";
+import { type Panel, panel, type SearchFilters } from "../../store/view-state.ts";
 import { RequestFailed } from "../../sync/history.ts";
 import { announce } from "../elements/announcer.tsx";
 import { Avatar } from "../elements/avatar.tsx";
 import { dayName, dayOf, fullDate, timeOfDay } from "../elements/dates.ts";
+import { panelCoversRoom } from "../layout/widths.ts";
 import { useWorkspace } from "../use-workspace.ts";
-import { NO_FILTERS, type SearchFilters, searchQuery } from "./search-query.ts";
+import { NO_FILTERS, searchQuery } from "./search-query.ts";
 import "../styles/on-demand/search.css";
 
 const DAYS = [1, 7, 30, 365];
@@ -24,17 +26,12 @@ const NAMES_MAX = 30;
 const LAG_RETRIES = 4;
 const LAG_RETRY_MS = 300;
 
-interface SearchPanelProps {
-  /** Searched for at once; empty for a new search. */
-  text: string;
-}
-
-export function SearchPanel({ text: first }: SearchPanelProps) {
+export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" }> }) {
   const workspace = useWorkspace();
   const text = allWords.value.search;
   const field = useRef<HTMLInputElement>(null);
-  const typed = useSignal(first);
-  const filters = useSignal(NO_FILTERS);
+  const typed = useSignal(shown.last?.words ?? shown.text ?? "");
+  const filters = useSignal(shown.last?.filters ?? NO_FILTERS);
   const searched = useSignal("");
   const hits = useSignal<readonly SearchHit[]>([]);
   const last = useSignal<SearchAnswer | undefined>(undefined);
@@ -45,6 +42,10 @@ export function SearchPanel({ text: first }: SearchPanelProps) {
   // Focused before it is painted, so that no typed character goes elsewhere.
   useLayoutEffect(() => field.current?.focus(), []);
 
+  const clear = () => {
+    hits.value = [];
+    last.value = undefined;
+  };
   const find = async (query: string, cursor?: number) => {
     // Pressing Enter again does not start the same search twice.
     const search = `${cursor} ${query}`;
@@ -69,18 +70,22 @@ export function SearchPanel({ text: first }: SearchPanelProps) {
       announce(text.found(hits.value.length, last.value.next !== undefined));
     } catch (error) {
       if (number !== latest.current) return;
-      const reasons = {
-        ...allWords.value.errors,
-        bad_request: text.help,
-        too_large: text.tooLong,
-      };
-      failure.value = error instanceof RequestFailed ? reasons[error.code] : String(error);
+      failure.value = reasonOf(error);
+      // The hits of the search before must not pass for the result of this one.
+      if (cursor === undefined) clear();
     } finally {
       if (number === latest.current) running.current = undefined;
     }
   };
   const start = () => {
-    if (typed.value.trim() !== "") void find(searchQuery(typed.value, filters.value, new Date()));
+    const query = searchQuery(typed.value, filters.value, new Date());
+    // A filter reports its change when it loses the focus, which a closing panel takes from it.
+    if (panel.peek()?.kind !== "search") return;
+    panel.value = { ...shown, last: { words: typed.value, filters: filters.value } };
+    if (query !== "") return void find(query);
+    latest.current += 1;
+    running.current = failure.value = undefined;
+    clear();
   };
   useEffect(start, []);
   const set = (changed: Partial<SearchFilters>) => {
@@ -145,7 +150,11 @@ export function SearchPanel({ text: first }: SearchPanelProps) {
         </div>
       </div>
       <div class="panel-list" tabIndex={0} data-testid="search-hits">
-        {failure.value !== undefined && <p class="hint hint-error">{failure.value}</p>}
+        {failure.value !== undefined && (
+          <p class="hint hint-error" role="alert" data-testid="search-failure">
+            {failure.value}
+          </p>
+        )}
         {last.value === undefined ? (
           <>
             <p class="panel-note">{text.start}</p>
@@ -180,6 +189,15 @@ export function SearchPanel({ text: first }: SearchPanelProps) {
       </div>
     </>
   );
+}
+
+function reasonOf(error: unknown): string {
+  if (!(error instanceof RequestFailed)) return String(error);
+  const { errors, search } = allWords.value;
+  if (error.code === "too_large") return search.tooLong;
+  if (error.code !== "bad_request") return errors[error.code];
+  // The gateway's reason begins with the name of the parameter, which means nothing to the user.
+  return panelWords.value.search.refused(error.message.replace(/^q: /, ""));
 }
 
 interface NameFilterProps {
@@ -233,8 +251,7 @@ function Hit({ hit }: { hit: SearchHit }) {
       data-testid="search-hit"
       data-seq={hit.seq}
       onClick={() => {
-        // On a phone the panel covers the room.
-        if (!matchMedia("(min-width: 1100px)").matches) panel.value = undefined;
+        if (panelCoversRoom.value) panel.value = undefined;
         showMessage(hit.room, hit.seq);
       }}
     >

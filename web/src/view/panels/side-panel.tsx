@@ -4,12 +4,18 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
+import { panelWords } from "../../i18n/panels/words.ts";
+import { threadAddress } from "../../store/browser-history.ts";
 import { type Panel, panel } from "../../store/view-state.ts";
 import { changesOf } from "../../sync/current-message.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
+import { IconButton } from "../elements/buttons.tsx";
+import { copy } from "../elements/clipboard.ts";
+import { CloseButton } from "../elements/close-button.tsx";
 import { fullDate } from "../elements/dates.ts";
-import { CloseIcon } from "../elements/icons.tsx";
+import { LinkIcon } from "../elements/icons.tsx";
+import { isTyping } from "../layout/typing-hand.ts";
 import { Body } from "../messages/message-body.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { PanelMessage } from "./panel-message.tsx";
@@ -17,6 +23,7 @@ import { RoomFiles } from "./room-files.tsx";
 import { SearchPanel } from "./search-panel.tsx";
 import { Thread } from "./thread.tsx";
 import { useEvents } from "../layout/use-events.ts";
+import "../styles/on-demand/side-panel.css";
 
 interface PanelProps {
   shown: Panel;
@@ -35,7 +42,8 @@ export function SidePanel({ shown, room }: PanelProps) {
   useLayoutEffect(
     () => () => {
       const has_focus = element.current?.contains(document.activeElement) === true;
-      if (has_focus && opener instanceof HTMLElement) opener.focus();
+      // The opener may be the room's field, which must not get the rest of a reply.
+      if (has_focus && !isTyping() && opener instanceof HTMLElement) opener.focus();
     },
     [],
   );
@@ -55,20 +63,16 @@ export function SidePanel({ shown, room }: PanelProps) {
       }}
     >
       <header>
-        <h2>{text[shown.kind]}</h2>
-        <button
-          type="button"
-          class="button-icon"
-          data-testid="close-panel"
-          aria-label={words.value.close}
-          onClick={close}
-        >
-          <CloseIcon />
-        </button>
+        {shown.kind === "thread" && room !== undefined ? (
+          <ThreadHeading room={room} root={shown.seq} />
+        ) : (
+          <h2>{text[shown.kind]}</h2>
+        )}
+        <CloseButton testid="close-panel" close={close} />
       </header>
-      {shown.kind === "search" && <SearchPanel key={shown.text} text={shown.text ?? ""} />}
+      {shown.kind === "search" && <SearchPanel key={shown.text} shown={shown} />}
       {shown.kind === "thread" && room !== undefined && (
-        <Thread key={shown.seq} room={room} root={shown.seq} />
+        <Thread key={`${room.id}/${shown.seq}`} room={room} shown={shown} />
       )}
       {shown.kind === "pins" && room !== undefined && <Pins room={room} />}
       {shown.kind === "files" && room !== undefined && <RoomFiles key={room.id} room={room} />}
@@ -76,6 +80,26 @@ export function SidePanel({ shown, room }: PanelProps) {
         <Versions key={shown.seq} room={room} seq={shown.seq} />
       )}
     </aside>
+  );
+}
+
+/** The title of a thread, and the buttons beside it. */
+function ThreadHeading({ room, root }: { room: RoomSync; root: Seq }) {
+  const workspace = useWorkspace();
+  const text = panelWords.value.thread;
+  const title = room.kind === "direct" ? text.withPeople : text.inRoom;
+  const address = threadAddress({ kind: "thread", room: room.id, seq: root });
+  return (
+    <>
+      <h2>{title(workspace.titleOf(room))}</h2>
+      <IconButton
+        label={text.copyLink}
+        testid="copy-thread-link"
+        onClick={() => void copy(new URL(address, location.href).href)}
+      >
+        <LinkIcon />
+      </IconButton>
+    </>
   );
 }
 

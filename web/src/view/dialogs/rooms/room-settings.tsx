@@ -1,9 +1,11 @@
 // The settings of a room for all its members: topic, name, archiving. Also leaves it.
 
+import { effect } from "@preact/signals";
 import { useRef } from "preact/hooks";
 
 import { allWords } from "../../../i18n/on-demand/words.ts";
 import { openRoom, showRoom } from "../../../store/route.ts";
+import type { Workspace } from "../../../store/workspace.ts";
 import type { RoomSync } from "../../../sync/room-sync.ts";
 import { SubmitButton } from "../../elements/buttons.tsx";
 import { Field } from "../../elements/field.tsx";
@@ -105,6 +107,21 @@ function Archive({ room }: { room: RoomSync }) {
   );
 }
 
+/**
+ * Opens another room once this one has left the list, which may happen after the answer. A user with
+ * a draft stays: the request may have taken long, and they may be typing.
+ */
+function moveOnWhenGone(workspace: Workspace, { id }: RoomSync): void {
+  const stop = effect(() => {
+    if (workspace.room(id) !== undefined) return;
+    queueMicrotask(() => {
+      stop();
+      const hasDraft = workspace.storage.drafts.rooms.value.has(id);
+      if (openRoom.value === id && !hasDraft) showRoom(undefined, "replace");
+    });
+  });
+}
+
 function Leave({ room, close }: RoomDialogProps) {
   const workspace = useWorkspace();
   const text = allWords.value.people.room;
@@ -116,11 +133,9 @@ function Leave({ room, close }: RoomDialogProps) {
         await workspace.engine.leaveRoom(room.id);
         // The dialog may be closed by then, because the room is gone.
         tell(text.leftNow(title));
+        moveOnWhenGone(workspace, room);
       },
-      () => {
-        close();
-        if (openRoom.value === room.id) showRoom(undefined, "replace");
-      },
+      close,
     );
   return (
     <section class="dialog-part">

@@ -75,6 +75,7 @@ export function EditBox({ room, event, current }: MessageProps) {
         state={state}
         testid="edit-field"
         label={text.edit}
+        mayBeEmpty={current.files.length > 0}
         submit={(body) => void save(body)}
       >
         <span class="hint" role="status" data-testid="edit-waiting">

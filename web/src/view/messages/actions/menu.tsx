@@ -59,7 +59,8 @@ export function MessageMenu(props: MessageProps) {
         ) : (
           <>
             <p class="message-menu-of" dir="auto">
-              <b>{event.author.name}</b> {current.deleted ? text.deleted : plainText(current.body)}
+              <b>{workspace.authorOf(event).name}</b>{" "}
+              {current.deleted ? text.deleted : plainText(current.body)}
             </p>
             {!current.deleted && (
               <div class="message-menu-emoji" role="group" aria-label={text.react}>

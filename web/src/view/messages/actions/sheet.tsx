@@ -3,6 +3,8 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
+import { useLayer } from "../../elements/use-layer.ts";
+
 /** Free space around the menu. */
 const MARGIN_PX = 8;
 
@@ -18,6 +20,7 @@ export function Sheet({ label, beside, close, children }: SheetProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   /** False while the finger that opened the menu by a long press has not been lifted. */
   const is_pressed = useRef(false);
+  useLayer(close);
 
   useLayoutEffect(() => {
     const element = dialog.current;

@@ -1,0 +1,16 @@
+// The message field that the user is typing in. If the page takes that field away, the rest of the
+// sentence must not land in another one, whose readers it was not meant for.
+// Tests: tests/browser/rooms/typing-hand.test.mjs
+
+/** Kept up to date by watch-typing.ts, which is not part of the first load. */
+export const hand: { field?: Element | undefined } = {};
+
+/** While this is true, the page must not move the focus to a message field by itself. */
+export function isTyping(): boolean {
+  return hand.field !== undefined;
+}
+
+/** The user has turned to something else. */
+export function stopTyping(): void {
+  hand.field = undefined;
+}
