@@ -1,6 +1,8 @@
 // Distinguishes keys that enter text from shortcuts, for all keyboard layouts.
 // Tests: test/composer/text-keys.test.ts
 
+import { isShortcut } from "../text/shortcut.ts";
+
 /** The part of `KeyboardEvent` that is used. */
 export interface Key {
   key: string;
@@ -17,7 +19,7 @@ export interface Key {
  */
 export function entersText(event: Key, is_mac: boolean): boolean {
   const { key, keyCode, altKey, ctrlKey, metaKey } = event;
-  if (ctrlKey !== metaKey && !altKey && key.toLowerCase() === "v") return true;
+  if (isShortcut(event, "v") || isShortcut(event, "v", true)) return true;
   // 229: an input method handles the key, and the character is not known yet.
   const is_character =
     key !== "Dead" && (keyCode === 229 || ([...key].length === 1 && key !== " "));

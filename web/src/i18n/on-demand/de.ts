@@ -285,7 +285,6 @@ export const de: OnDemandWords = {
     label: "Alle deine Räume durchsuchen",
     placeholder: "Nachrichten suchen",
     operators: 'Tipp: from:Name  in:Raum  has:file  after:2026-11-26  "genauer Wortlaut"  -ohne',
-    help: "Gib mindestens ein Wort ein. Ein Datum schreibst du so: 2026-11-26.",
     found: (count, more) =>
       count === 0
         ? "Keine Nachrichten gefunden. Versuch es mit weniger oder anderen Wörtern."

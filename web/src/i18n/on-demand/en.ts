@@ -279,7 +279,6 @@ export const en = {
     label: "Search all your rooms",
     placeholder: "Search messages",
     operators: 'Tip: from:name  in:room  has:file  after:2026-11-26  "exact phrase"  -without',
-    help: "Add at least one word. Write dates like 2026-11-26.",
     found: (count: number, more: boolean) =>
       count === 0
         ? "No messages found. Try fewer or different words."

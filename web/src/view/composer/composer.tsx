@@ -14,6 +14,7 @@ import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { SendIcon } from "../elements/icons.tsx";
 import { onDemand } from "../elements/on-demand.ts";
+import { isTyping } from "../layout/typing-hand.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { MessageField, useField } from "./message-field.tsx";
 
@@ -42,6 +43,7 @@ export function Composer({ room, thread, toLatest }: ComposerProps) {
   // Focused before it is painted, so that no typed character goes elsewhere; also when the user opens
   // the same thread again. On a phone the keyboard would cover the room.
   useLayoutEffect(() => {
+    if (isTyping()) return;
     if (is_thread || matchMedia("(hover: hover)").matches) field.current?.focus();
   }, [is_thread && panel.value]);
 

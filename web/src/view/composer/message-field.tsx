@@ -48,6 +48,8 @@ interface MessageFieldProps {
   placeholder?: string;
   /** The text without empty lines around it, not too long. Empty only if there are files. */
   submit(text: string): void;
+  /** The text belongs to a message that already has files. */
+  mayBeEmpty?: boolean;
   /** The user changed the text. */
   onInput?(text: string): void;
   /** Returns whether the caller used the key. */
@@ -80,7 +82,7 @@ export function MessageField(props: MessageFieldProps) {
     // Removes empty lines around the text. The first line keeps its indentation: it may be code.
     const text = draft.text.value.replace(/^(?:[^\S\n]*\n)+/, "").trimEnd();
     const has_files = workspace.attachments.peek().some((one) => one.place === props.place);
-    if (text === "" && !(props.place !== undefined && has_files)) return;
+    if (text === "" && !props.mayBeEmpty && !(props.place !== undefined && has_files)) return;
     const { max_message, max_frame } = workspace.engine;
     if (bytesOf(text) > max_message || bytesOf(JSON.stringify(text)) + FRAME_OVERHEAD_BYTES > max_frame) {
       fail(words.value.composer.tooLong);

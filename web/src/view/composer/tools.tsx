@@ -10,6 +10,7 @@ import { continued, type Format, formatted, type Replacement } from "../../compo
 import { withEmoji } from "../../composer/with-emoji.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
+import { isShortcut } from "../../text/shortcut.ts";
 import { IconButton } from "../elements/buttons.tsx";
 import { AttachIcon, SmileIcon } from "../elements/icons.tsx";
 import { EmojiPicker } from "../messages/actions/emoji-picker.tsx";
@@ -31,16 +32,16 @@ export interface Typing {
   onBlur(): void;
 }
 
-/** `code`: the physical key, together with Ctrl or Cmd. */
-const FORMATS: readonly { format: Format; sign: string; code: string; shift?: boolean }[] = [
-  { format: "bold", sign: "B", code: "KeyB" },
-  { format: "italic", sign: "I", code: "KeyI" },
-  { format: "strike", sign: "S", code: "KeyX", shift: true },
-  { format: "code", sign: "<>", code: "KeyE" },
-  { format: "block", sign: "{ }", code: "KeyE", shift: true },
-  { format: "quote", sign: "❝", code: "Digit9", shift: true },
-  { format: "list", sign: "•", code: "Digit8", shift: true },
-  { format: "link", sign: "↗", code: "KeyU", shift: true },
+/** `key`: the shortcut, together with Ctrl or Cmd. */
+const FORMATS: readonly { format: Format; sign: string; key: string; shift?: boolean }[] = [
+  { format: "bold", sign: "B", key: "b" },
+  { format: "italic", sign: "I", key: "i" },
+  { format: "strike", sign: "S", key: "x", shift: true },
+  { format: "code", sign: "<>", key: "e" },
+  { format: "block", sign: "{ }", key: "e", shift: true },
+  { format: "quote", sign: "❝", key: "9", shift: true },
+  { format: "list", sign: "•", key: "8", shift: true },
+  { format: "link", sign: "↗", key: "u", shift: true },
 ];
 
 interface ToolsProps {
@@ -80,9 +81,7 @@ export function Tools({ room, field, typing, place }: ToolsProps) {
     typing.current = {
       onKeyDown: (event) => {
         if (completion.onKeyDown(event)) return true;
-        const { altKey, ctrlKey, metaKey, shiftKey, code } = event;
-        if (altKey || ctrlKey === metaKey) return false;
-        const found = FORMATS.find((one) => one.code === code && (one.shift ?? false) === shiftKey);
+        const found = FORMATS.find(({ key, shift }) => isShortcut(event, key, shift));
         if (found !== undefined) apply(found.format);
         return found !== undefined;
       },
@@ -175,8 +174,8 @@ export function Tools({ room, field, typing, place }: ToolsProps) {
       </div>
       {open.value === "formats" && (
         <div class="composer-formats" role="toolbar" aria-label={text.help.writing} onPointerDown={keepFocus}>
-          {FORMATS.map(({ format, sign, code, shift }) => {
-            const keys = `Ctrl ${shift === true ? "Shift " : ""}${code.replace(/^Key|^Digit/, "")}`;
+          {FORMATS.map(({ format, sign, key, shift }) => {
+            const keys = `Ctrl ${shift === true ? "Shift " : ""}${key.toUpperCase()}`;
             const label = text.help.notation[format];
             return (
               <button

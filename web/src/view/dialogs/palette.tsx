@@ -16,6 +16,7 @@ import { CLUSTER_PANEL_ID } from "../cluster/cluster-chip.tsx";
 import { changeLanguage } from "../elements/language-switch.tsx";
 import { attempt } from "../messages/message-requests.ts";
 import { roomSymbol } from "../sidebar/room-item.tsx";
+import { isShortcut } from "../../text/shortcut.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { Dialog } from "./dialog.tsx";
 
@@ -75,7 +76,7 @@ export function Palette({ close }: { close(): void }) {
     } else if (event.key === "Enter") {
       event.preventDefault();
       run(shown[selected_index]);
-    } else if (event.key.toLowerCase() === "k" && (event.ctrlKey || event.metaKey)) {
+    } else if (isShortcut(event, "k")) {
       event.preventDefault();
       close();
     }

@@ -7,7 +7,7 @@ import { useMemo } from "preact/hooks";
 import { words } from "../../i18n/language.ts";
 import { plainText } from "../../markdown/plain-text.ts";
 import type { OutboxEntry } from "../../outbox/outbox.ts";
-import { editing, menu } from "../../store/view-state.ts";
+import { editing, isThreadOpen, menu } from "../../store/view-state.ts";
 import type { ShownAuthor, Workspace } from "../../store/workspace.ts";
 import type { CurrentMessage } from "../../sync/current-message.ts";
 import type { MessageEvent, Seq } from "../../sync/event.ts";
@@ -31,7 +31,7 @@ interface RowProps {
   is_tab_stop: boolean;
   is_active: boolean;
   is_target: boolean;
-  /** In the panel of a thread, whose first message is edited in the room. */
+  /** In the panel of a thread, where its first message is edited too. */
   in_panel?: boolean;
 }
 
@@ -83,7 +83,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
       text={
         editing.value?.room === room.id &&
         editing.value.seq === seq &&
-        (props.in_panel !== true || event.reply_to !== undefined) && (
+        (props.in_panel === true || !isThreadOpen(room.id, seq)) && (
           <Suspense fallback={<Body text={current.body} />}>
             <EditBox {...of_message} />
           </Suspense>

@@ -12,6 +12,8 @@ import { composerField } from "../composer/composer-field.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { timeOfDay } from "../elements/dates.ts";
 import { UserStatus } from "../elements/user-status.tsx";
+import { useLayer } from "../elements/use-layer.ts";
+import { isPhone } from "../layout/widths.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { attempt } from "./message-requests.ts";
 
@@ -46,6 +48,7 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
   const close = () => {
     profile.value = undefined;
   };
+  useLayer(close, isPhone.value);
   useLayoutEffect(() => {
     const element = card.current;
     if (element === null) return;
