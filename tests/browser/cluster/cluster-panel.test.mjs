@@ -103,6 +103,11 @@ test("shows a replica that hangs while the panel is open", async () => {
   await summary.filter({ hasText: "2 of 3 servers up · no more can fail" }).waitFor();
   await summary.filter({ hasText: "If another server fails, sending pauses" }).waitFor();
   await alice.id("cluster-timeline").filter({ hasText: `${hanging} has not responded` }).waitFor();
+  // In a wide font the label of the chip wraps: "1 of 3 servers d…" would read as one server left.
+  const label = alice.id("cluster-chip").getByText("1 of 3 servers down");
+  await label.evaluate((element) => element.style.setProperty("letter-spacing", "4px"));
+  await expect(label).toBeInViewport({ ratio: 1 });
+  assert.ok(await label.evaluate((element) => element.scrollWidth <= element.clientWidth));
   await cluster.resume(hanging);
   await summary.filter({ hasText: "3 of 3 servers" }).waitFor({ timeout: 20_000 });
   await alice.page.keyboard.press("Escape");
@@ -116,19 +121,20 @@ test("shows the slot, the latency and the replicas of a message", async () => {
   await expect(details).toHaveAttribute("data-seq", seq);
   const text = await details.textContent();
   assert.match(text, /slot [\d,]+ in the log/);
-  assert.match(text, /Stored by a majorityafter [\d.,]+ ms/);
+  assert.match(text, /Stored by a majorityafter [\d.,]+ m?s/);
   await details.filter({ hasText: "Visible onr1, r2, r3" }).waitFor();
   await details.filter({ hasText: "Stored onr1, r2, r3" }).waitFor();
   await expect(details).toHaveText(/Ballot\d+\.\d+, proposed by r[123]/);
   await alice.page.keyboard.press("Escape");
   await details.waitFor({ state: "detached" });
-  // Only the page that sent the message knows its latency.
+  // The times outlast the page that measured them.
   await alice.page.reload();
   await alice.sees("message 12");
   await alice.id("message").first().press("Enter");
   await alice.id("menu-xray").press("Enter");
   await alice.id("xray").waitFor();
-  await expect(alice.id("xray")).not.toHaveText(/after [\d.,]+ ms/);
+  const timeline = await alice.id("xray-step").allTextContents();
+  assert.match(timeline.join("\n"), /^Written on this device.*\n(.*after [\d.,]+ m?s\n)+Shown on this deviceafter/);
   await alice.page.keyboard.press("Escape");
 });
 

@@ -6,6 +6,7 @@ import { before, test } from "node:test";
 
 import { expect } from "../src/expect.mjs";
 import { Person } from "../src/page.mjs";
+import { expect } from "../src/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { browser, cluster, users } = await setUp({ users: ["alice", "bob"] });
@@ -42,6 +43,9 @@ test("starts while the cluster is down, and keeps unsent messages over a reload"
   await bob.sees("written without a cluster", 60_000);
   await alice.committed(2, 60_000);
   await alice.id("banner").filter({ hasText: "Reconnecting…" }).waitFor({ state: "detached" });
+  await alice.act("written without a cluster", "xray");
+  await expect(alice.id("xray")).toContainText(/Waiting for a connection.*Sent to the servers.*Shown on this deviceafter/);
+  await alice.page.keyboard.press("Escape");
 });
 
 test("starts while the gateway hangs", async () => {

@@ -118,6 +118,15 @@ export class Attachments {
     return taken.map(({ cid, file }) => ({ cid, ...file }));
   }
 
+  /** Returns a file of a withdrawn message to a message field. */
+  move(cid: Cid, place: string): void {
+    const attachment = this.find(cid);
+    if (attachment === undefined) return;
+    attachment.place = place;
+    this.items.replace(storedPart(attachment));
+    this.options.changed();
+  }
+
   /** The ids for the `send` frame: `undefined` while one is being uploaded. */
   idsOf(files: readonly SentFile[]): readonly FileId[] | Failure | undefined {
     const ids: FileId[] = [];

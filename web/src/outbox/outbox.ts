@@ -10,6 +10,7 @@ import type { ClientFrame, FileId } from "../generated/api.ts";
 import { backoffMs } from "../socket/backoff.ts";
 import type { Cid, RoomId, Seq } from "../sync/event.ts";
 import { ANSWER_MS_MAX } from "../sync/limits.ts";
+import type { Step } from "./steps.ts";
 import type { Failure, OutboxStorage, SentFile, StoredMessage } from "./storage.ts";
 import { TabItems } from "./tab-items.ts";
 import type { Tabs } from "./tabs.ts";
@@ -43,6 +44,8 @@ export interface OutboxOptions {
   mayTransmit(): boolean;
   transmit(frame: ClientFrame): void;
   changed(): void;
+  /** A message has reached a step of its way. */
+  reached(cid: Cid, step: Step): void;
   /** The files of messages. */
   files: MessageFiles;
 }
@@ -104,6 +107,7 @@ export class Outbox {
       written_ms: clock.now(),
       owner: tabs.own,
     };
+    this.options.reached(stored.cid, "written");
     let is_stored = true;
     await this.items.run(async () => {
       await storage.add(stored).catch(() => {
@@ -132,6 +136,7 @@ export class Outbox {
   }
 
   progress(cid: Cid, progress: "proposed" | "chosen"): void {
+    this.options.reached(cid, progress);
     const entry = this.find(cid);
     if (entry === undefined || entry.progress === "failed" || entry.progress === "chosen") return;
     entry.progress = progress;
@@ -145,6 +150,7 @@ export class Outbox {
   acknowledged(cid: Cid, seq: Seq, last: Seq): void {
     const entry = this.find(cid);
     if (entry === undefined) return;
+    this.options.reached(cid, "applied");
     if (seq <= last) {
       this.finish(entry);
       return;
@@ -204,9 +210,10 @@ export class Outbox {
     return this.items.run(async () => {
       const entry = this.find(cid);
       if (entry === undefined || entry.progress !== "failed") return;
-      const { failure: _, ...rest } = entry.stored;
+      const { failure: _, wasSent: _wasSent, ...rest } = entry.stored;
       this.options.files.repeat(rest.files ?? []);
       const stored: StoredMessage = { ...rest, cid: makeCid() };
+      this.options.reached(stored.cid, "written");
       await storage.add(stored);
       this.list = [...this.list.filter((one) => one !== entry), entryOf(stored)];
       this.options.changed();
@@ -219,6 +226,14 @@ export class Outbox {
   dismiss(cid: Cid): void {
     const entry = this.find(cid);
     if (entry?.progress === "failed") this.finish(entry);
+  }
+
+  /** Takes back a message that waits for its files, which stay. False if it is too late for that. */
+  withdraw(cid: Cid): boolean {
+    const entry = this.find(cid);
+    if (entry?.stored.files === undefined || entry.stored.wasSent) return false;
+    this.remove(entry);
+    return true;
   }
 
   /** Messages in flight may have been lost: they are repeated with the same `cid`. */
@@ -251,7 +266,7 @@ export class Outbox {
 
   /** Sends the first message of each room that has none in flight. */
   pump(): void {
-    const { clock, mayTransmit, transmit } = this.options;
+    const { clock, mayTransmit, transmit, reached } = this.options;
     this.cancelPump?.();
     const now_ms = clock.now();
     let next_ms = Infinity;
@@ -262,7 +277,10 @@ export class Outbox {
       const { cid, room, body, reply_to, files = [] } = entry.stored;
       const ids = this.options.files.idsOf(files);
       // A long upload does not hold up the messages after it.
-      if (ids === undefined) continue;
+      if (ids === undefined) {
+        reached(cid, "uploading");
+        continue;
+      }
       if ("code" in ids) {
         failed.push([cid, ids]);
         continue;
@@ -282,6 +300,11 @@ export class Outbox {
       // The answer can be lost without losing the connection: `lag` clears the gateway's queue.
       entry.not_before_ms = now_ms + ANSWER_MS_MAX;
       next_ms = Math.min(next_ms, entry.not_before_ms);
+      if (ids.length > 0) {
+        entry.stored = { ...entry.stored, wasSent: true };
+        this.items.replace(entry.stored);
+      }
+      reached(cid, "sent");
       transmit({
         t: "send",
         cid,
@@ -310,9 +333,19 @@ export class Outbox {
   }
 
   private finish(entry: Entry): void {
+    const { cid, files = [], failure } = entry.stored;
+    if (failure === undefined) {
+      // The event may arrive before the ack, and proves as much.
+      this.options.reached(cid, "applied");
+      this.options.reached(cid, "shown");
+    }
+    this.remove(entry);
+    this.options.files.forget(files);
+  }
+
+  private remove(entry: Entry): void {
     this.list = this.list.filter((one) => one !== entry);
     this.items.remove(entry.stored.cid);
-    this.options.files.forget(entry.stored.files ?? []);
     this.options.changed();
     this.pump();
   }

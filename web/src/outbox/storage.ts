@@ -28,6 +28,8 @@ export interface StoredMessage extends StoredItem {
   /** The message that it replies to. */
   reply_to?: Seq;
   written_ms: number;
+  /** Set for a message with files once it has left the device: it may be committed, so it cannot be withdrawn. */
+  wasSent?: true;
   /** Set after a permanent error; the user then retries or discards the message. */
   failure?: Failure;
 }

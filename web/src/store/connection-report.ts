@@ -10,11 +10,15 @@ import type { ConnectionStatus } from "../socket/connection.ts";
 
 /** Shorter interruptions are not shown, unless the device itself reports that it is offline. */
 export const RECONNECTING_AFTER_MS = 2_000;
+/** A page whose first connection has failed this often has a problem, and is not merely loading. */
+export const FIRST_FAILURES_MAX = 3;
 export const RECOVERED_SHOWN_MS = 6_000;
 
 export type Banner =
   | { kind: "stopped"; reason: string }
   | { kind: "offline" }
+  /** The first connection takes long. */
+  | { kind: "loading" }
   | { kind: "reconnecting" }
   /** The gateway answers requests, but no socket opens: a proxy does not forward them. */
   | { kind: "blocked" }
@@ -44,6 +48,8 @@ export class ConnectionReport {
   private readonly waited = signal<ReadonlySet<string>>(new Set());
   /** Progress of the proof: an answer over HTTP, a refused socket after it, another answer. */
   private readonly blocked = signal<"unknown" | "answered" | "refused" | "proven">("unknown");
+  /** The attempts that the first connection has left; none after it. */
+  private readonly first_attempts = signal(FIRST_FAILURES_MAX);
   private last_problem: Banner["kind"] | undefined;
   private was_ready = false;
   private cancelInterrupted: Cancel | undefined;
@@ -85,6 +91,7 @@ export class ConnectionReport {
     else if (status.kind === "waiting" && !status.is_refused) this.blocked.value = "unknown";
     else if (status.kind === "waiting" && this.blocked.value === "answered")
       this.blocked.value = "refused";
+    if (status.kind === "waiting") this.first_attempts.value -= 1;
     if (status.kind !== "ready") {
       this.cancelInterrupted ??= this.options.clock.after(RECONNECTING_AFTER_MS, () => {
         this.is_interrupted.value = true;
@@ -96,6 +103,7 @@ export class ConnectionReport {
     // Later, `caughtUp` ends the interruption.
     if (!this.was_ready) this.is_interrupted.value = false;
     this.was_ready = true;
+    this.first_attempts.value = 0;
   }
 
   /** All messages that others wrote during the interruption are known. */
@@ -128,7 +136,8 @@ export class ConnectionReport {
       return { kind: "stopped", reason: status.reason || String(status.code) };
     if (this.is_interrupted.value) {
       if (this.is_offline.value && status.kind !== "ready") return { kind: "offline" };
-      return { kind: this.blocked.value === "proven" ? "blocked" : "reconnecting" };
+      if (this.blocked.value === "proven") return { kind: "blocked" };
+      return { kind: this.first_attempts.value > 0 ? "loading" : "reconnecting" };
     }
     const cluster = this.options.cluster.value;
     const waiting = unsent(this.options.outbox.value).length;

@@ -2,6 +2,7 @@
 // refuses to store them.
 
 import { Drafts } from "../composer/drafts.ts";
+import { StepLog } from "../outbox/steps.ts";
 import type { RoomId } from "../sync/event.ts";
 
 const PREFIX = "chatterbox.account.";
@@ -9,10 +10,12 @@ const PREFIX = "chatterbox.account.";
 export class DeviceStorage {
   /** Unsent texts; `drafts.rooms` has the rooms with one. */
   readonly drafts: Drafts;
+  readonly steps: StepLog;
   private readonly prefix: string;
 
   constructor(account: string) {
     this.prefix = `${PREFIX}${account}.`;
+    this.steps = new StepLog(localStorage, `${this.prefix}steps.`);
     this.drafts = new Drafts({
       storage: localStorage,
       tab_storage: sessionStorage,
@@ -72,11 +75,11 @@ export class DeviceStorage {
     }
   }
 
-  private read(key: string): string | undefined {
+  read(key: string): string | undefined {
     return localStorage.getItem(this.prefix + key) ?? undefined;
   }
 
-  private write(key: string, value: string | undefined): void {
+  write(key: string, value: string | undefined): void {
     try {
       if (value === undefined) localStorage.removeItem(this.prefix + key);
       else localStorage.setItem(this.prefix + key, value);

@@ -156,6 +156,7 @@ export class Workspace {
       request_storage: indexedDbStorage(`${accountName(user.id)}.requests`),
       tabs,
       files: this.files,
+      reached: (cid, step) => this.storage.steps.record(cid, step, browserClock.now()),
       events: {
         connection: (status) => this.connectionChanged(status, events),
         rooms: () => this.roomsChanged([...engine.rooms.values()]),

@@ -15,6 +15,7 @@ import type {
 } from "../generated/api.ts";
 import { makeCid, type RandomBytes } from "../outbox/cid.ts";
 import { type MessageFiles, Outbox } from "../outbox/outbox.ts";
+import type { Step } from "../outbox/steps.ts";
 import type { ItemStorage, OutboxStorage, SentFile } from "../outbox/storage.ts";
 import type { Tabs } from "../outbox/tabs.ts";
 import { CLOSE_GOING_AWAY } from "../socket/close-code.ts";
@@ -75,6 +76,8 @@ export interface EngineOptions {
   request_storage: ItemStorage<StoredRequest>;
   tabs: Tabs;
   files: MessageFiles;
+  /** A message of this device has reached a step of its way. */
+  reached(cid: string, step: Step): void;
   events: EngineEvents;
 }
 
@@ -134,7 +137,11 @@ export class Engine extends RoomRequests {
       storage: options.storage,
       tabs: options.tabs,
       makeCid: () => this.cid(),
-      changed: () => events.outbox(),
+      changed: () => {
+        this.recordWaiting();
+        events.outbox();
+      },
+      reached: options.reached,
       files: options.files,
       ...transport,
     });
@@ -299,12 +306,11 @@ export class Engine extends RoomRequests {
         return this.userEvent(frame);
       case "state":
         if (frame.state === "chosen") this.requestCommitted();
-        this.latency.state(frame.cid, frame.state, frame.slot, this.options.clock.now());
         return this.outbox.progress(frame.cid, frame.state);
       case "ack": {
         this.updateMinSlot(frame.slot);
         this.requestCommitted();
-        this.latency.acknowledged(frame.cid, frame.slot, frame.dup, this.options.clock.now());
+        this.latency.acknowledged(frame.cid, frame.dup, this.options.clock.now());
         const room = this.rooms.get(frame.room);
         return this.outbox.acknowledged(frame.cid, frame.seq, room?.log.last ?? Infinity);
       }
@@ -434,6 +440,7 @@ export class Engine extends RoomRequests {
     }
     if (frame.ref === undefined) return;
     if (!frame.temporary) this.latency.forget(frame.ref);
+    else this.options.reached(frame.ref, frame.code === "no_quorum" ? "no_quorum" : "postponed");
     // `unauthenticated` is permanent for the session only: the message is sent after signing in.
     if (frame.temporary || frame.code === "unauthenticated") {
       if (!this.requests.postponed(frame.ref, frame.retry_ms))
@@ -480,6 +487,14 @@ export class Engine extends RoomRequests {
     if (cluster.quorum) this.lacks_quorum = false;
     this.options.events.cluster();
     if (quorum_restored) this.retryNow();
+    this.recordWaiting();
+  }
+
+  /** Records the outage for which the unanswered messages wait, if there is one. */
+  private recordWaiting(): void {
+    if (this.is_ready && this.cluster?.quorum !== false) return;
+    for (const { stored, seq } of this.outbox.entries)
+      if (seq === undefined) this.options.reached(stored.cid, this.is_ready ? "no_quorum" : "offline");
   }
 
   /** Called after each commit, which proves that there is a quorum. */

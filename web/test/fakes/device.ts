@@ -1,6 +1,7 @@
 // A simulated browser: its storage survives reloads. Connected to a fake gateway and cluster.
 
 import type { Me } from "../../src/generated/api.ts";
+import { StepLog } from "../../src/outbox/steps.ts";
 import type { ItemStorage, StoredItem, StoredMessage } from "../../src/outbox/storage.ts";
 import type { Tabs } from "../../src/outbox/tabs.ts";
 import { Engine, type EngineEvents } from "../../src/sync/engine.ts";
@@ -9,6 +10,7 @@ import type { RequestFrame, StoredRequest } from "../../src/sync/requests.ts";
 import { type FakeClock, seededRandom } from "./clock.ts";
 import { FakeCluster } from "./cluster.ts";
 import { FakeGateway } from "./gateway.ts";
+import { fakeLocalStorage } from "./local-storage.ts";
 
 export class FakeStorage<Item extends StoredItem> implements ItemStorage<Item> {
   rows: Item[] = [];
@@ -64,6 +66,9 @@ export class Device {
   account_changes = 0;
   /** Makes HTTP requests fail. */
   http_down = false;
+  readonly steps = new StepLog(fakeLocalStorage(), "steps.");
+  /** The files of all messages have arrived. */
+  hasUploaded = true;
   engine: Engine;
   private tab = 0;
   private written = 0;
@@ -129,7 +134,12 @@ export class Device {
       presence: nothing,
     };
     return new Engine({
-      files: { idsOf: () => [], repeat() {}, forget() {} },
+      files: {
+        idsOf: (files) => (this.hasUploaded || files.length === 0 ? files.map(({ cid }) => cid) : undefined),
+        repeat() {},
+        forget() {},
+      },
+      reached: (cid, step) => this.steps.record(cid, step, this.clock.now()),
       user: ME,
       clock: this.clock,
       random: this.random,

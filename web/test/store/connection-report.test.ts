@@ -10,12 +10,13 @@ import type { OutboxEntry } from "../../src/outbox/outbox.ts";
 import type { ConnectionStatus } from "../../src/socket/connection.ts";
 import {
   ConnectionReport,
+  FIRST_FAILURES_MAX,
   RECONNECTING_AFTER_MS,
   RECOVERED_SHOWN_MS,
 } from "../../src/store/connection-report.ts";
 import { FakeClock } from "../fakes/clock.ts";
 
-function setUp() {
+function setUp(first: ConnectionStatus = { kind: "ready" }) {
   const clock = new FakeClock();
   const status = signal<ConnectionStatus>({ kind: "connecting" });
   const cluster = signal<Cluster | undefined>(undefined);
@@ -26,7 +27,7 @@ function setUp() {
     status.value = next;
     report.statusChanged(next);
   };
-  connection({ kind: "ready" });
+  connection(first);
   return { clock, lacks_quorum, outbox, report, connection, banner: () => report.banner.value };
 }
 
@@ -133,5 +134,16 @@ test("reports that a proxy blocks sockets once requests and sockets prove it", a
   report.caughtUp(0);
   connection(refused);
   await clock.advance(RECONNECTING_AFTER_MS);
+  assert.deepEqual(banner(), { kind: "reconnecting" });
+});
+
+test("calls a slow first connection loading, until it has failed several times", async () => {
+  const { clock, connection, banner } = setUp(WAITING);
+  await clock.advance(RECONNECTING_AFTER_MS);
+  for (let failures = 0; failures < FIRST_FAILURES_MAX; failures += 1) {
+    assert.deepEqual(banner(), { kind: "loading" });
+    connection({ kind: "waiting", is_refused: false });
+    connection(WAITING);
+  }
   assert.deepEqual(banner(), { kind: "reconnecting" });
 });

@@ -5,19 +5,10 @@ import test from "node:test";
 
 import { Latency, percentile } from "../../src/sync/latency.ts";
 
-test("measures each stage of a message", () => {
+test("measures the time from sending to the ack", () => {
   const latency = new Latency();
   latency.sent("a", 100);
-  latency.state("a", "proposed", 7, 101);
-  latency.state("a", "chosen", 7, 104);
-  latency.acknowledged("a", 7, false, 105);
-  assert.deepEqual(latency.of("a"), {
-    sent_ms: 100,
-    slot: 7,
-    proposed_ms: 1,
-    chosen_ms: 4,
-    applied_ms: 5,
-  });
+  latency.acknowledged("a", false, 105);
   assert.deepEqual(latency.commits_ms, [5]);
 });
 
@@ -25,19 +16,19 @@ test("ignores messages that were repeated, deduplicated or refused", () => {
   const latency = new Latency();
   latency.sent("twice", 0);
   latency.sent("twice", 1_000);
-  latency.acknowledged("twice", 1, false, 1_001);
+  latency.acknowledged("twice", false, 1_001);
   latency.sent("dup", 0);
-  latency.acknowledged("dup", 2, true, 1);
+  latency.acknowledged("dup", true, 1);
   latency.sent("refused", 0);
   latency.forget("refused");
-  latency.acknowledged("unknown", 3, false, 1);
+  latency.acknowledged("unknown", false, 1);
   assert.deepEqual(latency.commits_ms, []);
 });
 
 test("ignores a message after its third attempt", () => {
   const latency = new Latency();
   for (const now of [0, 1_000, 2_000]) latency.sent("a", now);
-  latency.acknowledged("a", 1, false, 2_001);
+  latency.acknowledged("a", false, 2_001);
   assert.deepEqual(latency.commits_ms, []);
 });
 
@@ -45,10 +36,10 @@ test("keeps only the latest messages", () => {
   const latency = new Latency();
   for (let n = 0; n < 500; n += 1) {
     latency.sent(`c${n}`, n);
-    latency.acknowledged(`c${n}`, n, false, n + 1);
+    latency.acknowledged(`c${n}`, false, 2 * n);
   }
   assert.equal(latency.commits_ms.length, 200);
-  assert.equal(latency.of("c0"), undefined);
+  assert.equal(latency.commits_ms[0], 300);
 });
 
 test("computes percentiles by the nearest rank", () => {

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { de } from "../../src/i18n/on-demand/de.ts";
 import { en } from "../../src/i18n/on-demand/en.ts";
 import type { ClusterEvent } from "../../src/sync/event.ts";
-import { clusterEventText, duration } from "../../src/view/cluster/event-text.ts";
+import { clusterEventText, duration, exactDuration } from "../../src/view/cluster/event-text.ts";
 
 const cases: [ClusterEvent, string, string][] = [
   [
@@ -69,4 +69,9 @@ test("rounds durations to a readable unit", () => {
   assert.equal(duration(5.9 * hour_ms, "en"), "5 hr");
   assert.equal(duration(41 * 24 * hour_ms, "en"), "41 days");
   assert.equal(duration(41 * 24 * hour_ms, "de"), "41 Tage");
+});
+
+test("keeps the milliseconds of a step that follows a long wait", () => {
+  const texts = [380, 1_352, 723_052, 3_600_001].map((ms) => exactDuration(ms, "de"));
+  assert.deepEqual(texts, ["380 ms", "1,352 s", "12 min 3,052 s", "1 h 0 min 0,001 s"]);
 });

@@ -15,11 +15,11 @@ export function clusterEventText(
   const time = (ms: number | undefined) => (ms === undefined ? undefined : duration(ms, locale));
   switch (event.what) {
     case "elected":
-      return text.elected(name(event.node), event.ballot, time(event.gap_ms));
+      return text.elected(serverName(event.node), event.ballot, time(event.gap_ms));
     case "silent":
-      return text.silent(name(event.node), duration(event.for_ms, locale));
+      return text.silent(serverName(event.node), duration(event.for_ms, locale));
     case "heard":
-      return text.heard(name(event.node), time(event.after_ms));
+      return text.heard(serverName(event.node), time(event.after_ms));
     case "voters":
       return text.voters(changeOf(event, text, locale), event.epoch, list(event.voters, locale));
     case "skipped":
@@ -41,13 +41,13 @@ function changeOf(
   return text.unchanged;
 }
 
-/** The same name as in the cluster panel. */
-function name(node: NodeId): string {
+/** The name that the gateway and the command line use, too. */
+export function serverName(node: NodeId): string {
   return `r${node}`;
 }
 
 function list(nodes: readonly NodeId[], locale: Language): string {
-  return new Intl.ListFormat(locale, { type: "conjunction" }).format(nodes.map(name));
+  return new Intl.ListFormat(locale, { type: "conjunction" }).format(nodes.map(serverName));
 }
 
 /** Such as 380 ms, 2.1 s, 34 s, 12 min, 5 hr or 41 days. */
@@ -64,4 +64,12 @@ export function duration(ms: number, locale: Language): string {
     unit,
     unitDisplay: unit === "day" ? "long" : "short",
   });
+}
+
+/** To the millisecond, so that the quick steps after a long wait differ: 380 ms, or 12 min 3.052 s. */
+export function exactDuration(ms: number, locale: Language): string {
+  if (ms < 1_000) return duration(ms, locale);
+  const [hours, minutes] = [Math.floor(ms / HOUR_MS), Math.floor(ms / 60_000) % 60];
+  const seconds = ((ms % 60_000) / 1_000).toLocaleString(locale, { maximumFractionDigits: 3 });
+  return `${hours > 0 ? `${hours} h ` : ""}${ms >= 60_000 ? `${minutes} min ` : ""}${seconds} s`;
 }

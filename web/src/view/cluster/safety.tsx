@@ -34,8 +34,8 @@ export function Safety({ cluster, showDetails }: SafetyProps) {
       {cluster !== undefined && <p data-testid="safety-meaning">{meaning(cluster)}</p>}
       {cluster !== undefined && (
         <ol class="safety-servers">
-          {cluster.replicas.map((replica, index) => (
-            <Server key={replica.node} replica={replica} number={index + 1} />
+          {cluster.replicas.map((replica) => (
+            <Server key={replica.node} replica={replica} />
           ))}
         </ol>
       )}
@@ -63,13 +63,13 @@ function title(cluster: Cluster | undefined): string {
   return cluster.quorum ? text.safety.title : text.safety.paused;
 }
 
-function Server({ replica, number }: { replica: Replica; number: number }) {
+function Server({ replica }: { replica: Replica }) {
   const text = words.value.safety;
   const is_up = replica.role !== "unreachable";
   return (
-    <li class={is_up ? undefined : "safety-down"} title={replica.name}>
+    <li class={is_up ? undefined : "safety-down"}>
       <span class="safety-mark">{is_up ? <CheckIcon /> : <CloseIcon />}</span>
-      <b>{text.server(number)}</b>
+      <b>{text.server(replica.name)}</b>
       <span>
         {!is_up
           ? text.isDown

@@ -1,12 +1,11 @@
 // The files that wait in a message field.
 
-import { useEffect, useMemo } from "preact/hooks";
-
 import type { Attachment } from "../../files/attachments.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { IconButton } from "../elements/buttons.tsx";
-import { CloseIcon, FileIcon } from "../elements/icons.tsx";
-import { sizeText } from "../files/size.ts";
+import { CloseIcon } from "../elements/icons.tsx";
+import { FileName } from "../files/file-label.tsx";
+import { Thumbnail, UploadProgress } from "../files/upload-parts.tsx";
 import "../styles/on-demand/files.css";
 import { useWorkspace } from "../use-workspace.ts";
 
@@ -15,7 +14,7 @@ export function AttachmentList({ place }: { place: string }) {
   const attachments = workspace.attachments.value.filter((one) => one.place === place);
   if (attachments.length === 0) return null;
   return (
-    <ul class="attachments" data-testid="attachments">
+    <ul class="file-row attachments" data-testid="attachments">
       {attachments.map((attachment) => (
         <AttachmentItem key={attachment.cid} attachment={attachment} />
       ))}
@@ -25,17 +24,14 @@ export function AttachmentList({ place }: { place: string }) {
 
 function AttachmentItem({ attachment }: { attachment: Attachment }) {
   const workspace = useWorkspace();
-  const { cid, file, content, original, sent, is_complete, failure } = attachment;
+  const { cid, file, original, is_complete, failure } = attachment;
   const { files } = workspace;
   const text = allWords.value;
-  const share = file.size === 0 ? 1 : sent / file.size;
   return (
-    <li class="attachment" data-testid="attachment" data-complete={is_complete} data-failed={failure !== undefined}>
-      <Thumbnail content={content} />
-      <span class="attachment-about">
-        <span class="file-name" dir="auto" title={file.name}>
-          {file.name}
-        </span>
+    <li class="file file-upload attachment" data-testid="attachment" data-complete={is_complete} data-failed={failure !== undefined}>
+      <Thumbnail attachment={attachment} />
+      <span class="file-about">
+        <FileName name={file.name} />
         {failure !== undefined ? (
           <span class="hint hint-error" role="alert">
             {text.errors[failure.code]}{" "}
@@ -43,10 +39,8 @@ function AttachmentItem({ attachment }: { attachment: Attachment }) {
               {text.failed.retry}
             </button>
           </span>
-        ) : is_complete ? (
-          <span class="file-size">{sizeText(file.size)}</span>
         ) : (
-          <progress value={share} aria-label={text.files.uploading(file.name)} />
+          <UploadProgress attachment={attachment} />
         )}
         {original !== undefined && failure === undefined && (
           <span class="file-size">
@@ -66,13 +60,4 @@ function AttachmentItem({ attachment }: { attachment: Attachment }) {
       </IconButton>
     </li>
   );
-}
-
-function Thumbnail({ content }: { content: Blob }) {
-  const is_image = content.type.startsWith("image/");
-  const address = useMemo(() => (is_image ? URL.createObjectURL(content) : undefined), [content]);
-  useEffect(() => () => {
-    if (address !== undefined) URL.revokeObjectURL(address);
-  }, [address]);
-  return address === undefined ? <FileIcon /> : <img src={address} alt="" />;
 }

@@ -12,6 +12,7 @@ import { allWords } from "../../i18n/on-demand/words.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { IconButton } from "../elements/buttons.tsx";
 import { AttachIcon, SmileIcon } from "../elements/icons.tsx";
+import { fieldFor } from "../files/drop.ts";
 import { EmojiPicker } from "../messages/actions/emoji-picker.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { CompletionList, useCompletion } from "./completion.tsx";
@@ -216,10 +217,7 @@ function useFiles(field: RefObject<HTMLTextAreaElement | null>, add: (files: rea
   useEffect(() => {
     const until = new AbortController();
     const options = { signal: until.signal };
-    const isHere = ({ target }: Event) => {
-      const panel = target instanceof Element ? target.closest("aside") : null;
-      return panel === (field.current?.closest("aside") ?? null);
-    };
+    const isHere = (event: Event) => fieldFor(event) === field.current;
     const listen = (type: "paste" | "drop", take: (event: Event) => DataTransfer | null) =>
       addEventListener(type, (event) => {
         const files = filesIn(take(event));
@@ -229,10 +227,6 @@ function useFiles(field: RefObject<HTMLTextAreaElement | null>, add: (files: rea
       }, options);
     listen("paste", (event) => (event as ClipboardEvent).clipboardData);
     listen("drop", (event) => (event as DragEvent).dataTransfer);
-    // Without this, the browser would replace the page by the file.
-    addEventListener("dragover", (event) => {
-      if (event.dataTransfer?.types.includes("Files") === true) event.preventDefault();
-    }, options);
     return () => until.abort();
   }, []);
 }

@@ -1,18 +1,25 @@
-// How a message was committed: its slot, its ballot, the replicas that have it, and how long each
-// stage took. Only the page that sent the message knows the times.
+// How a message was committed: the steps that this device has measured, and what the replicas have of it.
 
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
 import type { CopyState, SlotCopy } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
-import { language } from "../../i18n/language.ts";
+import { language, words } from "../../i18n/language.ts";
+import { detailWords } from "../../i18n/message-details/words.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
+import { RECORDED_MESSAGES_MAX, type Step, type Steps } from "../../outbox/steps.ts";
+import { wayOf } from "../../outbox/way.ts";
 import type { MessageEvent } from "../../sync/event.ts";
-import type { SendTimes } from "../../sync/latency.ts";
+import { exactDuration, serverName } from "../cluster/event-text.ts";
 import { exactDate } from "../elements/dates.ts";
+import "../styles/on-demand/message-details.css";
 import { useWorkspace } from "../use-workspace.ts";
 import { Dialog } from "./dialog.tsx";
+
+/** A replica that catches up appears while the dialog is open. */
+const POLL_INTERVAL_MS = 2_000;
+const WAITS: readonly Step[] = ["uploading", "offline", "no_quorum", "postponed"];
 
 interface MessageDetailsProps {
   event: MessageEvent;
@@ -21,81 +28,125 @@ interface MessageDetailsProps {
 
 export function MessageDetails({ event, close }: MessageDetailsProps) {
   const workspace = useWorkspace();
-  const text = allWords.value.messageDetails;
-  const copies = useSignal<SlotCopy[]>([]);
-  useEffect(() => {
-    void api.slot(event.slot).then(
-      (answer) => {
-        copies.value = answer.copies;
-      },
-      () => {},
-    );
-  }, [event]);
-  const number = (value: number) => value.toLocaleString(language.value);
-  const times =
-    event.author.id === workspace.user.id ? workspace.engine.latency.of(event.cid) : undefined;
-  const copiesIn = (state: CopyState) => copies.value.filter((copy) => copy.state === state);
-  const names = (some: SlotCopy[]) => some.map((copy) => copy.name).join(", ");
-  const [here, compacted, silent] = [copiesIn("here"), copiesIn("compacted"), copiesIn("silent")];
-  const applied = copies.value.filter((copy) => copy.applied);
-  const missing = copies.value.filter((copy) => !copy.applied && copy.state !== "silent");
-  // A new leader repeats undecided entries with its own ballot, so the copies may differ: show the
-  // latest.
-  const ballot = here.map((copy) => copy.ballot ?? "").sort(byRound).at(-1);
+  const text = detailWords.value;
+  const steps = event.author.id === workspace.user.id ? workspace.storage.steps.of(event.cid) : undefined;
   return (
-    <Dialog title={text.title} close={close}>
-      <p class="hint">{text.lead}</p>
-      <dl class="message-details" data-testid="xray" data-slot={event.slot} data-seq={event.seq}>
-        <Fact name={text.place} value={text.placeText(number(event.slot), number(event.seq))} />
-        <Fact name={text.when} value={exactDate(event.ts)} />
-        {stagesOf(times).map(([stage, ms]) => (
-          <Fact
-            key={stage}
-            name={text[stage]}
-            value={text.after(`${ms.toLocaleString(language.value)} ms`)}
-          />
-        ))}
-        {ballot !== undefined && (
-          <Fact name={text.ballot} value={text.ballotText(ballot, `r${ballot.split(".").at(-1)}`)} />
-        )}
-        {here.length > 0 && <Fact name={text.acceptedBy} value={names(here)} />}
-        {compacted.length > 0 && (
-          <Fact name={text.compacted} value={text.compactedText(names(compacted))} />
-        )}
-        <Fact
-          name={text.appliedBy}
-          value={applied.length === 0 ? text.unknown : names(applied)}
-        />
-        {missing.length > 0 && <Fact name={text.notYet} value={names(missing)} />}
-        {silent.length > 0 && <Fact name={text.silent} value={names(silent)} />}
-        <Fact name={text.id} value={event.cid} />
-      </dl>
-      {times === undefined && <p class="hint">{text.notMeasured}</p>}
+    <Dialog title={allWords.value.messageDetails.open} close={close}>
+      <div class="xray" data-testid="xray" data-slot={event.slot} data-seq={event.seq}>
+        {steps !== undefined && <Way steps={steps} />}
+        <h3>{text.servers}</h3>
+        <ServerFacts event={event} />
+        {steps === undefined && <p class="hint">{text.notMeasured(RECORDED_MESSAGES_MAX)}</p>}
+      </div>
     </Dialog>
   );
 }
 
-/** Ballots are written `round.node`. */
-function byRound(a: string, b: string): number {
-  const [[first = 0, one = 0], [second = 0, other = 0]] = [a, b].map((ballot) =>
-    ballot.split(".").map(Number),
-  ) as [number[], number[]];
-  return first - second || one - other;
-}
-
-function Fact({ name, value }: { name: string; value: string }) {
+function Way({ steps }: { steps: Steps }) {
+  const text = detailWords.value;
+  const writtenMs = steps.written?.[0] ?? 0;
+  const timeOf = (step: Step, atMs: number | undefined) => {
+    if (step === "written") return exactDate(writtenMs);
+    // The clock of the device may have been set back meanwhile.
+    if (atMs === undefined || atMs < writtenMs) return text.noTime;
+    return text.after(exactDuration(atMs - writtenMs, language.value));
+  };
   return (
-    <div>
-      <dt>{name}</dt>
-      <dd>{value}</dd>
-    </div>
+    <>
+      <h3>{text.way}</h3>
+      <ol class="xray-way">
+        {wayOf(steps).map(({ step, atMs, attempt }) => (
+          <li
+            key={`${step}${attempt}`}
+            class={WAITS.includes(step) || attempt !== undefined ? "xray-delay" : undefined}
+            data-testid="xray-step"
+            data-step={step}
+          >
+            <span>{attempt === undefined ? text.steps[step] : text.sentAgain(attempt)}</span>
+            <span class="xray-time">{timeOf(step, atMs)}</span>
+          </li>
+        ))}
+      </ol>
+      <p class="hint">{text.measured}</p>
+    </>
   );
 }
 
-function stagesOf(times: SendTimes | undefined): ["proposed" | "chosen" | "applied", number][] {
-  if (times === undefined) return [];
-  return (["proposed", "chosen", "applied"] as const).flatMap((stage) => {
-    const ms = times[`${stage}_ms`];
-    return ms === undefined ? [] : [[stage, ms] as ["proposed" | "chosen" | "applied", number]];
-  });
+/** Undefined until the first answer, and empty while the gateway gives none. */
+function useCopies(slot: number): readonly SlotCopy[] | undefined {
+  const copies = useSignal<readonly SlotCopy[] | undefined>(undefined);
+  useEffect(() => {
+    let isOpen = true;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const poll = async () => {
+      const answer = await api.slot(slot).catch(() => undefined);
+      if (!isOpen) return;
+      copies.value = answer?.copies ?? [];
+      timer = setTimeout(poll, POLL_INTERVAL_MS);
+    };
+    void poll();
+    return () => {
+      isOpen = false;
+      clearTimeout(timer);
+    };
+  }, [slot, copies]);
+  return copies.value;
+}
+
+function ServerFacts({ event }: { event: MessageEvent }) {
+  const text = detailWords.value;
+  const answer = useCopies(event.slot);
+  const copies = answer ?? [];
+  const number = (value: number) => value.toLocaleString(language.value);
+  const copiesIn = (state: CopyState) => copies.filter((copy) => copy.state === state);
+  const names = (some: SlotCopy[]) => some.map((copy) => copy.name).join(", ");
+  const [here, compacted, silent] = [copiesIn("here"), copiesIn("compacted"), copiesIn("silent")];
+  const applied = copies.filter((copy) => copy.applied);
+  const missing = copies.filter((copy) => !copy.applied && copy.state !== "silent");
+  return (
+    <dl class="xray-facts">
+      <Fact name={text.when} value={exactDate(event.ts)} />
+      <Fact
+        name={text.place}
+        value={text.placeText(number(event.slot), number(event.seq))}
+        hint={text.placeHint}
+      />
+      <Ballot copies={here} />
+      {here.length > 0 && <Fact name={text.acceptedBy} value={names(here)} />}
+      {compacted.length > 0 && <Fact name={text.compacted} value={text.compactedText(names(compacted))} />}
+      <Fact
+        name={text.appliedBy}
+        value={answer === undefined ? words.value.loading : names(applied) || text.unknown}
+      />
+      {missing.length > 0 && <Fact name={text.notYet} value={names(missing)} />}
+      {silent.length > 0 && <Fact name={text.silent} value={names(silent)} />}
+      <Fact name={text.id} value={event.cid} />
+    </dl>
+  );
+}
+
+/** A new leader repeats undecided entries with its own ballot, so the copies may differ: the latest counts. */
+function Ballot({ copies }: { copies: readonly SlotCopy[] }) {
+  const text = detailWords.value;
+  // Ballots are written `round.node`.
+  const ballots = copies.flatMap((copy) => copy.ballot ?? []);
+  const ballot = ballots.sort((a, b) => a.localeCompare(b, "en", { numeric: true })).at(-1);
+  if (ballot === undefined) return null;
+  const [round = "", node] = ballot.split(".");
+  const leader = serverName(Number(node));
+  return (
+    <Fact name={text.ballot} value={text.ballotText(ballot, leader)} hint={text.ballotHint(round, leader)} />
+  );
+}
+
+function Fact({ name, value, hint }: { name: string; value: string; hint?: string }) {
+  return (
+    <div>
+      <dt>{name}</dt>
+      <dd>
+        {value}
+        {hint !== undefined && <small>{hint}</small>}
+      </dd>
+    </div>
+  );
 }

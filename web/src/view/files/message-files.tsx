@@ -1,61 +1,84 @@
-// The files of a message: pictures and videos in the flow, all others as cards. Sizes are known before
-// the content arrives, so that nothing moves.
+// The files of a message: a row of pictures, then videos, cards and sounds. Heights are known before the
+// content arrives, so that nothing moves.
 
 import { useSignal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { drawBlur } from "../../files/blur.ts";
-import type { File } from "../../generated/api.ts";
+import type { File, FileId } from "../../generated/api.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { shown_image } from "../../store/view-state.ts";
-import { FileIcon } from "../elements/icons.tsx";
 import { fileAddress } from "./address.ts";
-import { pictureBox } from "./picture-box.ts";
-import { sizeText } from "./size.ts";
+import { FileCard, Sound } from "./file-card.tsx";
+import { pictureBox, type Size, videoBox } from "./picture-box.ts";
 import { TextPreview } from "./text-preview.tsx";
 import "../styles/on-demand/files.css";
 
+export { WaitingFiles } from "./waiting-files.tsx";
+
 export function MessageFiles({ files }: { files: readonly File[] }) {
+  /** Pictures and videos that this browser cannot show, such as HEIC outside Safari. They become cards. */
+  const failed = useSignal<readonly FileId[]>([]);
+  const previewed = useSignal<FileId | undefined>(undefined);
+  const fail = ({ id }: File) => {
+    failed.value = [...failed.value, id];
+  };
+  const shownAs = (kind: string) =>
+    files.filter(({ id, type }) => type.startsWith(kind) && !failed.value.includes(id));
+  const [pictures, videos, sounds] = [shownAs("image/"), shownAs("video/"), shownAs("audio/")];
+  const cards = files.filter((file) => ![pictures, videos, sounds].some((shown) => shown.includes(file)));
+  const preview = cards.find(({ id }) => id === previewed.value);
   return (
     <div class="files" data-testid="files">
-      {files.map((file) => (
-        <FileView key={file.id} file={file} />
+      {pictures.length > 0 && (
+        <div class="file-row file-pictures">
+          {pictures.map((file) => (
+            <Picture key={file.id} file={file} isAlone={pictures.length === 1} fail={() => fail(file)} />
+          ))}
+        </div>
+      )}
+      {videos.length > 0 && (
+        <div class="file-row">
+          {videos.map((file) => (
+            <Video key={file.id} file={file} fail={() => fail(file)} />
+          ))}
+        </div>
+      )}
+      {cards.length > 0 && (
+        <div class="file-row">
+          {cards.map((file) => (
+            <FileCard
+              key={file.id}
+              file={file}
+              isPreviewed={file === preview}
+              togglePreview={() => {
+                previewed.value = file === preview ? undefined : file.id;
+              }}
+            />
+          ))}
+        </div>
+      )}
+      {preview !== undefined && <TextPreview key={preview.id} file={preview} />}
+      {sounds.map((file) => (
+        <Sound key={file.id} file={file} />
       ))}
     </div>
   );
 }
 
-function FileView({ file }: { file: File }) {
-  const { id, name, type } = file;
-  const address = fileAddress(id, name);
-  if (type.startsWith("image/")) return <Picture file={file} address={address} />;
-  if (type.startsWith("video/")) return <Video file={file} address={address} />;
-  return (
-    <div class="file">
-      {type.startsWith("audio/") && (
-        <audio data-testid="file-audio" src={address} aria-label={name} preload="none" controls />
-      )}
-      <FileCard file={file} address={address} />
-      {type === "text/plain" && <TextPreview address={address} size={file.size} />}
-    </div>
-  );
-}
-
-interface FileProps {
+interface MediaProps {
   file: File;
-  address: string;
+  fail(): void;
 }
 
 /** A small copy of the picture. The viewer shows the original. */
-function Picture({ file, address }: FileProps) {
+function Picture({ file, isAlone, fail }: MediaProps & { isAlone: boolean }) {
   const { id, name, blurhash } = file;
-  const is_broken = useSignal(false);
-  const is_loaded = useSignal(false);
+  const loaded = useSignal<Size | undefined>(undefined);
   const blur = useRef<HTMLCanvasElement>(null);
   useLayoutEffect(() => {
     if (blur.current !== null && blurhash !== undefined) drawBlur(blur.current, blurhash);
   }, [blurhash]);
-  if (is_broken.value) return <FileCard file={file} address={address} />;
   return (
     <button
       type="button"
@@ -65,61 +88,45 @@ function Picture({ file, address }: FileProps) {
       data-name={name}
       title={name}
       aria-label={allWords.value.files.open(name)}
-      style={pictureBox(file)}
+      // Among others, a new width could wrap the row and move the history.
+      style={pictureBox(file, isAlone ? loaded.value : undefined)}
       onClick={() => {
         shown_image.value = { id, name };
       }}
     >
-      {blurhash !== undefined && !is_loaded.value && <canvas ref={blur} aria-hidden="true" />}
+      {blurhash !== undefined && loaded.value === undefined && <canvas ref={blur} />}
       <img
-        src={`${address}?preview`}
+        src={`${fileAddress(id, name)}?preview`}
         alt=""
         loading="lazy"
         decoding="async"
-        onLoad={() => {
-          is_loaded.value = true;
+        onLoad={({ currentTarget }) => {
+          loaded.value = { width: currentTarget.naturalWidth, height: currentTarget.naturalHeight };
         }}
-        onError={() => {
-          is_broken.value = true;
-        }}
+        onError={fail}
       />
     </button>
   );
 }
 
-/** Phones record in formats that not every browser plays. Such a video is shown as a file. */
-function Video({ file, address }: FileProps) {
-  const is_playable = useSignal(true);
-  if (!is_playable.value) return <FileCard file={file} address={address} />;
+function Video({ file, fail }: MediaProps) {
   return (
+    // biome-ignore lint/a11y/useMediaCaption: A user's recording comes without captions.
     <video
       class="file-video"
       data-testid="file-video"
-      src={address}
-      style={pictureBox(file)}
+      src={fileAddress(file.id, file.name)}
+      style={videoBox(file)}
       aria-label={file.name}
+      title={file.name}
       preload="metadata"
       controls
       playsInline
       onLoadedMetadata={({ currentTarget }) => {
         // A browser that knows only the sound reports no error.
-        is_playable.value = currentTarget.videoWidth > 0;
+        if (currentTarget.videoWidth === 0) fail();
       }}
-      onError={() => {
-        is_playable.value = false;
-      }}
+      onError={fail}
     />
-  );
-}
-
-function FileCard({ file: { name, size }, address }: FileProps) {
-  return (
-    <a class="file-card" data-testid="file-card" href={`${address}?save`} download={name} title={allWords.value.files.save(name)}>
-      <FileIcon />
-      <span class="file-name" dir="auto">
-        {name}
-      </span>
-      <span class="file-size">{sizeText(size)}</span>
-    </a>
   );
 }

@@ -1,30 +1,51 @@
-// The first lines of a text file, when the user asks for them.
+// The first lines of a text file, below its card.
 
 import { useSignal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
 
-import { textStart } from "../../files/text-start.ts";
-import { allWords } from "../../i18n/on-demand/words.ts";
+import type { File } from "../../generated/api.ts";
+import { fileWords } from "../../i18n/files/words.ts";
+import { words } from "../../i18n/language.ts";
+import { fileAddress } from "./address.ts";
 
-const BYTES = 4_000;
+const PREVIEW_BYTES = 4_000;
 
-export function TextPreview({ address, size }: { address: string; size: number }) {
-  const shown = useSignal<string | undefined>(undefined);
-  const text = allWords.value.files;
-  const load = async () => {
-    const answer = await fetch(address, { headers: { Range: `bytes=0-${BYTES - 1}` } });
-    if (!answer.ok) return;
-    const start = textStart(await answer.arrayBuffer());
-    shown.value = size > BYTES ? `${start.slice(0, start.lastIndexOf("\n") + 1 || undefined)}…` : start;
-  };
-  if (shown.value !== undefined)
+type Preview = { text: string } | "loading" | "notText" | "notLoaded";
+
+async function load({ id, name, size }: File): Promise<Preview> {
+  const [answer, { textStart }] = await Promise.all([
+    fetch(fileAddress(id, name), { headers: { Range: `bytes=0-${PREVIEW_BYTES - 1}` } }),
+    import("../../files/text-start.ts"),
+  ]);
+  if (!answer.ok) return "notLoaded";
+  const isCut = size > PREVIEW_BYTES;
+  // A proxy may ignore the range.
+  const bytes = new Uint8Array(await answer.arrayBuffer()).subarray(0, PREVIEW_BYTES);
+  const text = textStart(bytes, isCut)?.replace(/\r\n?/g, "\n");
+  if (text === undefined) return "notText";
+  return { text: isCut ? `${text.slice(0, text.lastIndexOf("\n") + 1 || undefined)}…` : text };
+}
+
+export function TextPreview({ file }: { file: File }) {
+  const preview = useSignal<Preview>("loading");
+  useEffect(() => {
+    void load(file)
+      .catch((): Preview => "notLoaded")
+      .then((loaded) => {
+        preview.value = loaded;
+      });
+  }, [file.id]);
+  const shown = preview.value;
+  if (typeof shown === "string")
     return (
-      <pre class="file-text" data-testid="file-text" tabIndex={0}>
-        {shown.value}
-      </pre>
+      <p class="file-size" role="status">
+        {shown === "loading" ? words.value.loading : fileWords.value[shown]}
+      </p>
     );
   return (
-    <button type="button" class="button-text" data-testid="file-preview" onClick={() => void load().catch(() => {})}>
-      {text.preview}
-    </button>
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: The keyboard must be able to scroll the text.
+    <pre class="file-text" data-testid="file-text" tabIndex={0}>
+      {shown.text}
+    </pre>
   );
 }

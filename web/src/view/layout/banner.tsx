@@ -11,6 +11,7 @@ import { CheckIcon, OfflineIcon, RetryIcon, WarningIcon } from "../elements/icon
 const ICONS = {
   back: CheckIcon,
   offline: OfflineIcon,
+  loading: RetryIcon,
   reconnecting: RetryIcon,
   blocked: WarningIcon,
   "no-quorum": WarningIcon,
@@ -26,7 +27,7 @@ export function Banner({ banner }: { banner: BannerState | undefined }) {
   if (banner === undefined) return null;
   const Icon = ICONS[banner.kind];
   return (
-    <div class={`banner banner-${banner.kind}`} data-testid="banner" data-kind={banner.kind}>
+    <div ref={reportHeight} class={`banner banner-${banner.kind}`} data-testid="banner" data-kind={banner.kind}>
       <Icon />
       <span title={banner.kind === "stopped" ? banner.reason : undefined}>{text}</span>
       {banner.kind === "no-quorum" && (
@@ -43,11 +44,25 @@ export function Banner({ banner }: { banner: BannerState | undefined }) {
   );
 }
 
+/** Toasts appear below the banner, whose text may take several lines. */
+function reportHeight(banner: HTMLElement | null) {
+  if (banner === null) return undefined;
+  const report = (height: number) => document.body.style.setProperty("--banner-height", `${height}px`);
+  const observer = new ResizeObserver(() => report(banner.offsetHeight));
+  observer.observe(banner);
+  return () => {
+    observer.disconnect();
+    report(0);
+  };
+}
+
 function sentence(banner: BannerState): string {
   const { banner: text, connection } = words.value;
   switch (banner.kind) {
     case "stopped":
       return text.stopped;
+    case "loading":
+      return words.value.loading;
     case "reconnecting":
       return text.reconnecting;
     case "blocked":

@@ -4,6 +4,7 @@ import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useId, useMemo } from "preact/hooks";
 
+import { isOnlyEmoji } from "../../emoji/only-emoji.ts";
 import { words } from "../../i18n/language.ts";
 import type { Inline } from "../../markdown/inline.ts";
 import { mentions } from "../../markdown/mentions.ts";
@@ -20,7 +21,8 @@ export function Body({ text }: { text: string }) {
   return useMemo(() => {
     const blocks = parse(text);
     const shown = <Blocks blocks={blocks} dir="auto" />;
-    return isLong(blocks) ? <Folded>{shown}</Folded> : <div class="message-body">{shown}</div>;
+    if (isLong(blocks)) return <Folded>{shown}</Folded>;
+    return <div class={isOnlyEmoji(text) ? "message-body message-emoji" : "message-body"}>{shown}</div>;
   }, [text]);
 }
 

@@ -14,7 +14,7 @@ import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
-import { ActionBar, EditBox, FailedMessage, MessageFiles, UserStatus } from "../layout/deferred-parts.ts";
+import { ActionBar, EditBox, FailedMessage, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { Body } from "./message-body.tsx";
 import { Edited, Extras, ReplyDraft } from "./message-extras.tsx";
@@ -161,11 +161,11 @@ export function pendingMessage(workspace: Workspace, props: PendingMessageProps)
         )
       }
     >
-      {stored.files?.map(({ cid, name }) => (
-        <p key={cid} class="message-file" dir="auto">
-          {name}
-        </p>
-      ))}
+      {stored.files !== undefined && (
+        <Suspense fallback={null}>
+          <WaitingFiles message={stored} />
+        </Suspense>
+      )}
       {stored.failure !== undefined && (
         <Suspense fallback={null}>
           <FailedMessage outbox={workspace.engine.outbox} message={stored} />

@@ -1,0 +1,15 @@
+// German texts of file cards and uploads.
+
+import type { en } from "./en.ts";
+
+export const de: typeof en = {
+  openInTab: (name) => `${name} in neuem Tab öffnen`,
+  notText: "Diese Datei ist kein Text. Lade sie herunter, um sie zu öffnen.",
+  notLoaded: "Die Vorschau konnte nicht geladen werden. Schließe sie und versuche es noch einmal.",
+  progress: (sent, size) => `${sent} von ${size}`,
+  stop: (name) => `Hochladen von ${name} abbrechen`,
+  stopped: "Hochladen abgebrochen",
+  stoppedWithRest: "Hochladen abgebrochen. Der Rest deiner Nachricht steht wieder im Eingabefeld.",
+  noField: "Öffne einen Raum, in dem du schreiben kannst, um eine Datei zu senden.",
+  addedToRoom: "Zu deiner Nachricht im Raum hinzugefügt",
+};

@@ -1,0 +1,40 @@
+// English texts of a message's details. This table defines the keys of all languages.
+
+export const en = {
+  way: "Its way, step by step",
+  steps: {
+    written: "Written on this device",
+    uploading: "Waiting for its files to upload",
+    offline: "Waiting for a connection",
+    no_quorum: "Waiting for a majority of the servers",
+    postponed: "Asked to try again later",
+    sent: "Sent to the servers",
+    proposed: "Proposed by the leading server",
+    chosen: "Stored by a majority",
+    applied: "Added to the room",
+    shown: "Shown on this device",
+  },
+  sentAgain: (attempt: number) => `Sent again (attempt ${attempt})`,
+  after: (time: string) => `after ${time}`,
+  noTime: "no time reported",
+  measured: "Each time is when this device learned of the step, by its own clock.",
+  notMeasured: (count: number) =>
+    `Only the device that sent a message knows the times of its steps, and keeps them for its last ${count} messages.`,
+  servers: "What the servers know",
+  when: "Server time",
+  place: "Position",
+  placeText: (slot: string, seq: string) => `slot ${slot} in the log, event ${seq} in this room`,
+  placeHint: "The log is the list of changes that all servers keep in the same order.",
+  ballot: "Ballot",
+  ballotText: (ballot: string, leader: string) => `${ballot}, proposed by ${leader}`,
+  ballotHint: (round: string, leader: string) =>
+    `${leader} became the leader in round ${round} of the elections.`,
+  acceptedBy: "Stored on",
+  compacted: "Log shortened on",
+  compactedText: (names: string) => `${names} (the message itself is still there)`,
+  silent: "Not responding",
+  appliedBy: "Visible on",
+  notYet: "Not yet on",
+  unknown: "not known right now",
+  id: "Message ID",
+};

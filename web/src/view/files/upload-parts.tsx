@@ -1,0 +1,47 @@
+// The parts that show an upload, in a message field and in a waiting message.
+
+import { useSignal } from "@preact/signals";
+import type { ComponentChildren } from "preact";
+import { useEffect, useMemo } from "preact/hooks";
+
+import type { Attachment } from "../../files/attachments.ts";
+import { fileWords } from "../../i18n/files/words.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
+import { FileTile } from "./file-label.tsx";
+import { sizeText } from "./size.ts";
+
+export function UploadProgress({ attachment }: { attachment: Attachment }): ComponentChildren {
+  const { file, sent } = attachment;
+  if (attachment.is_complete) return <span class="file-size">{sizeText(file.size)}</span>;
+  return (
+    <>
+      <span class="file-size">{fileWords.value.progress(sizeText(sent), sizeText(file.size))}</span>
+      {/* Until the first part has arrived the share is unknown, and the bar only shows activity. */}
+      <progress
+        {...(sent > 0 && { value: sent, max: file.size })}
+        aria-label={allWords.value.files.uploading(file.name)}
+      />
+    </>
+  );
+}
+
+/** The picture itself if this browser can show it, or else the tile of the file's type. */
+export function Thumbnail({ attachment: { content, file } }: { attachment: Attachment }) {
+  const hasFailed = useSignal(false);
+  const address = useMemo(
+    () => (content.type.startsWith("image/") ? URL.createObjectURL(content) : ""),
+    [content],
+  );
+  useEffect(() => () => URL.revokeObjectURL(address), [address]);
+  if (address === "" || hasFailed.value) return <FileTile name={file.name} />;
+  return (
+    <img
+      class="file-tile"
+      src={address}
+      alt=""
+      onError={() => {
+        hasFailed.value = true;
+      }}
+    />
+  );
+}
