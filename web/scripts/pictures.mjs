@@ -52,9 +52,10 @@ async function takePictures(browser, cluster) {
   await page.setViewportSize(DESKTOP);
 
   await owner.id("notifications").click();
-  await owner.id("quiet-from").fill("22:00");
-  await owner.id("quiet-until").fill("07:00");
-  await owner.id("quiet-until").blur();
+  await owner.id("quiet-hours").check();
+  await owner.id("notifications-save").click();
+  await owner.id("toast").waitFor();
+  await owner.id("toast").waitFor({ state: "detached" });
   await save(owner, "use/images/notifications", dialog);
   await page.keyboard.press("Escape");
 

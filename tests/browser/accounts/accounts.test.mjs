@@ -35,7 +35,7 @@ test("returns to the first screen when the session is revoked on another device"
   const this_device = await Person.open(browser, cluster, "Cleo");
   const other_device = await signIn("Cleo", PASSWORD);
   await other_device.id("composer").waitFor();
-  await this_device.id("account").click();
+  await this_device.id("open-security").click();
   await this_device.id("revoke-session").click();
   await other_device.id("sign-in-name").waitFor();
   await this_device.id("composer").waitFor();
@@ -53,6 +53,8 @@ test("updates the name on other devices, and signs them out after a new password
   await this_device.page.locator(".colour").nth(3).click();
   await this_device.id("account-save").click();
   await other_device.page.locator(".account-name", { hasText: "Daniel" }).waitFor();
+  await expect(this_device.id("account-save")).toHaveAttribute("aria-disabled", "false");
+  await this_device.id("open-security").click();
   await this_device.id("account-current").fill(PASSWORD);
   await this_device.id("account-password").fill("another password");
   await this_device.id("account-set-password").click();
@@ -73,7 +75,7 @@ test("requires an invitation link to sign up, and accepts it as often as allowed
 
   const invited = await Person.visit(browser, cluster);
   await invited.id("sign-in-name").waitFor();
-  await expect(invited.id("sign-up-lead")).toHaveText(/invitation link/);
+  await expect(invited.id("sign-up-note")).toHaveText(/invitation link/);
   await expect(invited.id("sign-up-turn")).toHaveCount(0);
   await invited.page.goto(link);
   await invited.id("sign-up-name").fill("Eve");
@@ -98,7 +100,7 @@ test("requires an invitation link to sign up, and accepts it as often as allowed
 
 test("cannot sign in to a deactivated account", async () => {
   const gus = await Person.open(browser, cluster, "Gus");
-  await gus.id("account").click();
+  await gus.id("open-security").click();
   await gus.id("deactivate").click();
   await gus.id("deactivate-current").fill(PASSWORD);
   await gus.id("deactivate-confirm").click();

@@ -57,7 +57,7 @@ test("welcomes the owner with the first steps, and ticks each when it is done", 
   assert.equal(await clicks(nora, "require-link"), 1);
   await nora.id("link-note").waitFor({ state: "detached" });
   const visitor = await Person.visit(browser, cluster);
-  await visitor.id("sign-up-lead").filter({ hasText: "need an invitation link" }).waitFor();
+  await visitor.id("sign-up-note").filter({ hasText: "need an invitation link" }).waitFor();
   await visitor.close();
   await nora.id("team-field").fill(TEAM);
   await nora.id("team-save").click();

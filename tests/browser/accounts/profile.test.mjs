@@ -1,7 +1,9 @@
 // Title, pronouns and time zone: set in the account dialog, shown to others on the profile's card.
 
+import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { findings } from "../src/axe.mjs";
 import { expect } from "../src/expect.mjs";
 import { sendAll } from "../src/requests.mjs";
 import { settle } from "../src/settle.mjs";
@@ -18,6 +20,7 @@ async function saveProfile(title, pronouns, zone) {
   const saved = ada.page.waitForResponse((response) => response.request().method() === "PATCH");
   await ada.id("account-save").click();
   await saved;
+  await expect(ada.id("account-save")).toHaveAttribute("aria-disabled", "false");
   await ada.page.keyboard.press("Escape");
 }
 
@@ -62,17 +65,37 @@ test("saves a pasted tab as a space, and keeps the card on the screen when it gr
   await expect(bob.id("profile-card")).toBeInViewport({ ratio: 1 });
 });
 
-test("blames a wrong emoji on the status, not on the name", async () => {
+test("asks before unsaved changes are lost, and has accessible sections", async () => {
   await ada.id("account").click();
-  await ada.id("status-emoji").fill(":)");
-  await ada.id("account-save").click();
-  await expect(ada.page.locator(".status-fields + .hint-error")).toContainText("takes an emoji");
-  await expect(ada.id("account-name")).toHaveAttribute("aria-invalid", "false");
+  await ada.id("account-pronouns").fill("they");
+  for (let count = 0; count < 3; count++) await ada.page.keyboard.press("Escape");
+  await ada.id("unsaved").waitFor();
+  assert.deepEqual(await findings(ada.page), []);
+  await ada.id("unsaved-keep").click();
+  await expect(ada.id("account-pronouns")).toHaveValue("they");
+  await ada.id("open-notifications").click();
+  await ada.id("unsaved-discard").click();
+  await ada.id("quiet-hours").check();
+  await ada.id("open-appearance").click();
+  await ada.id("unsaved-keep").click();
+  const saved = ada.page.waitForRequest((request) => request.method() === "PUT");
+  await ada.id("notifications-save").click();
+  assert.equal((await saved).postDataJSON().preferences.quiet_from, 22 * 60);
+  await (await saved).response();
+  assert.deepEqual(await findings(ada.page), []);
+  for (const section of ["appearance", "security", "tokens"]) {
+    await ada.id(`open-${section}`).click();
+    await expect(ada.id(`open-${section}`)).toHaveAttribute("aria-current", "page");
+    assert.deepEqual(await findings(ada.page), []);
+  }
   await ada.page.keyboard.press("Escape");
+  await expect(ada.page.locator("dialog")).toHaveCount(0);
 });
 
-test("says on the card that an account is deactivated, and offers no message to it", async () => {
+test("says on the card and in the conversation that an account is deactivated", async () => {
   await sendAll(bob, "general", ["goodbye"]);
+  await ada.send("/msg @Bob thank you");
+  await ada.id("field-question").waitFor();
   await ada.id("administration").click();
   await ada.page.getByRole("button", { name: "Deactivate Bob" }).click();
   await ada.page.getByRole("button", { name: "Deactivate", exact: true }).click();
@@ -81,4 +104,14 @@ test("says on the card that an account is deactivated, and offers no message to 
   await ada.page.getByTitle("Profile of Bob").first().click();
   await expect(ada.id("profile-card")).toContainText("deactivated");
   await expect(ada.id("profile-message")).toHaveCount(0);
+  await ada.page.keyboard.press("Escape");
+  await ada.id("field-question").getByRole("button", { name: "Open it" }).click();
+  await expect(ada.id("room-about")).toHaveText("This account is deactivated");
+  await expect(ada.id("nobody-reads")).toContainText("No one will read");
+  await ada.send("/msg Bob are you there?");
+  await expect(ada.id("field-question")).toContainText("deactivated");
+  await expect(ada.id("composer")).toHaveValue("/msg Bob are you there?");
+  await bob.id("forgot-password").getByText("Forgot your password?").click();
+  await expect(bob.id("forgot-password").getByText("chatterbox reset-password")).toBeVisible();
+  assert.deepEqual(await findings(bob.page), []);
 });

@@ -1,8 +1,9 @@
-// A status: set in the account dialog, shown to others beside the name.
+// A status: set in its dialog, shown to others beside the name.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { findings } from "../src/axe.mjs";
 import { expect } from "../src/expect.mjs";
 import { sendAll } from "../src/requests.mjs";
 import { settle } from "../src/settle.mjs";
@@ -31,14 +32,32 @@ async function showAdaToBob(text) {
 
 test("shows a status to others at once, also after the leader was killed", async () => {
   await showAdaToBob("back on Monday");
-  await ada.id("account").click();
+  await ada.id("set-status").click();
   await ada.id("status-emoji").fill("🌴");
   await ada.id("status-text").fill("On holiday");
-  await ada.id("account-save").click();
+  await ada.id("status-save").click();
   await beside_name(bob).getByText("On holiday").waitFor();
   await cluster.kill(await cluster.leader());
   await bob.page.reload();
   await beside_name(bob).getByText("On holiday").waitFor();
+});
+
+test("sets a preset with one click, asks for the end of a holiday, and clears the status", async () => {
+  await showAdaToBob("see you");
+  await ada.id("set-status").click();
+  await ada.id("status-emoji").fill(":)");
+  await ada.id("status-save").click();
+  await expect(ada.page.locator("dialog .hint-error")).toContainText("takes an emoji");
+  assert.deepEqual(await findings(ada.page), []);
+  await ada.id("status-lunch").click();
+  await expect(beside_name(bob).first()).toHaveAttribute("title", /^Lunch, until/);
+  await ada.id("set-status").click();
+  await ada.id("status-holiday").click();
+  await ada.id("time-phrase").fill("until 3 January 2090");
+  await ada.page.keyboard.press("Enter");
+  await expect(beside_name(bob).first()).toHaveAttribute("title", /^On holiday, until .*3 January 2090/);
+  await ada.id("clear-status").click();
+  await expect(beside_name(bob)).toHaveCount(0);
 });
 
 test("hides a status when it ends", async () => {

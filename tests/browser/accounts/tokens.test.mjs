@@ -32,7 +32,7 @@ async function send(token, args, input = "") {
 const hello = (cid) => ({ cid: `019aaf3e-6b7c-7a00-8000-00000000000${cid}`, body: "hello" });
 
 test("a token allows what its scope says, until it is ended", async () => {
-  await ann.id("account").click();
+  await ann.id("open-tokens").click();
   await ann.id("new-token").click();
   await ann.id("token-name").fill("statistics");
   await ann.id("token-scope").selectOption("read");

@@ -131,6 +131,15 @@ test("shows why an answer for everyone is private", async () => {
   await program.next();
 });
 
+test("prefers the team's `/help` to that of the page", async () => {
+  await create("command", { command: "help", url: program.url, name: "Help desk", secret: SECRET });
+  await zoe.page.reload();
+  program.answers = [{ body: "Ticket 7 is open" }];
+  await zoe.send("/help printer");
+  assert.equal((await program.next()).text, "printer");
+  await note(zoe).getByText("Ticket 7 is open").waitFor();
+});
+
 test("refuses commands of the page, and addresses inside of the network", async () => {
   const create = (body) =>
     ann.page.evaluate(async (body) => {

@@ -19,8 +19,8 @@ test("shows favourites above other rooms, on all devices of the user", async () 
     other_device.id("room-item").evaluateAll((items) => items.map((item) => item.dataset.roomName));
   assert.equal((await names()).indexOf("zebra"), 1);
   await ada.enter("zebra");
-  await ada.id("room-notifications").click();
-  await ada.id("room-favourite").check();
+  await ada.opened("zebra");
+  await ada.id("room-favourite").click();
   const favourite = other_device.page.locator('[data-room-name="zebra"][data-favourite="true"]');
   await favourite.waitFor();
   assert.equal((await names())[0], "zebra");

@@ -41,6 +41,10 @@ export const PASSWORD = "correct horse battery";
 /** Controls that are in a menu, with the button that opens it. `id` opens it before a click. */
 const IN_MENU = {
   account: "open-account-menu",
+  "open-security": "account",
+  "open-tokens": "account",
+  "set-status": "open-account-menu",
+  "clear-status": "open-account-menu",
   notifications: "open-account-menu",
   administration: "open-account-menu",
   "open-invitations": "administration",

@@ -1,4 +1,4 @@
-// What follows the name of a slash command: people, or a status. Tests: test/composer/commands.test.ts
+// What follows the name of a slash command: people, an addressee, or a status. Tests: test/composer/commands.test.ts
 
 import type { UserId } from "../generated/api.ts";
 import { indexNames, mentions } from "../markdown/mentions.ts";
@@ -20,6 +20,20 @@ export function peopleIn(
     else if (!SEPARATOR.test(part.text)) return { unknown: part.text.trim() };
   }
   return { people: [...people] };
+}
+
+/** The person with whom `@Ann Lee text` or `Ann Lee text` begins, and the text; or the word that is no name. */
+export function addresseeIn(
+  typed: string,
+  known: Iterable<{ id: UserId; name: string }>,
+): { user: UserId; text: string } | { unknown: string } {
+  const marked = typed.startsWith("@") ? typed : `@${typed}`;
+  const [first] = mentions(marked, { people: indexNames(known), rooms: NO_ROOMS });
+  const rest = marked.slice(first?.text.length);
+  // `@Ann-Marie` is not Ann, although a mention would end there.
+  if (first?.kind !== "person" || first.user === undefined || /^[-.'’]\S/.test(rest))
+    return { unknown: /^@(\S*)/.exec(marked)?.[1] ?? "" };
+  return { user: first.user, text: rest.replace(/^[,:](?=\s|$)/, "").trim() };
 }
 
 /** A flag, a key such as 1️⃣, or signs that are joined to one, such as 👩‍💻. */

@@ -41,8 +41,8 @@ const EMOJI_NAME = /^(?:[a-z][a-z0-9_+-]+|[+-]1)$/;
 
 /** Only at the very start, and not in front of a word: a path is no command. */
 const COMMAND_NAME = /^\/([a-z0-9_-]{0,32})$/i;
-/** The first name after `/invite`, which needs no `@`. */
-const INVITED_NAME = /^\/invite\s+([^\s@#:`/]{0,32})$/i;
+/** The first name after `/invite` or `/msg`, which needs no `@`. */
+const INVITED_NAME = /^\/(?:invite|msg|dm)\s+([^\s@#:`/]{0,32})$/i;
 
 /** Returns nothing if the text before the caret does not end with a partial name. */
 export function partialNameAt(text: string, caret: number): PartialName | undefined {

@@ -3,132 +3,123 @@
 //
 // A time counts only at the start or at the end, because the text itself may contain numbers and
 // days: `buy 3 tickets for Monday in 2 hours`. If there is one at both ends, they are combined, or
-// the more exact one counts. Tests: test/composer/reminder.test.ts
+// the more exact one counts. Words of time that are left over lead to a question.
+// Tests: test/composer/reminder.test.ts
 
-import { type Phrase, type TimeOfDay, phraseAt } from "./time-phrase.ts";
-import { instantOf } from "./time-zone.ts";
+import { type Found, joined, lastPhrase, type Phrase, phraseAt } from "../time/phrase.ts";
+import { type NoTime, type Reading, readingOf, REPEATED } from "../time/time.ts";
 
-export interface Reminder {
-  at_ms: number;
-  text: string;
-}
+export type Reminder =
+  | { kind: "time"; atMs: number; text: string }
+  /** Without choices if the text names no time that is understood. */
+  | { kind: "choices"; choices: readonly number[]; text: string }
+  | { kind: "nothing"; reason: NoReminder };
 
-export type NoReminder = "no_time" | "no_text" | "past" | "repeats";
-
-/** When a day has no time. */
-const MORNING: TimeOfDay = { hour: 9, minute: 0 };
+export type NoReminder = NoTime | "no_text" | "for_others";
 
 /** `me to`, `mich an`. */
-const WHOM = /^(?:me|mich)(?!\S)\s*/i;
+const WHOM = /^(?:me|mich)(?![^\s,:])\s*/i;
+const OTHERS = /^(?:[@#][^\s\d]|(?:us|everyone|everybody|uns)\s)/i;
 const TO = /^[,:]?\s*to\s+/i;
 const ABOUT = /^[,:]?\s*(?:to|that|about|an|daran,?|dass)\s+/i;
 /** The day belongs to the text as well: `finish the slides for Monday`. */
 const LINKED = /(?<!\S)(?:about|after|before|by|for|from|of|since|until|till|ab|bis|für|nach|über|von|vor|zum)\s+$/iu;
 
-const REPEATED =
-  /(?<!\S)(?:(?:every|each|jede[nrs]?)\s+(?:other\s+|second\s+|zweiten?\s+)?(?:hour|day|week|month|year|morning|evening|(?:mon|tues|wednes|thurs|fri|satur|sun)day|stunde|tag|woche|monat|jahr|morgen|abend|(?:mon|diens|donners|frei|sams|sonn)tag|mittwoch)|(?:mon|tues|wednes|thurs|fri|satur|sun)days|(?:mon|diens|donners|frei|sams|sonn)tags|mittwochs|(?:daily|weekly|täglich|wöchentlich)(?=\s+(?:at|on|um|am)\s))(?![\p{L}\p{N}])/iu;
+const anyOf = (...patterns: string[]) => new RegExp(`(?<!\\S)(?:${patterns.join("|")})(?![\\p{L}\\p{N}'’])`, "giu");
+const MONTHS =
+  "jan(?:uary?)?|feb(?:ruary?)?|march|märz|april|may|mai|ju(?:ne|ni|ly|li)|aug(?:ust)?|sept?(?:ember)?|o[ck]t(?:ober)?|nov(?:ember)?|de[cz](?:ember)?";
+const WORDS_OF_DAYS = anyOf(
+  "today|tomorrow|tonight|heute|(?:über)?morgen|weekend|wochenende",
+  "(?:(?:on|am|next|nächsten) )?(?:(?:mon|tues|wednes|thurs|fri|satur|sun)day|(?:mon|diens|donners|frei|sams|sonn)tag|mittwoch)",
+  "(?:next|this|end of(?: the)?|nächste[ns]?|diese[ns]?|ende de[rs]) (?:week|month|year|woche|monats?|jahr(?:es)?)",
+  "in \\S+ (?:days?|weeks?|months?|years?|tagen|wochen|monaten|jahren)",
+  `\\d\\d?(?:st|nd|rd|th|\\.)? (?:of )?(?:${MONTHS})|(?:${MONTHS}) \\d\\d?(?:st|nd|rd|th)?|i[nm] (?:${MONTHS})`,
+  "(?:on )?the \\d\\d?(?:st|nd|rd|th)|(?:on|am) \\d\\d?[./]\\d*|\\d{4}-\\d\\d-\\d\\d",
+  "(?:mon|tues?|wed|thu(?:rs?)?|fri|sat|sun)$",
+);
+const WORDS_OF_TIMES = anyOf(
+  "(?:at|um|gegen) \\d\\d?(?:[:.]\\d\\d)?(?: ?[ap]m)?|\\d\\d?:\\d\\d|\\d\\d? ?(?:[ap]m|uhr)",
+  "(?:at|um) (?:noon|midnight|half|quarter|halb|viertel|one|two|three|four|five|six|seven|eight|nine|ten|eleven|twelve|eins|zwei|drei|vier|fünf|sechs|sieben|acht|neun|zehn|elf|zwölf)",
+  "in the (?:morning|afternoon|evening)|(?:after|before) (?:lunch|work)|mittags|nachmittags|abends",
+);
+/** Beside a phrase they change its meaning: `last Friday`, `2 days before Friday`, `at 3 or 4`. */
+const BEFORE_PHRASE =
+  /(?<!\S)(?:last|letzten?|past|quarter to|viertel(?: vor| nach)?|or|oder|\d+ ?(?:-|to|bis|vor|nach)|(?:minutes?|hours?|days?|weeks?|minuten|stunden?|tage?|wochen?) (?:before|after|from|vor|nach))\s+$/iu;
+const AFTER_PHRASE = /^\s*(?:(?:or|oder|-|bis)\s|(?:and|und|to) (?:\d|a half)|after next|week(?!\S))/iu;
+/** How much of the text before a phrase the patterns above can need. */
+const CONTEXT_CHARS = 24;
 
 /** `now` also has the time zone: times are those of the user's clock, unless they name a zone. */
-export function reminderIn(typed: string, now: Date): Reminder | NoReminder {
+export function reminderIn(typed: string, now: Date): Reminder {
   const trimmed = typed.trim();
-  const text = trimmed.replace(WHOM, "");
-  const lead = text === trimmed ? TO : ABOUT;
-  const body = text.replace(lead, "");
-  const first = phraseAt(body, 0);
-  if (REPEATED.test(body.slice(0, first === undefined ? undefined : first.end + 1))) return "repeats";
-  const last = lastPhrase(body, first?.end ?? 0);
-  if (first === undefined && last === undefined) return "no_time";
+  if (OTHERS.test(trimmed)) return { kind: "nothing", reason: "for_others" };
+  const whole = trimmed.replace(WHOM, "");
+  const lead = whole === trimmed ? TO : ABOUT;
+  const body = whole.replace(lead, "");
+  const first = phraseAt(body, 0, now);
+  if (REPEATED.test(body.slice(0, first === undefined ? undefined : first.end + 1)))
+    return { kind: "nothing", reason: "repeats" };
+  const last = lastPhrase(body, first?.end ?? 0, now);
+  const isLinked = last !== undefined && hasOnlyDay(last.phrase) && LINKED.test(before(body, last.start));
 
-  const both = first && last?.is_linked === false ? combined(first, last.phrase) : undefined;
-  const uses_first = both !== undefined || (first?.precision ?? -1) >= (last?.phrase.precision ?? -1);
-  const uses_last = both !== undefined || !uses_first;
-  const at = timeOf(both ?? (uses_first ? first : last?.phrase) ?? {}, now);
-  if (at === undefined || Number.isNaN(at.getTime())) return "no_time";
+  const both = first && last && !isLinked ? joined(first.phrase, last.phrase) : undefined;
+  const usesFirst = first !== undefined && (both !== undefined || isLinked || precision(body, first) >= precision(body, last));
+  const usesLast = last !== undefined && (both !== undefined || !usesFirst);
+  const phrase = both ?? (usesFirst ? first : last)?.phrase;
+  const rest = body.slice(usesFirst ? first.end : 0, usesLast && !isLinked ? last.start : undefined);
+  const text = rest.replace(/^[\s,:]+/, "").trimEnd().replace(/,$/, "").replace(lead, "");
+  if (text === "") return { kind: "nothing", reason: phrase === undefined ? "no_time" : "no_text" };
+  if (phrase?.delayMs === undefined && REPEATED.test(rest.slice(0, CONTEXT_CHARS)))
+    return { kind: "nothing", reason: "repeats" };
 
-  const start = uses_first && first !== undefined ? first.end : 0;
-  const end = uses_last && last?.is_linked === false ? last.start : body.length;
-  const rest = body.slice(start, end).replace(/^[\s,:]+|[\s,]+$/g, "").replace(lead, "");
-  if (rest === "") return "no_text";
-  return at.getTime() <= now.getTime() ? "past" : { at_ms: at.getTime(), text: rest };
-}
-
-interface LastPhrase {
-  phrase: Phrase;
-  start: number;
-  is_linked: boolean;
-}
-
-/** The longest one that ends with the text. */
-function lastPhrase(text: string, from: number): LastPhrase | undefined {
-  for (const { index } of text.matchAll(/(?<=\s)\S/g)) {
-    if (index < from) continue;
-    const phrase = phraseAt(text, index);
-    if (phrase === undefined || !/^[.!?\s]*$/.test(text.slice(phrase.end))) continue;
-    const is_linked = phrase.time === undefined && phrase.delay_ms === undefined && LINKED.test(text.slice(0, index));
-    return { phrase: is_linked ? { ...phrase, precision: 0 } : phrase, start: index, is_linked };
+  const reading = phrase && readingOf(phrase, now);
+  const others = leftOver(text, phrase ?? {}, now);
+  const isChanged =
+    (usesLast && BEFORE_PHRASE.test(before(body, last.start))) || (usesFirst && AFTER_PHRASE.test(rest));
+  if (reading === undefined || others !== undefined || isChanged) {
+    const choices = new Set([...(others ?? []), reading].flatMap(choicesOf));
+    return { kind: "choices", choices: [...choices].sort((a, b) => a - b), text };
   }
-  return undefined;
+  return reading.kind === "nothing" ? reading : { ...reading, text };
 }
 
-/** `tomorrow call Ann at 9`: a day at one end and a time at the other. */
-function combined(first: Phrase, last: Phrase): Phrase | undefined {
-  const parts = [first, last];
-  const day = parts.find((one) => one.day !== undefined && one.time === undefined);
-  const time = parts.find((one) => one.time !== undefined && one.day === undefined);
-  return day === undefined || time === undefined ? undefined : { ...time, ...day };
+/** What the time would be with the words in `text` that the phrase lacks; undefined if there are none. */
+function leftOver(text: string, phrase: Phrase, now: Date): Reading[] | undefined {
+  if (phrase.delayMs !== undefined) return undefined;
+  const patterns = [
+    ...(phrase.days === undefined ? [WORDS_OF_DAYS] : []),
+    ...(phrase.time === undefined ? [WORDS_OF_TIMES] : []),
+  ];
+  const starts = patterns.flatMap((pattern) => {
+    const found = [...text.matchAll(pattern)].find(({ index }) => !LINKED.test(before(text, index)));
+    return found?.index ?? [];
+  });
+  if (starts.length === 0) return undefined;
+  const whole = joined(phrase, phraseAt(text, Math.min(...starts), now)?.phrase);
+  return whole === undefined ? [] : [readingOf(whole, now)];
 }
 
-/** Undefined if there is no such time. */
-function timeOf({ delay_ms, day, time, part, zone }: Partial<Phrase>, now: Date): Date | undefined {
-  if (delay_ms !== undefined) return new Date(now.getTime() + delay_ms);
-  const exact = time === undefined ? part : inPart(time, part);
-  if (exact !== undefined && !isTime(exact)) return undefined;
-  const offsetMs = zone === undefined ? -now.getTimezoneOffset() * 60_000 : zone(now.getTime());
-  /** Its fields in UTC are what the clock of the zone shows now. */
-  const clock = new Date(now.getTime() + offsetMs);
-  const [year, month, date] = [clock.getUTCFullYear(), clock.getUTCMonth(), clock.getUTCDate()];
-  const at = (...fields: [year: number, month: number, date: number, hour: number, minute: number]) =>
-    zone === undefined ? new Date(...fields) : new Date(instantOf(Date.UTC(...fields), zone));
-  const { hour, minute } = exact ?? MORNING;
-  // `at` knows when the clocks change: a day may have 23 or 25 hours.
-  const inDays = (days: number) => at(year, month, date + days, hour, minute);
-  const has_passed = inDays(0).getTime() <= now.getTime();
-  switch (day?.kind) {
-    case undefined:
-      return inDays(has_passed ? 1 : 0);
-    case "in_days":
-      if (day.keeps_time && exact === undefined)
-        return new Date(year, month, date + day.days, now.getHours(), now.getMinutes());
-      // Today needs a time.
-      return day.days === 0 && exact === undefined ? undefined : inDays(day.days);
-    case "in_months": {
-      const last = new Date(year, month + day.months + 1, 0).getDate();
-      const { hour, minute } = exact ?? { hour: now.getHours(), minute: now.getMinutes() };
-      return at(year, month + day.months, Math.min(date, last), hour, minute);
-    }
-    case "weekday": {
-      const days = (day.weekday - clock.getUTCDay() + 7) % 7;
-      const is_today = days === 0 && exact !== undefined && !day.is_next && !has_passed;
-      return inDays(days === 0 && !is_today ? 7 : days);
-    }
-    case "date": {
-      if (day.month < 1 || day.month > 12 || day.date < 1 || day.date > 31) return undefined;
-      const on = (in_year: number) => at(in_year, day.month - 1, day.date, hour, minute);
-      const in_year = day.year ?? (on(year).getTime() <= now.getTime() ? year + 1 : year);
-      const has_date = new Date(in_year, day.month - 1, day.date).getMonth() === day.month - 1;
-      return has_date ? on(in_year) : undefined;
-    }
-  }
+function choicesOf(reading: Reading | undefined): readonly number[] {
+  if (reading === undefined || reading.kind === "nothing") return [];
+  return reading.kind === "time" ? [reading.atMs] : reading.choices;
 }
 
-/** `8 in the evening`. Few people want to be reminded at 3 in the night: `at 3` is in the afternoon. */
-function inPart({ hour, minute, is_rough }: TimeOfDay, part: TimeOfDay | undefined): TimeOfDay {
-  const is_late =
-    part === undefined ? is_rough === true && hour >= 1 && hour <= 5 : part.hour >= 12 && hour < 12;
-  return { hour: is_late ? hour + 12 : hour, minute };
+function before(text: string, index: number): string {
+  return text.slice(Math.max(0, index - CONTEXT_CHARS), index);
 }
 
-/** 24:00 is the end of the day. */
-function isTime({ hour, minute }: TimeOfDay): boolean {
-  return (hour < 24 || (hour === 24 && minute === 0)) && minute < 60;
+function hasOnlyDay({ time, delayMs }: Phrase): boolean {
+  return time === undefined && delayMs === undefined;
+}
+
+/** The higher, the less the words can be a part of the text: a bare `Monday` often is. */
+function precision(text: string, found: Found | undefined): number {
+  if (found === undefined) return -1;
+  const { delayMs, keepsTime, time, days } = found.phrase;
+  if (delayMs !== undefined) return 5;
+  if (keepsTime) return 4;
+  if (time !== undefined) return time.open === "hour" && days === undefined ? 2 : 3;
+  const typed = text.slice(found.start, found.end);
+  if (/\d/.test(typed)) return 3;
+  return days?.[0]?.kind === "weekday" && !/\s/.test(typed) ? 0 : 1;
 }

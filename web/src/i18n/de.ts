@@ -322,7 +322,6 @@ export const de: Words = {
     home: "Start",
     you: "Du",
     menu: "Profil und Einstellungen",
-    profile: "Profil",
     appearance: "Darstellung",
     appearances: { light: "Hell", dark: "Dunkel", system: "System" },
     invite: "Einladen",

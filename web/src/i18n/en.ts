@@ -316,7 +316,6 @@ export const en = {
     home: "Home",
     you: "You",
     menu: "Profile and settings",
-    profile: "Profile",
     appearance: "Appearance",
     appearances: { light: "Light", dark: "Dark", system: "System" },
     invite: "Invite",

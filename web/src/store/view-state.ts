@@ -12,6 +12,7 @@ export type DialogName =
   | "palette"
   | "help"
   | "account"
+  | "status"
   | "sign-ups"
   | "administration"
   | "new-direct"

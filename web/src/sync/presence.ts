@@ -30,6 +30,8 @@ export class PresenceTracker {
   private cancelWatch: Cancel | undefined;
   private cancelAway: Cancel | undefined;
   private is_away = false;
+  /** The user has chosen to be shown as away, whatever the input. */
+  private stays_away = false;
   private last_input_ms: number;
 
   constructor(options: PresenceOptions) {
@@ -40,7 +42,7 @@ export class PresenceTracker {
 
   /** The new gateway knows neither the state of this device nor the watched users. */
   connected(): void {
-    if (this.is_away) this.options.send({ t: "away", away: true });
+    if (this.is_away || this.stays_away) this.options.send({ t: "away", away: true });
     if (this.watched.size > 0) this.sendWatched();
   }
 
@@ -79,8 +81,14 @@ export class PresenceTracker {
     this.last_input_ms = this.options.clock.now();
     if (!this.is_away) return;
     this.is_away = false;
-    this.options.send({ t: "away", away: false });
+    if (!this.stays_away) this.options.send({ t: "away", away: false });
     this.scheduleAway();
+  }
+
+  stayAway(stays: boolean): void {
+    if (stays === this.stays_away) return;
+    this.stays_away = stays;
+    if (!this.is_away) this.options.send({ t: "away", away: stays });
   }
 
   close(): void {

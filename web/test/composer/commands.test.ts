@@ -1,10 +1,11 @@
-// A known command at the very start is a command. Everything else is sent as it was typed.
+// A known command at the very start is a command. Paths are not even mistaken for one.
 
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { peopleIn, statusIn } from "../../src/composer/command-arguments.ts";
-import { commandIn, mayBeProgram, messageOf } from "../../src/composer/commands.ts";
+import { addresseeIn, peopleIn, statusIn } from "../../src/composer/command-arguments.ts";
+import { COMMANDS, commandIn, messageOf, nearest } from "../../src/composer/commands.ts";
+import { COMMAND_START } from "../../src/composer/looks-like-command.ts";
 import { inlines } from "../../src/markdown/inline.ts";
 import { parse } from "../../src/markdown/parse.ts";
 
@@ -49,13 +50,34 @@ test("leaves every other text alone", () => {
     assert.equal(commandIn(typed), undefined, typed);
 });
 
-test("asks only for names whether a program has this command", () => {
-  for (const typed of ["/deploy", "/Deploy web", "/db-2_x\nselect 1", "/tmp is full"]) {
-    assert.ok(mayBeProgram(typed), typed);
-  }
-  for (const typed of ["/etc/hosts is broken", "/", "/ deploy", " /deploy", "/deploy: done", "deploy"]) {
-    assert.ok(!mayBeProgram(typed), typed);
-  }
+test("holds back what may be meant as a command, but no path", () => {
+  for (const typed of ["/deploy", "/db-2_x\nselect 1", "/tmp is full", " /msg @Ben", "\n/MSG@Ben", "/msg: hi", "/überweise"])
+    assert.ok(COMMAND_START.test(typed), typed);
+  for (const typed of ["/etc/hosts is broken", "/index.html", "/", "/ deploy", "// note", "see /me", "deploy"])
+    assert.ok(!COMMAND_START.test(typed), typed);
+});
+
+test("names the nearest command only if one is near", () => {
+  const cases = { remnid: "remind", reminder: "remind", mgs: "msg", hlep: "help", inv: "invite", me: "me", poll: undefined, x: undefined };
+  for (const [typed, name] of Object.entries(cases)) assert.equal(nearest(typed, COMMANDS), name, typed);
+});
+
+test("splits a direct message into its reader and its text", () => {
+  const known = [
+    { id: 1, name: "Ann" },
+    { id: 2, name: "Ann Lée" },
+  ];
+  const cases: [string, ReturnType<typeof addresseeIn>][] = [
+    ["@Ann hello", { user: 1, text: "hello" }],
+    ["ann lee: two\nlines", { user: 2, text: "two\nlines" }],
+    ["@Ann", { user: 1, text: "" }],
+    ["@Ann :tada:", { user: 1, text: ":tada:" }],
+    ["@Anne hello", { unknown: "Anne" }],
+    ["@Ann-Marie hello", { unknown: "Ann-Marie" }],
+    ["tell @Ann hello", { unknown: "tell" }],
+    ["@room hello", { unknown: "room" }],
+  ];
+  for (const [typed, wanted] of cases) assert.deepEqual(addresseeIn(typed, known), wanted, typed);
 });
 
 test("shows `/me` in italics, whatever the text contains", () => {

@@ -8,6 +8,8 @@ import { reminderIn } from "../../src/composer/reminder.ts";
 
 test("reads a long text quickly", () => {
   const now = new Date("2026-12-16T14:00");
+  // The first call compiles the patterns, whatever the text is.
+  reminderIn("tea tomorrow at 9", now);
   const start = performance.now();
   reminderIn("in 5 at 9 tomorrow morgen ".repeat(600), now);
   reminderIn(`${" ".repeat(8_000)}x${" ".repeat(8_000)}x`, now);

@@ -10,14 +10,13 @@ process.env["TZ"] = "Europe/Berlin";
 
 const NOW = "2026-12-16T14:00";
 
-/** Such as `2026-12-16 14:10 tea`, or why there is no reminder. */
+/** Such as `2026-12-16 14:10 tea`, the choices of a question, or why there is no reminder. */
 function found(typed: string, now = NOW): string {
   const reminder = reminderIn(typed, new Date(now));
-  if (typeof reminder === "string") return reminder;
-  const at = new Date(reminder.at_ms);
-  const two = (number: number) => String(number).padStart(2, "0");
-  const day = `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())}`;
-  return `${day} ${two(at.getHours())}:${two(at.getMinutes())} ${reminder.text}`;
+  const local = (atMs: number) => new Date(atMs).toLocaleString("sv").slice(0, 16);
+  if (reminder.kind === "nothing") return reminder.reason;
+  if (reminder.kind === "time") return `${local(reminder.atMs)} ${reminder.text}`;
+  return reminder.choices.length === 0 ? "no_time" : `${reminder.choices.map(local).join(" or ")}?`;
 }
 
 function check(cases: Record<string, string>, now = NOW): void {
@@ -69,7 +68,7 @@ test("finds a time, which means tomorrow once it has passed today", () => {
     "tea at noon": "2026-12-17 12:00 tea",
     "tea at midnight": "2026-12-17 00:00 tea",
     "tea at 4": "2026-12-16 16:00 tea",
-    "tea at 4:00": "2026-12-17 04:00 tea",
+    "tea at 04:00": "2026-12-17 04:00 tea",
     "tea tomorrow at 4 in the morning": "2026-12-17 04:00 tea",
     "Tee um 15:30": "2026-12-16 15:30 Tee",
     "um 15.30 Uhr Tee": "2026-12-16 15:30 Tee",
@@ -145,8 +144,8 @@ test("reads a time in the zone that it names", () => {
     "tomorrow at 9:00 Pacific/Auckland call": "2026-12-17 21:00 call",
     "on Thursday at 9:00 Pacific/Auckland call": "2026-12-16 21:00 call",
     // New York changes its clocks on 14 March, two weeks before Berlin.
-    "on 2027-03-14 at 3:30 EST call": "2027-03-14 08:30 call",
-    "on 2027-03-13 at 3:30 EST call": "2027-03-13 09:30 call",
+    "on 2027-03-14 at 3:30am EST call": "2027-03-14 08:30 call",
+    "on 2027-03-13 at 3:30am EST call": "2027-03-13 09:30 call",
     "at 15:00 UTC+15 deploy": "no_time",
     "at 15:00 UTC": "no_text",
     [`in ${"9".repeat(20)} days at 9:00 CET tea`]: "no_time",
@@ -203,7 +202,8 @@ test("says why there is no reminder", () => {
     "tomorrow at 9": "no_text",
     "me in 10 minutes": "no_text",
     "tea on 2025-12-24": "past",
-    "tea today at 9": "past",
+    "tea today at 9am": "past",
+    "tea yesterday": "past",
     "tea in 0 minutes": "past",
     "tea every day at 9": "repeats",
     "every Monday at 9 standup": "repeats",
@@ -221,12 +221,82 @@ test("follows the clock when it changes", () => {
       "tea tomorrow at 9": "2027-03-28 09:00 tea",
       "tea in 24 hours": "2027-03-28 13:00 tea",
       "tea in 1 day": "2027-03-28 12:00 tea",
-      "tea tomorrow at 2:30": "2027-03-28 03:30 tea",
+      "tea tomorrow at 2:30am": "2027-03-28 03:30?",
     },
     "2027-03-27T12:00",
   );
   check(
-    { "tea tomorrow at 9": "2026-10-25 09:00 tea", "tea in 24 hours": "2026-10-25 11:00 tea" },
+    {
+      "tea tomorrow at 9": "2026-10-25 09:00 tea",
+      "tea in 24 hours": "2026-10-25 11:00 tea",
+      "tea tomorrow at 2:30am": "2026-10-25 02:30 or 2026-10-25 02:30?",
+    },
     "2026-10-24T12:00",
   );
+});
+
+test("reads the whole of a time that has several parts", () => {
+  check({
+    "me to pay the rent on 1/28 at 3pm": "2027-01-28 15:00 pay the rent",
+    "pay on 28/1": "2027-01-28 09:00 pay",
+    "me to call Thursday next week": "2026-12-24 09:00 call",
+    "call next week on Thursday at 10": "2026-12-24 10:00 call",
+    "Tee nächste Woche Donnerstag": "2026-12-24 09:00 Tee",
+    "me to pay on the 15th at 9am": "2027-01-15 09:00 pay",
+    "Miete am 20. um 10 Uhr": "2026-12-20 10:00 Miete",
+    "tea tonight at 1": "2026-12-17 01:00 tea",
+    "tea at 9 in the evening": "2026-12-16 21:00 tea",
+    "tea on Friday 18 December": "2026-12-18 09:00 tea",
+    "tea on December 24": "2026-12-24 09:00 tea",
+    "tea this Friday": "2026-12-18 09:00 tea",
+    "Tee diesen Freitag": "2026-12-18 09:00 Tee",
+    "Tee in anderthalb Stunden": "2026-12-16 15:30 Tee",
+    "Tee in 1 Stunde und 15 Minuten": "2026-12-16 15:15 Tee",
+    "tea in 30 seconds": "2026-12-16 14:00 tea",
+    "turn the oven on in 5 minutes": "2026-12-16 14:05 turn the oven on",
+    "um 3 am Bahnhof sein": "2026-12-16 15:00 am Bahnhof sein",
+    "tomorrow run for 2 hours": "2026-12-17 09:00 run for 2 hours",
+  });
+});
+
+test("asks when the words can mean several times", () => {
+  check({
+    "call at 2:30": "2026-12-16 14:30 or 2026-12-17 02:30?",
+    "Tee morgen um 3 Uhr": "2026-12-17 03:00 or 2026-12-17 15:00?",
+    "bed at 11:30": "2026-12-16 23:30 or 2026-12-17 11:30?",
+    "tea today at 9": "2026-12-16 21:00?",
+    "pay on 2/3": "2027-02-03 09:00 or 2027-03-02 09:00?",
+    "offer support 24/7": "2027-07-24 09:00?",
+    "tea next Friday": "2026-12-18 09:00 or 2026-12-25 09:00?",
+    "tea on Friday 19 December": "2026-12-18 09:00 or 2026-12-19 09:00?",
+  });
+  assert.equal(found("tea tomorrow at 9", "2026-12-16T00:30"), "2026-12-16 09:00 or 2026-12-17 09:00?");
+});
+
+test("asks when words of time are left over", () => {
+  check({
+    "call on Friday the bank at 3pm": "2026-12-16 15:00 or 2026-12-18 15:00?",
+    "call at 3pm the bank tomorrow": "2026-12-17 09:00 or 2026-12-17 15:00?",
+    "call Ann tomorrow about the rent": "2026-12-17 09:00?",
+    "pay next month at 3pm": "2026-12-16 15:00?",
+    "pay on 2026-02-30 at 3pm": "2026-12-16 15:00?",
+    "tea Fri 3pm": "2026-12-16 15:00?",
+    "tea last Friday": "2026-12-18 09:00?",
+    "pack 2 days before Friday": "2026-12-18 09:00?",
+    "tomorrow at 25:00 tea": "2026-12-17 09:00?",
+    "morgen um drei Tee": "2026-12-17 09:00?",
+  });
+});
+
+test("refuses reminders that repeat or are for others", () => {
+  check({
+    "me to water the plants every weekday at 9": "repeats",
+    "at 9 every day stretch": "repeats",
+    "stretch every 2 hours": "repeats",
+    "Tee werktags um 9": "repeats",
+    "@Ben to bring the cake tomorrow at 9": "for_others",
+    "#general lunch at noon": "for_others",
+    "me to ask @Ben tomorrow": "2026-12-17 09:00 ask @Ben",
+    "#123 review tomorrow": "2026-12-17 09:00 #123 review",
+  });
 });

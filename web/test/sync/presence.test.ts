@@ -75,3 +75,14 @@ test("reports the user as away without input, and as active with the next input"
   assert.deepEqual(sent.at(-1), { t: "away", away: true });
   presence.close();
 });
+
+test("stays away by choice, through input and a reconnect", async () => {
+  const { clock, sent, presence } = start();
+  presence.stayAway(true);
+  await clock.advance(AWAY_AFTER_MS);
+  presence.userInput();
+  presence.connected();
+  assert.deepEqual(sent, Array(3).fill({ t: "away", away: true }));
+  presence.stayAway(false);
+  assert.deepEqual(sent.at(-1), { t: "away", away: false });
+});

@@ -28,8 +28,6 @@ export const en = {
       passwordRefused: "Use at least 8 characters.",
     },
     account: {
-      open: "Your account",
-      title: "Your account",
       name: "Name",
       colour: "Colour",
       colourAutomatic: "Automatic",
@@ -43,7 +41,6 @@ export const en = {
       statusEmoji: "Emoji of your status",
       statusEmojiRefused: "The first field of the status takes an emoji, such as 🌴. Or leave it empty.",
       statusExample: "On holiday until Monday",
-      statusUntil: "Ends at (optional)",
       statusEnds: (when: string) => `until ${when}`,
       save: "Save",
       saved: "Saved",
@@ -309,35 +306,6 @@ export const en = {
       "A check fails alike on most servers, which points to a bug. The chat goes on; tell an administrator.",
     voters: (change: string, epoch: number, voters: string) => `${change} (epoch ${epoch}: ${voters})`,
   },
-  commands: {
-    uses: {
-      invite: { arguments: "@name", meaning: "Add people" },
-      me: { arguments: "text", meaning: "Say what you're doing" },
-      remind: { arguments: "text at 15:30", meaning: "Get a reminder" },
-      shrug: { arguments: "text", meaning: "Add ¯\\_(ツ)_/¯" },
-      status: { arguments: ":emoji: text", meaning: "Set your status" },
-      topic: { arguments: "text", meaning: "Set the topic" },
-    },
-    incomplete: (example: string) => `Something is missing. Write ${example}`,
-    hasFiles: "This command can't be sent with files. Remove them first.",
-    noTopic: "Direct messages have no topic.",
-    topicInThread: "Threads have no topic. Set it in the room.",
-    unknownPerson: (name: string) => `There is no one called “${name}”.`,
-    isMember: (names: readonly string[]) =>
-      `${names.join(", ")} ${names.length === 1 ? "is" : "are"} already in this room`,
-    statusSet: (status: string) => `Status set: ${status}`,
-    statusRemoved: "Status removed",
-    reminderSet: (day: string, time: string) => `Reminder set for ${day} at ${time}`,
-    today: "today",
-    tomorrow: "tomorrow",
-    noReminder: {
-      no_time:
-        "When? Write for example “in 10 minutes”, “at 15:30”, “tomorrow at 9”, “Friday” or “24 December”.",
-      no_text: "What should we remind you of?",
-      past: "That time has already passed.",
-      repeats: "Reminders can't repeat. Choose a single day.",
-    },
-  },
   completion: {
     label: "Suggestions",
     everyone: "everyone in this room",
@@ -354,7 +322,7 @@ export const en = {
     markAllRead: "Mark all rooms as read",
   },
   help: {
-    title: "Keyboard shortcuts and formatting",
+    title: "Help",
     guide: "Open the user guide",
     keysTitle: "Keyboard shortcuts",
     writing: "Formatting",

@@ -16,6 +16,7 @@ import {
 import { type CommandName, commandIn } from "../../composer/commands.ts";
 import type { Person } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
+import { commandWords } from "../../i18n/commands/words.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { ROOM_MENTION } from "../../markdown/mentions.ts";
 import { addKnownPeople } from "../../store/known-people.ts";
@@ -28,6 +29,9 @@ import { insertText } from "./insert-text.ts";
 
 /** Two letters after a colon may be a smiley: Enter sends them, unless an emoji is selected. */
 const EMOJI_SELECTED_FROM = 3;
+
+/** The name after `/msg`, which may be that of anyone in the team. */
+const ADDRESSEE = /^\/(?:msg|dm)\s+@?[^@]*$/i;
 
 interface CompletionOptions {
   field: RefObject<HTMLTextAreaElement | null>;
@@ -81,7 +85,12 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
           },
         );
       }
-      if (commands.length > 0 && commandIn(field.current?.value ?? "")?.name === "invite") {
+      const typed = commands.length > 0 ? (field.current?.value ?? "") : "";
+      if (ADDRESSEE.test(typed))
+        return workspace.people.value
+          .filter(({ id, active }) => active && id !== workspace.user.id)
+          .map(({ name }) => ({ name, insert: `@${name}` }));
+      if (commandIn(typed)?.name === "invite") {
         const ids = new Set(members.value.map(({ id }) => id));
         return workspace.people.value
           .filter(({ id, active }) => active && !ids.has(id))
@@ -127,8 +136,9 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
         (loaded) => loaded !== before && update(),
         () => {},
       );
-      const own = commands.map((name) => {
-        const { arguments: example, meaning } = allWords.value.commands.uses[name];
+      const free = commands.filter((name) => !before?.some((command) => command.name === name));
+      const own = free.map((name) => {
+        const { arguments: example, meaning } = commandWords.value.uses[name];
         return { name: name as string, insert: `/${name}`, example, note: meaning };
       });
       const others = (before ?? []).map(({ name, description }) => ({

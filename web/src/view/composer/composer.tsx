@@ -4,7 +4,7 @@
 import { Suspense } from "preact/compat";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
-import { type Command, commandIn, mayBeProgram, messageOf } from "../../composer/commands.ts";
+import { COMMAND_START } from "../../composer/looks-like-command.ts";
 import { withEmoji } from "../../composer/with-emoji.ts";
 import { words } from "../../i18n/language.ts";
 import type { SentFile } from "../../outbox/storage.ts";
@@ -18,6 +18,7 @@ import { useWorkspace } from "../use-workspace.ts";
 import { MessageField, useField } from "./message-field.tsx";
 
 const TypingLine = onDemand(() => import("./typing-line.tsx"), "TypingLine");
+const FieldNotes = onDemand(() => import("./field-notes.tsx"), "FieldNotes");
 const PrivateNotes = onDemand(() => import("./private-notes.tsx"), "PrivateNotes");
 
 interface ComposerProps {
@@ -38,6 +39,8 @@ export function Composer({ room, thread, toLatest }: ComposerProps) {
   const { field, draft, fail } = state;
   /** Keeps the order of the messages. */
   const last = useRef(Promise.resolve());
+  /** Commands that have left the field, and may return to it. */
+  const undecided = useRef(0);
 
   // Focused before it is painted, so that no typed character goes elsewhere; also when the user opens
   // the same thread again. On a phone the keyboard would cover the room.
@@ -45,6 +48,8 @@ export function Composer({ room, thread, toLatest }: ComposerProps) {
     if (is_thread || matchMedia("(hover: hover)").matches) field.current?.focus();
   }, [is_thread && panel.value]);
 
+  /** Puts a text that was not sent back into the field. */
+  const restore = (body: string) => draft.write([body, draft.text.value].filter((part) => part !== "").join("\n"));
   const send = async (body: string, files: readonly SentFile[]) => {
     try {
       await engine.send(room.id, await withEmoji(body), thread, files);
@@ -52,18 +57,20 @@ export function Composer({ room, thread, toLatest }: ComposerProps) {
       draft.sent();
       toLatest();
     } catch {
-      draft.write([body, draft.text.value].filter((part) => part !== "").join("\n"));
+      restore(body);
       fail(text.notStored);
     }
   };
 
-  const hasFiles = () => workspace.attachments.peek().some((one) => one.place === place);
-  const run = (command: Command) => {
-    const has_files = hasFiles();
-    void import("./run-command.ts").then(
-      ({ runCommand }) => runCommand({ command, workspace, room, is_thread, has_files, draft }),
-      () => fail(words.value.errors.internal),
-    );
+  const run = async (typed: string) => {
+    try {
+      const { startCommand } = await import("./start-command.ts");
+      await startCommand({ typed, workspace, room, place, draft, field, restore, send });
+    } catch {
+      restore(typed);
+      fail(words.value.recovery.notLoaded);
+    }
+    undecided.current--;
   };
 
   // What was typed before the room was archived stays visible.
@@ -85,6 +92,9 @@ export function Composer({ room, thread, toLatest }: ComposerProps) {
           <PrivateNotes place={place} />
         </Suspense>
       )}
+      <Suspense fallback={null}>
+        <FieldNotes room={room} state={state} />
+      </Suspense>
       <MessageField
         room={room}
         state={state}
@@ -93,31 +103,22 @@ export function Composer({ room, thread, toLatest }: ComposerProps) {
         label={is_thread ? words.value.panel.reply : text.label(workspace.nameOf(room))}
         placeholder={is_thread ? words.value.panel.reply : text.placeholder(workspace.titleOf(room))}
         submit={(typed) => {
-          const command = commandIn(draft.text.value);
-          const message = command && messageOf(command);
-          if (command !== undefined && message === undefined) return run(command);
-          const body = message ?? typed;
+          // A second Enter must not send the files of a command alone.
+          if (typed === "" && undecided.current > 0) return;
           const whole = draft.text.value;
           draft.reset();
           workspace.activity.peek()?.typing.messageSent(room.id);
-          if (command === undefined && mayBeProgram(whole)) {
-            const options = { room: room.id, place, typed: whole, has_files: hasFiles(), draft };
-            const start = () =>
-              import("./run-program.ts").then(
-                ({ startProgram }) => startProgram(options),
-                () => false,
-              );
-            last.current = last.current.then(async () => {
-              if (!(await start())) await send(body, workspace.files.take(place));
-            });
+          if (COMMAND_START.test(whole)) {
+            undecided.current++;
+            last.current = last.current.then(() => run(whole));
             return;
           }
           const files = workspace.files.take(place);
-          last.current = last.current.then(() => send(body, files));
+          last.current = last.current.then(() => send(typed, files));
         }}
         onInput={(typed) => {
           // Commands are private.
-          if (typed !== "" && !typed.startsWith("/")) workspace.activity.peek()?.typing.input(room.id);
+          if (typed !== "" && !typed.trimStart().startsWith("/")) workspace.activity.peek()?.typing.input(room.id);
         }}
         onKeyDown={(event) => isPlainArrowUp(event) && draft.text.value === "" && editLast(room, event)}
       >

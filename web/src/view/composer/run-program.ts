@@ -1,49 +1,22 @@
 // Runs the slash commands of other programs. Loaded on demand.
 
-import type { Draft } from "../../composer/drafts.ts";
 import type { CommandAnswer } from "../../generated/api.ts";
 import { runProgramCommand } from "../../http/programs.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { addNote } from "../../store/private-notes.ts";
-import { loadCommands } from "../../store/program-commands.ts";
-import type { RoomId } from "../../sync/event.ts";
 import { RequestFailed } from "../../sync/history.ts";
 import { announce } from "../elements/announcer.tsx";
 import { tell } from "../elements/toast.tsx";
+import type { Run } from "./command-run.ts";
 
-interface Run {
-  room: RoomId;
-  /** Of the message field. */
-  place: string;
-  /** The text, which is no longer in the field. */
-  typed: string;
-  has_files: boolean;
-  draft: Draft;
-}
-
-/** Returns whether the text is a command. The command then runs without delaying later messages. */
-export async function startProgram(run: Run): Promise<boolean> {
-  const name = /^\/(\S+)/.exec(run.typed)?.[1]?.toLowerCase();
-  try {
-    const commands = await loadCommands();
-    if (!commands.some((command) => command.name === name)) return false;
-    if (run.has_files) refuse(run, allWords.value.commands.hasFiles);
-    else void runProgram(run);
-  } catch {
-    // It may be a command, which others must not read.
-    refuse(run, allWords.value.errors.internal);
-  }
-  return true;
-}
-
-function refuse({ draft, typed }: Run, reason: string): void {
-  draft.write([typed, draft.text.value].filter((part) => part !== "").join("\n"));
+function refuse(run: Run, reason: string): void {
+  run.restore(run.typed);
   tell(reason, "failed");
 }
 
-async function runProgram(run: Run): Promise<void> {
+export async function runProgram(run: Run): Promise<void> {
   try {
-    const answer = await runProgramCommand(run.room, run.typed);
+    const answer = await runProgramCommand(run.room.id, run.typed);
     run.draft.sent();
     show(run, answer);
   } catch (error) {

@@ -1,6 +1,12 @@
-// The help (Ctrl+/): keyboard shortcuts, formatting, and the link to the user guide.
+// The help (Ctrl+/ or `/help`): commands, keyboard shortcuts, formatting, and the link to the user guide.
 
+import { useEffect } from "preact/hooks";
+
+import { COMMANDS } from "../../composer/commands.ts";
+import { commandWords } from "../../i18n/commands/words.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
+import { known_commands, loadCommands } from "../../store/program-commands.ts";
+import "../styles/on-demand/help.css";
 import { Dialog } from "./dialog.tsx";
 
 /** The notation and the key of its description. */
@@ -17,6 +23,34 @@ const NOTATION = [
   ["/…", "commands"],
 ] as const;
 
+/** The chat's own commands, and those of the team. */
+function Commands() {
+  const { title, uses } = commandWords.value;
+  // Without a connection, the list has only the chat's own.
+  useEffect(() => void loadCommands().catch(() => {}), []);
+  const others = known_commands.value ?? [];
+  const own = COMMANDS.filter((name) => !others.some((other) => other.name === name));
+  const rows = [
+    ...own.map((name) => [`/${name} ${uses[name].arguments}`.trim(), uses[name].meaning]),
+    ...others.map(({ name, description }) => [`/${name}`, description]),
+  ];
+  return (
+    <>
+      <h3>{title}</h3>
+      <dl class="help-commands" data-testid="help-commands">
+        {rows.map(([typed, meaning]) => (
+          <div key={typed}>
+            <dt>
+              <code>{typed}</code>
+            </dt>
+            <dd dir="auto">{meaning}</dd>
+          </div>
+        ))}
+      </dl>
+    </>
+  );
+}
+
 export function Help({ close }: { close(): void }) {
   const text = allWords.value.help;
   return (
@@ -25,6 +59,7 @@ export function Help({ close }: { close(): void }) {
         <a href="help/index.html" hreflang="en" target="_blank" rel="noopener" data-testid="user-guide">
           {text.guide}
         </a>
+        <Commands />
         <h3>{text.keysTitle}</h3>
         <dl>
           {(Object.keys(text.keys) as (keyof typeof text.keys)[]).map((key) => (

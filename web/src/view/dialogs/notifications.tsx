@@ -1,7 +1,7 @@
-// What notifies the user, on this device and in general.
+// The section of the settings with what notifies the user, on this device and in general.
 
 import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 
 import type { NotificationPreferences, NotificationsAnswer } from "../../generated/api.ts";
 import {
@@ -12,20 +12,25 @@ import {
 } from "../../http/notifications.ts";
 import { language } from "../../i18n/language.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
+import { settingsWords } from "../../i18n/settings/words.ts";
 import { type Ability, ability, turnOff, turnOn } from "../../notifications/device.ts";
 import { preferencesChanged } from "../../notifications/show.ts";
 import { playSound } from "../../notifications/sound.ts";
 import { newCid } from "../../store/session.ts";
+import { announce } from "../elements/announcer.tsx";
 import { SubmitButton } from "../elements/buttons.tsx";
 import { entered, Field } from "../elements/field.tsx";
 import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
-import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
 import { PauseButtons } from "./pause-buttons.tsx";
+import { useUnsaved } from "./settings/unsaved.ts";
 import { useRequest } from "./use-request.ts";
 
-export function Notifications({ close }: { close(): void }) {
+/** Offered until the user has quiet hours, because an empty field for a time looks broken. */
+const USUAL_QUIET = ["22:00", "07:00"];
+
+export function NotificationSettings() {
   const text = allWords.value.notifications;
   const found = useSignal<NotificationPreferences | undefined>(undefined);
   const mail = useSignal<Pick<NotificationsAnswer, "email" | "can_mail">>({ can_mail: false });
@@ -36,23 +41,24 @@ export function Notifications({ close }: { close(): void }) {
       mail.value = answer;
     });
   }, []);
-  const save = (preferences: NotificationPreferences) =>
+  const save: PreferencesProps["save"] = (preferences, then) =>
     void send(
       () => changeNotifications({ cid: newCid(), preferences }),
       () => {
         found.value = preferences;
         preferencesChanged(preferences);
+        then?.();
         tell(allWords.value.people.account.saved);
       },
     );
   return (
-    <Dialog title={text.title} close={close}>
+    <>
       <p class="hint">{text.what}</p>
       <Device />
       {found.value !== undefined && <Preferences preferences={found.value} save={save} />}
       {mail.value.can_mail && <Email address={mail.value.email} />}
       <Failure of={failure} />
-    </Dialog>
+    </>
   );
 }
 
@@ -111,36 +117,60 @@ function Device() {
 
 interface PreferencesProps {
   preferences: NotificationPreferences;
-  save(preferences: NotificationPreferences): void;
+  /** `then` is called once they are saved. */
+  save(preferences: NotificationPreferences, then?: () => void): void;
 }
 
 function Preferences({ preferences, save }: PreferencesProps) {
   const text = allWords.value.notifications;
+  const { form, saved } = useUnsaved();
+  const had_quiet = preferences.quiet_from !== preferences.quiet_until;
+  const has_quiet = useSignal(had_quiet);
+  const quiet_failure = useSignal<string | undefined>(undefined);
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    save({
+    const [quiet_from = 0, quiet_until = 0] = has_quiet.value ? ["from", "until"].map((name) => minutes(entered(event, name))) : [];
+    quiet_failure.value = has_quiet.value && quiet_from === quiet_until ? settingsWords.value.quietEmpty : undefined;
+    if (quiet_failure.value !== undefined) return announce(quiet_failure.value);
+    const changed = {
       ...preferences,
-      quiet_from: minutes(entered(event, "from")),
-      quiet_until: minutes(entered(event, "until")),
+      quiet_from,
+      quiet_until,
       time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
       keywords: entered(event, "keywords").split(",").map((word) => word.trim()).filter(Boolean),
       hide_text: entered(event, "hide") !== "",
-    });
+    };
+    save(changed, saved);
   };
+  // Fixed at first, because another default would replace a time that the user has not touched.
+  const [[from, until]] = useState(() => (had_quiet ? [preferences.quiet_from, preferences.quiet_until].map(clock) : USUAL_QUIET));
   return (
-    <form class="dialog-part" noValidate onSubmit={submit}>
+    <form ref={form} class="dialog-part" noValidate onSubmit={submit}>
       <PauseButtons
         until_ms={preferences.paused_until_ms}
         label={text.pause}
         testid="notifications-pause"
         pause={(paused_until_ms) => save({ ...preferences, paused_until_ms })}
       />
-      <fieldset class="pause">
-        <legend>{text.quiet}</legend>
-        <input class="field" type="time" name="from" data-testid="quiet-from" aria-label={text.quietFrom} defaultValue={clock(preferences.quiet_from, preferences)} />
-        –
-        <input class="field" type="time" name="until" data-testid="quiet-until" aria-label={text.quietUntil} defaultValue={clock(preferences.quiet_until, preferences)} />
-      </fieldset>
+      <label class="choice">
+        <input
+          type="checkbox"
+          data-testid="quiet-hours"
+          checked={has_quiet.value}
+          onChange={({ currentTarget }) => {
+            has_quiet.value = currentTarget.checked;
+          }}
+        />
+        {text.quiet}
+      </label>
+      {has_quiet.value && (
+        <div class="pause">
+          <input class="field" type="time" name="from" data-testid="quiet-from" aria-label={text.quietFrom} defaultValue={from} />
+          –
+          <input class="field" type="time" name="until" data-testid="quiet-until" aria-label={text.quietUntil} defaultValue={until} />
+        </div>
+      )}
+      <Failure of={quiet_failure} />
       <Field
         label={text.keywords}
         testid="notification-keywords"
@@ -152,9 +182,11 @@ function Preferences({ preferences, save }: PreferencesProps) {
         <input type="checkbox" name="hide" data-testid="notification-hide" defaultChecked={preferences.hide_text} />
         {text.hide}
       </label>
-      <button type="submit" class="button button-small" data-testid="notifications-save">
-        {allWords.value.people.account.save}
-      </button>
+      <div class="settings-actions">
+        <button type="submit" class="button button-primary" data-testid="notifications-save">
+          {allWords.value.people.account.save}
+        </button>
+      </div>
     </form>
   );
 }
@@ -164,12 +196,16 @@ function Email({ address }: { address: string | undefined }) {
   const text = allWords.value.notifications;
   const current = useSignal(address);
   const { failure, busy, send } = useRequest({ bad_request: text.emailWrong });
+  const { form, saved } = useUnsaved();
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const email = entered(event, "email");
     void send(
       () => setEmail({ email, language: language.value }),
-      () => tell(text.emailSent(email)),
+      () => {
+        saved();
+        tell(text.emailSent(email));
+      },
     );
   };
   if (current.value !== undefined)
@@ -191,7 +227,7 @@ function Email({ address }: { address: string | undefined }) {
       </p>
     );
   return (
-    <form class="dialog-part" noValidate onSubmit={submit}>
+    <form ref={form} class="dialog-part" noValidate onSubmit={submit}>
       <Field
         label={text.email}
         testid="notification-email"
@@ -213,8 +249,7 @@ function minutes(time: string): number {
   return hour * 60 + minute;
 }
 
-function clock(minute: number, { quiet_from, quiet_until }: NotificationPreferences): string {
-  if (quiet_from === quiet_until) return "";
+function clock(minute: number): string {
   const two = (number: number) => String(number).padStart(2, "0");
   return `${two(Math.floor(minute / 60))}:${two(minute % 60)}`;
 }

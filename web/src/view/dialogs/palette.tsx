@@ -8,6 +8,7 @@ import type { RoomSummary } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
 import { language, LANGUAGES, nameOf } from "../../i18n/language.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
+import { settingsWords } from "../../i18n/settings/words.ts";
 import { unreadRooms } from "../../store/overview.ts";
 import { showRoom } from "../../store/route.ts";
 import { openDialog, panel } from "../../store/view-state.ts";
@@ -208,6 +209,8 @@ function commands(workspace: Workspace): Entry[] {
       () => document.getElementById(CLUSTER_PANEL_ID)?.showPopover(),
       text.help.keys.cluster,
     ),
+    command("status", settingsWords.value.status.open, () => openDialog("status")),
+    command("settings", text.sidebar.menu, () => openDialog("account")),
     command("help", text.help.title, () => openDialog("help"), text.help.keys.help),
     ...LANGUAGES.filter((one) => one !== language.value).map((one) =>
       command(`language-${one}`, `${text.languages}: ${nameOf(one)}`, () => changeLanguage(one)),

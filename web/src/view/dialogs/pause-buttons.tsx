@@ -2,8 +2,8 @@
 
 import { language } from "../../i18n/language.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
+import { HOUR_MS, tomorrowAt } from "../../time/presets.ts";
 
-const HOUR_MS = 60 * 60 * 1_000;
 /** When people expect "tomorrow" to begin. */
 const MORNING = 8;
 
@@ -30,20 +30,17 @@ export function PauseButtons({ until_ms, label, testid, pause }: PauseButtonsPro
       </p>
     );
   }
-  const morning = new Date();
-  morning.setDate(morning.getDate() + 1);
-  morning.setHours(MORNING, 0, 0, 0);
   return (
     <fieldset class="pause">
       <legend>{label}</legend>
       {(
         [
-          ["hour", now + HOUR_MS],
-          ["morning", morning.getTime()],
-          ["week", now + 7 * 24 * HOUR_MS],
+          ["hour", () => Date.now() + HOUR_MS],
+          ["morning", () => tomorrowAt(MORNING, new Date())],
+          ["week", () => Date.now() + 7 * 24 * HOUR_MS],
         ] as const
       ).map(([name, until]) => (
-        <button key={name} type="button" class="button button-small" data-testid={`${testid}-${name}`} onClick={() => pause(until)}>
+        <button key={name} type="button" class="button button-small" data-testid={`${testid}-${name}`} onClick={() => pause(until())}>
           {text.pauses[name]}
         </button>
       ))}

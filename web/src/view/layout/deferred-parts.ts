@@ -4,11 +4,10 @@ import { onDemand } from "../elements/on-demand.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import type { MessageProps } from "../messages/message-requests.ts";
 
-/** One handles an event of the page, the others the commands of the composer. */
+/** One handles an event of the page, the other the commands of the composer. */
 export const HANDLERS = [
   () => import("../messages/copy.ts"),
-  () => import("../composer/run-command.ts"),
-  () => import("../composer/run-program.ts"),
+  () => import("../composer/start-command.ts"),
 ];
 
 const actions = () => import("../messages/actions/index.ts");

@@ -1,5 +1,7 @@
 // The header of the open room: its name and topic, its members, and what can be done with it.
 
+import { Suspense } from "preact/compat";
+
 import type { Person } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
 import { leaveRoom } from "../../store/open-list.ts";
@@ -15,6 +17,7 @@ import { roomSymbol } from "../sidebar/room-item.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 
 const RoomMenu = onDemand(() => import("./room-menu.tsx"), "RoomMenu");
+const RoomAbout = onDemand(() => import("./room-about.tsx"), "RoomAbout");
 
 const FACES_MAX = 3;
 
@@ -24,7 +27,9 @@ export function RoomHeader({ room }: { room: RoomSync }) {
   const about = [
     room.archived ? text.people.room.isArchived : "",
     room.is_system ? summary(workspace.cluster.value) : room.topic,
-  ];
+  ]
+    .filter((part) => part !== "")
+    .join(" · ");
   return (
     <header class="bar">
       <button
@@ -42,7 +47,9 @@ export function RoomHeader({ room }: { room: RoomSync }) {
           </span>
           {workspace.nameOf(room)}
         </h1>
-        <p>{about.filter((part) => part !== "").join(" · ")}</p>
+        <Suspense fallback={<p>{about}</p>}>
+          <RoomAbout room={room} about={about} />
+        </Suspense>
       </div>
       {!room.is_system && (
         <>

@@ -39,6 +39,7 @@ const SidePanel = onDemand(() => import("../panels/side-panel.tsx"), "SidePanel"
 const ListPane = onDemand(() => import("../lists/list-pane.tsx"), "ListPane");
 const OtherRoom = onDemand(() => import("./other-room.tsx"), "OtherRoom");
 const Account = onDemand(() => import("../dialogs/account.tsx"), "Account");
+const Status = onDemand(() => import("../dialogs/status.tsx"), "Status");
 const SignUps = onDemand(() => import("../dialogs/sign-ups.tsx"), "SignUps");
 const Administration = onDemand(
   () => import("../dialogs/administration/administration.tsx"),
@@ -56,7 +57,7 @@ const RoomNotifications = onDemand(
   () => import("../dialogs/rooms/room-notifications.tsx"),
   "RoomNotifications",
 );
-const Notifications = onDemand(() => import("../dialogs/notifications.tsx"), "Notifications");
+const Notifications = onDemand(() => import("../dialogs/account.tsx"), "Notifications");
 const NotificationCentre = onDemand(() => import("./notifications.tsx"), "NotificationCentre");
 const RoomSettings = onDemand(() => import("../dialogs/rooms/room-settings.tsx"), "RoomSettings");
 
@@ -147,6 +148,7 @@ export function Shell() {
         {shown_image.value !== undefined && <ImageViewer />}
         {dialog.value === "help" && <Help close={closeDialog} />}
         {dialog.value === "account" && <Account close={closeDialog} />}
+        {dialog.value === "status" && <Status close={closeDialog} />}
         {dialog.value === "notifications" && <Notifications close={closeDialog} />}
         {dialog.value === "sign-ups" && <SignUps close={closeDialog} />}
         {dialog.value === "administration" && <Administration close={closeDialog} />}

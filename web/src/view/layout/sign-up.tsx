@@ -5,6 +5,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
 import { allWords } from "../../i18n/on-demand/words.ts";
+import { settingsWords } from "../../i18n/settings/words.ts";
 import { invitation } from "../../store/route.ts";
 import {
   clusterBeforeSignIn,
@@ -24,6 +25,7 @@ import { Field } from "../elements/field.tsx";
 import { Logo } from "../elements/icons.tsx";
 import { LanguageSwitch } from "../elements/language-switch.tsx";
 import { isLongEnough, PasswordField } from "../elements/password-field.tsx";
+import { ForgotPassword } from "./forgot-password.tsx";
 
 const CLUSTER_INTERVAL_MS = 3_000;
 
@@ -128,6 +130,12 @@ export function SignUp({ has_expired }: { has_expired: boolean }) {
         >
           {busy.value ? text.busy : submitText(is_sign_up)}
         </SubmitButton>
+        {!is_sign_up && <ForgotPassword />}
+        {!may_sign_up && (
+          <p class="hint sign-up-note" data-testid="sign-up-note">
+            {settings.value?.sign_up === "closed" ? people.signIn.closed : people.signIn.invitationOnly}
+          </p>
+        )}
         {may_sign_up && (
           <button type="button" class="button-link" data-testid="sign-up-turn" onClick={switchForm}>
             {is_sign_up ? people.signIn.to : people.signIn.toSignUp}
@@ -164,9 +172,7 @@ function lead(is_sign_up: boolean, has_expired: boolean): string {
   if (is_sign_up && invitation.value !== undefined) return people.signIn.invited;
   if (is_sign_up && current?.has_accounts === false) return `${text.lead} ${people.signIn.first}`;
   if (has_expired) return text.ended;
-  if (current?.sign_up === "closed") return people.signIn.closed;
-  if (current?.sign_up === "invitation") return people.signIn.invitationOnly;
-  return text.lead;
+  return is_sign_up ? text.lead : settingsWords.value.signIn.lead;
 }
 
 /** The gateway's own messages are not shown, because they are only in English. */

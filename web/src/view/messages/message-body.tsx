@@ -162,7 +162,7 @@ function inlines(parts: readonly Inline[], is_link = false): ComponentChildren {
   });
 }
 
-function Link({ address, children }: { address: string; children: ComponentChildren }) {
+export function Link({ address, children }: { address: string; children: ComponentChildren }) {
   const [own, room, seq] = /#\/rooms\/(\d+)(?:\/(\d+))?$/.exec(address) ?? [];
   // A link into this chat stays in this tab.
   if (own !== undefined && address === new URL(own, location.href).href)

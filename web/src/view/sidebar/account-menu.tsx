@@ -1,20 +1,39 @@
-// The own account: profile, appearance, language, people, help and signing out.
+// The own account: status, settings, appearance, language, people, help and signing out.
 
 import { allWords } from "../../i18n/on-demand/words.ts";
-import { appearance, APPEARANCES, chooseAppearance } from "../../store/appearance.ts";
+import { settingsWords } from "../../i18n/settings/words.ts";
+import { chooseAway, isAway } from "../../store/away.ts";
 import { openDialog } from "../../store/view-state.ts";
-import { BellIcon, HelpIcon, LeaveIcon, PeopleIcon, PersonIcon } from "../elements/icons.tsx";
+import { changeStatus, currentStatus, NO_STATUS } from "../dialogs/change-status.ts";
+import { AppearanceSwitch } from "../elements/appearance-switch.tsx";
+import { BellIcon, CloseIcon, HelpIcon, HistoryIcon, LeaveIcon, PeopleIcon, SettingsIcon, SmileIcon } from "../elements/icons.tsx";
 import { LanguageSwitch } from "../elements/language-switch.tsx";
 import { Menu, MenuItem } from "../elements/menu.tsx";
+import { attempt } from "../messages/message-requests.ts";
+import "../styles/on-demand/status.css";
 import { useWorkspace } from "../use-workspace.ts";
 
 export function AccountMenu() {
   const workspace = useWorkspace();
   const text = allWords.value;
+  const own = settingsWords.value;
+  const status = currentStatus(workspace);
+  const is_away = isAway(workspace);
   return (
     <Menu>
-      <MenuItem icon={PersonIcon} testid="account" run={() => openDialog("account")}>
-        {text.sidebar.profile}
+      <MenuItem icon={SmileIcon} class="menu-status" testid="set-status" run={() => openDialog("status")}>
+        {status === undefined ? own.status.open : `${status.emoji} ${status.text}`.trim()}
+      </MenuItem>
+      {status !== undefined && (
+        <MenuItem icon={CloseIcon} testid="clear-status" run={() => void attempt(changeStatus(workspace, NO_STATUS))}>
+          {own.status.clear}
+        </MenuItem>
+      )}
+      <MenuItem icon={HistoryIcon} testid="toggle-away" run={() => chooseAway(workspace, !is_away)}>
+        {is_away ? `${own.away.mark} · ${own.away.end}` : own.away.begin}
+      </MenuItem>
+      <MenuItem icon={SettingsIcon} testid="account" run={() => openDialog("account")}>
+        {text.sidebar.menu}
       </MenuItem>
       <MenuItem icon={BellIcon} testid="notifications" run={() => openDialog("notifications")}>
         {text.notifications.title}
@@ -33,19 +52,7 @@ export function AccountMenu() {
       </MenuItem>
       <div class="menu-choice">
         <span>{text.sidebar.appearance}</span>
-        <div class="segments" role="group" aria-label={text.sidebar.appearance}>
-          {APPEARANCES.map((one) => (
-            <button
-              key={one}
-              type="button"
-              data-testid={`appearance-${one}`}
-              aria-pressed={one === appearance.value}
-              onClick={() => chooseAppearance(one)}
-            >
-              {text.sidebar.appearances[one]}
-            </button>
-          ))}
-        </div>
+        <AppearanceSwitch />
       </div>
       <div class="menu-choice">
         <span>{text.languages}</span>

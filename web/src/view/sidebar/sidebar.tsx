@@ -28,6 +28,7 @@ import { useWorkspace } from "../use-workspace.ts";
 import { RoomSection } from "./room-section.tsx";
 
 const MoreUnread = onDemand(() => import("./more-unread.tsx"), "MoreUnread");
+const AwayMark = onDemand(() => import("./away-mark.tsx"), "AwayMark");
 const AccountMenu = onDemand(() => import("./account-menu.tsx"), "AccountMenu");
 
 export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
@@ -119,6 +120,9 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
           <Avatar id={me.id} name={me.name} colour={me.colour} />
           <span class="account-name">{me.name}</span>
         </button>
+        <Suspense fallback={null}>
+          <AwayMark />
+        </Suspense>
         {workspace.may_administer && (
           <button
             type="button"

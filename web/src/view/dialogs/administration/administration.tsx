@@ -10,9 +10,9 @@ import { tell } from "../../elements/toast.tsx";
 import "../../styles/on-demand/administration.css";
 import "../../styles/on-demand/lists.css";
 import { useWorkspace } from "../../use-workspace.ts";
-import { Dialog } from "../dialog.tsx";
 import { Hooks } from "../programs/hooks.tsx";
 import { RoomList } from "../rooms/browse-rooms.tsx";
+import { SectionsDialog } from "../sections-dialog.tsx";
 import { AuditLog } from "./audit-log.tsx";
 import { Bots } from "./bots.tsx";
 import { Delivery } from "./delivery.tsx";
@@ -54,45 +54,19 @@ export function Administration(props: AdministrationProps) {
   }, [may_administer]);
 
   const Section: ComponentType<AdministrationProps> = SECTIONS[open.value];
-  const title = text.sections[open.value];
   return (
-    <Dialog title={words.value.sidebar.administration} close={close} wide>
-      <nav class="administration-sections" aria-label={text.section}>
-        {NAMES.map((name) => (
-          <button
-            key={name}
-            type="button"
-            data-testid={`open-${name}`}
-            aria-current={name === open.value ? "page" : undefined}
-            onClick={() => {
-              open.value = name;
-            }}
-          >
-            {text.sections[name]}
-          </button>
-        ))}
-      </nav>
-      {/* Takes the place of the buttons on a phone. */}
-      <select
-        class="field administration-section"
-        data-testid="administration-section"
-        aria-label={text.section}
-        value={open.value}
-        onChange={(event) => {
-          open.value = event.currentTarget.value as SectionName;
-        }}
-      >
-        {NAMES.map((name) => (
-          <option key={name} value={name}>
-            {text.sections[name]}
-          </option>
-        ))}
-      </select>
-      {/* The keyboard scrolls it, also without a control inside. */}
-      <section key={open.value} class="administration-content" aria-label={title} tabIndex={0}>
-        <h3>{title}</h3>
-        <Section {...props} />
-      </section>
-    </Dialog>
+    <SectionsDialog
+      title={words.value.sidebar.administration}
+      label={text.section}
+      testid="administration-section"
+      sections={NAMES.map((name) => [name, text.sections[name]])}
+      open={open.value}
+      choose={(name) => {
+        open.value = name;
+      }}
+      close={close}
+    >
+      <Section {...props} />
+    </SectionsDialog>
   );
 }

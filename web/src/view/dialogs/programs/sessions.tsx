@@ -1,4 +1,4 @@
-// The sessions of the user, or only the access tokens.
+// The user's devices, or the user's access tokens.
 
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
@@ -23,7 +23,7 @@ export function Sessions({ title, only_tokens = false }: SessionsProps) {
   const { failure, send } = useRequest();
   const load = () =>
     send(accounts.sessions, (sessions) => {
-      found.value = sessions.filter(({ scope }) => !only_tokens || scope !== undefined);
+      found.value = sessions.filter(({ scope }) => only_tokens === (scope !== undefined));
     });
   useEffect(() => void load(), []);
 
@@ -37,7 +37,7 @@ export function Sessions({ title, only_tokens = false }: SessionsProps) {
     );
   return (
     <section class="dialog-part">
-      <h3>{title}</h3>
+      <h4>{title}</h4>
       <Failure of={failure} />
       <ul class="browse-list" data-testid="sessions">
         {found.value.map((session) => {
@@ -70,7 +70,7 @@ export function Sessions({ title, only_tokens = false }: SessionsProps) {
           );
         })}
       </ul>
-      <NewToken onCreated={() => void load()} />
+      {only_tokens && <NewToken onCreated={() => void load()} />}
     </section>
   );
 }

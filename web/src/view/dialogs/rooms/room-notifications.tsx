@@ -1,4 +1,4 @@
-// What the user is notified about in a room, and whether it is a favourite. Saved at once.
+// What the user is notified about in a room. Saved at once.
 
 import type { NotificationLevel } from "../../../generated/api.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
@@ -24,9 +24,9 @@ export function RoomNotifications({ room, close }: RoomDialogProps) {
   const text = allWords.value.people.notifications;
   const { failure, send } = useRequest();
   const { level, favourite, muted_until_ms } = room;
-  const save = (new_level: NotificationLevel, is_favourite: boolean, until_ms = muted_until_ms) =>
+  const save = (new_level: NotificationLevel, until_ms = muted_until_ms) =>
     void send(
-      () => workspace.engine.setNotifications(room.id, new_level, is_favourite, until_ms),
+      () => workspace.engine.setNotifications(room.id, new_level, favourite, until_ms),
       () => tell(allWords.value.people.account.saved),
     );
   // In a direct room all messages count as mentions.
@@ -44,7 +44,7 @@ export function RoomNotifications({ room, close }: RoomDialogProps) {
               name="room-level"
               value={one}
               checked={level === one}
-              onChange={() => save(one, favourite)}
+              onChange={() => save(one)}
             />
             <span>
               {is_direct && one === "mentions" ? text.levels.all : text.levels[one]}
@@ -57,17 +57,8 @@ export function RoomNotifications({ room, close }: RoomDialogProps) {
         until_ms={muted_until_ms}
         label={allWords.value.notifications.pauseRoom}
         testid="room-mute"
-        pause={(until) => save(level, favourite, until)}
+        pause={(until) => save(level, until)}
       />
-      <label class="choice">
-        <input
-          type="checkbox"
-          data-testid="room-favourite"
-          checked={favourite}
-          onChange={() => save(level, !favourite)}
-        />
-        {text.favourite}
-      </label>
       <Failure of={failure} />
     </Dialog>
   );

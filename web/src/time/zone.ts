@@ -42,6 +42,16 @@ export function instantOf(clockMs: number, zone: Zone): number {
   return clockMs - zone(clockMs - zone(clockMs));
 }
 
+/** The device's own zone. */
+export const deviceZone: Zone = (atMs) => -new Date(atMs).getTimezoneOffset() * MINUTE_MS;
+
+/** A date whose local fields are what the zone's clock shows at `now`. */
+export function clockIn(zone: Zone | undefined, now: Date): Date {
+  if (zone === undefined) return now;
+  const shown = new Date(now.getTime() + (zone(now.getTime()) || 0));
+  return new Date(shown.toISOString().slice(0, -1));
+}
+
 function offsetOf(name: string): number {
   const [, sign = "+", hours = 0, minutes = 0] = OFFSET.exec(name) ?? [];
   const total = 60 * Number(hours) + Number(minutes);

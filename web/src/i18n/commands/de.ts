@@ -1,0 +1,52 @@
+// German texts of slash commands.
+
+import type { CommandWords } from "./en.ts";
+
+export const de: CommandWords = {
+  uses: {
+    away: { arguments: "", meaning: "Als abwesend zeigen" },
+    back: { arguments: "", meaning: "Wieder als online zeigen" },
+    dm: { arguments: "@Name Text", meaning: "Wie /msg" },
+    help: { arguments: "", meaning: "Hilfe öffnen" },
+    msg: { arguments: "@Name Text", meaning: "Direktnachricht" },
+    invite: { arguments: "@Name", meaning: "Leute hinzufügen" },
+    me: { arguments: "Text", meaning: "Sag, was du tust" },
+    remind: { arguments: "Text um 15:30", meaning: "Erinnert dich" },
+    shrug: { arguments: "Text", meaning: "¯\\_(ツ)_/¯ anhängen" },
+    status: { arguments: ":emoji: Text", meaning: "Status setzen" },
+    topic: { arguments: "Text", meaning: "Thema ändern" },
+  },
+  incomplete: (example) => `Da fehlt noch etwas. Schreib ${example}`,
+  hasFiles: "Dieser Befehl geht nicht mit Dateien. Entferne sie zuerst.",
+  noTopic: "Direktnachrichten haben kein Thema.",
+  topicInThread: "Threads haben kein Thema. Ändere es im Raum.",
+  unknownPerson: (name) => `Hier heißt niemand „${name}“.`,
+  isMember: (names) => `${names.join(", ")} ${names.length === 1 ? "ist" : "sind"} schon in diesem Raum`,
+  statusSet: (status) => `Status gesetzt: ${status}`,
+  statusRemoved: "Status entfernt",
+
+  title: "Befehle",
+  question: "Rückfrage zu deinem Text",
+  unknown: (name) => `/${name} ist kein Befehl.`,
+  unchecked: (name) => `Die Befehle deines Teams lassen sich nicht laden. /${name} wurde nicht ausgeführt.`,
+  misplaced: (name) =>
+    `Das sieht aus wie der Befehl /${name}. Er muss ganz vorn stehen, mit einem Leerzeichen danach.`,
+  oneLine: (name) => `/${name} geht nur mit einer Zeile.`,
+  noText: (name) => `/${name} geht nur ohne Text.`,
+  instead: (name) => `In /${name} ändern`,
+  runOwn: (name) => `Eingebautes /${name} verwenden`,
+  sendAsMessage: "Als Nachricht senden",
+  seeCommands: "Befehle ansehen",
+  deactivated: (name) => `Das Konto von ${name} ist deaktiviert. Niemand liest, was du dort schreibst.`,
+  nobodyReads: (name) => `Das Konto von ${name} ist deaktiviert. Niemand liest, was du hier schreibst.`,
+  toYourself: "Das bist du selbst. Nenne jemand anderen.",
+  noConversation: (name) =>
+    `Die Unterhaltung mit ${name} lässt sich gerade nicht beginnen. Versuch es gleich noch einmal.`,
+  written: (name) => `Deine Nachricht steht in deiner Unterhaltung mit ${name}.`,
+  openConversation: "Öffnen",
+  reminderSet: (when) => `Erinnerung für ${when} gestellt`,
+  remindMe: "Erinnerung stellen",
+  noSubject: "Woran sollen wir dich erinnern?",
+  forOthers: "Du kannst nur dich selbst erinnern, keine anderen Leute oder Räume. Schreib /remind mich …",
+  noRepeats: "Erinnerungen lassen sich nicht wiederholen. Wähle einen einzelnen Tag.",
+};

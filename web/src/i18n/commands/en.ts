@@ -1,0 +1,53 @@
+// English texts of slash commands. This table defines the keys of all languages.
+
+export const en = {
+  uses: {
+    away: { arguments: "", meaning: "Show that you're away" },
+    back: { arguments: "", meaning: "Show that you're back" },
+    dm: { arguments: "@name text", meaning: "Same as /msg" },
+    help: { arguments: "", meaning: "Open the help" },
+    msg: { arguments: "@name text", meaning: "Send a direct message" },
+    invite: { arguments: "@name", meaning: "Add people" },
+    me: { arguments: "text", meaning: "Say what you're doing" },
+    remind: { arguments: "text at 15:30", meaning: "Get a reminder" },
+    shrug: { arguments: "text", meaning: "Add ¯\\_(ツ)_/¯" },
+    status: { arguments: ":emoji: text", meaning: "Set your status" },
+    topic: { arguments: "text", meaning: "Set the topic" },
+  },
+  incomplete: (example: string) => `Something is missing. Write ${example}`,
+  hasFiles: "This command can't be sent with files. Remove them first.",
+  noTopic: "Direct messages have no topic.",
+  topicInThread: "Threads have no topic. Set it in the room.",
+  unknownPerson: (name: string) => `There is no one called “${name}”.`,
+  isMember: (names: readonly string[]) =>
+    `${names.join(", ")} ${names.length === 1 ? "is" : "are"} already in this room`,
+  statusSet: (status: string) => `Status set: ${status}`,
+  statusRemoved: "Status removed",
+
+  title: "Commands",
+  question: "Question about your text",
+  unknown: (name: string) => `/${name} isn't a command.`,
+  unchecked: (name: string) => `Your team's commands can't be loaded, so /${name} wasn't run.`,
+  misplaced: (name: string) =>
+    `This looks like the command /${name}, which needs to stand first, with a space after it.`,
+  oneLine: (name: string) => `/${name} takes a single line.`,
+  noText: (name: string) => `/${name} takes no text.`,
+  instead: (name: string) => `Change to /${name}`,
+  runOwn: (name: string) => `Use the chat's own /${name}`,
+  sendAsMessage: "Send as message",
+  seeCommands: "See commands",
+  deactivated: (name: string) => `${name}'s account is deactivated. No one will read what you write there.`,
+  nobodyReads: (name: string) => `${name}'s account is deactivated. No one will read what you write here.`,
+  toYourself: "That's you. Name someone else.",
+  noConversation: (name: string) =>
+    `Can't start a conversation with ${name} right now. Try again in a moment.`,
+  written: (name: string) => `Your message is in your conversation with ${name}.`,
+  openConversation: "Open it",
+  reminderSet: (when: string) => `Reminder set for ${when}`,
+  remindMe: "Set reminder",
+  noSubject: "What should we remind you of?",
+  forOthers: "You can only remind yourself, not other people or rooms. Write /remind me …",
+  noRepeats: "Reminders can't repeat. Choose a single day.",
+};
+
+export type CommandWords = typeof en;

@@ -1,0 +1,56 @@
+// German texts of the user's settings.
+
+import type { SettingsWords } from "./en.ts";
+
+export const de: SettingsWords = {
+  title: "Einstellungen",
+  section: "Bereich",
+  sections: {
+    profile: "Profil",
+    notifications: "Benachrichtigungen",
+    appearance: "Darstellung",
+    security: "Sicherheit",
+    tokens: "Tokens",
+  },
+  role: (role) => `Deine Rolle in diesem Team: ${role}`,
+  thisDevice: "Das gilt sofort und nur für dieses Gerät.",
+  tokens: "Deine Zugriffstokens",
+  unsaved: "Du hast Änderungen noch nicht gespeichert.",
+  keep: "Weiter bearbeiten",
+  discard: "Änderungen verwerfen",
+  quietEmpty: "Gib zwei verschiedene Uhrzeiten ein oder schalte das aus.",
+  status: {
+    open: "Status setzen…",
+    title: "Status setzen",
+    clear: "Status entfernen",
+    own: "Eigener Status",
+    ends: "Entfernen nach",
+    until: "bis…",
+    presets: { meeting: "In einer Besprechung", lunch: "Mittagspause", holiday: "Im Urlaub" },
+    spans: {
+      never: "Nicht entfernen",
+      minutes30: "30 Minuten",
+      hour: "1 Stunde",
+      hours4: "4 Stunden",
+      today: "Heute",
+    },
+    set: "Status setzen",
+    missing: "Gib ein Emoji oder einen Text ein.",
+  },
+  away: {
+    mark: "Abwesend",
+    begin: "Als abwesend zeigen",
+    end: "Ich bin zurück",
+    begun: "Du wirst als abwesend gezeigt, bis du /back schreibst",
+    ended: "Du wirst wieder als online gezeigt",
+  },
+  unfavourite: "Aus den Favoriten entfernen",
+  deactivated: "Dieses Konto ist deaktiviert",
+  signIn: {
+    lead: "Willkommen zurück. Gib deinen Namen und dein Passwort ein.",
+    forgot: "Passwort vergessen?",
+    askAdmin: (team) => `Ein Admin von ${team} kann dir in der Verwaltung ein neues geben.`,
+    onlyOwner:
+      "Wenn der Chat allein dir gehört, führe das auf dem Server aus. Es gibt ein neues Passwort aus.",
+  },
+};

@@ -1,0 +1,56 @@
+// English texts of the user's settings. This table defines the keys of all languages.
+
+export const en = {
+  title: "Settings",
+  section: "Section",
+  sections: {
+    profile: "Profile",
+    notifications: "Notifications",
+    appearance: "Appearance",
+    security: "Security",
+    tokens: "Tokens",
+  },
+  role: (role: string) => `Your role in this team: ${role}`,
+  thisDevice: "These apply to this device only, at once.",
+  tokens: "Your access tokens",
+  unsaved: "You have unsaved changes.",
+  keep: "Keep editing",
+  discard: "Discard changes",
+  quietEmpty: "Enter two different times, or turn this off.",
+  status: {
+    open: "Set a status…",
+    title: "Set a status",
+    clear: "Clear status",
+    own: "Your own status",
+    ends: "Clear after",
+    until: "until…",
+    presets: { meeting: "In a meeting", lunch: "Lunch", holiday: "On holiday" },
+    spans: {
+      never: "Don't clear",
+      minutes30: "30 minutes",
+      hour: "1 hour",
+      hours4: "4 hours",
+      today: "Today",
+    },
+    set: "Set status",
+    missing: "Enter an emoji or a text.",
+  },
+  away: {
+    mark: "Away",
+    begin: "Set yourself as away",
+    end: "I'm back",
+    begun: "You're shown as away until you write /back",
+    ended: "You're shown as online again",
+  },
+  unfavourite: "Remove from favourites",
+  deactivated: "This account is deactivated",
+  signIn: {
+    lead: "Welcome back. Enter your name and password.",
+    forgot: "Forgot your password?",
+    askAdmin: (team: string) =>
+      `An admin of ${team} can set a new one for you, under Administration › People.`,
+    onlyOwner: "If you're the only owner, run this on the server. It prints a new password.",
+  },
+};
+
+export type SettingsWords = typeof en;

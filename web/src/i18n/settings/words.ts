@@ -1,0 +1,7 @@
+// The texts of the user's settings, status and sign-in help. Loaded on demand.
+
+import { inLanguage } from "../language.ts";
+import { de } from "./de.ts";
+import { en } from "./en.ts";
+
+export const settingsWords = inLanguage({ en, de });

@@ -1,0 +1,35 @@
+// Notices changes in the forms of the settings that are not saved, so that the window can ask before
+// they are lost.
+
+import { createContext } from "preact";
+import { useContext, useLayoutEffect, useRef } from "preact/hooks";
+
+/** One function per open form, which returns whether the form has unsaved changes. */
+export const UnsavedForms = createContext(new Set<() => boolean>());
+
+/** `form` is the reference for the form. `saved` declares its present values as saved. */
+export function useUnsaved() {
+  const forms = useContext(UnsavedForms);
+  const form = useRef<HTMLFormElement>(null);
+  const savedValues = useRef("");
+  useLayoutEffect(() => {
+    savedValues.current = valuesOf(form.current);
+    const isChanged = () => valuesOf(form.current) !== savedValues.current;
+    forms.add(isChanged);
+    return () => void forms.delete(isChanged);
+  }, [forms]);
+  const saved = () => {
+    savedValues.current = valuesOf(form.current);
+  };
+  return { form, saved };
+}
+
+/** The current password is no change: a password manager fills it in by itself. */
+function valuesOf(form: HTMLFormElement | null): string {
+  const controls = form?.querySelectorAll<HTMLInputElement>(
+    'input:not([autocomplete="current-password"]), select',
+  );
+  // An empty field that appears later is no change either.
+  const filled = [...(controls ?? [])].filter(({ value }) => value !== "");
+  return JSON.stringify(filled.map(({ name, value, checked }) => [name, value, checked]));
+}
