@@ -23,7 +23,12 @@ fn enabled() -> Workspace {
 
 fn edit(seq: u64, text: &str) -> Body {
     let (room, body) = (ROOM, text.to_owned());
-    Body::EditMessage(EditMessage { room, seq, body })
+    Body::EditMessage(EditMessage {
+        room,
+        seq,
+        body,
+        ..Default::default()
+    })
 }
 
 fn jobs(workspace: &Workspace) -> Vec<LinkPreviewJob> {
