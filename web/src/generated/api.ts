@@ -90,7 +90,7 @@ export interface components {
          * @description What an entry of the audit log is about. `other`: A later version of the replicas has recorded it.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_restored" | "member_removed" | "message_removed" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "other";
         /** @description Answers `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description The newest first. Can be empty although there are older ones. */
@@ -104,6 +104,10 @@ export interface components {
             address?: string;
             /** @description Who did it, with the name of today. */
             author: components["schemas"]["Person"];
+            /** @description The name of the custom emoji that it concerned. */
+            emoji?: string;
+            /** @description The name of the group that it concerned, at that time. */
+            group?: string;
             id: string;
             /** @description The role that was granted. */
             role?: components["schemas"]["AccountRole"];
@@ -153,6 +157,17 @@ export interface components {
              * @enum {string}
              */
             t: "bye";
+        };
+        /** @description `PATCH /api/v1/groups/{id}`. Absent fields stay. */
+        ChangeGroup: {
+            /** @description New members. */
+            add?: number[];
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            description?: string | null;
+            name?: string | null;
+            /** @description Members to remove, even if they are in `add`. */
+            remove?: number[];
         };
         /** @description `PATCH /api/v1/me`. Missing fields stay unchanged. */
         ChangeMe: {
@@ -214,6 +229,16 @@ export interface components {
             cid: string;
             role?: ("owner" | "admin" | "moderator" | "member" | "guest" | "bot") | null;
         };
+        /** @description `PATCH /api/v1/later/scheduled/{id}`. What is absent stays. */
+        ChangeScheduled: {
+            /** @description With a new time, a message that has failed waits again. */
+            at_ms?: number | null;
+            body?: string | null;
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description Deletes all its files. */
+            remove_files?: boolean;
+        };
         /** @description `PATCH /api/v1/settings`. At least one setting; absent ones stay. */
         ChangeSettings: {
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
@@ -222,10 +247,37 @@ export interface components {
             /** @description The name of the team: 1 to 64 characters, or empty for none. */
             team?: string | null;
         };
+        /** @description `PATCH /api/v1/team`. At least one setting; absent ones stay. */
+        ChangeTeam: {
+            /** @description An https address, or empty for none. */
+            call_url?: string | null;
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description Replaces the list. The rooms must be public, and not archived. */
+            default_rooms?: number[] | null;
+        };
+        /** @description Something has changed for the whole team. Only for clients whose `start` asks for it. */
+        ChangedServerFrame: {
+            /** @description New and changed entries of `GET /people`. */
+            people?: components["schemas"]["PersonEntry"][];
+            reload?: components["schemas"]["Reload"][];
+            /** @description A read with this `min_slot` contains the changes. */
+            slot: components["schemas"]["Slot"];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "changed";
+        };
+        /** @description `POST /api/v1/check-invitation`. */
+        CheckInvitation: {
+            /** @description The secret in the link. */
+            invitation: string;
+        };
         /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
         Cid: string;
         /** @description A frame from a client. */
-        ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
+        ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["ReadThreadClientFrame"] | components["schemas"]["FollowClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
         Cluster: {
             /** @description The name that the operator gave the cluster. */
             cluster: string;
@@ -332,6 +384,15 @@ export interface components {
              */
             t: "create";
         };
+        /** @description `POST /api/v1/groups`. */
+        CreateGroup: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            description?: string;
+            members?: number[];
+            /** @description Without the `@`. No person and no other group may have it. */
+            name: string;
+        };
         /** @description `POST /api/v1/hooks`. */
         CreateHook: {
             /** @description Whether its messages may notify everyone in the room. */
@@ -349,6 +410,8 @@ export interface components {
         CreateInvitation: {
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
             cid: string;
+            /** @description As `uses`, but 0 stands for any number. */
+            max_uses?: number | null;
             /**
              * @description The role of these accounts: member or guest. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
              * @enum {string}
@@ -358,8 +421,10 @@ export interface components {
             room?: number | null;
             /** @description 32 to 128 random characters, created by the client. The link is `#/invitation/SECRET`. */
             secret: string;
-            /** @description How many accounts can be created with it: 1 to 1000. */
-            uses: number;
+            /** @description When it expires, in milliseconds since 1970; absent or 0: never. Only with `max_uses`, so that  a gateway that would ignore the end refuses the request. */
+            until_ms?: number;
+            /** @description How many accounts can be created with it: 1 to 1000. Send either this or `max_uses`. */
+            uses?: number | null;
         };
         /** @description `POST /api/v1/outgoing-hooks`: a slash command, or a webhook for the messages of a room. */
         CreateOutgoingHook: {
@@ -536,6 +601,28 @@ export interface components {
              */
             what: "elected";
         };
+        /** @description Answers `GET /api/v1/emoji`. */
+        EmojiAnswer: {
+            /** @description Ordered by name. */
+            emoji: components["schemas"]["EmojiEntry"][];
+        };
+        /** @description A custom emoji, which texts and reactions name as `:name:`. */
+        EmojiEntry: {
+            /** @description Left out for guests and bots, unless they have created it. */
+            created_by?: components["schemas"]["UserId"];
+            /** @description Milliseconds since 1970. */
+            created_ms: number;
+            /** @description Without colons. */
+            name: string;
+            /** @description Its content is at `files/{id}`. */
+            picture: components["schemas"]["FileId"];
+        };
+        /** @description `PUT /api/v1/link-previews`. */
+        EnableLinkPreviews: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            enabled: boolean;
+        };
         /** @description A request failed. */
         ErrServerFrame: {
             code: components["schemas"]["ErrorCode"];
@@ -622,6 +709,29 @@ export interface components {
              */
             what: "finding";
         };
+        /** @description Follows or leaves a thread. */
+        FollowClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description `false` leaves the thread. */
+            on: boolean;
+            /** @description The id of a room. */
+            room: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "follow";
+            /** @description The message that began the thread. */
+            thread: number;
+        };
+        /** @description `POST /api/v1/rooms/{room}/messages/{seq}/follow`. */
+        FollowThread: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description `false` leaves the thread. */
+            on: boolean;
+        };
         /** @description These events are not replayed. The client loads them by HTTP when it needs them. */
         GapServerFrame: {
             /** @description The first missing event. */
@@ -634,6 +744,25 @@ export interface components {
             t: "gap";
             /** @description The last missing event. */
             to: components["schemas"]["Seq"];
+        };
+        /** @description Answers `POST /api/v1/groups`. */
+        GroupAnswer: {
+            id: number;
+        };
+        /** @description A group to mention. */
+        GroupEntry: {
+            /** @description May be empty. */
+            description: string;
+            id: number;
+            /** @description The members whom the caller can see, deactivated ones included. Ascending. */
+            members: components["schemas"]["UserId"][];
+            /** @description Without the `@`. */
+            name: string;
+        };
+        /** @description Answers `GET /api/v1/groups`. */
+        GroupsAnswer: {
+            /** @description Sorted by name. */
+            groups: components["schemas"]["GroupEntry"][];
         };
         /** @description The leader hears from a voter again. */
         HeardClusterEvent: {
@@ -711,6 +840,14 @@ export interface components {
             /** @description The id for `DELETE /api/v1/invitations/{id}`. */
             id: number;
         };
+        /** @description Answers `POST /api/v1/check-invitation`. */
+        InvitationCheck: {
+            /** @description The role of the new account. Only for a valid invitation. */
+            role?: components["schemas"]["AccountRole"];
+            state: components["schemas"]["InvitationState"];
+            /** @description The name of the team. Only for a valid invitation. */
+            team?: string;
+        };
         /** @description An invitation that is still valid. */
         InvitationEntry: {
             /** @description The name of the user who created it. */
@@ -722,9 +859,18 @@ export interface components {
             role: components["schemas"]["AccountRole"];
             /** @description The room that they join. */
             room?: components["schemas"]["RoomId"];
+            /** @description Any number of accounts can be created with it. `uses_left` then stays 1000. */
+            unlimited?: boolean;
+            /** @description When it expires, in milliseconds since 1970. Absent: never. */
+            until_ms?: number;
             /** @description How many accounts can still be created with it. */
             uses_left: number;
         };
+        /**
+         * @description Whether an account can be created with an invitation. `revoked`: Also if its creator could not create it any more. `closed`: It would be valid, but sign-up is closed. `unknown`: No invitation has this secret.
+         * @enum {string}
+         */
+        InvitationState: "valid" | "used_up" | "expired" | "revoked" | "closed" | "unknown";
         /** @description Answers `GET /api/v1/invitations`. */
         InvitationsAnswer: {
             /** @description Newest first. */
@@ -746,7 +892,7 @@ export interface components {
         };
         /** @description How the latest attempts of a job have ended. Times are milliseconds since 1970. */
         JobEntry: {
-            /** @description `false` if the gateway lacks a mail server or certificates for this job. */
+            /** @description `false` if the gateway lacks a mail server or certificates for this job, or if admins have  not switched it on. */
             enabled: boolean;
             /** @description The reason for the last failure. A later success keeps it. */
             error?: string;
@@ -758,7 +904,7 @@ export interface components {
          * @description Work that one gateway does for all.
          * @enum {string}
          */
-        JobKind: "push" | "mail" | "webhook" | "reminder";
+        JobKind: "push" | "mail" | "webhook" | "reminder" | "link_preview";
         /** @description Answers `GET /api/v1/jobs`. */
         JobsAnswer: {
             jobs: components["schemas"]["JobEntry"][];
@@ -799,11 +945,17 @@ export interface components {
             read?: components["schemas"]["Seq"];
             /** @description The cluster room: all users read it, and none can write into it or leave it. */
             system?: boolean;
+            /** @description Followed threads with unread replies, the one that began last first: at most 50. */
+            threads?: components["schemas"]["ThreadState"][];
+            /** @description More threads than these have unread replies. */
+            threads_more?: boolean;
             topic?: string;
             /** @description Messages of others after the read marker that are not deleted: at most 100. */
             unread?: number;
             /** @description There may be more than `unread`. */
             unread_more?: boolean;
+            /** @description The three counts above without replies with `thread_only`. Absent: they are the same. */
+            without_threads?: components["schemas"]["UnreadCounts"];
         };
         /** @description `author` joined the room. */
         JoinedEvent: {
@@ -837,6 +989,25 @@ export interface components {
             /** @description The leader's clock in milliseconds since 1970. */
             ts: number;
         };
+        /** @description Answers `GET /api/v1/later`. */
+        LaterAnswer: {
+            /** @description The next one first. */
+            reminders: components["schemas"]["WaitingReminder"][];
+            /** @description All that the caller can read, the latest addition first. */
+            saved: components["schemas"]["MessageReference"][];
+            /** @description In the order of their times. */
+            scheduled: components["schemas"]["ScheduledMessage"][];
+            /** @description The slot that the lists reflect. */
+            slot: components["schemas"]["Slot"];
+        };
+        /** @description What a message of the bot for reminders refers to. */
+        LaterNote: {
+            /** @description Why a message that was scheduled for the room was not posted. */
+            failed?: components["schemas"]["SendFailure"];
+            room: components["schemas"]["RoomId"];
+            /** @description The message that a reminder is about. History has it, for a user who may read it. */
+            seq?: components["schemas"]["Seq"];
+        };
         LeaveClientFrame: {
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
             cid: string;
@@ -864,6 +1035,35 @@ export interface components {
             /** @description The leader's clock in milliseconds since 1970, for display only. */
             ts: number;
         };
+        /** @description The chat's own copy of a page's picture. */
+        LinkPicture: {
+            height: number;
+            /** @description Its content is at `files/{id}`. */
+            id: components["schemas"]["FileId"];
+            /** @description In pixels. */
+            width: number;
+        };
+        /** @description What a foreign page says about itself. All texts are plain, and must never be shown as markup. */
+        LinkPreview: {
+            description?: string;
+            picture?: components["schemas"]["LinkPicture"];
+            /** @description The name that the site gives itself, or else its host. */
+            site: string;
+            /** @description Left out for a link to a picture. */
+            title?: string;
+            /** @description The link as it stands in the message. */
+            url: string;
+        };
+        /** @description Answers `GET /api/v1/link-previews`. */
+        LinkPreviewSettingsAnswer: {
+            /** @description Whether new messages get previews of their links. */
+            enabled: boolean;
+        };
+        /** @description Answers `GET /api/v1/rooms/{room}/messages/{seq}/previews`. */
+        LinkPreviewsAnswer: {
+            /** @description In the order of their links. */
+            previews: components["schemas"]["LinkPreview"][];
+        };
         /** @description The replay of a room is complete; new events follow. */
         LiveServerFrame: {
             /** @description The last event of the replay. */
@@ -875,6 +1075,15 @@ export interface components {
              */
             t: "live";
         };
+        /** @description `POST /api/v1/rooms/{room}/messages/{seq}/read`. */
+        MarkThreadRead: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The last reply that the user has read. */
+            seq: number;
+            /** @description Marks the replies after `seq` as unread, and follows the thread. */
+            unread?: boolean;
+        };
         /** @description The signed-in user. */
         Me: {
             /** @description 1 to 12, or 0 for the colour that follows from the id. */
@@ -883,6 +1092,8 @@ export interface components {
             has_password: boolean;
             id: components["schemas"]["UserId"];
             name: string;
+            /** @description The profile picture: a square at `files/{id}`, whose content never changes. */
+            picture?: components["schemas"]["FileId"];
             pronouns?: string;
             role: components["schemas"]["AccountRole"];
             /** @description Of the access token that made the request. Left out for the session of a device. */
@@ -912,6 +1123,8 @@ export interface components {
         };
         /** @description A message was posted. */
         MessageEvent: {
+            /** @description The reply is shown in the room, too, and read by the room's marker. */
+            also_in_room?: boolean;
             /** @description The user who caused it. Cluster events have the id 0 and no name. */
             author: components["schemas"]["Person"];
             /** @description The text. From history it is the latest version; empty if the message was deleted. */
@@ -923,17 +1136,23 @@ export interface components {
             edited?: components["schemas"]["Edit"];
             /** @description In the order in which its author attached them. */
             files?: components["schemas"]["File"][];
+            /** @description The receiving user follows the thread of this reply, and has not read it up to here. */
+            following?: boolean;
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
              */
             kind: "message";
+            /** @description What a message of the bot for reminders refers to. */
+            later?: components["schemas"]["LaterNote"];
             /** @description The mentioned users; 0 stands for the whole room. */
             mentions?: components["schemas"]["UserId"][];
             /** @description Its number among the room's messages. */
             msg_no: components["schemas"]["MsgNo"];
             /** @description The event that pinned it. */
             pinned?: components["schemas"]["Seq"];
+            /** @description The previews of its links as of `rev`, in their order. */
+            previews?: components["schemas"]["LinkPreview"][];
             /** @description In the order in which each emoji was first used. */
             reactions?: components["schemas"]["Reaction"][];
             /** @description The number of replies. */
@@ -944,7 +1163,7 @@ export interface components {
             rev?: components["schemas"]["Seq"];
             /** @description Its number in the room, without gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description The emoji that it shows as its picture. */
+            /** @description The emoji that it shows as its picture; `:name:` for a custom one. */
             shown_emoji?: string;
             /** @description The name that a program gave itself, to be shown instead of the author's. */
             shown_name?: string;
@@ -952,19 +1171,40 @@ export interface components {
             slot: components["schemas"]["Slot"];
             /** @description The moderator who removed the message, if one did. */
             taken_away_by?: components["schemas"]["UserId"];
+            /** @description The reply is read by the marker of its thread instead of the room's. */
+            thread_only?: boolean;
             /** @description The leader's clock in milliseconds since 1970, for display only. */
             ts: number;
+        };
+        MessageReference: {
+            /** @description The message is deleted, or the caller cannot read its room. */
+            gone?: boolean;
+            /** @description As in history. Absent if it is gone, was not requested, or does not fit the response. */
+            message?: components["schemas"]["Event"];
+            room: components["schemas"]["RoomId"];
+            seq: components["schemas"]["Seq"];
         };
         /** @description Answers `GET /api/v1/rooms/{room}/pins`, `…/messages/{seq}/replies` and  `…/messages/{seq}/versions`. */
         MessagesAnswer: {
             /** @description Pins: latest first. Replies and versions: ascending. */
             events: components["schemas"]["Event"][];
             more: boolean;
+            /** @description With replies: the caller's view of the thread. Absent until all replicas are upgraded. */
+            thread?: components["schemas"]["ThreadState"];
+        };
+        /** @description `PATCH /api/v1/later/reminders/{id}`. */
+        MoveReminder: {
+            /** @description Milliseconds since 1970, in the future. */
+            at_ms: number;
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
         };
         /** @description Numbers the messages of a room: 1, 2, 3 … */
         MsgNo: number;
         /** @description `POST /api/v1/rooms/{room}/messages`. */
         NewMessage: {
+            /** @description Shows the reply in the room, too. */
+            also_in_room?: boolean;
             body?: string;
             /** @description A retry with the same one posts nothing new. */
             cid: string;
@@ -1073,6 +1313,8 @@ export interface components {
             id: components["schemas"]["UserId"];
             /** @description The current name. */
             name: string;
+            /** @description The profile picture: a square at `files/{id}`, whose content never changes. */
+            picture?: components["schemas"]["FileId"];
             pronouns?: string;
             role: components["schemas"]["AccountRole"];
             status?: components["schemas"]["UserStatus"];
@@ -1209,7 +1451,7 @@ export interface components {
             /** @description The leader's clock in milliseconds since 1970, for display only. */
             ts: number;
         };
-        /** @description `author` removed a reaction. */
+        /** @description `author` removed a reaction. With an empty `emoji`: the previews of the message have changed. */
         ReactionRemovedEvent: {
             /** @description The user who caused it. Cluster events have the id 0 and no name. */
             author: components["schemas"]["Person"];
@@ -1251,6 +1493,24 @@ export interface components {
             /** @description The user marked later events as unread: the marker moved back. */
             unread?: boolean;
         };
+        /** @description Moves the user's read marker of a thread. */
+        ReadThreadClientFrame: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /** @description The last reply that the user has read. */
+            seq: number;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "read_thread";
+            /** @description The message that began the thread. */
+            thread: number;
+            /** @description Marks the replies after `seq` as unread, and follows the thread. */
+            unread?: boolean;
+        };
         /** @description Answers `start`. */
         ReadyServerFrame: {
             rooms: components["schemas"]["Joined"][];
@@ -1264,6 +1524,24 @@ export interface components {
             /** @description The last user event that `rooms` includes. */
             useq: components["schemas"]["UserSeq"];
             user: components["schemas"]["Me"];
+        };
+        /**
+         * @description What a client should load again. Clients ignore kinds that they do not know. `people`: `GET /people`. `groups`: `GET /groups`. `emoji`: The custom emoji. `settings`: `GET /settings` and `GET /team`.
+         * @enum {string}
+         */
+        Reload: "people" | "groups" | "emoji" | "settings";
+        /** @description `POST /api/v1/later/reminders`. */
+        RemindOfMessage: {
+            /** @description Milliseconds since 1970, in the future. */
+            at_ms: number;
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description The id of a room. */
+            room: number;
+            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            seq: number;
+            /** @description A note of the caller. */
+            text?: string;
         };
         ReminderEntry: {
             at_ms: number;
@@ -1288,6 +1566,13 @@ export interface components {
             t: "remove";
             /** @description The id of an account. */
             user: number;
+        };
+        /** @description `POST /api/v1/rooms/{room}/messages/{seq}/previews/remove`. */
+        RemoveLinkPreview: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description As in the preview. */
+            url: string;
         };
         /** @description Another member removed `author` from the room. */
         RemovedEvent: {
@@ -1436,6 +1721,32 @@ export interface components {
             /** @description As typed: `/deploy web`. */
             text: string;
         };
+        /** @description `POST /api/v1/later/scheduled`. */
+        ScheduleMessage: {
+            /** @description Milliseconds since 1970, in the future by at most 366 days. */
+            at_ms: number;
+            body?: string;
+            /** @description Becomes the id of the scheduled message. A retry with the same one schedules nothing new. */
+            cid: string;
+            /** @description Complete uploads. */
+            files?: string[];
+            /** @description The message that it replies to. */
+            reply_to?: number | null;
+            /** @description The id of a room. */
+            room: number;
+        };
+        ScheduledMessage: {
+            /** @description Milliseconds since 1970. */
+            at_ms: number;
+            body: string;
+            /** @description Why it was not posted. Absent while it waits. */
+            failed?: components["schemas"]["SendFailure"];
+            files?: components["schemas"]["File"][];
+            /** @description The `cid` of the request that scheduled it. */
+            id: components["schemas"]["Cid"];
+            reply_to?: components["schemas"]["Seq"];
+            room: components["schemas"]["RoomId"];
+        };
         /** @description Answers `GET /api/v1/search`. */
         SearchAnswer: {
             /** @description Newest first. */
@@ -1448,16 +1759,24 @@ export interface components {
         /** @description A message that matches a search. */
         SearchHit: {
             author: components["schemas"]["Person"];
+            /** @description The message that it replies to. */
+            reply_to?: components["schemas"]["Seq"];
             room: components["schemas"]["RoomId"];
             room_name: string;
             seq: components["schemas"]["Seq"];
             /** @description The parts of its text around the matches, in order. */
             snippet: components["schemas"]["SnippetPiece"][];
+            /** @description The reply is read by the marker of its thread instead of the room's. */
+            thread_only?: boolean;
             /** @description The leader's clock in milliseconds since 1970. */
             ts: number;
+            /** @description Only in the list of mentions: the caller has not read the message. */
+            unread?: boolean;
         };
         /** @description Posts a message. */
         SendClientFrame: {
+            /** @description Shows the reply in the room, too. */
+            also_in_room?: boolean;
             body: string;
             /** @description The id of the request, and of the message. */
             cid: string;
@@ -1476,6 +1795,16 @@ export interface components {
             traceparent?: string | null;
         };
         /**
+         * @description Why a scheduled message was not posted.
+         * @enum {string}
+         */
+        SendFailure: "not_member" | "room_archived" | "thread_deleted" | "file_missing" | "token_ended" | "deactivated" | "refused";
+        /** @description `POST /api/v1/later/scheduled/{id}/send`. */
+        SendScheduledNow: {
+            /** @description A new one, which the posted message gets. */
+            cid: string;
+        };
+        /**
          * @description The progress of a message that the client sent. `proposed`: The leader has assigned a slot. `chosen`: A majority of the replicas has it on disk.
          * @enum {string}
          */
@@ -1491,7 +1820,7 @@ export interface components {
         /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
         Seq: number;
         /** @description A frame to the client. */
-        ServerFrame: components["schemas"]["HelloServerFrame"] | components["schemas"]["ReadyServerFrame"] | components["schemas"]["EvServerFrame"] | components["schemas"]["GapServerFrame"] | components["schemas"]["LiveServerFrame"] | components["schemas"]["UevServerFrame"] | components["schemas"]["StateServerFrame"] | components["schemas"]["AckServerFrame"] | components["schemas"]["DoneServerFrame"] | components["schemas"]["ErrServerFrame"] | components["schemas"]["LagServerFrame"] | components["schemas"]["ClusterServerFrame"] | components["schemas"]["TypingServerFrame"] | components["schemas"]["PresenceServerFrame"] | components["schemas"]["PongServerFrame"] | components["schemas"]["ByeServerFrame"];
+        ServerFrame: components["schemas"]["HelloServerFrame"] | components["schemas"]["ReadyServerFrame"] | components["schemas"]["EvServerFrame"] | components["schemas"]["GapServerFrame"] | components["schemas"]["LiveServerFrame"] | components["schemas"]["UevServerFrame"] | components["schemas"]["StateServerFrame"] | components["schemas"]["AckServerFrame"] | components["schemas"]["DoneServerFrame"] | components["schemas"]["ErrServerFrame"] | components["schemas"]["LagServerFrame"] | components["schemas"]["ClusterServerFrame"] | components["schemas"]["TypingServerFrame"] | components["schemas"]["PresenceServerFrame"] | components["schemas"]["ChangedServerFrame"] | components["schemas"]["PongServerFrame"] | components["schemas"]["ByeServerFrame"];
         /** @description An entry in the user's list of sessions. */
         SessionEntry: {
             /** @description The leader's clock in milliseconds since 1970. */
@@ -1601,6 +1930,8 @@ export interface components {
         };
         /** @description The first frame: tells the gateway where to resume. */
         StartClientFrame: {
+            /** @description The client wants `changed` frames. */
+            changes?: boolean;
             /** @description The room on the screen, which is replayed first. */
             focus?: number | null;
             /** @description The highest slot that the client has seen. */
@@ -1666,6 +1997,13 @@ export interface components {
              */
             t: "take_away";
         };
+        /** @description Answers `GET /api/v1/team`. */
+        TeamAnswer: {
+            /** @description The address for calls. A client replaces `{room}` in it by a random name, or appends one to  its path. */
+            call_url?: string;
+            /** @description The rooms that new members join beside the first room, without archived ones. Empty for  guests and bots. */
+            default_rooms: components["schemas"]["RoomId"][];
+        };
         /** @description Answers `POST /api/v1/jobs/test-mail`. */
         TestMailAnswer: {
             /** @description Why the mail was not sent. */
@@ -1683,6 +2021,23 @@ export interface components {
             replies: number;
             room: components["schemas"]["RoomId"];
             room_name: string;
+            /** @description What the caller has read of it. Absent until all replicas are upgraded. */
+            state?: components["schemas"]["ThreadState"];
+        };
+        /** @description A thread as the user sees it. */
+        ThreadState: {
+            following: boolean;
+            /** @description The counts include the events of the room up to this one. */
+            head: components["schemas"]["Seq"];
+            /** @description Those of them that mention the user by name, in a direct room all: at most 100. */
+            mentions: number;
+            /** @description The user's read marker in the thread. */
+            read: components["schemas"]["Seq"];
+            room: components["schemas"]["RoomId"];
+            /** @description The `seq` of the message that began it. */
+            thread: components["schemas"]["Seq"];
+            /** @description Replies of others with `thread_only` after the marker that are not deleted: at most 100, and  0 unless the user follows. */
+            unread: number;
         };
         /** @description Answers `GET /api/v1/threads`. */
         ThreadsAnswer: {
@@ -1756,8 +2111,12 @@ export interface components {
         UevServerFrame: {
             /** @description The user joined this room. */
             joined?: components["schemas"]["Joined"];
+            /** @description The user's saved messages, reminders or scheduled messages changed: `GET /later` has them. */
+            later?: boolean;
             /** @description The user left this room. */
             left?: components["schemas"]["RoomId"];
+            /** @description The user's notification preferences changed: `GET /me/notifications` has them. */
+            preferences?: boolean;
             /** @description The user's name, colour, role or password changed: `GET /me` has the new profile. */
             profile?: boolean;
             /** @description The user's read marker moved. */
@@ -1767,6 +2126,8 @@ export interface components {
              * @enum {string}
              */
             t: "uev";
+            /** @description The user marked, followed or left a thread. */
+            thread?: components["schemas"]["ThreadState"];
             useq: components["schemas"]["UserSeq"];
             /** @description The user's notification settings for a room changed. */
             wishes?: components["schemas"]["NotificationSettings"];
@@ -1791,6 +2152,15 @@ export interface components {
         UnreadAnswer: {
             /** @description The same as in `ready`, with fresh counts. */
             rooms: components["schemas"]["Joined"][];
+        };
+        /** @description The unread messages of a room, without replies that are only in their threads. */
+        UnreadCounts: {
+            /** @description At most 100. */
+            mentions: number;
+            /** @description At most 100. */
+            unread: number;
+            /** @description There may be more than `unread`. */
+            unread_more?: boolean;
         };
         /** @description The id of an account. */
         UserId: number;
@@ -1818,6 +2188,14 @@ export interface components {
              * @enum {string}
              */
             what: "voters";
+        };
+        WaitingReminder: {
+            about?: components["schemas"]["MessageReference"];
+            /** @description Milliseconds since 1970. */
+            at_ms: number;
+            id: string;
+            /** @description May be empty if the reminder is about a message. */
+            text: string;
         };
         /** @description Replaces the list of users whose presence the client receives. There is no answer. */
         WatchClientFrame: {
@@ -1873,11 +2251,16 @@ export type BotEntry = components["schemas"]["BotEntry"];
 export type BotsAnswer = components["schemas"]["BotsAnswer"];
 export type ByeReason = components["schemas"]["ByeReason"];
 export type ByeServerFrame = components["schemas"]["ByeServerFrame"];
+export type ChangeGroup = components["schemas"]["ChangeGroup"];
 export type ChangeMe = components["schemas"]["ChangeMe"];
 export type ChangeNotifications = components["schemas"]["ChangeNotifications"];
 export type ChangePassword = components["schemas"]["ChangePassword"];
 export type ChangePerson = components["schemas"]["ChangePerson"];
+export type ChangeScheduled = components["schemas"]["ChangeScheduled"];
 export type ChangeSettings = components["schemas"]["ChangeSettings"];
+export type ChangeTeam = components["schemas"]["ChangeTeam"];
+export type ChangedServerFrame = components["schemas"]["ChangedServerFrame"];
+export type CheckInvitation = components["schemas"]["CheckInvitation"];
 export type Cid = components["schemas"]["Cid"];
 export type ClientFrame = components["schemas"]["ClientFrame"];
 export type Cluster = components["schemas"]["Cluster"];
@@ -1889,6 +2272,7 @@ export type CommandsAnswer = components["schemas"]["CommandsAnswer"];
 export type CopyState = components["schemas"]["CopyState"];
 export type CreateBot = components["schemas"]["CreateBot"];
 export type CreateClientFrame = components["schemas"]["CreateClientFrame"];
+export type CreateGroup = components["schemas"]["CreateGroup"];
 export type CreateHook = components["schemas"]["CreateHook"];
 export type CreateInvitation = components["schemas"]["CreateInvitation"];
 export type CreateOutgoingHook = components["schemas"]["CreateOutgoingHook"];
@@ -1903,6 +2287,9 @@ export type Edit = components["schemas"]["Edit"];
 export type EditClientFrame = components["schemas"]["EditClientFrame"];
 export type EditedEvent = components["schemas"]["EditedEvent"];
 export type ElectedClusterEvent = components["schemas"]["ElectedClusterEvent"];
+export type EmojiAnswer = components["schemas"]["EmojiAnswer"];
+export type EmojiEntry = components["schemas"]["EmojiEntry"];
+export type EnableLinkPreviews = components["schemas"]["EnableLinkPreviews"];
 export type ErrServerFrame = components["schemas"]["ErrServerFrame"];
 export type ErrorAnswer = components["schemas"]["ErrorAnswer"];
 export type ErrorBody = components["schemas"]["ErrorBody"];
@@ -1914,7 +2301,12 @@ export type File = components["schemas"]["File"];
 export type FileAnswer = components["schemas"]["FileAnswer"];
 export type FileId = components["schemas"]["FileId"];
 export type FindingClusterEvent = components["schemas"]["FindingClusterEvent"];
+export type FollowClientFrame = components["schemas"]["FollowClientFrame"];
+export type FollowThread = components["schemas"]["FollowThread"];
 export type GapServerFrame = components["schemas"]["GapServerFrame"];
+export type GroupAnswer = components["schemas"]["GroupAnswer"];
+export type GroupEntry = components["schemas"]["GroupEntry"];
+export type GroupsAnswer = components["schemas"]["GroupsAnswer"];
 export type HeardClusterEvent = components["schemas"]["HeardClusterEvent"];
 export type HelloServerFrame = components["schemas"]["HelloServerFrame"];
 export type HookAnswer = components["schemas"]["HookAnswer"];
@@ -1922,7 +2314,9 @@ export type HookEntry = components["schemas"]["HookEntry"];
 export type HooksAnswer = components["schemas"]["HooksAnswer"];
 export type InjectFault = components["schemas"]["InjectFault"];
 export type InvitationAnswer = components["schemas"]["InvitationAnswer"];
+export type InvitationCheck = components["schemas"]["InvitationCheck"];
 export type InvitationEntry = components["schemas"]["InvitationEntry"];
+export type InvitationState = components["schemas"]["InvitationState"];
 export type InvitationsAnswer = components["schemas"]["InvitationsAnswer"];
 export type InviteClientFrame = components["schemas"]["InviteClientFrame"];
 export type JobEntry = components["schemas"]["JobEntry"];
@@ -1933,15 +2327,24 @@ export type Joined = components["schemas"]["Joined"];
 export type JoinedEvent = components["schemas"]["JoinedEvent"];
 export type LagServerFrame = components["schemas"]["LagServerFrame"];
 export type LastReply = components["schemas"]["LastReply"];
+export type LaterAnswer = components["schemas"]["LaterAnswer"];
+export type LaterNote = components["schemas"]["LaterNote"];
 export type LeaveClientFrame = components["schemas"]["LeaveClientFrame"];
 export type LeftEvent = components["schemas"]["LeftEvent"];
+export type LinkPicture = components["schemas"]["LinkPicture"];
+export type LinkPreview = components["schemas"]["LinkPreview"];
+export type LinkPreviewSettingsAnswer = components["schemas"]["LinkPreviewSettingsAnswer"];
+export type LinkPreviewsAnswer = components["schemas"]["LinkPreviewsAnswer"];
 export type LiveServerFrame = components["schemas"]["LiveServerFrame"];
+export type MarkThreadRead = components["schemas"]["MarkThreadRead"];
 export type Me = components["schemas"]["Me"];
 export type MeAnswer = components["schemas"]["MeAnswer"];
 export type MembersAnswer = components["schemas"]["MembersAnswer"];
 export type MentionsAnswer = components["schemas"]["MentionsAnswer"];
 export type MessageEvent = components["schemas"]["MessageEvent"];
+export type MessageReference = components["schemas"]["MessageReference"];
 export type MessagesAnswer = components["schemas"]["MessagesAnswer"];
+export type MoveReminder = components["schemas"]["MoveReminder"];
 export type MsgNo = components["schemas"]["MsgNo"];
 export type NewMessage = components["schemas"]["NewMessage"];
 export type NodeId = components["schemas"]["NodeId"];
@@ -1970,10 +2373,14 @@ export type ReactionAddedEvent = components["schemas"]["ReactionAddedEvent"];
 export type ReactionRemovedEvent = components["schemas"]["ReactionRemovedEvent"];
 export type ReadClientFrame = components["schemas"]["ReadClientFrame"];
 export type ReadMarker = components["schemas"]["ReadMarker"];
+export type ReadThreadClientFrame = components["schemas"]["ReadThreadClientFrame"];
 export type ReadyServerFrame = components["schemas"]["ReadyServerFrame"];
+export type Reload = components["schemas"]["Reload"];
+export type RemindOfMessage = components["schemas"]["RemindOfMessage"];
 export type ReminderEntry = components["schemas"]["ReminderEntry"];
 export type RemindersAnswer = components["schemas"]["RemindersAnswer"];
 export type RemoveClientFrame = components["schemas"]["RemoveClientFrame"];
+export type RemoveLinkPreview = components["schemas"]["RemoveLinkPreview"];
 export type RemovedEvent = components["schemas"]["RemovedEvent"];
 export type RenameClientFrame = components["schemas"]["RenameClientFrame"];
 export type RenamedEvent = components["schemas"]["RenamedEvent"];
@@ -1988,9 +2395,13 @@ export type RoomSeqs = components["schemas"]["RoomSeqs"];
 export type RoomSummary = components["schemas"]["RoomSummary"];
 export type RoomsAnswer = components["schemas"]["RoomsAnswer"];
 export type RunCommand = components["schemas"]["RunCommand"];
+export type ScheduleMessage = components["schemas"]["ScheduleMessage"];
+export type ScheduledMessage = components["schemas"]["ScheduledMessage"];
 export type SearchAnswer = components["schemas"]["SearchAnswer"];
 export type SearchHit = components["schemas"]["SearchHit"];
 export type SendClientFrame = components["schemas"]["SendClientFrame"];
+export type SendFailure = components["schemas"]["SendFailure"];
+export type SendScheduledNow = components["schemas"]["SendScheduledNow"];
 export type SendState = components["schemas"]["SendState"];
 export type SendTestMail = components["schemas"]["SendTestMail"];
 export type Seq = components["schemas"]["Seq"];
@@ -2013,8 +2424,10 @@ export type StateServerFrame = components["schemas"]["StateServerFrame"];
 export type StorageAnswer = components["schemas"]["StorageAnswer"];
 export type SubscribePush = components["schemas"]["SubscribePush"];
 export type TakeAwayClientFrame = components["schemas"]["TakeAwayClientFrame"];
+export type TeamAnswer = components["schemas"]["TeamAnswer"];
 export type TestMailAnswer = components["schemas"]["TestMailAnswer"];
 export type Thread = components["schemas"]["Thread"];
+export type ThreadState = components["schemas"]["ThreadState"];
 export type ThreadsAnswer = components["schemas"]["ThreadsAnswer"];
 export type TokenAnswer = components["schemas"]["TokenAnswer"];
 export type TokenScope = components["schemas"]["TokenScope"];
@@ -2025,10 +2438,12 @@ export type TypingServerFrame = components["schemas"]["TypingServerFrame"];
 export type UevServerFrame = components["schemas"]["UevServerFrame"];
 export type UnpinnedEvent = components["schemas"]["UnpinnedEvent"];
 export type UnreadAnswer = components["schemas"]["UnreadAnswer"];
+export type UnreadCounts = components["schemas"]["UnreadCounts"];
 export type UserId = components["schemas"]["UserId"];
 export type UserSeq = components["schemas"]["UserSeq"];
 export type UserStatus = components["schemas"]["UserStatus"];
 export type VotersClusterEvent = components["schemas"]["VotersClusterEvent"];
+export type WaitingReminder = components["schemas"]["WaitingReminder"];
 export type WatchClientFrame = components["schemas"]["WatchClientFrame"];
 export type WishClientFrame = components["schemas"]["WishClientFrame"];
 export type Author = Person;
