@@ -10,6 +10,7 @@ mod integrations;
 mod make;
 mod pictures;
 mod stopped;
+mod working_day;
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -194,6 +195,10 @@ pub async fn answer(client: &Client, path: &str) -> Result<Value> {
     }
     if let Some(fields) = answer.as_object_mut() {
         fields.remove("lags");
+        // The list "Later" names the slot at which it was read.
+        if path.starts_with("/api/v1/later") {
+            fields.remove("slot");
+        }
     }
     if let Some(rooms) = answer["rooms"].as_array_mut() {
         rooms.retain(|room| room["system"] != true);

@@ -10,7 +10,10 @@ use tempfile::TempDir;
 use wire::Account;
 
 use super::conversation::{NAMES, PASSWORD, arrive, live, live_on};
-use super::{BACKUP, Formats, Person, REPLICAS, SEEN, SOON, Seen, answer, integrations, pictures};
+use super::{
+    BACKUP, Formats, Person, REPLICAS, SEEN, SOON, Seen, answer, integrations, pictures,
+    working_day,
+};
 use crate::client::GENERAL;
 use crate::released::Outside;
 use crate::{Client, Cluster};
@@ -23,6 +26,8 @@ const LAGGING: usize = 2;
 const PATHS: &[&str] = &[
     "commands",
     "emoji",
+    "groups",
+    "later?messages=true",
     "me",
     "me/notifications",
     "me/sessions",
@@ -35,6 +40,7 @@ const PATHS: &[&str] = &[
     "rooms/1/pins",
     "search?q=mistake",
     "settings",
+    "team",
     "threads",
     "unread",
 ];
@@ -71,6 +77,7 @@ pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
     pictures::add(&base, &people[0].1).await?;
     let integrations = integrations::add(&base, &people, &mut outside).await?;
     rooms[0].push(integrations.reminder_room);
+    working_day::add(&base, &people).await?;
     let mut seen = Seen {
         people: Vec::new(),
         files,
@@ -88,6 +95,11 @@ pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
     cluster.equal_chains(&cluster.all(), SOON).await?;
     cluster.stop()?;
     put_back(&older, &cluster.replicas[LAGGING].data)?;
+    // The lagging replica shows that a write-ahead log opens; three would double the fixture's size.
+    for replica in &cluster.replicas[..LAGGING] {
+        let state = rusqlite::Connection::open(replica.data.join("state.db"))?;
+        state.query_row("PRAGMA wal_checkpoint(TRUNCATE)", [], |_| Ok(()))?;
+    }
     let path = Formats::of(&cluster.replicas[0].data)?.path();
     pack(&cluster, &seen, &path)?;
     Ok(path)

@@ -1,0 +1,68 @@
+//! What a fixture stores of groups, the team's settings, threads and the list "Later".
+
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use anyhow::{Context as _, Result, ensure};
+use serde_json::json;
+use tokio::time::{Instant, sleep};
+use uuid::Uuid;
+use wire::Account;
+
+use super::{SOON, ask};
+use crate::Client;
+use crate::client::GENERAL;
+
+/// The year 2100: what waits in a fixture must not fire in a later test.
+const FAR_MS: u64 = 4_102_444_800_000;
+/// Enough to delete the thread of a scheduled reply before it is due.
+const SCHEDULED_IN: Duration = Duration::from_secs(3);
+
+pub(super) async fn add(base: &str, people: &[(Client, Account)]) -> Result<()> {
+    let (owner, (ben_client, ben)) = (&people[0].1, &people[1]);
+    let group = json!({"name": "design", "description": "Who draws", "members": [ben.user]});
+    ask(base, &owner.token, "POST", "groups", group).await?;
+    let team = json!({"default_rooms": [GENERAL], "call_url": "https://meet.example.org/{room}"});
+    ask(base, &owner.token, "PATCH", "team", team).await?;
+    let secret = Uuid::now_v7().simple().to_string();
+    let terms = json!({"secret": secret, "role": "member", "max_uses": 0, "until_ms": FAR_MS});
+    ask(base, &owner.token, "POST", "invitations", terms).await?;
+
+    // Ben follows this thread and has not read its reply.
+    let root = post(base, owner, json!({"body": "@design, a new logo?"})).await?;
+    post(base, owner, json!({"body": "A blue one", "reply_to": root})).await?;
+
+    let save = format!("{base}/api/v1/later/saved/{GENERAL}/{root}");
+    let response = reqwest::Client::new().put(save).bearer_auth(&ben.token);
+    response.send().await?.error_for_status()?;
+    let reminder = json!({"at_ms": FAR_MS, "room": GENERAL, "seq": root});
+    ask(base, &ben.token, "POST", "later/reminders", reminder).await?;
+    fail_to_send_later(base, ben, ben_client).await
+}
+
+async fn post(base: &str, author: &Account, message: serde_json::Value) -> Result<u64> {
+    let posted = ask(base, &author.token, "POST", "rooms/1/messages", message).await?;
+    posted["seq"].as_u64().context("a seq")
+}
+
+/// A message can be scheduled at most a year ahead, so only a failed one stays in a fixture for ever.
+async fn fail_to_send_later(base: &str, author: &Account, reader: &Client) -> Result<()> {
+    let root = post(base, author, json!({"body": "A thread that ends"})).await?;
+    let at_ms = (SystemTime::now() + SCHEDULED_IN).duration_since(UNIX_EPOCH)?;
+    let at_ms = u64::try_from(at_ms.as_millis())?;
+    let reply = json!({"at_ms": at_ms, "room": GENERAL, "body": "Too late", "reply_to": root});
+    ask(base, &author.token, "POST", "later/scheduled", reply).await?;
+    let mut socket = Client::with(base, author.clone());
+    socket.connect().await?;
+    let delete = json!({"t": "delete", "room": GENERAL, "seq": root});
+    socket.change(delete).await?;
+
+    let deadline = Instant::now() + SOON;
+    while reader.get("/api/v1/later").await?["scheduled"][0]["failed"].is_null() {
+        ensure!(
+            Instant::now() < deadline,
+            "the scheduled reply has not failed"
+        );
+        sleep(Duration::from_millis(100)).await;
+    }
+    Ok(())
+}
