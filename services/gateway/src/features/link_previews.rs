@@ -13,7 +13,9 @@ use proto::v1::{self, GetSettingsRequest, ListLinkPreviewsRequest, command};
 
 use crate::shared::describe::{Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Admin, Caller, JsonBody, READ, TrustedOrigin, WRITE, path_id};
+use crate::shared::extract::{
+    Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, WRITE, path_id,
+};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
 use frames::ErrorCode::{NotMember, RoomArchived};
@@ -71,13 +73,18 @@ async fn list(
     State(replicas): State<Replicas>,
     Caller(caller): Caller<READ>,
     Path((room, seq)): Path<(String, String)>,
+    Params(query): Params<Freshness>,
 ) -> Result<Json<LinkPreviewsAnswer>, Error> {
     let request = ListLinkPreviewsRequest {
         user: caller.user.id.0,
         room: path_id(&room, "room")?,
         seq: path_id(&seq, "message")?,
     };
-    let found = replicas.reads.query(request).await?.previews;
+    let found = replicas
+        .reads
+        .query_at(query.min_slot, request)
+        .await?
+        .previews;
     let previews = found.into_iter().map(LinkPreview::from).collect();
     Ok(Json(LinkPreviewsAnswer { previews }))
 }

@@ -17,7 +17,7 @@ use crate::features::integrations::incoming::emoji::is_standard_name;
 use crate::shared::auth::Auth;
 use crate::shared::describe::{Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Caller, Params, READ, TrustedOrigin, WRITE, path_id};
+use crate::shared::extract::{Caller, Freshness, Params, READ, TrustedOrigin, WRITE, path_id};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
 use frames::ErrorCode::{Forbidden, NameTaken, Overloaded, TooLarge};
@@ -114,9 +114,12 @@ fn require_profile_scope(user: &Me) -> Result<(), Error> {
 async fn list_emoji(
     State(replicas): State<Replicas>,
     Caller(caller): Caller<READ>,
+    Params(query): Params<Freshness>,
 ) -> Result<Json<EmojiAnswer>, Error> {
-    let user = caller.user.id.0;
-    let found = replicas.reads.query(ListEmojiRequest { user }).await?;
+    let request = ListEmojiRequest {
+        user: caller.user.id.0,
+    };
+    let found = replicas.reads.query_at(query.min_slot, request).await?;
     let emoji = found.emoji.into_iter().map(EmojiEntry::from).collect();
     Ok(Json(EmojiAnswer { emoji }))
 }

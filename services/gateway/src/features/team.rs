@@ -12,29 +12,22 @@ use proto::v1::{
     SetSignUpMode, command,
 };
 use reqwest::Url;
-use schemars::JsonSchema;
-use serde::Deserialize;
 
 use crate::shared::auth::Auth;
 use crate::shared::auth::passwords;
 use crate::shared::convert;
 use crate::shared::describe::api_routes;
 use crate::shared::errors::Error;
-use crate::shared::extract::{Admin, Caller, JsonBody, Params, READ, TrustedOrigin, path_id};
+use crate::shared::extract::{
+    Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, path_id,
+};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
-use frames::ids::{RoomId, Slot, UserId};
+use frames::ids::{RoomId, UserId};
 use frames::{
     ChangePerson, ChangeSettings, ChangeTeam, PeopleAnswer, PersonEntry, ResetPassword,
     SettingsAnswer, SignUpMode, TeamAnswer,
 };
-
-#[derive(Deserialize, JsonSchema)]
-struct Freshness {
-    /// The answer contains at least this slot, such as that of a `changed` frame.
-    #[serde(default)]
-    min_slot: Slot,
-}
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     let own = api_routes! {

@@ -172,6 +172,14 @@ impl<T: JsonSchema> OperationInput for JsonBody<T> {
     }
 }
 
+/// The query of a read that a frame has caused, which may have come from another gateway.
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct Freshness {
+    /// The answer contains at least this slot, such as that of a `changed` frame.
+    #[serde(default)]
+    pub(crate) min_slot: Slot,
+}
+
 /// The query parameters. The comments of the fields of `T` describe them.
 pub(crate) struct Params<T>(pub(crate) T);
 

@@ -437,8 +437,10 @@ async fn limits_the_time_and_size_of_bodies_on_every_route() {
             let send = |path| status_of_unfinished(&gateway, format!("{method} {path}"), length, 1);
             let statuses = join_all(paths.iter().map(send)).await;
             for (path, status) in paths.iter().zip(statuses) {
-                let is_file =
-                    path.starts_with("/api/v1/files") || path.starts_with("/api/v1/uploads");
+                let is_file = path.starts_with("/api/v1/files")
+                    || path.starts_with("/api/v1/uploads")
+                    || path == "/api/v1/me/picture"
+                    || path == "/api/v1/emoji/1/picture";
                 if is_file && method.starts_with('P') {
                     // The content of a file is not even read without a session.
                     let refusals = [401, 403, 405, 412];

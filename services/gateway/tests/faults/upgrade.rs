@@ -79,7 +79,7 @@ async fn refuses_new_commands_until_all_voters_know_them_and_delays_no_other() {
         let messages = format!("rooms/{GENERAL}/messages");
         let (mail, scheduled, posted) = tokio::join!(
             post("jobs/test-mail", json!({"email": "alice@example.org"})),
-            post("later/scheduled", later.clone()),
+            post("later/scheduled", later),
             post(&messages, json!({"body": "now"})),
         );
         assert_eq!(posted.0, 201, "{}", posted.1);
@@ -94,7 +94,7 @@ async fn refuses_new_commands_until_all_voters_know_them_and_delays_no_other() {
 
         set_released(false);
         let accepted = async {
-            while post("later/scheduled", later.clone()).await.0 != 204 {
+            while post("groups", json!({"name": "design"})).await.0 != 201 {
                 tokio::time::sleep(Duration::from_millis(100)).await;
             }
         };

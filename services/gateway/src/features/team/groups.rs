@@ -7,10 +7,11 @@ use axum::response::NoContent;
 use proto::v1::{self, DeleteGroup, ListGroupsRequest, command, outcome};
 use uuid::Uuid;
 
-use super::Freshness;
 use crate::shared::describe::{Created, Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Admin, Caller, JsonBody, Params, READ, TrustedOrigin, path_id};
+use crate::shared::extract::{
+    Admin, Caller, Freshness, JsonBody, Params, READ, TrustedOrigin, path_id,
+};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
 use frames::ErrorCode::{NameTaken, NotFound};

@@ -24,7 +24,7 @@ const NETWORKS: (&str, &str) = ("CHATTERBOX_GATEWAY_LINK_PREVIEW_NETWORKS", "127
 struct Site {
     url: String,
     /// The path of each request.
-    requests: mpsc::UnboundedReceiver<String>,
+    requests: mpsc::Receiver<String>,
     /// `/held` responds once this is `true`.
     release: watch::Sender<bool>,
 }
@@ -33,11 +33,11 @@ impl Site {
     async fn start(host: &str) -> Result<Self> {
         let listener = TcpListener::bind((host, 0)).await?;
         let url = format!("http://{}", listener.local_addr()?);
-        let (sender, requests) = mpsc::unbounded_channel();
+        let (sender, requests) = mpsc::channel(100);
         let (release, released) = watch::channel(false);
         let router = Router::new().fallback(move |uri: Uri, headers: HeaderMap| {
             // An error means that the test has ended.
-            let _ = sender.send(uri.path().to_owned());
+            let _ = sender.try_send(uri.path().to_owned());
             respond(uri, headers, released.clone())
         });
         tokio::spawn(axum::serve(listener, router).into_future());

@@ -14,7 +14,8 @@ use super::answer::{Answer, to_command};
 use super::request::{Failure, Field, send};
 use super::{hooks, late_answers, new_cid, posts, team_domain};
 
-/// What the page itself does. A test compares them with `web/src/composer/commands.ts`.
+/// The commands of the page that a team cannot replace. A test compares them with
+/// `web/src/composer/commands.ts`.
 const BUILT_IN: [&str; 6] = ["invite", "me", "remind", "shrug", "status", "topic"];
 
 /// `/Deploy`, as keyboards of phones write it, is `deploy`.
@@ -148,12 +149,14 @@ mod tests {
         let path = "../../web/src/composer/commands.ts";
         let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
         let page = std::fs::read_to_string(path).expect("the page");
-        let list = page.split_once("COMMANDS = [").expect("a list").1;
-        let list = list.split_once(']').expect("its end").0;
-        let names: Vec<&str> = list
-            .split(',')
-            .map(|name| name.trim().trim_matches('"'))
-            .collect();
+        let list = |start: &str| -> Vec<&str> {
+            let list = page.split_once(start).expect("a list").1;
+            let list = list.split_once("= [").expect("its start").1;
+            let list = list.split_once(']').expect("its end").0;
+            list.split('"').skip(1).step_by(2).collect()
+        };
+        let mut names = list("const COMMANDS");
+        names.retain(|name| !list("const REPLACEABLE").contains(name));
         assert_eq!(names, BUILT_IN);
     }
 }

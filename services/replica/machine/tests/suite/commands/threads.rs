@@ -255,6 +255,13 @@ fn finds_a_wrong_flag_in_the_deep_check() {
         error.finding().contains("contradicts its replies"),
         "{error}"
     );
+    // The fixture checks its state at the end.
+    connection
+        .execute(
+            "UPDATE thread_markers SET has_news = 1 WHERE user = ?",
+            [ANN.cast_signed()],
+        )
+        .unwrap();
 }
 
 #[test]

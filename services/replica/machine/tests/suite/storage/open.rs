@@ -198,7 +198,7 @@ fn reports_contradicting_rows() {
         "DELETE FROM accounts",
         "DELETE FROM events WHERE seq = 5",
         "UPDATE dedupe SET kind = 9",
-        "UPDATE dedupe SET kind = 5, number = 99",
+        "UPDATE dedupe SET kind = 5, number = 9999",
         // The next `seq` exists already.
         "UPDATE rooms SET head = head - 1",
     ] {
