@@ -37,6 +37,20 @@ test("supports operators, and shows why the gateway refuses a search", async () 
   await alice.id("search-failure").filter({ hasText: /has:.*file/ }).waitFor();
 });
 
+test("explains each kind of refusal in the language of the page", async () => {
+  await bob.chooseLanguage("de");
+  for (const [query, reason] of [
+    ["quorum has:wings", "Mit has: gibt es nur den Filter has:file."],
+    ["quorum -from:alice", "Ein Minus schließt"],
+    ["quorum on:2026-13-01", "on: braucht ein Datum"],
+    ["-quorum", "Gib mindestens ein Wort ein"],
+  ]) {
+    await search(bob, query);
+    await expect(bob.id("search-failure")).toContainText(reason);
+  }
+  await bob.chooseLanguage("en");
+});
+
 test("searches by a filter alone", async () => {
   await finds(alice, "from:alice", 2);
   await alice.id("search-field").fill("");
@@ -45,12 +59,14 @@ test("searches by a filter alone", async () => {
   await alice.id("close-panel").click();
 });
 
-test("takes today as the day of the device's time zone", async (t) => {
+test("takes days as those of the device's time zone", async (t) => {
   // At any time, the date in one of these zones differs from that in UTC.
   for (const [name, timezoneId] of [["east", "Pacific/Kiritimati"], ["west", "Etc/GMT+12"]]) {
     const user = await signUp(t, name, { timezoneId });
     await finds(user, "nine", 1);
     const written = Date.parse(await user.id("search-hit").locator("time").getAttribute("datetime"));
+    const day = new Date(written).toLocaleDateString("sv", { timeZone: timezoneId });
+    await finds(user, `nine on:${day}`, 1);
     await user.id("search-date").selectOption({ label: "Today" });
     for (const [days, hits] of [[0, 1], [1, 0]]) {
       await user.page.clock.setSystemTime(written + days * 86_400_000);

@@ -5,6 +5,7 @@ import { before, beforeEach, test } from "node:test";
 
 import { findings } from "../src/axe.mjs";
 import { expect } from "../src/expect.mjs";
+import { PASSWORD } from "../src/page.mjs";
 import { request, sendAll } from "../src/requests.mjs";
 import { finds } from "../src/search.mjs";
 import { setUp } from "../src/setup.mjs";
@@ -83,6 +84,17 @@ test("closes the menu and the profile on a phone, and gives a menu's entry to it
   await expect(dialogs(ben)).toHaveCount(1);
   await goesBack(ben, general);
   await expect(dialogs(ben)).toHaveCount(0);
+});
+
+test("asks before it drops unsaved settings, and keeps their entry meanwhile", async () => {
+  await ann.id("account").click();
+  await ann.id("account-title").fill("Cook");
+  await ann.page.goBack();
+  await ann.id("unsaved").waitFor();
+  await isAt(ann, general, 1);
+  await ann.id("unsaved-discard").click();
+  await isAt(ann, general, 0);
+  await goesBack(ann, "#/mentions");
 });
 
 test("leaves no entry of a dialog after Esc, Forward or a reload", async () => {
@@ -172,4 +184,29 @@ test("steps through pictures by swipe, button and key, and closes them with Back
   await expect(position, "a pinch and a pan keep the picture").toHaveText("2 of 2");
   await goesBack(ben, general);
   await expect(ben.id("image-viewer")).toHaveCount(0);
+});
+
+test("shows the next user of the browser no search, and keeps its words out of the history", async () => {
+  await ann.page.keyboard.press("Control+k");
+  await ann.id("palette-field").fill("noodles");
+  await ann.page.keyboard.press("Enter");
+  await ann.id("search-hit").waitFor();
+  await isAt(ann, general, 1);
+  const entry = await ann.page.evaluate(() => history.state);
+  assert.doesNotMatch(JSON.stringify(entry), /noodles/);
+
+  await ann.id("sign-out").click();
+  await ann.id("sign-out-confirm").click();
+  await ann.id("sign-up-turn").click();
+  await ann.id("sign-in-name").fill("ben");
+  await ann.id("sign-in-password").fill(PASSWORD);
+  await ann.id("sign-in-submit").click();
+  await ann.id("thread-link").waitFor();
+  await isAt(ann, general, 0);
+  // An entry of the first user's search may lie anywhere in the history.
+  await ann.page.evaluate((state) => {
+    history.replaceState(state, "");
+    dispatchEvent(new PopStateEvent("popstate"));
+  }, entry);
+  await expect(ann.id("search-field")).toHaveValue("");
 });

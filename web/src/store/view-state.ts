@@ -38,18 +38,10 @@ export type Panel =
   | { kind: "versions"; room: RoomId; seq: Seq }
   | { kind: "pins"; room: RoomId }
   | { kind: "files"; room: RoomId }
-  /** `text`: searched for at once. `last`: the latest search, which Back and a reload repeat. */
-  | { kind: "search"; text?: string; last?: { words: string; filters: SearchFilters } };
+  /** The search that the panel opens with, and its latest one: numbers of view/panels/search-memory.ts. */
+  | { kind: "search"; first?: number; last?: number };
 
-export interface SearchFilters {
-  /** The name of a room or a person; empty for all. */
-  room: string;
-  from: string;
-  /** The number of days until today; 0 for all. */
-  days: number;
-}
-
-/** The panel on the right. Plain data, because browser-history.ts stores it in the history. */
+/** The panel on the right. browser-history.ts stores it beyond the session: plain data, and no texts. */
 export const panel = signal<Panel | undefined>(undefined);
 
 export function isThreadOpen(room: RoomId, seq: Seq): boolean {

@@ -1,9 +1,11 @@
-// Filters become operators that the gateway understands.
+// Filters become operators that the gateway understands, and its refusals are explained.
 
 import assert from "node:assert/strict";
 import test from "node:test";
 
+import { de } from "../../src/i18n/panels/de.ts";
 import { NO_FILTERS, searchQuery } from "../../src/view/panels/search-query.ts";
+import { refusalText } from "../../src/view/panels/search-refusal.ts";
 
 const now = new Date(2026, 10, 26, 12);
 
@@ -29,4 +31,10 @@ test("names the days of the user's calendar, east and west of Greenwich", () => 
       assert.equal(searchQuery("", { ...NO_FILTERS, days: 7 }, then), "after:2026-11-27", zone);
     }
   }
+});
+
+test("translates the refusals of an older gateway, and quotes an unknown one", () => {
+  assert.equal(refusalText("q: after has: there must be file", de.search), de.search.unknownHas);
+  assert.equal(refusalText("q: must have at least one word", de.search), de.search.noWord);
+  assert.equal(refusalText("q: too many filters", de.search), de.search.refused("too many filters"));
 });

@@ -13,6 +13,10 @@ export const en = {
     latest: "Jump to latest reply",
   },
   search: {
+    noWord: "Add at least one word, or search with filters alone, such as from:ann.",
+    noDate: (filter: string) => `${filter}: needs a date since 1970, such as ${filter}:2026-11-26.`,
+    unknownHas: "The only filter with has: is has:file.",
+    excludedFilter: "A minus excludes words and phrases, but not filters.",
     refused: (reason: string) => `This search doesn't work: ${reason}`,
   },
   viewer: {

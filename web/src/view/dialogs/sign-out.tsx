@@ -3,6 +3,7 @@
 
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { signOut } from "../../store/session.ts";
+import { panel } from "../../store/view-state.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { ConfirmActions } from "./confirm.tsx";
 import { Dialog } from "./dialog.tsx";
@@ -33,8 +34,13 @@ export function SignOut({ close }: { close(): void }) {
         is_harmless={has_password && unsent + changes + drafts + files === 0}
         is_busy={busy.value}
         cancel={close}
-        confirm={() => void send(() => signOut(workspace))}
+        confirm={() => void send(() => signOut(workspace).then(closePanel))}
       />
     </Dialog>
   );
+}
+
+/** The search belongs to no room, so it would stay open for the next user. */
+function closePanel(): void {
+  panel.value = undefined;
 }

@@ -83,8 +83,8 @@ export function Shell() {
   };
 
   useEffect(() => loadAll(HANDLERS), []);
-  // The dialog for signing out must not greet the next user.
-  useLayoutEffect(() => closeDialog, []);
+  // A dialog, such as that for signing out, must not greet the next user.
+  useLayoutEffect(() => closeAll, []);
   useKeyboard();
   useDefaultRoom();
   useTitle(room);

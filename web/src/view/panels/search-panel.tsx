@@ -10,14 +10,16 @@ import { allWords } from "../../i18n/on-demand/words.ts";
 import { panelWords } from "../../i18n/panels/words.ts";
 import { plainSnippet } from "../../markdown/snippet.ts";
 import { showMessage } from "../../store/route.ts";
-import { type Panel, panel, type SearchFilters } from "../../store/view-state.ts";
+import { type Panel, panel } from "../../store/view-state.ts";
 import { RequestFailed } from "../../sync/history.ts";
 import { announce } from "../elements/announcer.tsx";
 import { Avatar } from "../elements/avatar.tsx";
 import { dayName, dayOf, fullDate, timeOfDay } from "../elements/dates.ts";
 import { panelCoversRoom } from "../layout/widths.ts";
 import { useWorkspace } from "../use-workspace.ts";
-import { NO_FILTERS, searchQuery } from "./search-query.ts";
+import { recallSearch, rememberSearch } from "./search-memory.ts";
+import { NO_FILTERS, type SearchFilters, searchQuery } from "./search-query.ts";
+import { refusalText } from "./search-refusal.ts";
 import "../styles/on-demand/search.css";
 
 const DAYS = [1, 7, 30, 365];
@@ -30,8 +32,9 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
   const workspace = useWorkspace();
   const text = allWords.value.search;
   const field = useRef<HTMLInputElement>(null);
-  const typed = useSignal(shown.last?.words ?? shown.text ?? "");
-  const filters = useSignal(shown.last?.filters ?? NO_FILTERS);
+  const recalled = recallSearch(workspace, shown.last ?? shown.first);
+  const typed = useSignal(recalled?.words ?? "");
+  const filters = useSignal(recalled?.filters ?? NO_FILTERS);
   const searched = useSignal("");
   const hits = useSignal<readonly SearchHit[]>([]);
   const last = useSignal<SearchAnswer | undefined>(undefined);
@@ -81,7 +84,8 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
     const query = searchQuery(typed.value, filters.value, new Date());
     // A filter reports its change when it loses the focus, which a closing panel takes from it.
     if (panel.peek()?.kind !== "search") return;
-    panel.value = { ...shown, last: { words: typed.value, filters: filters.value } };
+    const search = { words: typed.value, filters: filters.value };
+    panel.value = { ...shown, last: rememberSearch(workspace, search, shown.last) };
     if (query !== "") return void find(query);
     latest.current += 1;
     running.current = failure.value = undefined;
@@ -196,8 +200,7 @@ function reasonOf(error: unknown): string {
   const { errors, search } = allWords.value;
   if (error.code === "too_large") return search.tooLong;
   if (error.code !== "bad_request") return errors[error.code];
-  // The gateway's reason begins with the name of the parameter, which means nothing to the user.
-  return panelWords.value.search.refused(error.message.replace(/^q: /, ""));
+  return refusalText(error.message, panelWords.value.search);
 }
 
 interface NameFilterProps {

@@ -1,7 +1,13 @@
 // Turns the filters of the search panel into operators: docs/protocol.md, section 1.1.
 // Tests: test/view/search-query.test.ts
 
-import type { SearchFilters } from "../../store/view-state.ts";
+export interface SearchFilters {
+  /** The name of a room or a person; empty for all. */
+  room: string;
+  from: string;
+  /** The number of days until today; 0 for all. */
+  days: number;
+}
 
 export const NO_FILTERS: SearchFilters = { room: "", from: "", days: 0 };
 
