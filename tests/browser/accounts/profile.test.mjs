@@ -92,6 +92,18 @@ test("asks before unsaved changes are lost, and has accessible sections", async 
   await expect(ada.page.locator("dialog")).toHaveCount(0);
 });
 
+test("closes the window that a user leaves while it saves, once the answer has come", async () => {
+  const held = new Promise((resolve) => ada.page.route("**/api/v1/me", resolve, { times: 1 }));
+  await ada.id("account").click();
+  await ada.id("account-title").fill("Cook");
+  await ada.id("account-save").click();
+  const route = await held;
+  await ada.page.keyboard.press("Escape");
+  await ada.id("unsaved").waitFor();
+  await route.continue();
+  await expect(ada.page.locator("dialog")).toHaveCount(0);
+});
+
 test("says on the card and in the conversation that an account is deactivated", async () => {
   await sendAll(bob, "general", ["goodbye"]);
   await ada.send("/msg @Bob thank you");

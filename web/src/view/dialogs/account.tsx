@@ -44,6 +44,10 @@ export function Account({ first = "profile", close }: { first?: SectionName; clo
   const stay = () => {
     postponed.value = undefined;
   };
+  // A user who saves and leaves at once is quicker than the answer, which settles the question.
+  const formSaved = () => {
+    if (postponed.value !== undefined) leave(postponed.value);
+  };
 
   useEffect(() => {
     const listening = new AbortController();
@@ -86,7 +90,7 @@ export function Account({ first = "profile", close }: { first?: SectionName; clo
         />
       )}
       <div class="settings">
-        <UnsavedForms.Provider value={forms}>
+        <UnsavedForms.Provider value={{ forms, formSaved }}>
           <Section />
         </UnsavedForms.Provider>
       </div>
@@ -131,7 +135,5 @@ function Appearance() {
 }
 
 function Tokens() {
-  return (
-    <Sessions title={settingsWords.value.tokens} only_tokens />
-  );
+  return <Sessions title={settingsWords.value.tokens} only_tokens />;
 }

@@ -4,12 +4,17 @@
 import { createContext } from "preact";
 import { useContext, useLayoutEffect, useRef } from "preact/hooks";
 
-/** One function per open form, which returns whether the form has unsaved changes. */
-export const UnsavedForms = createContext(new Set<() => boolean>());
+interface SettingsWindow {
+  /** One function per open form, which returns whether the form has unsaved changes. */
+  forms: Set<() => boolean>;
+  formSaved(): void;
+}
+
+export const UnsavedForms = createContext<SettingsWindow>({ forms: new Set(), formSaved: () => undefined });
 
 /** `form` is the reference for the form. `saved` declares its present values as saved. */
 export function useUnsaved() {
-  const forms = useContext(UnsavedForms);
+  const { forms, formSaved } = useContext(UnsavedForms);
   const form = useRef<HTMLFormElement>(null);
   const savedValues = useRef("");
   useLayoutEffect(() => {
@@ -20,6 +25,7 @@ export function useUnsaved() {
   }, [forms]);
   const saved = () => {
     savedValues.current = valuesOf(form.current);
+    formSaved();
   };
   return { form, saved };
 }
