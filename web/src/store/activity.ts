@@ -23,10 +23,12 @@ export class Activity {
     this.typing = new TypingNotifications({ clock: browserClock, send, changed });
     this.presence = new PresenceTracker({ clock: browserClock, send, changed });
     const options = { signal: until, passive: true };
-    for (const event of INPUT_EVENTS)
-      addEventListener(event, () => this.presence.userInput(), options);
+    // The same input as in view/layout/seen.ts, so that a user who reads is not shown as away.
+    const input = () => this.presence.userInput();
+    for (const event of INPUT_EVENTS) addEventListener(event, input, { ...options, capture: true });
+    addEventListener("focus", input, options);
     const visibilityChanged = () => {
-      if (document.visibilityState === "visible") this.presence.userInput();
+      if (document.visibilityState === "visible") input();
     };
     document.addEventListener("visibilitychange", visibilityChanged, options);
     until.addEventListener("abort", () => {
