@@ -47,12 +47,15 @@ export function Banner({ banner }: { banner: BannerState | undefined }) {
 /** Toasts appear below the banner, whose text may take several lines. */
 function reportHeight(banner: HTMLElement | null) {
   if (banner === null) return undefined;
-  const report = (height: number) => document.body.style.setProperty("--banner-height", `${height}px`);
-  const observer = new ResizeObserver(() => report(banner.offsetHeight));
+  // The variable restyles the whole page, which must not happen while the browser reports sizes: if one
+  // changes then, it raises an error. In the next frame a removed banner has the height 0.
+  const report = () =>
+    requestAnimationFrame(() => document.body.style.setProperty("--banner-height", `${banner.offsetHeight}px`));
+  const observer = new ResizeObserver(report);
   observer.observe(banner);
   return () => {
     observer.disconnect();
-    report(0);
+    report();
   };
 }
 
