@@ -28,12 +28,22 @@ const LINKED = /(?<!\S)(?:about|after|before|by|for|from|of|since|until|till|ab|
 const anyOf = (...patterns: string[]) => new RegExp(`(?<!\\S)(?:${patterns.join("|")})(?![\\p{L}\\p{N}'’])`, "giu");
 const MONTHS =
   "jan(?:uary?)?|feb(?:ruary?)?|march|märz|april|may|mai|ju(?:ne|ni|ly|li)|aug(?:ust)?|sept?(?:ember)?|o[ck]t(?:ober)?|nov(?:ember)?|de[cz](?:ember)?";
+/** They also move a weekday: `in two weeks on Tuesday`. */
+const WEEKS = [
+  "(?:next|this|end of(?: the)?|nächste[ns]?|diese[ns]?|ende de[rs]) (?:month|year|monats?|jahr(?:es)?)",
+  `in \\S+ (?:weeks?|months?|years?|wochen?|monat(?:en)?|jahr(?:en)?)|i[nm] (?:${MONTHS})`,
+  "übernächste[ns]? (?:woche|monat)|after next",
+];
+const WORDS_OF_WEEKS = anyOf(...WEEKS);
 const WORDS_OF_DAYS = anyOf(
+  ...WEEKS,
+  "(?:first|last) (?:\\S+ )?day|(?:ersten|letzten) (?:werk|arbeits)?tag|monats(?:ende|anfang|ersten|letzten)",
+  "(?:on|at|an|zu) (?:christmas|easter|new year['’]?s|weihnachten|heiligabend|ostern|silvester|neujahr)",
   "today|tomorrow|tonight|heute|(?:über)?morgen|weekend|wochenende",
   "(?:(?:on|am|next|nächsten) )?(?:(?:mon|tues|wednes|thurs|fri|satur|sun)day|(?:mon|diens|donners|frei|sams|sonn)tag|mittwoch)",
-  "(?:next|this|end of(?: the)?|nächste[ns]?|diese[ns]?|ende de[rs]) (?:week|month|year|woche|monats?|jahr(?:es)?)",
-  "in \\S+ (?:days?|weeks?|months?|years?|tagen|wochen|monaten|jahren)",
-  `\\d\\d?(?:st|nd|rd|th|\\.)? (?:of )?(?:${MONTHS})|(?:${MONTHS}) \\d\\d?(?:st|nd|rd|th)?|i[nm] (?:${MONTHS})`,
+  "(?:next|this|end of(?: the)?|nächste[ns]?|diese[ns]?|ende de[rs]) (?:week|woche)",
+  "in \\S+ (?:days?|tagen)",
+  `\\d\\d?(?:st|nd|rd|th|\\.)? (?:of )?(?:${MONTHS})|(?:${MONTHS}) \\d\\d?(?:st|nd|rd|th)?`,
   "(?:on )?the \\d\\d?(?:st|nd|rd|th)|(?:on|am) \\d\\d?[./]\\d*|\\d{4}-\\d\\d-\\d\\d",
   "(?:mon|tues?|wed|thu(?:rs?)?|fri|sat|sun)$",
 );
@@ -88,6 +98,7 @@ function leftOver(text: string, phrase: Phrase, now: Date): Reading[] | undefine
   if (phrase.delayMs !== undefined) return undefined;
   const patterns = [
     ...(phrase.days === undefined ? [WORDS_OF_DAYS] : []),
+    ...(phrase.days?.[0]?.kind === "weekday" ? [WORDS_OF_WEEKS] : []),
     ...(phrase.time === undefined ? [WORDS_OF_TIMES] : []),
   ];
   const starts = patterns.flatMap((pattern) => {

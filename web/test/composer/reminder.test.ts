@@ -300,3 +300,18 @@ test("refuses reminders that repeat or are for others", () => {
     "#123 review tomorrow": "2026-12-17 09:00 #123 review",
   });
 });
+
+test("asks when other words move the day that it has understood", () => {
+  for (const typed of [
+    "call in two weeks on Tuesday",
+    "on Tuesday in 3 weeks call",
+    "pay next month on Friday at 9am",
+    "übernächste Woche anrufen am Dienstag",
+    "pay on the last day of the month at 9am",
+    "Miete am Monatsende zahlen um 15 Uhr",
+    "call on Christmas at 9am",
+    "an Silvester anrufen um 15 Uhr",
+  ])
+    assert.equal(reminderIn(typed, new Date(NOW)).kind, "choices", typed);
+  check({ "on Friday plan for next month": "2026-12-18 09:00 plan for next month" });
+});

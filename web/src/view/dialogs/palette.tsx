@@ -16,6 +16,7 @@ import type { Workspace } from "../../store/workspace.ts";
 import { CLUSTER_PANEL_ID } from "../cluster/cluster-chip.tsx";
 import { changeLanguage } from "../elements/language-switch.tsx";
 import { attempt } from "../messages/message-requests.ts";
+import { rememberSearch } from "../panels/search-memory.ts";
 import { roomSymbol } from "../sidebar/room-item.tsx";
 import { isShortcut } from "../../text/shortcut.ts";
 import { useWorkspace } from "../use-workspace.ts";
@@ -59,7 +60,7 @@ export function Palette({ close }: { close(): void }) {
   ]).value;
   const shown = [
     ...bestMatches(typed.value, all, (entry) => entry.name, SHOWN_MAX),
-    ...messageSearch(typed.value.trim()),
+    ...messageSearch(workspace, typed.value.trim()),
   ];
   const selected_index = Math.min(selected.value, shown.length - 1);
 
@@ -131,10 +132,10 @@ export function Palette({ close }: { close(): void }) {
 }
 
 /** The field finds names only, but people also type what a message says. */
-function messageSearch(text: string): Entry[] {
+function messageSearch(workspace: Workspace, text: string): Entry[] {
   if (text === "") return [];
   const run = () => {
-    panel.value = { kind: "search", text };
+    panel.value = { kind: "search", first: rememberSearch(workspace, { words: text }) };
   };
   const name = allWords.value.palette.messages(text);
   return [{ key: "messages", symbol: "›", name, note: allWords.value.panel.search, run }];

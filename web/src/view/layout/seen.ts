@@ -16,7 +16,7 @@ let lastInputMs = Date.now();
 /** Increased when the user returns. Leaving needs no signal, because it is checked at each use. */
 const returns = signal(0);
 
-for (const type of [...INPUT_EVENTS, "click", "focus", "visibilitychange"]) {
+for (const type of [...INPUT_EVENTS, "focus", "visibilitychange"]) {
   const listener = ({ target }: Event) => {
     // The page moves the focus between its elements without the user, too.
     if (type === "focus" && target !== window) return;

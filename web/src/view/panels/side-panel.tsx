@@ -70,7 +70,7 @@ export function SidePanel({ shown, room }: PanelProps) {
         )}
         <CloseButton testid="close-panel" close={close} />
       </header>
-      {shown.kind === "search" && <SearchPanel key={shown.text} shown={shown} />}
+      {shown.kind === "search" && <SearchPanel key={shown.first} shown={shown} />}
       {shown.kind === "thread" && room !== undefined && (
         <Thread key={`${room.id}/${shown.seq}`} room={room} shown={shown} />
       )}
