@@ -22,11 +22,14 @@ export function notifies(
   if (event.kind !== "message" || event.author.id === own_id || room.is_system) return false;
   if (room.level === "nothing" || room.muted_until_ms > now.getTime()) return false;
   if (isQuiet(preferences, now)) return false;
+  if (event.following) return true;
+  if (event.thread_only)
+    return event.mentions?.includes(own_id) === true || hasKeyword(event.body, preferences.keywords);
   return (
     room.kind === "direct" ||
     room.level === "all" ||
     event.mentions?.some((user) => user === own_id || user === ROOM_MENTION) === true ||
-    (event.reply_to !== undefined && takesPart(room, event.reply_to, own_id)) ||
+    (event.reply_to !== undefined && !event.also_in_room && takesPart(room, event.reply_to, own_id)) ||
     hasKeyword(event.body, preferences.keywords)
   );
 }
@@ -41,7 +44,7 @@ export function isQuiet(preferences: NotificationPreferences, now: Date): boolea
     : minute >= quiet_from || minute < quiet_until;
 }
 
-/** As far as the thread is loaded. */
+/** For the replies of a released gateway, which does not say who follows: as far as the thread is loaded. */
 function takesPart({ log }: Room, thread: number, own_id: number): boolean {
   return log.pieces.some(
     (piece) =>

@@ -3,30 +3,22 @@
 
 import { effect } from "@preact/signals";
 
-import type { NotificationPreferences } from "../generated/api.ts";
-import { notifications } from "../http/notifications.ts";
 import { allWords } from "../i18n/on-demand/words.ts";
 import { plainText } from "../markdown/plain-text.ts";
 import { openRoom, showMessage } from "../store/route.ts";
 import { newEvents } from "../store/session.ts";
+import { isThreadOpen } from "../store/view-state.ts";
 import type { Workspace } from "../store/workspace.ts";
 import { changesOf, currentMessage } from "../sync/current-message.ts";
-import type { MessageEvent, RoomId, Seq } from "../sync/event.ts";
+import type { MessageEvent, RoomEvent, RoomId, Seq } from "../sync/event.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
 import { canSee, isAttended } from "../view/layout/seen.ts";
 import { ability, subscribe, worker } from "./device.ts";
+import { currentPreferences, followPreferences } from "./preferences.ts";
 import { notifies } from "./reason.ts";
 import { playSound } from "./sound.ts";
 
 const TEXT_CHARS_MAX = 200;
-const NONE: NotificationPreferences = {
-  paused_until_ms: 0,
-  quiet_from: 0,
-  quiet_until: 0,
-  time_zone: "",
-  keywords: [],
-  hide_text: false,
-};
 
 /** What the service worker sends after a click on a notification. */
 interface Opened {
@@ -38,29 +30,25 @@ interface Shown {
   room?: RoomId;
   seq?: Seq;
   edit?: Seq;
+  /** A keyword in a thread that the user does not follow, where nothing counts as unread. */
+  isUnfollowed?: boolean;
 }
 
-let preferences = NONE;
 /** The notifications of a browser without a service worker, which could list them. */
 const withoutWorker = new Map<string, Notification>();
-
-export function preferencesChanged(changed: NotificationPreferences): void {
-  preferences = changed;
-}
 
 /** Returns what ends it. */
 export function showNotifications(workspace: Workspace): () => void {
   const until = new AbortController();
-  void notifications().then(({ preferences }) => preferencesChanged(preferences), () => {});
+  followPreferences(workspace, until.signal);
   if (ability() === "granted" && workspace.storage.notifications === "on") void subscribe().catch(() => {});
-  newEvents.notify = (room, event) => {
-    const now = new Date();
-    if (!notifies(room, event, workspace.user.id, preferences, now)) return;
-    if (canSee("room") && openRoom.value === room.id) return;
+  newEvents.notify = async (room, event) => {
+    const preferences = await currentPreferences();
+    if (!notifies(room, event, workspace.user.id, preferences, new Date()) || isInView(room, event)) return;
     if (workspace.storage.has_sound) playSound();
     if (!isAttended() && workspace.storage.notifications === "on" && ability() === "granted")
       // The message may be deleted while its notification appears.
-      void show(workspace, room, event).then(() => update(workspace));
+      void show(workspace, room, event, preferences.hide_text).then(() => update(workspace));
   };
   navigator.serviceWorker?.addEventListener(
     "message",
@@ -83,7 +71,25 @@ export function showNotifications(workspace: Workspace): () => void {
   };
 }
 
-async function show(workspace: Workspace, room: RoomSync, event: MessageEvent): Promise<void> {
+function isInView(room: RoomSync, { reply_to, thread_only }: MessageEvent): boolean {
+  if (reply_to !== undefined && isThreadOpen(room.id, reply_to) && canSee("panel")) return true;
+  return !thread_only && openRoom.value === room.id && canSee("room");
+}
+
+/** Whether the message of a notification was read, on this device or another one. */
+function isRead(workspace: Workspace, room: RoomSync, event: RoomEvent | undefined, data: Shown): boolean {
+  const threads = workspace.threads.peek();
+  if (event?.kind === "message" && event.thread_only) {
+    if (data.isUnfollowed) return isInView(room, event);
+    const thread = threads?.of(room.id, event.reply_to ?? 0);
+    return thread !== undefined && (thread.unread === 0 || thread.read >= event.seq);
+  }
+  // A message that is not loaded may be a reply.
+  if (event === undefined && (threads?.unread.peek().some((one) => one.room.id === room.id) ?? true)) return false;
+  return workspace.unread(room).count === 0;
+}
+
+async function show(workspace: Workspace, room: RoomSync, event: MessageEvent, hidesText: boolean): Promise<void> {
   const { name } = workspace.authorOf(event);
   const file = event.files?.[0]?.name ?? "";
   const title = room.kind === "direct" ? name : `${name} · ${workspace.titleOf(room)}`;
@@ -91,11 +97,11 @@ async function show(workspace: Workspace, room: RoomSync, event: MessageEvent): 
   const options = {
     // As the service worker names it, so that a message is shown once.
     tag: `room-${room.id}`,
-    body: preferences.hide_text ? "" : plainText(event.body, TEXT_CHARS_MAX) || file,
+    body: hidesText ? "" : plainText(event.body, TEXT_CHARS_MAX) || file,
     icon: "favicon.svg",
-    data: { room: room.id, seq: event.seq },
+    data: { room: room.id, seq: event.seq, ...(event.thread_only && !event.following && { isUnfollowed: true }) },
   };
-  const shown_title = preferences.hide_text ? text.message : title;
+  const shown_title = hidesText ? text.message : title;
   const registration = await worker();
   if (registration !== undefined) {
     const others = await registration.getNotifications({ tag: options.tag });
@@ -130,8 +136,7 @@ async function update(workspace: Workspace): Promise<void> {
     if (room === undefined) continue;
     const event = room.log.find(data.seq ?? 0);
     const message = event?.kind === "message" ? currentMessage(event, changesOf(room.log.pieces)) : undefined;
-    // The room may have been read on another device.
-    if (message?.deleted || workspace.unread(room).count === 0) {
+    if (message?.deleted || isRead(workspace, room, event, data)) {
       notification.close();
       continue;
     }

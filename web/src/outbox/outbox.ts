@@ -96,6 +96,7 @@ export class Outbox {
     body: string,
     reply_to?: Seq,
     files: readonly SentFile[] = [],
+    alsoInRoom = false,
   ): Promise<boolean> {
     const { clock, makeCid, storage, tabs } = this.options;
     const stored: StoredMessage = {
@@ -103,6 +104,7 @@ export class Outbox {
       room,
       body,
       ...(reply_to !== undefined && { reply_to }),
+      ...(alsoInRoom && { alsoInRoom }),
       ...(files.length > 0 && { files }),
       written_ms: clock.now(),
       owner: tabs.own,
@@ -311,6 +313,7 @@ export class Outbox {
         room,
         body,
         ...(reply_to !== undefined && { reply_to }),
+        ...(entry.stored.alsoInRoom && { also_in_room: true }),
         ...(ids.length > 0 && { files: [...ids] }),
       });
     }

@@ -27,6 +27,8 @@ export interface StoredMessage extends StoredItem {
   files?: readonly SentFile[];
   /** The message that it replies to. */
   reply_to?: Seq;
+  /** The reply is shown in the room too. */
+  alsoInRoom?: true;
   written_ms: number;
   /** Set for a message with files once it has left the device: it may be committed, so it cannot be withdrawn. */
   wasSent?: true;

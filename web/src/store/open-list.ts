@@ -5,6 +5,7 @@ import { computed, signal } from "@preact/signals";
 import type { RoomId } from "../sync/event.ts";
 import { arrival, moveTo } from "./browser-history.ts";
 import { openRoom, showRoom } from "./route.ts";
+import { panel } from "./view-state.ts";
 
 /** `you`: the own profile and settings, on a phone. */
 const LISTS = ["unread", "mentions", "threads", "you"] as const;
@@ -18,6 +19,8 @@ export const openList = computed(() => (openRoom.value === undefined ? chosen.va
 export function showList(name: ListName): void {
   moveTo(`#/${name}`);
   chosen.value = name;
+  // A thread may be open beside the list that the user leaves.
+  if (panel.peek()?.kind !== "search") panel.value = undefined;
   openRoom.value = undefined;
 }
 

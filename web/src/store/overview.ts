@@ -15,8 +15,12 @@ export interface Overview {
   favourites: Section<Entry>;
   rooms: Section<Entry>;
   direct: Section<Entry>;
-  /** Of rooms that are not direct. */
-  unread_rooms: number;
+  /** Rooms and followed threads with unread messages. */
+  unreadConversations: number;
+  unreadThreads: number;
+  /** The part of `calls` that is in threads. */
+  threadCalls: number;
+  /** In rooms that are not direct, and in their threads. */
   mentions: number;
   /** Mentions and direct messages. */
   calls: number;
@@ -35,13 +39,19 @@ export function overviewOf(workspace: Workspace): ReadonlySignal<Overview> {
         .map((entry) => entry.stored.room),
     );
     const drafts = workspace.storage.drafts.rooms.value;
+    const threads = workspace.threads.value?.unread.value ?? [];
     return untracked(() => {
       const favourites: Entry[] = [];
       const others: Entry[] = [];
       const direct: Entry[] = [];
-      let unread_rooms = 0;
+      let unreadConversations = threads.length;
       let mentions = 0;
       let calls = 0;
+      for (const thread of threads) {
+        calls += thread.mentions;
+        if (thread.room.kind !== "direct") mentions += thread.mentions;
+      }
+      const threadCalls = calls;
       for (const room of rooms) {
         // The cluster room is behind the status of the servers.
         if (room.is_system) continue;
@@ -57,7 +67,7 @@ export function overviewOf(workspace: Workspace): ReadonlySignal<Overview> {
           room.level === "all" ? workspace.engine.reads.unread(room).mentions : unread.mentions;
         calls += called;
         if (room.kind !== "direct") mentions += called;
-        if (entry.is_unread) unread_rooms += 1;
+        if (entry.is_unread) unreadConversations += 1;
         (room.favourite ? favourites : room.kind === "direct" ? direct : others).push(entry);
       }
       direct.sort((a, b) => names.compare(workspace.nameOf(a.room), workspace.nameOf(b.room)));
@@ -66,7 +76,9 @@ export function overviewOf(workspace: Workspace): ReadonlySignal<Overview> {
         favourites: { shown: favourites, quiet: [] },
         rooms: foldQuiet(others, now_ms),
         direct: foldQuiet(direct, now_ms),
-        unread_rooms,
+        unreadConversations,
+        unreadThreads: threads.length,
+        threadCalls,
         mentions,
         calls,
       };

@@ -51,7 +51,7 @@ export const items = perLog((pieces): readonly Item[] => {
     }
     for (const event of piece.events) {
       if (isHidden(event)) continue;
-      if (event.kind === "message" && event.reply_to !== undefined) {
+      if (event.kind === "message" && event.reply_to !== undefined && !event.also_in_room) {
         const original = piece.events[event.reply_to - piece.from];
         if (!isNear(event, original)) addReply(result, event, event.reply_to);
       } else if (event.kind === "joined" || event.kind === "added") {

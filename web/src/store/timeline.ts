@@ -27,6 +27,8 @@ export interface TimelineQuery {
   read: Seq | undefined;
   /** The day in the time zone of the user. */
   dayOf(ts: number): string;
+  /** Which events after `read` are unread; by default those of a room. */
+  isNew?: typeof countsAsUnread;
   /** Below the faces of a thread, a message without a heading would look like a reply. */
   hasThread?: (event: MessageEvent) => boolean;
 }
@@ -38,7 +40,8 @@ interface Heading {
   ts: number;
 }
 
-export function timeline({ items, pending, own_id, read, dayOf, hasThread }: TimelineQuery): Row[] {
+export function timeline(query: TimelineQuery): Row[] {
+  const { items, pending, own_id, read, dayOf, hasThread, isNew = countsAsUnread } = query;
   const rows: Row[] = [];
   let day: string | undefined;
   let heading: Heading | undefined;
@@ -74,7 +77,7 @@ export function timeline({ items, pending, own_id, read, dayOf, hasThread }: Tim
     startDay(events[0]?.ts ?? 0);
     if (
       !new_line_drawn &&
-      events.some((event) => event.seq > (read ?? 0) && countsAsUnread(event, own_id))
+      events.some((event) => event.seq > (read ?? 0) && isNew(event, own_id))
     ) {
       new_line_drawn = true;
       heading = undefined;
@@ -87,9 +90,10 @@ export function timeline({ items, pending, own_id, read, dayOf, hasThread }: Tim
     }
     const { event } = item;
     if (event.kind === "message") {
+      if (event.also_in_room) heading = undefined;
       const grouped = isGrouped(event.author.id, event.ts, event.shown_name);
       rows.push({ kind: "message", key: messageKey(event.author.id, event.cid), event, grouped });
-      if (hasThread?.(event) === true) heading = undefined;
+      if (event.also_in_room || hasThread?.(event) === true) heading = undefined;
     } else {
       heading = undefined;
       rows.push({ kind: "system-message", key: `system-${event.seq}`, event });
@@ -98,6 +102,7 @@ export function timeline({ items, pending, own_id, read, dayOf, hasThread }: Tim
 
   for (const entry of pending) {
     startDay(entry.stored.written_ms);
+    if (entry.stored.alsoInRoom) heading = undefined;
     const grouped = isGrouped(own_id, entry.stored.written_ms, undefined);
     rows.push({ kind: "pending", key: messageKey(own_id, entry.stored.cid), entry, grouped });
   }

@@ -38,6 +38,9 @@ const INFLIGHT_MAX = 16;
 const FRAME_BYTES_MAX = 64 * 1024;
 const MESSAGE_BYTES_MAX = 16 * 1024;
 
+/** The frames that report or invalidate the state of the user, as opposed to that of a room. */
+export type UserFrame = Extract<ServerFrame, { t: "ready" | "uev" | "lag" }>;
+
 export interface EngineEvents {
   connection(status: ConnectionStatus): void;
   /** The list of rooms, or a name in it, changed. */
@@ -113,6 +116,9 @@ export class Engine extends RoomRequests {
   private readonly live = new Set<RoomId>();
   private catch_up: CatchUp | undefined;
   private was_ready = false;
+  private readonly userWatchers = new Set<(frame: UserFrame) => void>();
+  /** From the last `ready` on, until thread-markers.ts is loaded and takes them. */
+  private earlyFrames: UserFrame[] | undefined = [];
 
   constructor(options: EngineOptions) {
     super();
@@ -128,7 +134,10 @@ export class Engine extends RoomRequests {
       random,
       open: options.open,
       startFrame: (hello) => this.startFrame(hello),
-      received: (frame) => this.received(frame),
+      received: (frame) => {
+        this.received(frame);
+        if (frame.t === "ready" || frame.t === "uev" || frame.t === "lag") this.userFrame(frame);
+      },
       changed: (status) => this.connectionChanged(status),
     });
     this.outbox = new Outbox({
@@ -219,8 +228,21 @@ export class Engine extends RoomRequests {
     body: string,
     reply_to?: Seq,
     files?: readonly SentFile[],
+    alsoInRoom?: boolean,
   ): Promise<boolean> {
-    return this.outbox.enqueue(room, body, reply_to, files);
+    return this.outbox.enqueue(room, body, reply_to, files, alsoInRoom);
+  }
+
+  /** Calls `watcher` after the engine has handled a frame, until the returned function is called. */
+  watchUser(watcher: (frame: UserFrame) => void): () => void {
+    this.userWatchers.add(watcher);
+    return () => this.userWatchers.delete(watcher);
+  }
+
+  takeEarlyFrames(): readonly UserFrame[] {
+    const frames = this.earlyFrames ?? [];
+    this.earlyFrames = undefined;
+    return frames;
   }
 
   /** The `min_slot` for requests over HTTP. */
@@ -250,7 +272,7 @@ export class Engine extends RoomRequests {
     this.connection.send(frame);
   };
 
-  protected override request(request: RoomRequest): Promise<RoomId> {
+  override request(request: RoomRequest): Promise<RoomId> {
     return this.requests.send({ ...request, cid: this.cid() });
   }
 
@@ -335,6 +357,12 @@ export class Engine extends RoomRequests {
     }
   }
 
+  private userFrame(frame: UserFrame): void {
+    if (frame.t === "ready") this.earlyFrames &&= [];
+    this.earlyFrames?.push(frame);
+    for (const watcher of this.userWatchers) watcher(frame);
+  }
+
   private ready(user: Me, user_seq: number, joined: readonly Joined[]): void {
     if (user.id !== this.options.user.id) {
       this.stopForOtherAccount("another user");
@@ -417,6 +445,7 @@ export class Engine extends RoomRequests {
   private userEvent(frame: Extract<ServerFrame, { t: "uev" }>): void {
     this.user_seq = Math.max(this.user_seq, frame.useq);
     if (frame.profile === true) this.options.events.profile();
+    if (frame.thread !== undefined) return;
     if (frame.read !== undefined) {
       const { room, seq } = frame.read;
       return this.reads.markerMoved(room, seq, "unread" in frame.read && frame.read.unread === true);

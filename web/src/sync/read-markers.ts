@@ -168,13 +168,14 @@ export class ReadMarkers {
   /** The marker may have moved since the gateway counted. */
   private counted(joined: Joined): void {
     const marker = this.markers.get(joined.id);
+    const counts = joined.without_threads ?? joined;
     if (marker !== undefined && marker.read === (joined.read ?? 0))
       marker.gateway_count = {
         read: marker.read,
         head: joined.head,
-        count: joined.unread ?? 0,
-        more: joined.unread_more ?? false,
-        mentions: joined.mentions ?? 0,
+        count: counts.unread ?? 0,
+        more: counts.unread_more ?? false,
+        mentions: counts.mentions ?? 0,
       };
     this.options.changed(joined.id);
   }

@@ -21,6 +21,9 @@ const PENDING_SHOWN_AFTER_MS = 1_000;
 
 const MESSAGE_LOST = new RequestFailed("not_found", "the history has changed", false);
 
+/** The page itself moves read markers, so their requests are neither stored nor shown. */
+const isMarker = ({ t }: RequestFrame) => t === "read" || t === "read_thread";
+
 /** The user cancelled the request, so there is no error to report. */
 export class RequestCancelled extends Error {}
 
@@ -72,17 +75,17 @@ export class Requests {
     return [...this.requests.values()].filter((request) => request.in_flight).length;
   }
 
-  /** Requests of the user that are pending for more than a second. The page itself sends `read`. */
+  /** Requests of the user that are pending for more than a second. */
   get pending(): readonly RequestFrame[] {
     return [...this.requests.values()]
-      .filter((request) => request.is_shown && request.frame.t !== "read")
+      .filter((request) => request.is_shown && !isMarker(request.frame))
       .map((request) => request.frame);
   }
 
   /** Whether a pending request would be lost with the page, because the device did not store it. */
   get has_unstored(): boolean {
     return [...this.requests.values()].some(
-      (request) => request.is_shown && !request.is_stored && request.frame.t !== "read",
+      (request) => request.is_shown && !request.is_stored && !isMarker(request.frame),
     );
   }
 
@@ -97,7 +100,7 @@ export class Requests {
   connectedTo(history: string): void {
     this.history = history;
     for (const request of [...this.requests.values()]) {
-      if (!("seq" in request.frame) || request.history === history) continue;
+      if (!("seq" in request.frame || "thread" in request.frame) || request.history === history) continue;
       // Without a known history, the page has not been connected to another one.
       if (request.history === undefined) request.history = history;
       else this.remove(request.frame.cid)?.reject(MESSAGE_LOST);
@@ -125,7 +128,7 @@ export class Requests {
         resolve,
         reject,
       });
-      if (frame.t !== "read") this.store(frame);
+      if (!isMarker(frame)) this.store(frame);
       this.options.clock.after(PENDING_SHOWN_AFTER_MS, () => {
         const request = this.requests.get(frame.cid);
         if (request === undefined) return;
@@ -228,7 +231,7 @@ export class Requests {
 
   private remove(cid: Cid): PendingRequest | undefined {
     const request = this.requests.get(cid);
-    if (this.requests.delete(cid) && request?.frame.t !== "read") this.items.remove(cid);
+    if (request !== undefined && this.requests.delete(cid) && !isMarker(request.frame)) this.items.remove(cid);
     if (request?.is_shown === true) this.options.changed();
     this.pump();
     return request;

@@ -25,14 +25,16 @@ export type RoomRequest = WithoutCid<
         | "edit"
         | "delete"
         | "react"
-        | "pin";
+        | "pin"
+        | "follow"
+        | "read_thread";
     }
   >
 >;
 
 export abstract class RoomRequests {
   /** Repeats the request until it is answered; rejects if it is refused. */
-  protected abstract request(request: RoomRequest): Promise<RoomId>;
+  abstract request(request: RoomRequest): Promise<RoomId>;
 
   createRoom(name: string, is_private = false): Promise<RoomId> {
     return this.request({

@@ -37,9 +37,9 @@ export interface UnreadQuery {
 
 const NOTHING: Unread = { count: 0, more: false, mentions: 0 };
 
-/** Only messages of others count, not joining, leaving and other events. */
+/** Only messages of others count, not joining, leaving and other events. Threads count their replies. */
 export function countsAsUnread(event: RoomEvent, own_id: number): boolean {
-  return event.kind === "message" && event.author.id !== own_id;
+  return event.kind === "message" && event.author.id !== own_id && !event.thread_only;
 }
 
 /** Returns `undefined` if the count must be loaded from the gateway. */

@@ -1,7 +1,7 @@
 // The section of the settings with what notifies the user, on this device and in general.
 
-import { useSignal } from "@preact/signals";
-import { useEffect, useState } from "preact/hooks";
+import { useSignal, useSignalEffect } from "@preact/signals";
+import { useContext, useEffect, useState } from "preact/hooks";
 
 import type { NotificationPreferences, NotificationsAnswer } from "../../generated/api.ts";
 import {
@@ -14,7 +14,7 @@ import { language } from "../../i18n/language.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { settingsWords } from "../../i18n/settings/words.ts";
 import { type Ability, ability, turnOff, turnOn } from "../../notifications/device.ts";
-import { preferencesChanged } from "../../notifications/show.ts";
+import { preferences as latest } from "../../notifications/preferences.ts";
 import { playSound } from "../../notifications/sound.ts";
 import { newCid } from "../../store/session.ts";
 import { announce } from "../elements/announcer.tsx";
@@ -24,7 +24,7 @@ import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { Failure } from "./failure.tsx";
 import { PauseButtons } from "./pause-buttons.tsx";
-import { useUnsaved } from "./settings/unsaved.ts";
+import { UnsavedForms, useUnsaved } from "./settings/unsaved.ts";
 import { useRequest } from "./use-request.ts";
 
 /** Offered until the user has quiet hours, because an empty field for a time looks broken. */
@@ -41,12 +41,23 @@ export function NotificationSettings() {
       mail.value = answer;
     });
   }, []);
+  const forms = useContext(UnsavedForms);
+  /** Increased to fill the form again. */
+  const fills = useSignal(0);
+  // Without this, saving would undo what the user has changed on another device meanwhile.
+  useSignalEffect(() => {
+    const [shown, changed] = [found.peek(), latest.value];
+    if (shown === undefined || changed === undefined) return;
+    const isEdited = [...forms].some((isChanged) => isChanged());
+    if (!isEdited && fieldsOf(shown) !== fieldsOf(changed)) fills.value = fills.peek() + 1;
+    found.value = changed;
+  });
   const save: PreferencesProps["save"] = (preferences, then) =>
     void send(
       () => changeNotifications({ cid: newCid(), preferences }),
       () => {
         found.value = preferences;
-        preferencesChanged(preferences);
+        latest.value = preferences;
         then?.();
         tell(allWords.value.people.account.saved);
       },
@@ -55,11 +66,15 @@ export function NotificationSettings() {
     <>
       <p class="hint">{text.what}</p>
       <Device />
-      {found.value !== undefined && <Preferences preferences={found.value} save={save} />}
+      {found.value !== undefined && <Preferences key={fills.value} preferences={found.value} save={save} />}
       {mail.value.can_mail && <Email address={mail.value.email} />}
       <Failure of={failure} />
     </>
   );
+}
+
+function fieldsOf({ quiet_from, quiet_until, keywords, hide_text }: NotificationPreferences): string {
+  return JSON.stringify([quiet_from, quiet_until, keywords, hide_text]);
 }
 
 function Device() {

@@ -21,8 +21,8 @@ interface Badging {
 /** Shows the number of mentions and direct messages, or a dot for other news. */
 export function useIconBadge(): void {
   const workspace = useWorkspace();
-  const { calls, unread_rooms } = workspace.overview.value;
-  const is_unread = unread_rooms > 0;
+  const { calls, unreadConversations } = workspace.overview.value;
+  const is_unread = unreadConversations > 0;
   useEffect(() => {
     show(is_unread, calls);
     return () => show(false, 0);

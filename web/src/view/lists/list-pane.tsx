@@ -1,4 +1,4 @@
-// A list in place of a room: unread rooms, mentions, threads, or the own account on a phone.
+// A list in place of a room: unread messages, mentions, threads, or the own account on a phone.
 
 import { allWords } from "../../i18n/on-demand/words.ts";
 import type { ListName } from "../../store/open-list.ts";
@@ -12,12 +12,12 @@ import { useWorkspace } from "../use-workspace.ts";
 import { List } from "./list.tsx";
 import { Mentions } from "./mentions.tsx";
 import { Threads } from "./threads.tsx";
-import { UnreadRooms } from "./unread-rooms.tsx";
+import { Unread } from "./unread.tsx";
 
 export function ListPane({ name }: { name: ListName }) {
   switch (name) {
     case "unread":
-      return <UnreadRooms />;
+      return <Unread />;
     case "mentions":
       return (
         <List title={allWords.value.sidebar.mentions}>

@@ -3,13 +3,11 @@
 import type { ComponentChildren } from "preact";
 
 import type { Person } from "../../generated/api.ts";
+import { threadWords } from "../../i18n/threads/words.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { dayName, fullDate, timeOfDay } from "../elements/dates.ts";
 import { useWorkspace } from "../use-workspace.ts";
-
-/** Of the text of a message, in characters. */
-export const LINE_LENGTH_MAX = 200;
 
 interface ListRowProps {
   author: Person;
@@ -17,16 +15,26 @@ interface ListRowProps {
   room: string;
   ts: number;
   testid: string;
+  isUnread?: boolean;
+  /** Its thread is open beside the list. */
+  isOpen?: boolean;
   children: ComponentChildren;
   open(): void;
 }
 
-export function ListRow({ room, ts, testid, children, open, ...props }: ListRowProps) {
+export function ListRow({ room, ts, testid, isUnread, isOpen, children, open, ...props }: ListRowProps) {
   const workspace = useWorkspace();
   const author = workspace.named(props.author);
   return (
     <li>
-      <button type="button" class="list-row" data-testid={testid} onClick={open}>
+      <button
+        type="button"
+        class="list-row"
+        data-testid={testid}
+        data-unread={isUnread === true}
+        aria-current={isOpen || undefined}
+        onClick={open}
+      >
         <Avatar id={author.id} name={author.name} colour={workspace.colourOf(author.id)} />
         <span class="list-about">
           <b>{author.name}</b>
@@ -34,6 +42,7 @@ export function ListRow({ room, ts, testid, children, open, ...props }: ListRowP
           <time dateTime={new Date(ts).toISOString()} title={fullDate(ts)}>
             {dayName(ts)}, {timeOfDay(ts)}
           </time>
+          {isUnread && <span class="list-new">{threadWords.value.unread}</span>}
         </span>
         <span class="list-text" dir="auto">
           {children}

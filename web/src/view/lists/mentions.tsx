@@ -15,13 +15,15 @@ export function Mentions() {
         const { hits, next } = await mentions(cursor, workspace.engine.seen_slot);
         return { items: hits, next };
       }}
+      refresh={{ version: workspace.overview.value.calls, keyOf: ({ room, seq }) => `${room}/${seq}` }}
       empty={allWords.value.lists.noMentions}
-      row={({ room, room_name, seq, ts, author, snippet }) => (
+      row={({ room, room_name, seq, ts, author, snippet, unread }) => (
         <ListRow
           key={`${room}/${seq}`}
           author={author}
           room={roomTitle(workspace, room, room_name)}
           ts={ts}
+          isUnread={unread === true}
           testid="mention"
           open={() => showMessage(room, seq)}
         >

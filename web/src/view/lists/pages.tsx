@@ -19,9 +19,12 @@ interface PagesProps<Item, Cursor> {
   empty: string;
   /** Shown below the last page. */
   end?: string;
+  /** Loads the first page again when `version` changes. Its items replace those with the same key. */
+  refresh?: { version: unknown; keyOf(item: Item): string };
 }
 
-export function Pages<Item, Cursor = number>({ load, row, empty, end }: PagesProps<Item, Cursor>) {
+export function Pages<Item, Cursor = number>(props: PagesProps<Item, Cursor>) {
+  const { load, row, empty, end, refresh } = props;
   const items = useSignal<readonly Item[] | undefined>(undefined);
   const next = useSignal<Cursor | undefined>(undefined);
   const state = useSignal<"idle" | "loading" | "failed">("loading");
@@ -49,6 +52,24 @@ export function Pages<Item, Cursor = number>({ load, row, empty, end }: PagesPro
       is_open.current = false;
     };
   }, []);
+  const shownVersion = useRef(refresh?.version);
+  useEffect(() => {
+    if (refresh === undefined || state.value !== "idle" || shownVersion.current === refresh.version) return;
+    const { version, keyOf } = refresh;
+    shownVersion.current = version;
+    load(undefined).then(
+      (page) => {
+        if (shownVersion.current !== version) return;
+        const keys = new Set(page.items.map(keyOf));
+        const older = page.next === undefined ? [] : (items.value ?? []).filter((item) => !keys.has(keyOf(item)));
+        items.value = [...page.items, ...older];
+        if (page.next === undefined) next.value = undefined;
+      },
+      () => {
+        // The rows stay as they are until the next change.
+      },
+    );
+  });
 
   const text = allWords.value;
   return (
@@ -56,14 +77,7 @@ export function Pages<Item, Cursor = number>({ load, row, empty, end }: PagesPro
       {items.value?.length === 0 && <p class="list-empty">{empty}</p>}
       <ul>{items.value?.map((item, index, all) => row(item, all[index - 1]))}</ul>
       {state.value === "loading" && <Loading />}
-      {state.value === "failed" && (
-        <p class="list-empty" role="alert">
-          {text.lists.failed}{" "}
-          <button type="button" class="button button-small" onClick={() => void loadMore()}>
-            {text.lists.retry}
-          </button>
-        </p>
-      )}
+      {state.value === "failed" && <Failed retry={() => void loadMore()} />}
       {state.value === "idle" && next.value !== undefined && (
         <button type="button" class="button" data-testid="list-more" onClick={() => void loadMore()}>
           {text.search.more}
@@ -76,8 +90,20 @@ export function Pages<Item, Cursor = number>({ load, row, empty, end }: PagesPro
   );
 }
 
+export function Failed({ retry }: { retry(): void }) {
+  const text = allWords.value.lists;
+  return (
+    <p class="list-empty" role="alert">
+      {text.failed}{" "}
+      <button type="button" class="button button-small" onClick={retry}>
+        {text.retry}
+      </button>
+    </p>
+  );
+}
+
 /** Grey rows, which appear only if it takes longer. */
-function Loading() {
+export function Loading() {
   return (
     <div class="list-loading" role="status" aria-label={allWords.value.loading}>
       <i />

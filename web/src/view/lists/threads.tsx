@@ -1,44 +1,59 @@
-// The threads that the user takes part in, those with the latest reply first.
+// The threads that the user follows, those with the latest reply first. A thread opens beside the list.
 
-import { batch } from "@preact/signals";
-
+import type { Thread } from "../../generated/api.ts";
+import { threads as loadThreads } from "../../http/lists.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
-import { threads } from "../../http/lists.ts";
-import { plainText } from "../../markdown/plain-text.ts";
-import { showRoom } from "../../store/route.ts";
-import { panel } from "../../store/view-state.ts";
+import { isThreadOpen, panel } from "../../store/view-state.ts";
+import { UNKNOWN_THREAD } from "../../sync/thread-unread.ts";
+import { gistOf } from "../messages/gist.ts";
+import { ThreadNews } from "../messages/thread-news.tsx";
 import { useWorkspace } from "../use-workspace.ts";
-import { LINE_LENGTH_MAX, ListRow, roomTitle } from "./list-row.tsx";
+import { ListRow, roomTitle } from "./list-row.tsx";
 import { Pages } from "./pages.tsx";
+
+const keyOf = ({ room, message }: Thread) => `${room}/${message.seq}`;
 
 export function Threads() {
   const workspace = useWorkspace();
-  const text = allWords.value.lists;
+  const threads = workspace.threads.value;
+  const unread = threads?.unread.value.map(({ room, root, unread }) => `${room.id}/${root}/${unread}`);
   return (
     <Pages
       load={async (cursor) => {
-        const answer = await threads(cursor, workspace.engine.seen_slot);
+        const answer = await loadThreads(cursor, workspace.engine.seen_slot);
+        for (const { state } of answer.threads) if (state !== undefined) threads?.markers.loaded(state);
         return { items: answer.threads, next: answer.next };
       }}
-      empty={text.noThreads}
-      row={({ room, room_name, message, replies, last }) => (
-        <ListRow
-          key={`${room}/${message.seq}`}
-          author={message.author}
-          room={roomTitle(workspace, room, room_name)}
-          ts={last.ts}
-          testid="thread-row"
-          open={() =>
-            batch(() => {
-              showRoom(room);
-              panel.value = { kind: "thread", room, seq: message.seq };
-            })
-          }
-        >
-          {message.kind === "message" && plainText(message.body, LINE_LENGTH_MAX)}
-          <b class="list-replies">{text.thread(replies, last.author.name)}</b>
-        </ListRow>
-      )}
+      // A reply has arrived, was read, or was sent.
+      refresh={{ version: `${unread} ${workspace.outbox.value.length}`, keyOf }}
+      empty={allWords.value.lists.noThreads}
+      row={(thread) => <ThreadRow key={keyOf(thread)} {...thread} />}
     />
+  );
+}
+
+function ThreadRow({ room, room_name, message, replies, last }: Thread) {
+  const workspace = useWorkspace();
+  const state = workspace.threads.value?.of(room, message.seq) ?? UNKNOWN_THREAD;
+  const isOpen = isThreadOpen(room, message.seq);
+  if (state.following === false && !isOpen) return null;
+  return (
+    <ListRow
+      author={message.author}
+      room={roomTitle(workspace, room, room_name)}
+      ts={last.ts}
+      testid="thread-row"
+      isUnread={state.unread > 0}
+      isOpen={isOpen}
+      open={() => {
+        panel.value = { kind: "thread", room, seq: message.seq };
+      }}
+    >
+      {gistOf(message, workspace.room(room))}
+      <span class="list-replies">
+        {allWords.value.lists.thread(replies, workspace.named(last.author).name)}
+        <ThreadNews {...state} />
+      </span>
+    </ListRow>
   );
 }

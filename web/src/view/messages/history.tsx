@@ -38,7 +38,7 @@ import { useRowFocus } from "./row-focus.ts";
 import { RowView } from "./row-view.tsx";
 import { isNearEnd, isNearStart, useScroll } from "./scroll.ts";
 
-/** What is new: the line, or the strip of a thread above it. */
+/** What is new: the line, or above it a strip with replies that are read by the room's marker. */
 const NEWS = ".new-line, .thread-news";
 /** Above the first new message, enough of the older ones to recognise the place. */
 const NEWS_TOP_PX = 96;
@@ -243,7 +243,8 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
     const row = items(room.log.pieces).find(
       (item) => item.kind === "replies" && item.events.some((one) => one.seq === seq),
     );
-    const shown_seq = row === undefined ? (thread ?? seq) : firstSeq(row);
+    const isInRoom = event?.kind === "message" && event.also_in_room;
+    const shown_seq = isInRoom ? seq : row === undefined ? (thread ?? seq) : firstSeq(row);
     target.value = shown_seq;
     show(shown_seq, (list) => {
       const found = list.querySelector<HTMLElement>(`[data-seq="${shown_seq}"]`);
@@ -364,7 +365,7 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
 
 /** Unsent replies are shown in their thread, but a refused one must not stay unseen. */
 function isRow({ stored, progress }: OutboxEntry): boolean {
-  return stored.reply_to === undefined || progress === "failed";
+  return stored.reply_to === undefined || stored.alsoInRoom || progress === "failed";
 }
 
 function jumpLabel(workspace: Workspace, room: RoomSync): string {

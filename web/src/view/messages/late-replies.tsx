@@ -1,15 +1,13 @@
 // Replies to a message far above, at their own place in the room.
 
 import { words } from "../../i18n/language.ts";
-import { plainText } from "../../markdown/plain-text.ts";
 import type { Row } from "../../store/timeline.ts";
 import { changesOf, currentMessage } from "../../sync/current-message.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { useWorkspace } from "../use-workspace.ts";
+import { gistOf } from "./gist.ts";
 import { ThreadStrip } from "./thread-strip.tsx";
-
-const QUOTE_CHARS_MAX = 120;
 
 interface LateRepliesProps {
   room: RoomSync;
@@ -18,7 +16,15 @@ interface LateRepliesProps {
 }
 
 export function LateReplies({ room, row, read }: LateRepliesProps) {
+  const workspace = useWorkspace();
   const { of, events } = row;
+  const thread = workspace.threads.value?.of(room.id, of);
+  const ownId = workspace.user.id;
+  const unread = events
+    .filter(({ seq, author, thread_only }) => thread?.unread && thread_only && seq > thread.read && author.id !== ownId)
+    .map((reply) => currentMessage(reply, changesOf(room.log.pieces)))
+    .filter(({ deleted }) => !deleted);
+  const mentions = unread.filter((reply) => reply.mentions.includes(ownId)).length;
   return (
     <div class="late-replies" data-anchor data-testid="late-replies" data-seq={events[0]?.seq}>
       <ThreadStrip
@@ -27,6 +33,7 @@ export function LateReplies({ room, row, read }: LateRepliesProps) {
         count={events.length}
         replies={events}
         read={read}
+        news={{ unread: unread.length, mentions }}
       >
         <Quote room={room} of={of} />
       </ThreadStrip>
@@ -40,11 +47,10 @@ function Quote({ room, of }: { room: RoomSync; of: Seq }) {
   const text = words.value.actions;
   const original = room.log.find(of);
   if (original?.kind !== "message") return <span class="message-quote">{text.answers}</span>;
-  const { body, deleted } = currentMessage(original, changesOf(room.log.pieces));
   return (
     <span class="message-quote" data-testid="quote" dir="auto">
       {text.repliesTo(workspace.authorOf(original).name)}{" "}
-      {deleted ? text.deleted : plainText(body, QUOTE_CHARS_MAX)}
+      {gistOf(original, room)}
     </span>
   );
 }

@@ -10,9 +10,12 @@ import type { CurrentMessage } from "../../sync/current-message.ts";
 import type { MessageEvent, RoomEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { dayName, timeOfDay } from "../elements/dates.ts";
+import { onDemand } from "../elements/on-demand.ts";
 import { EventLine, GapRow, LateReplies } from "../layout/deferred-parts.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { pendingMessage, storedMessage } from "./message-row.tsx";
+
+const ReplyOrigin = onDemand(() => import("./reply-origin.tsx"), "ReplyOrigin");
 
 interface RowViewProps {
   row: Row;
@@ -37,6 +40,13 @@ export function RowView(props: RowViewProps) {
   const workspace = useWorkspace();
   const { row, room, scroller, current, read } = props;
   const text = words.value.timeline;
+  const origin = (root: Seq | undefined, isInRoom: boolean | undefined, reply?: Seq) =>
+    root !== undefined &&
+    (isInRoom || !props.in_panel) && (
+      <Suspense fallback={null}>
+        <ReplyOrigin room={room} root={root} reply={reply} isInThread={props.in_panel === true} />
+      </Suspense>
+    );
   switch (row.kind) {
     case "day":
       return (
@@ -86,10 +96,16 @@ export function RowView(props: RowViewProps) {
           <LateReplies room={room} row={row} read={read} />
         </Suspense>
       );
-    case "message":
-      return current && storedMessage(workspace, { ...props, event: row.event, grouped: row.grouped, current });
-    case "pending":
-      return pendingMessage(workspace, { ...props, entry: row.entry, grouped: row.grouped });
+    case "message": {
+      const { event, grouped } = row;
+      const above = origin(event.reply_to, event.also_in_room, event.seq);
+      return current && storedMessage(workspace, { ...props, event, grouped, current, above });
+    }
+    case "pending": {
+      const { entry, grouped } = row;
+      const above = origin(entry.stored.reply_to, entry.stored.alsoInRoom);
+      return pendingMessage(workspace, { ...props, entry, grouped, above });
+    }
   }
 }
 

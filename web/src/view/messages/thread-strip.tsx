@@ -1,18 +1,24 @@
 // The replies to a message as one line: faces, number and time of the last one. Opens the thread.
 
 import type { ComponentChildren } from "preact";
+import { Suspense } from "preact/compat";
 import { useEffect } from "preact/hooks";
 
 import { words } from "../../i18n/language.ts";
 import { isThreadOpen, panel } from "../../store/view-state.ts";
 import type { MessageEvent, RoomId, Seq } from "../../sync/event.ts";
+import { countsAsUnread } from "../../sync/unread.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { dayName, dayOf, timeOfDay } from "../elements/dates.ts";
+import { onDemand } from "../elements/on-demand.ts";
 import { useWorkspace } from "../use-workspace.ts";
+import type { News } from "./thread-news.tsx";
+
+const ThreadNews = onDemand(() => import("./thread-news.tsx"), "ThreadNews");
 
 const FACES_MAX = 3;
 
-/** The last reply that was shown in the panel, by room and thread. */
+/** The last reply that was shown in the panel, by room and thread, for replies without a thread marker. */
 const seen = new Map<string, Seq>();
 
 interface ThreadStripProps {
@@ -22,8 +28,10 @@ interface ThreadStripProps {
   count: number;
   /** Those that the page has. */
   replies: readonly MessageEvent[];
-  /** Later replies are new. */
+  /** Later replies are new, if they are read by the room's marker. */
   read: Seq;
+  /** For a strip with a part of the thread. */
+  news?: News;
   children?: ComponentChildren;
 }
 
@@ -33,6 +41,7 @@ export function ThreadStrip({
   count,
   replies,
   read,
+  news,
   children,
 }: ThreadStripProps) {
   const workspace = useWorkspace();
@@ -46,14 +55,18 @@ export function ThreadStrip({
   const news_after = Math.max(read, seen.get(key) ?? 0);
   const has_news =
     !is_open &&
-    replies.some((reply) => reply.seq > news_after && reply.author.id !== workspace.user.id);
+    replies.some(
+      (reply) => reply.seq > news_after && !reply.also_in_room && countsAsUnread(reply, workspace.user.id),
+    );
+  const thread = news ?? workspace.threads.value?.of(room, seq);
+  const isUnread = thread !== undefined && thread.unread > 0;
   const authors = new Map(replies.map(({ author }) => [author.id, author]));
   return (
     <button
       type="button"
       class={has_news ? "thread-link thread-news" : "thread-link"}
       data-testid="thread-link"
-      data-new={has_news}
+      data-new={has_news || isUnread}
       onClick={() => {
         panel.value = { kind: "thread", room, seq };
       }}
@@ -64,6 +77,11 @@ export function ThreadStrip({
         ))}
       </span>
       <b>{text.replies(count)}</b>
+      {isUnread && (
+        <Suspense fallback={null}>
+          <ThreadNews {...thread} />
+        </Suspense>
+      )}
       {children}
       {last !== undefined && <span class="thread-time">{timeText(last.ts)}</span>}
     </button>

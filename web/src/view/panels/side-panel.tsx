@@ -4,17 +4,12 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
-import { panelWords } from "../../i18n/panels/words.ts";
-import { threadAddress } from "../../store/browser-history.ts";
 import { type Panel, panel } from "../../store/view-state.ts";
 import { changesOf } from "../../sync/current-message.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
-import { IconButton } from "../elements/buttons.tsx";
-import { copy } from "../elements/clipboard.ts";
 import { CloseButton } from "../elements/close-button.tsx";
 import { fullDate } from "../elements/dates.ts";
-import { LinkIcon } from "../elements/icons.tsx";
 import { isTyping } from "../layout/typing-hand.ts";
 import { Body } from "../messages/message-body.tsx";
 import { useWorkspace } from "../use-workspace.ts";
@@ -22,6 +17,7 @@ import { PanelMessage } from "./panel-message.tsx";
 import { RoomFiles } from "./room-files.tsx";
 import { SearchPanel } from "./search-panel.tsx";
 import { Thread } from "./thread.tsx";
+import { ThreadHeading } from "./thread-heading.tsx";
 import { useEvents } from "../layout/use-events.ts";
 import "../styles/on-demand/side-panel.css";
 
@@ -80,26 +76,6 @@ export function SidePanel({ shown, room }: PanelProps) {
         <Versions key={shown.seq} room={room} seq={shown.seq} />
       )}
     </aside>
-  );
-}
-
-/** The title of a thread, and the buttons beside it. */
-function ThreadHeading({ room, root }: { room: RoomSync; root: Seq }) {
-  const workspace = useWorkspace();
-  const text = panelWords.value.thread;
-  const title = room.kind === "direct" ? text.withPeople : text.inRoom;
-  const address = threadAddress({ kind: "thread", room: room.id, seq: root });
-  return (
-    <>
-      <h2>{title(workspace.titleOf(room))}</h2>
-      <IconButton
-        label={text.copyLink}
-        testid="copy-thread-link"
-        onClick={() => void copy(new URL(address, location.href).href)}
-      >
-        <LinkIcon />
-      </IconButton>
-    </>
   );
 }
 

@@ -1,5 +1,5 @@
-// Scrolls a thread. It opens at its end or at the reply of a link, and follows new replies only while
-// the reader is at the end.
+// Scrolls a thread. It opens at the reply of a link, at the first unread reply or at its end, and follows
+// new replies only while the reader is at the end.
 
 import { useSignal } from "@preact/signals";
 import type { RefObject } from "preact";
@@ -8,6 +8,9 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Seq } from "../../sync/event.ts";
 import { isTyping } from "../layout/typing-hand.ts";
 import { useScroll } from "../messages/scroll.ts";
+
+/** Above the first unread reply, enough of the one before it to recognise the place. */
+const NEWS_TOP_PX = 64;
 
 interface ThreadScrollOptions {
   scroller: RefObject<HTMLElement | null>;
@@ -18,9 +21,13 @@ interface ThreadScrollOptions {
 }
 
 interface ThreadScroll {
-  /** The last reply is on the screen. */
+  /** The last reply was on the screen when the list was rendered. */
   isAtEnd: boolean;
+  /** The same at this moment, for effects. */
+  isAtEndNow(): boolean;
   toLatest(): void;
+  /** Scrolls up from the end to the "new" line, unless it is on the screen. */
+  toNews(): void;
 }
 
 export function useThreadScroll({ scroller, target, isLoaded }: ThreadScrollOptions): ThreadScroll {
@@ -41,10 +48,20 @@ export function useThreadScroll({ scroller, target, isLoaded }: ThreadScrollOpti
     keepPosition();
     scrolled();
   };
+  const toNews = () => {
+    const list = scroller.current;
+    const line = list?.querySelector(".new-line");
+    if (!list || !line || !isFollowing.current) return;
+    const distance = line.getBoundingClientRect().top - list.getBoundingClientRect().top;
+    if (distance >= 0) return;
+    list.scrollTop += distance - NEWS_TOP_PX;
+    moved();
+  };
   useLayoutEffect(() => {
     if (!isLoaded) return;
     const row = scroller.current?.querySelector<HTMLElement>(`article[data-seq="${target.reply}"]`);
-    row?.scrollIntoView({ block: "center" });
+    if (row) row.scrollIntoView({ block: "center" });
+    else toNews();
     if (!isTyping()) row?.focus({ preventScroll: true });
     moved();
     reached.value = target;
@@ -52,9 +69,11 @@ export function useThreadScroll({ scroller, target, isLoaded }: ThreadScrollOpti
   return {
     // The end that the list passes on its way to a reply does not count.
     isAtEnd: isAtEnd.value && (target.reply === undefined || reached.value === target),
+    isAtEndNow: () => isFollowing.current && reached.value === target,
     toLatest: () => {
       scroller.current?.scrollTo({ top: scroller.current.scrollHeight });
       moved();
     },
+    toNews,
   };
 }

@@ -1,26 +1,27 @@
 // The thread of a message in the side panel: the same messages as in the room, with the same actions.
 
-import { Suspense } from "preact/compat";
+import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
-import * as api from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
 import { panelWords } from "../../i18n/panels/words.ts";
 import { reused, type Row, timeline } from "../../store/timeline.ts";
-import { deleting, menu, type Panel, panel } from "../../store/view-state.ts";
+import { type Panel, panel } from "../../store/view-state.ts";
 import { changesOf, currentMessage } from "../../sync/current-message.ts";
-import type { MessageEvent, RoomEvent, Seq } from "../../sync/event.ts";
+import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Composer } from "../composer/composer.tsx";
 import { dayOf } from "../elements/dates.ts";
 import { DownIcon } from "../elements/icons.tsx";
+import { MessageDialogs, openMenu } from "../messages/message-dialogs.tsx";
 import { useRowFocus } from "../messages/row-focus.ts";
 import { RowView } from "../messages/row-view.tsx";
-import { DeleteMessage, MessageMenu } from "../layout/deferred-parts.ts";
-import { useEvents } from "../layout/use-events.ts";
 import "../styles/on-demand/thread.css";
 import { useWorkspace } from "../use-workspace.ts";
+import { AlsoSend } from "./also-send.tsx";
+import { useThreadReading } from "./thread-reading.ts";
 import { useThreadScroll } from "./thread-scroll.ts";
+import { useReplies } from "./use-replies.ts";
 
 interface ThreadProps {
   room: RoomSync;
@@ -29,46 +30,25 @@ interface ThreadProps {
 
 export function Thread({ room, shown }: ThreadProps) {
   const workspace = useWorkspace();
-  const { engine } = workspace;
   const root = shown.seq;
-  const { events, has_failed } = useEvents(
-    async () => {
-      // The log is needed for the message that started the thread.
-      await room.loadAround(root);
-      const found: RoomEvent[] = [];
-      for (let more = true; more; ) {
-        const after = found.at(-1)?.seq ?? 0;
-        const page = await api.replies(room.id, root, after, engine.seen_slot);
-        found.push(...page.events);
-        more = page.more && page.events.length > 0;
-      }
-      return found;
-    },
-    // An address opens the thread before the page is connected and has the end of the room.
-    `${workspace.status.value.kind === "ready"}/${room.log.last >= root}`,
-  );
+  const { replies, isLoaded, hasFailed } = useReplies(room, root);
   const changes = changesOf(room.log.pieces);
-  const known = new Map<Seq, MessageEvent>();
-  for (const event of [...(events ?? []), ...(changes.get(root) ?? [])]) {
-    const newest = room.log.find(event.seq) ?? event;
-    if (newest.kind === "message") known.set(event.seq, newest);
-  }
-  const replies = [...known.values()].sort((a, b) => a.seq - b.seq);
+  const known = new Map(replies.map((reply) => [reply.seq, reply]));
   const first = room.log.find(root);
   const unsent = workspace.outbox.value.filter(
     ({ stored, seq }) =>
       stored.room === room.id && stored.reply_to === root && !known.has(seq ?? 0),
   );
-  const rowsOf = (messages: readonly MessageEvent[], pending: typeof unsent) =>
+  const rowsOf = (messages: readonly MessageEvent[], pending: typeof unsent, read?: Seq) =>
     timeline({
       items: messages.map((event) => ({ kind: "event", event })),
       pending,
       own_id: workspace.user.id,
-      read: undefined,
+      read,
+      isNew: ({ author }, ownId) => author.id !== ownId,
       dayOf,
     });
 
-  const isLoaded = events !== undefined;
   const isMissing = first === undefined ? root < 1 || root > room.head : first.kind !== "message";
   // An address that was written by hand may name a reply as the start of a thread.
   const parent = first?.kind === "message" ? first.reply_to : undefined;
@@ -77,24 +57,26 @@ export function Thread({ room, shown }: ThreadProps) {
   }, [parent]);
 
   const list = useRef<HTMLDivElement>(null);
-  const { isAtEnd, toLatest } = useThreadScroll({ scroller: list, target: shown, isLoaded });
+  const { isAtEnd, isAtEndNow, toLatest, toNews } = useThreadScroll({ scroller: list, target: shown, isLoaded });
+  const last = isLoaded ? replies.at(-1) : undefined;
+  const reading = useThreadReading({ room: room.id, root, last, isAtEnd: isAtEndNow, returned: toNews });
+  const state = workspace.threads.value?.of(room.id, root);
+  const alsoInRoom = useSignal(false);
+  // Stays through a reconnect, after which the state is unknown for a moment.
+  const canAlsoSend = useRef(false);
+  canAlsoSend.current ||= state?.following !== undefined;
   /** The last reply when the thread was loaded, or when the reader was last at its end. */
   const caughtUp = useRef<Seq | undefined>(undefined);
   if (isLoaded && (isAtEnd || caughtUp.current === undefined)) caughtUp.current = replies.at(-1)?.seq ?? root;
-  const newCount = replies.filter(
+  const arrived = replies.filter(
     ({ seq, author }) => seq > (caughtUp.current ?? seq) && author.id !== workspace.user.id,
-  ).length;
+  );
+  const newCount = Math.max(arrived.length, state?.unread ?? 0);
 
-  const open = (message: HTMLElement | null): boolean => {
-    const seq = Number(message?.dataset["seq"]);
-    // Unsent messages have no menu.
-    if (seq > 0) menu.value = { room: room.id, seq };
-    return seq > 0;
-  };
-  const { focused, active, listeners } = useRowFocus(open);
+  const { focused, active, listeners } = useRowFocus((row) => openMenu(room, row));
   const rows_before = useRef<readonly Row[]>([]);
   // The first message has a day line of its own, which also stands for the replies of that day.
-  const reply_rows = reused(rowsOf(replies, unsent), rows_before.current).filter(
+  const reply_rows = reused(rowsOf(replies, unsent, reading.line), rows_before.current).filter(
     (row, index) => index > 0 || row.kind !== "day" || first === undefined || dayOf(row.ts) !== dayOf(first.ts),
   );
   rows_before.current = reply_rows;
@@ -127,19 +109,11 @@ export function Thread({ room, shown }: ThreadProps) {
       />
     );
   };
-  /** The room shows the menu of a message that it has loaded. */
-  const onlyHere = (message: { room: number; seq: Seq } | undefined) => {
-    const event = message?.room === room.id ? known.get(message.seq) : undefined;
-    if (event === undefined || room.log.find(event.seq) !== undefined) return undefined;
-    return { room: room.id, event, current: currentMessage(event, changes) };
-  };
-  const in_menu = onlyHere(menu.value);
-  const to_delete = onlyHere(deleting.value);
   const text = panelWords.value.thread;
   const note = () => {
     if (isMissing) return words.value.panel.notThere;
     if (isLoaded) return words.value.actions.replies(replies.length);
-    return has_failed ? words.value.errors.internal : words.value.loading;
+    return hasFailed ? words.value.errors.internal : words.value.loading;
   };
   return (
     <>
@@ -165,11 +139,26 @@ export function Thread({ room, shown }: ThreadProps) {
           </button>
         )}
       </div>
-      <Suspense fallback={null}>
-        {in_menu !== undefined && <MessageMenu key={in_menu.event.seq} {...in_menu} />}
-        {to_delete !== undefined && <DeleteMessage key={to_delete.event.seq} {...to_delete} />}
-      </Suspense>
-      {!room.is_system && !isMissing && <Composer room={room} thread={root} toLatest={toLatest} />}
+      {/* The room, or the list in its place, shows the dialogs of the log's messages. */}
+      <MessageDialogs room={room} find={(seq) => (room.log.find(seq) ? undefined : known.get(seq))} />
+      {!room.is_system && !isMissing && (
+        <div class="thread-composer">
+          <Composer
+            room={room}
+            thread={root}
+            toLatest={() => {
+              reading.finish();
+              toLatest();
+            }}
+            takeAlsoInRoom={() => {
+              const isTicked = alsoInRoom.peek();
+              alsoInRoom.value = false;
+              return isTicked;
+            }}
+          />
+          {canAlsoSend.current && !room.archived && <AlsoSend room={room} root={root} isTicked={alsoInRoom} />}
+        </div>
+      )}
     </>
   );
 }

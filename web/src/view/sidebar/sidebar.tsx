@@ -36,7 +36,8 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
   const text = words.value;
   const me = workspace.me.value;
   const list = useRef<HTMLDivElement>(null);
-  const { favourites, rooms, direct, mentions, unread_rooms } = workspace.overview.value;
+  const { favourites, rooms, direct, mentions, unreadConversations, unreadThreads, threadCalls } =
+    workspace.overview.value;
   return (
     <nav class="sidebar" data-region="rooms" aria-label={text.regions.rooms}>
       <div class="team">
@@ -68,13 +69,16 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
       </button>
       <div class="room-list" ref={list} data-testid="room-list">
         <ul>
-          <ListItem name="unread" icon={UnreadIcon} is_new={unread_rooms > 0}>
-            {unread_rooms > 0 && <span class="room-item-note">{unread_rooms}</span>}
+          <ListItem name="unread" icon={UnreadIcon} is_new={unreadConversations > 0}>
+            {unreadConversations > 0 && <span class="room-item-note">{unreadConversations}</span>}
           </ListItem>
           <ListItem name="mentions" icon={AtIcon} is_new={mentions > 0}>
             {mentions > 0 && <span class="call-count">{badge(mentions)}</span>}
           </ListItem>
-          <ListItem name="threads" icon={ThreadIcon} />
+          <ListItem name="threads" icon={ThreadIcon} is_new={unreadThreads > 0}>
+            {unreadThreads > 0 && <span class="hidden-visually">, {text.rooms.unread}</span>}
+            {threadCalls > 0 && <span class="call-count">{badge(threadCalls)}</span>}
+          </ListItem>
         </ul>
         <RoomSection open_id={open_id} title={text.sidebar.favourites} section={favourites} />
         <RoomSection open_id={open_id} title={text.rooms.title} section={rooms} fold={text.sidebar.quiet}>

@@ -1,0 +1,75 @@
+// The title of a thread, and the buttons beside it.
+
+import { panelWords } from "../../i18n/panels/words.ts";
+import { threadWords } from "../../i18n/threads/words.ts";
+import { threadAddress } from "../../store/browser-history.ts";
+import { openRoom, showMessage } from "../../store/route.ts";
+import type { Seq } from "../../sync/event.ts";
+import type { RoomSync } from "../../sync/room-sync.ts";
+import { IconButton } from "../elements/buttons.tsx";
+import { copy } from "../elements/clipboard.ts";
+import { BellIcon, BellOffIcon, LinkIcon } from "../elements/icons.tsx";
+import { tell } from "../elements/toast.tsx";
+import { attempt } from "../messages/message-requests.ts";
+import { useWorkspace } from "../use-workspace.ts";
+
+interface ThreadHeadingProps {
+  room: RoomSync;
+  root: Seq;
+}
+
+export function ThreadHeading({ room, root }: ThreadHeadingProps) {
+  const workspace = useWorkspace();
+  const text = panelWords.value.thread;
+  const title = (room.kind === "direct" ? text.withPeople : text.inRoom)(workspace.titleOf(room));
+  const address = threadAddress({ kind: "thread", room: room.id, seq: root });
+  return (
+    <>
+      <h2>
+        {openRoom.value === room.id ? (
+          title
+        ) : (
+          <button
+            type="button"
+            class="thread-room"
+            data-testid="thread-room"
+            title={threadWords.value.showInRoom}
+            onClick={() => showMessage(room.id, root)}
+          >
+            {title}
+          </button>
+        )}
+      </h2>
+      <Bell room={room} root={root} />
+      <IconButton
+        label={text.copyLink}
+        testid="copy-thread-link"
+        onClick={() => void copy(new URL(address, location.href).href)}
+      >
+        <LinkIcon />
+      </IconButton>
+    </>
+  );
+}
+
+function Bell({ room, root }: ThreadHeadingProps) {
+  const threads = useWorkspace().threads.value;
+  const following = threads?.of(room.id, root).following;
+  if (threads === undefined || following === undefined) return null;
+  const text = threadWords.value;
+  const toggle = async () => {
+    if (await attempt(threads.markers.follow(room.id, root, !following)))
+      tell(following ? text.unfollowed : text.followed);
+  };
+  return (
+    <IconButton
+      label={following ? text.unfollow : text.follow}
+      class="thread-bell"
+      testid="follow-thread"
+      data-following={following}
+      onClick={() => void toggle()}
+    >
+      {following ? <BellIcon /> : <BellOffIcon />}
+    </IconButton>
+  );
+}

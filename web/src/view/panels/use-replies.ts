@@ -1,0 +1,53 @@
+// The replies of a thread: loaded from the gateway, and continued by the log of the room.
+
+import { useSignal } from "@preact/signals";
+
+import * as api from "../../http/api.ts";
+import { changesOf } from "../../sync/current-message.ts";
+import type { MessageEvent, RoomEvent, Seq } from "../../sync/event.ts";
+import type { RoomSync } from "../../sync/room-sync.ts";
+import { useEvents } from "../layout/use-events.ts";
+import { useWorkspace } from "../use-workspace.ts";
+
+interface Replies {
+  /** Ascending. Until they are loaded, only those of the log. */
+  replies: readonly MessageEvent[];
+  isLoaded: boolean;
+  hasFailed: boolean;
+  retry(): void;
+}
+
+/** Loads the replies that follow `after`, the first message, and the user's state of the thread. */
+export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
+  const workspace = useWorkspace();
+  const threads = workspace.threads.value;
+  const attempts = useSignal(0);
+  const { events, has_failed: hasFailed } = useEvents(
+    async () => {
+      await room.loadAround(root);
+      const found: RoomEvent[] = [];
+      for (let more = true; more; ) {
+        const page = await api.replies(room.id, root, found.at(-1)?.seq ?? after, workspace.engine.seen_slot);
+        if (page.thread !== undefined) threads?.markers.loaded(page.thread);
+        found.push(...page.events);
+        more = page.more && page.events.length > 0;
+      }
+      return found;
+    },
+    // An address opens the thread before the page is connected and has the end of the room.
+    [workspace.status.value.kind === "ready", room.log.last >= root, !threads, after, attempts.value].join(),
+  );
+  const known = new Map<Seq, MessageEvent>();
+  for (const event of [...(events ?? []), ...(changesOf(room.log.pieces).get(root) ?? [])]) {
+    const newest = room.log.find(event.seq) ?? event;
+    if (newest.kind === "message") known.set(event.seq, newest);
+  }
+  return {
+    replies: [...known.values()].sort((a, b) => a.seq - b.seq),
+    isLoaded: events !== undefined,
+    hasFailed,
+    retry: () => {
+      attempts.value += 1;
+    },
+  };
+}
