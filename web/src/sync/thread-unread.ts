@@ -46,13 +46,16 @@ export function countThreads(query: ThreadQuery): ThreadCounts {
     const state = states.get(root);
     const read = Math.max(state?.read ?? 0, readHere.get(root) ?? 0);
     const thread = { ...UNKNOWN_THREAD, following: state?.following, read };
-    if (state !== undefined && state.head >= countedHead && state.read === read && state.unread > 0) {
+    const head = state?.head ?? countedHead;
+    // A state counts from its own marker on, so it is of no use once this device has read further.
+    const isOvertaken = state?.following === true && state.read < read;
+    if (state !== undefined && head >= countedHead && !isOvertaken && state.unread > 0) {
       thread.unread = state.unread;
       thread.mentions = state.mentions;
       isOutdated ||= hasChangedSince(room, state);
     }
     for (const reply of changes.get(root) ?? []) {
-      if (reply.kind !== "message" || reply.seq <= (state?.head ?? countedHead)) continue;
+      if (reply.kind !== "message" || (reply.seq <= head && !isOvertaken)) continue;
       const isOwn = reply.author.id === ownId;
       // The cluster sends no state when a reply makes the user follow.
       if (state !== undefined && (isOwn || reply.following)) thread.following = true;

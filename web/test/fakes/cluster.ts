@@ -1,8 +1,9 @@
 // A cluster in memory: numbers the events of each room, and deduplicates by `(author, cid)`.
 
 import type { Author, Joined } from "../../src/generated/api.ts";
-import type { MessageEvent, RoomEvent, RoomId } from "../../src/sync/event.ts";
+import type { MessageEvent, RoomEvent, RoomId, Seq } from "../../src/sync/event.ts";
 import { type History, type PagePosition, RequestFailed } from "../../src/sync/history.ts";
+import type { FakeThreads } from "./threads.ts";
 
 export interface Applied {
   event: MessageEvent;
@@ -15,6 +16,8 @@ export class FakeCluster {
   slot = 0;
   user_seq = 0;
   quorum = true;
+  /** Without it, the cluster is a released one, which has no markers for threads. */
+  threads: FakeThreads | undefined;
   readonly rooms = new Map<RoomId, { name: string; events: RoomEvent[] }>();
   private readonly seen = new Map<string, MessageEvent>();
   private readonly watchers = new Set<(room: RoomId, event: RoomEvent) => void>();
@@ -23,7 +26,7 @@ export class FakeCluster {
     this.rooms.set(id, { name: `room-${id}`, events: [] });
   }
 
-  apply(author: Author, cid: string, room: RoomId, body: string): Applied {
+  apply(author: Author, cid: string, room: RoomId, body: string, fields: Partial<MessageEvent> = {}): Applied {
     const key = `${author.id}:${cid}`;
     const before = this.seen.get(key);
     if (before !== undefined) return { event: before, dup: true };
@@ -38,11 +41,32 @@ export class FakeCluster {
       msg_no: events.length + 1,
       cid,
       body,
+      ...fields,
     };
     this.seen.set(key, event);
-    events.push(event);
-    for (const watcher of this.watchers) watcher(room, event);
+    if (event.reply_to !== undefined) this.threads?.replied(room, event.reply_to, event);
+    this.append(room, event);
     return { event, dup: false };
+  }
+
+  /** Edits a message so that it has these mentions, or without them deletes it. */
+  change(room: RoomId, of: Seq, mentions?: number[]): void {
+    const events = this.events(room);
+    const author = events[of - 1]?.author;
+    if (author === undefined || events.some((event) => event.kind === "deleted" && event.of === of)) return;
+    this.slot += 1;
+    const common = { seq: events.length + 1, slot: this.slot, ts: this.slot * 1_000, author, of };
+    this.append(room, mentions ? { ...common, kind: "edited", body: "edited", mentions } : { ...common, kind: "deleted" });
+  }
+
+  /** The event as it is sent to the user at this moment. */
+  forUser(room: RoomId, event: RoomEvent): RoomEvent {
+    return this.threads?.forUser(room, event) ?? event;
+  }
+
+  private append(room: RoomId, event: RoomEvent): void {
+    this.events(room).push(event);
+    for (const watcher of this.watchers) watcher(room, this.forUser(room, event));
   }
 
   watch(watcher: (room: RoomId, event: RoomEvent) => void): () => void {
@@ -63,6 +87,7 @@ export class FakeCluster {
       head: room.events.length,
       members: 2,
       kind: "public",
+      ...this.threads?.counts(id),
     }));
   }
 
@@ -79,7 +104,7 @@ export class FakeCluster {
           "after" in position
             ? all.slice(position.after, position.after + limit)
             : all.slice(0, position.before - 1).slice(-limit);
-        return { events, head: all.length, slot: cluster.slot };
+        return { events: events.map((event) => cluster.forUser(room, event)), head: all.length, slot: cluster.slot };
       },
     };
   }

@@ -1,7 +1,7 @@
 // A fake gateway and the network to it. Tests inject faults with `mangle`: it gets each frame of
 // the gateway and returns what arrives instead, such as nothing, two copies or a late one.
 
-import type { ClientFrame, Cluster, Me, ServerFrame } from "../../src/generated/api.ts";
+import type { ClientFrame, Cluster, Me, ServerFrame, ThreadState } from "../../src/generated/api.ts";
 import type { OpenTransport, TransportEvents } from "../../src/socket/transport.ts";
 import type { FakeClock } from "./clock.ts";
 import type { FakeCluster } from "./cluster.ts";
@@ -169,6 +169,12 @@ class Session {
         return this.send(frame);
       case "ping":
         return this.push({ t: "pong", n: frame.n, head_slot: this.options.cluster.slot });
+      case "follow":
+      case "read_thread": {
+        const { cluster } = this.options;
+        cluster.threads?.request(frame);
+        return this.push({ t: "done", cid: frame.cid, room: frame.room, slot: cluster.slot, dup: false });
+      }
       case "edit":
       case "delete":
       case "react":
@@ -189,11 +195,18 @@ class Session {
 
   private start(rooms: { [room: string]: number }): void {
     const { cluster, user } = this.options;
+    this.is_streaming = true;
     this.push({ t: "ready", user, useq: cluster.user_seq, rooms: cluster.joined() });
     this.unwatch();
-    this.unwatch = cluster.watch((room, ev) => {
+    const unwatchRooms = cluster.watch((room, ev) => {
       if (this.is_streaming) this.push({ t: "ev", room, ev });
     });
+    const threadChanged = (thread: ThreadState) => this.push({ t: "uev", useq: ++cluster.user_seq, thread });
+    cluster.threads?.watchers.add(threadChanged);
+    this.unwatch = () => {
+      unwatchRooms();
+      cluster.threads?.watchers.delete(threadChanged);
+    };
     this.replayAll(rooms);
   }
 
@@ -216,7 +229,7 @@ class Session {
       from = events.length - REPLAY_EVENTS_AFTER_GAP;
       this.push({ t: "gap", room, from: last + 1, to: from });
     }
-    for (const ev of events.slice(from)) this.push({ t: "ev", room, ev });
+    for (const ev of events.slice(from)) this.push({ t: "ev", room, ev: this.options.cluster.forUser(room, ev) });
     this.push({ t: "live", room, head: events.length });
   }
 
@@ -243,7 +256,9 @@ class Session {
       return;
     }
     this.push({ t: "state", cid: frame.cid, state: "proposed", slot: cluster.slot + 1 });
-    const { event, dup } = cluster.apply(user, frame.cid, frame.room, frame.body);
+    const { reply_to, also_in_room } = frame;
+    const fields = reply_to === undefined ? {} : { reply_to, ...(also_in_room ? { also_in_room } : { thread_only: true }) };
+    const { event, dup } = cluster.apply(user, frame.cid, frame.room, frame.body, fields);
     const { seq, msg_no, slot, ts } = event;
     this.push({ t: "ack", cid: frame.cid, room: frame.room, seq, msg_no, slot, ts, dup });
   }

@@ -49,6 +49,25 @@ test("notifies of what concerns the user", () => {
   assert.equal(check(room({ log }), message({ reply_to: 3 })), false);
 });
 
+test("notifies of a reply by who follows its thread, whatever is loaded", () => {
+  const check = (where: Room, changed: Partial<MessageEvent>, preferences = NONE) =>
+    notifies(where, message({ reply_to: 2, ...changed }), ME, preferences, NOON);
+  const thread_only = true;
+  assert.equal(check(room(), { thread_only, following: true }), true);
+  assert.equal(check(room(), { thread_only, mentions: [ME] }), true);
+  assert.equal(check(room(), { thread_only, body: "db down" }, { ...NONE, keywords: ["db"] }), true);
+  assert.equal(check(room({ level: "nothing" }), { thread_only, following: true }), false);
+  assert.equal(check(room(), { thread_only, following: true }, { ...NONE, paused_until_ms: Infinity }), false);
+  // The user has left this thread of their own.
+  const own = message({ seq: 2, author: { id: ME, name: "Me" } });
+  const log = { pieces: [{ kind: "loaded" as const, from: 2, to: 2, events: [own] }] };
+  for (const where of [room({ log }), room({ level: "all" }), room({ kind: "direct" })])
+    assert.equal(check(where, { thread_only }), false);
+  assert.equal(check(room({ log }), { also_in_room: true }), false);
+  assert.equal(check(room(), { also_in_room: true, following: true }), true);
+  assert.equal(check(room({ level: "all" }), { also_in_room: true }), true);
+});
+
 test("is quiet at night and during a pause", () => {
   const night = { ...NONE, quiet_from: 22 * 60, quiet_until: 7 * 60 };
   assert.equal(isQuiet(night, NOON), false);
