@@ -102,6 +102,17 @@ test("opens a long thread at its first unread reply, and reads it only at its en
   await expect(laptop.id("thread-row")).toHaveAttribute("data-unread", "false");
 });
 
+test("keeps a reply unread while a dialog covers its open thread", async () => {
+  const root = Number(await ann.message("The new logo").getAttribute("data-seq"));
+  await ann.page.keyboard.press("Control+k");
+  await reply(root, ["behind the palette"]);
+  await inThread("behind the palette").waitFor({ state: "attached" });
+  await settle(ann.page);
+  await expect(strip("The new logo")).toContainText("1 new");
+  await ann.page.keyboard.press("Escape");
+  await expect(strip("The new logo")).toHaveAttribute("data-new", "false");
+});
+
 test("sends one reply to the room too, where it leads to its thread", async () => {
   await ann.page.getByLabel("Also send to #design").check();
   for (const text of ["Approved", "thanks for waiting"]) {
@@ -121,7 +132,9 @@ test("sends one reply to the room too, where it leads to its thread", async () =
 });
 
 test("names a thread without a text by its file", async () => {
-  await ann.id("file-picker").setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from("x") });
+  await ann
+    .id("file-picker")
+    .setInputFiles({ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from("x") });
   await ann.id("send").click();
   await reply(Number(await ben.message("plan.txt").getAttribute("data-seq")), ["a good plan"]);
   await laptop.id("thread-row").filter({ hasText: "plan.txt" }).click();
@@ -177,7 +190,9 @@ test("shows the unread messages in cards, and reads only those that the user mar
   await sendAll(ben, "general", [...numbered("news", 70, { end: "." }), "@ann the invoice", "🎉"]);
   await sendAll(ben, "design", ["a sketch"]);
   const people = await ben.page.evaluate(async () => (await (await fetch("api/v1/people")).json()).people);
-  await request(ben, [{ t: "direct", people: people.filter(({ name }) => /^(ann|cleo)$/.test(name)).map(({ id }) => id) }]);
+  await request(ben, [
+    { t: "direct", people: people.filter(({ name }) => /^(ann|cleo)$/.test(name)).map(({ id }) => id) },
+  ]);
   await ben.enter("ann, cleo");
   await ben.send("lunch, you two?");
   await ann.id("unread-room").filter({ hasText: "lunch, you two?" }).waitFor();
@@ -190,7 +205,10 @@ test("shows the unread messages in cards, and reads only those that the user mar
     "#design",
   ]);
   const general = cards.filter({ hasText: "#general" });
-  await expect(general.locator(".message-body")).toHaveText([...numbered("news", 10, { end: "." }), "@ann the invoice"]);
+  await expect(general.locator(".message-body")).toHaveText([
+    ...numbered("news", 10, { end: "." }),
+    "@ann the invoice",
+  ]);
   await expect(ann.id("unread-thread")).toContainText(/Which font\?.*the round one/);
   await checkScreen(ann.page, "unread-reader", SIZES);
   await general.getByRole("button", { name: "Show 50 more" }).click();
@@ -216,10 +234,22 @@ test("shows the unread messages in cards, and reads only those that the user mar
 
 test("adds the cards of many unread rooms as the user scrolls", async () => {
   const names = numbered("room", 24).map((name) => name.replace(" ", "-"));
-  await request(ben, names.map((name) => ({ t: "create", name })), 8);
+  await request(
+    ben,
+    names.map((name) => ({ t: "create", name })),
+    8,
+  );
   const { id: user } = await ann.page.evaluate(async () => (await (await fetch("api/v1/me")).json()).user);
-  await request(ben, names.map((room) => ({ t: "invite", room, user })), 8);
-  await request(ben, names.map((room) => ({ t: "send", room, body: "hello\nand\nwelcome" })), 8);
+  await request(
+    ben,
+    names.map((room) => ({ t: "invite", room, user })),
+    8,
+  );
+  await request(
+    ben,
+    names.map((room) => ({ t: "send", room, body: "hello\nand\nwelcome" })),
+    8,
+  );
   await expect(ann.id("list-unread")).toContainText("24");
   await expect(ann.id("unread-room")).toHaveCount(8);
   await expect(async () => {

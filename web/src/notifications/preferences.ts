@@ -33,7 +33,7 @@ export function followPreferences({ engine }: Workspace, until: AbortSignal): vo
     });
   };
   load();
-  // The gateway does not repeat a user event that was lost with a connection or by `lag`.
+  // The gateway does not repeat a user event that was lost with a connection.
   const stop = engine.watchUser((frame) => {
     if (frame.t !== "uev" || frame.preferences) load();
   });

@@ -52,6 +52,8 @@ export function afterMarker(
   const gap = later.find(({ kind }) => kind === "gap");
   const messages = later
     .flatMap((piece) => (piece.kind === "loaded" ? piece.events : []))
-    .filter((event): event is MessageEvent => event.kind === "message" && event.seq > read && !event.thread_only);
+    .filter(
+      (event): event is MessageEvent => event.kind === "message" && event.seq > read && !event.thread_only,
+    );
   return { messages, changes: changesOf(pieces), missing: gap && Math.max(gap.from, read + 1) };
 }

@@ -38,8 +38,8 @@ const INFLIGHT_MAX = 16;
 const FRAME_BYTES_MAX = 64 * 1024;
 const MESSAGE_BYTES_MAX = 16 * 1024;
 
-/** The frames that report or invalidate the state of the user, as opposed to that of a room. */
-export type UserFrame = Extract<ServerFrame, { t: "ready" | "uev" | "lag" }>;
+/** The frames that report the state of the user, as opposed to that of a room. */
+export type UserFrame = Extract<ServerFrame, { t: "ready" | "uev" }>;
 
 export interface EngineEvents {
   connection(status: ConnectionStatus): void;
@@ -136,7 +136,7 @@ export class Engine extends RoomRequests {
       startFrame: (hello) => this.startFrame(hello),
       received: (frame) => {
         this.received(frame);
-        if (frame.t === "ready" || frame.t === "uev" || frame.t === "lag") this.userFrame(frame);
+        if (frame.t === "ready" || frame.t === "uev") this.userFrame(frame);
       },
       changed: (status) => this.connectionChanged(status),
     });

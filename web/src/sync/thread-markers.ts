@@ -1,7 +1,7 @@
 // The read markers of threads, and which threads the user follows. Not part of the first load: the
 // engine keeps the frames that arrive before it.
 //
-// In: `ready`, `uev`, `lag`, states from HTTP responses, what the user has seen.
+// In: `ready`, `uev`, states from HTTP responses, what the user has seen.
 // Out: `read_thread` and `follow` requests, requests for unread counts. Tests: test/sync/threads.test.ts
 
 import type { Cancel, Clock } from "../clock/clock.ts";
@@ -44,7 +44,7 @@ export class ThreadMarkers {
    * The states that came over the socket. Reading does not raise the head of a room, so of two states
    * with the same head only the socket, which reports every change in order, tells which is newer.
    */
-  private pushed = new WeakSet<ThreadState>();
+  private readonly pushed = new WeakSet<ThreadState>();
   /** The markers that wait for the next interval, by room and thread. */
   private readonly unsent = new Map<string, () => void>();
   private cancelInterval: Cancel | undefined;
@@ -138,11 +138,6 @@ export class ThreadMarkers {
       const before = new Map(this.rooms);
       this.rooms.clear();
       for (const joined of frame.rooms) this.enter(joined, before.get(joined.id)?.readHere);
-    } else if (frame.t === "lag") {
-      // The gateway has cleared its queue, possibly with states in it.
-      this.pushed = new WeakSet();
-      this.connection += 1;
-      this.reload();
     } else if (frame.joined !== undefined) {
       this.enter(frame.joined);
     } else if (frame.left !== undefined) {
@@ -181,8 +176,6 @@ export class ThreadMarkers {
     const known = this.rooms.get(id);
     if (known === undefined || head < known.countedHead) return;
     Object.assign(known, { countedHead: head, hasMore, cached: undefined });
-    for (const state of known.states.values())
-      if (state.head === head && !hasMore) this.accept({ ...state, unread: 0, mentions: 0 });
     for (const state of threads) this.accept(state);
   }
 

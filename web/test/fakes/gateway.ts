@@ -131,7 +131,8 @@ class Session {
     const text = JSON.stringify(frame);
     for (const arrival of this.gateway.mangle(JSON.parse(text) as ServerFrame)) {
       this.options.clock.after(LATENCY_MS + arrival.later_ms, () => {
-        if (!this.is_closed && queue_id === this.queue_id)
+        // A gateway keeps the user events when it clears its queue.
+        if (!this.is_closed && (queue_id === this.queue_id || frame.t === "uev"))
           this.events.received(JSON.stringify(arrival.frame));
       });
     }

@@ -63,7 +63,9 @@ export class FakeThreads {
 
   state(room: RoomId, thread: Seq): ThreadState {
     const marker = this.marker(room, thread);
-    const replies = this.replies(room, thread).filter((reply) => reply.thread_only && reply.seq > marker.read);
+    const replies = this.replies(room, thread).filter(
+      (reply) => reply.thread_only && reply.seq > marker.read,
+    );
     const head = this.eventsOf(room).length;
     return { room, thread, head, ...marker, ...this.count(room, marker.following ? replies : []) };
   }

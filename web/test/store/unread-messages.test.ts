@@ -47,7 +47,10 @@ test("leaves out deleted messages, the replies of threads, and own messages befo
 });
 
 test("never passes off the messages after a gap as the first ones", () => {
-  const pieces: Piece[] = [{ kind: "gap", from: 1, to: 80 }, loaded(message(81), message(82, { mentions: [0] }))];
+  const pieces: Piece[] = [
+    { kind: "gap", from: 1, to: 80 },
+    loaded(message(81), message(82, { mentions: [0] })),
+  ];
   assert.equal(afterMarker(pieces, 20).missing, 21);
   assert.deepEqual(shown(pieces, 20, 10), { first: [], mentions: [82], unreadCount: 1 });
   assert.equal(afterMarker(pieces, 80).missing, undefined);

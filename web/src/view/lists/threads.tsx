@@ -52,7 +52,7 @@ function ThreadRow({ room, room_name, message, replies, last }: Thread) {
       {gistOf(message, workspace.room(room))}
       <span class="list-replies">
         {allWords.value.lists.thread(replies, workspace.named(last.author).name)}
-        <ThreadNews {...state} />
+        <ThreadNews {...state} room={room} />
       </span>
     </ListRow>
   );

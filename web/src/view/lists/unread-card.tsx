@@ -55,7 +55,14 @@ export function UnreadCard(props: UnreadCardProps) {
   const rowsOf = (messages: readonly MessageEvent[]) => {
     const items = messages.map((event) => ({ kind: "event" as const, event }));
     const hasThread = (event: MessageEvent) => currentMessage(event, changes).replies > 0;
-    const rows = timeline({ items, pending: [], own_id: workspace.user.id, read: undefined, dayOf, hasThread });
+    const rows = timeline({
+      items,
+      pending: [],
+      own_id: workspace.user.id,
+      read: undefined,
+      dayOf,
+      hasThread,
+    });
     const isNeeded = (row: Row, index: number) => index > 0 || row.kind !== "day" || dayOf(row.ts) !== today;
     return reused(rows.filter(isNeeded), before.current);
   };
@@ -84,7 +91,9 @@ export function UnreadCard(props: UnreadCardProps) {
     const element = card.current;
     const next = element?.nextElementSibling?.querySelector<HTMLElement>('[data-testid="mark-read"]');
     (next ?? element?.parentElement)?.focus({ preventScroll: true });
-    const above = (element?.getBoundingClientRect().top ?? 0) - (element?.parentElement?.getBoundingClientRect().top ?? 0);
+    const above =
+      (element?.getBoundingClientRect().top ?? 0) -
+      (element?.parentElement?.getBoundingClientRect().top ?? 0);
     if (above < 0) element?.scrollIntoView({ block: "start" });
     props.markRead();
   };
@@ -123,10 +132,17 @@ export function UnreadCard(props: UnreadCardProps) {
         {state === "failed" && <Failed retry={props.retry} />}
         {state !== "failed" && hidden > 0 && first.length > 0 && (
           <p key="more" class="unread-more">
-            <button type="button" class="button button-small" data-testid="unread-more" onClick={props.showMore}>
+            <button
+              type="button"
+              class="button button-small"
+              data-testid="unread-more"
+              onClick={props.showMore}
+            >
               {unread.more ? allWords.value.search.more : text.showMore(hidden)}
             </button>
-            {state === "idle" && mentions > excerpt.mentionCount && text.moreMentions(mentions - excerpt.mentionCount)}
+            {state === "idle" &&
+              mentions > excerpt.mentionCount &&
+              text.moreMentions(mentions - excerpt.mentionCount)}
           </p>
         )}
         {later.map((row) => show(row, `later-${row.key}`))}

@@ -53,7 +53,9 @@ export function UnreadThreadCard({ thread }: { thread: UnreadThread }) {
         room={room}
         // The list shows the dialogs of the log's messages, and the panel those of its thread.
         find={(seq) =>
-          room.log.find(seq) || isThreadOpen(room.id, root) ? undefined : replies.find((one) => one.seq === seq)
+          room.log.find(seq) || isThreadOpen(room.id, root)
+            ? undefined
+            : replies.find((one) => one.seq === seq)
         }
       />
     </UnreadCard>

@@ -1,19 +1,24 @@
 // The unread replies of a thread in a few words: "· 2 new", and "@ you" for a mention.
 
 import { threadWords } from "../../i18n/threads/words.ts";
+import type { RoomId } from "../../sync/event.ts";
 import type { ThreadUnread } from "../../sync/thread-unread.ts";
 import { badge } from "../layout/badge.ts";
 import "../styles/on-demand/thread-news.css";
+import { useWorkspace } from "../use-workspace.ts";
 
 export type News = Pick<ThreadUnread, "unread" | "mentions">;
 
-export function ThreadNews({ unread, mentions }: News) {
+export function ThreadNews({ room, unread, mentions }: News & { room: RoomId }) {
+  const workspace = useWorkspace();
   if (unread === 0) return null;
   const text = threadWords.value;
+  // In a direct room every reply counts as a mention.
+  const isMentioned = mentions > 0 && workspace.room(room)?.kind !== "direct";
   return (
     <span class="thread-fresh" data-testid="thread-news">
       <span> · {text.fresh(badge(unread))} </span>
-      {mentions > 0 && <span class="call-count">{text.you}</span>}
+      {isMentioned && <span class="call-count">{text.you}</span>}
     </span>
   );
 }

@@ -79,7 +79,7 @@ export function ThreadStrip({
       <b>{text.replies(count)}</b>
       {isUnread && (
         <Suspense fallback={null}>
-          <ThreadNews {...thread} />
+          <ThreadNews {...thread} room={room} />
         </Suspense>
       )}
       {children}

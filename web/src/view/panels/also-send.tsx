@@ -10,9 +10,6 @@ import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { useWorkspace } from "../use-workspace.ts";
 
-/** Code and quotations call no one. */
-const QUOTED = /(`+)[\s\S]*?\1|^>.*$/gm;
-
 interface AlsoSendProps {
   room: RoomSync;
   root: Seq;
@@ -44,7 +41,7 @@ export function AlsoSend({ room, root, isTicked }: AlsoSendProps) {
 }
 
 function roomMentionIn(typed: string): string | undefined {
-  return mentions(typed.replace(QUOTED, " "), names.value).find(
+  return mentions(typed, names.value).find(
     (part) => part.kind === "person" && (part.user ?? part.group) === undefined && !/here$/i.test(part.text),
   )?.text;
 }

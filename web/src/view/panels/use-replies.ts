@@ -1,6 +1,7 @@
 // The replies of a thread: loaded from the gateway, and continued by the log of the room.
 
 import { useSignal } from "@preact/signals";
+import { useRef } from "preact/hooks";
 
 import * as api from "../../http/api.ts";
 import { changesOf } from "../../sync/current-message.ts";
@@ -22,6 +23,10 @@ export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
   const workspace = useWorkspace();
   const threads = workspace.threads.value;
   const attempts = useSignal(0);
+  // A gap unloads the log, and may hold further replies.
+  const hasRoot = room.log.find(root) !== undefined;
+  const log = useRef({ hasRoot, gaps: 0 });
+  log.current = { hasRoot, gaps: log.current.gaps + Number(log.current.hasRoot && !hasRoot) };
   const { events, has_failed: hasFailed } = useEvents(
     async () => {
       await room.loadAround(root);
@@ -35,7 +40,13 @@ export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
       return found;
     },
     // An address opens the thread before the page is connected and has the end of the room.
-    [workspace.status.value.kind === "ready", room.log.last >= root, !threads, after, attempts.value].join(),
+    [
+      workspace.status.value.kind === "ready",
+      room.log.last >= root,
+      !threads,
+      after,
+      attempts.value + log.current.gaps,
+    ].join(),
   );
   const known = new Map<Seq, MessageEvent>();
   for (const event of [...(events ?? []), ...(changesOf(room.log.pieces).get(root) ?? [])]) {
