@@ -29,6 +29,7 @@ import { ObservedRoom } from "./observed-room.ts";
 import { cacheActivity, cachedActivity, cachedRooms, cacheRooms } from "./offline-cache.ts";
 import { type Overview, overviewOf } from "./overview.ts";
 import { accountName } from "./stored-name.ts";
+import type { Threads } from "./threads.ts";
 
 /**
  * What depends on all rooms is updated this long after a change, once for all changes until then.
@@ -92,6 +93,8 @@ export class Workspace {
   /** Increased after any room changed. */
   readonly changes = signal(0);
   readonly overview: ReadonlySignal<Overview>;
+  /** Unread and followed threads; loaded after the first screen. */
+  readonly threads = signal<Threads | undefined>(undefined);
   /** Typing notifications and presence; loaded after the first connection. */
   readonly activity = signal<Activity | undefined>(undefined);
 
@@ -199,6 +202,14 @@ export class Workspace {
       },
     });
     this.engine = engine;
+    import("./threads.ts").then(
+      (file) => {
+        this.threads.value = new file.Threads(this, engine, this.lifetime.signal);
+      },
+      () => {
+        // The gateway has a newer version of the page: this one counts no replies.
+      },
+    );
   }
 
   start(): void {

@@ -28,9 +28,11 @@ interface ComposerProps {
   thread?: Seq;
   /** Called after sending a message. */
   toLatest(): void;
+  /** Whether the reply that is being sent goes to the room too. */
+  takeAlsoInRoom?(): boolean;
 }
 
-export function Composer({ room, thread, toLatest }: ComposerProps) {
+export function Composer({ room, thread, toLatest, takeAlsoInRoom }: ComposerProps) {
   const workspace = useWorkspace();
   const { engine } = workspace;
   const text = words.value.composer;
@@ -54,7 +56,7 @@ export function Composer({ room, thread, toLatest }: ComposerProps) {
   const restore = (body: string) => draft.write([body, draft.text.value].filter((part) => part !== "").join("\n"));
   const send = async (body: string, files: readonly SentFile[]) => {
     try {
-      await engine.send(room.id, await withEmoji(body), thread, files);
+      await engine.send(room.id, await withEmoji(body), thread, files, takeAlsoInRoom?.());
       // Deleted last, so that the draft survives a crash before the message is stored.
       draft.sent();
       toLatest();

@@ -201,9 +201,10 @@ function commands(workspace: Workspace): Entry[] {
     command("search", text.panel.search, () => {
       panel.value = { kind: "search" };
     }),
-    command("mark-all-read", text.palette.markAllRead, () =>
-      workspace.rooms.value.forEach((room) => workspace.markRead(room)),
-    ),
+    command("mark-all-read", text.palette.markAllRead, () => {
+      workspace.rooms.value.forEach((room) => workspace.markRead(room));
+      workspace.threads.value?.markAllRead();
+    }),
     command(
       "cluster",
       text.cluster.open,

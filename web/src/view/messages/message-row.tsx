@@ -33,6 +33,8 @@ interface RowProps {
   is_target: boolean;
   /** In the panel of a thread, where its first message is edited too. */
   in_panel?: boolean;
+  /** A line above the text. */
+  above?: ComponentChildren;
 }
 
 interface StoredMessageProps extends RowProps {
@@ -83,7 +85,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
       text={
         editing.value?.room === room.id &&
         editing.value.seq === seq &&
-        (props.in_panel === true || !isThreadOpen(room.id, seq)) && (
+        (props.in_panel === true || !isThreadOpen(room.id, event.reply_to ?? seq)) && (
           <Suspense fallback={<Body text={current.body} />}>
             <EditBox {...of_message} />
           </Suspense>
@@ -202,6 +204,7 @@ function Message({
   is_tab_stop,
   is_target,
   in_panel,
+  above,
   author,
   body,
   ts,
@@ -269,6 +272,7 @@ function Message({
             <Time ts={ts} />
           </header>
         )}
+        {above}
         <div class="message-line">
           {text ||
             (is_deleted ? (

@@ -19,6 +19,7 @@ import {
   TrashIcon,
 } from "../../elements/icons.tsx";
 import { tell } from "../../elements/toast.tsx";
+import { markUnread } from "../mark-unread.ts";
 import { type MessageProps, threadOf, toggle } from "../message-requests.ts";
 
 export interface Action {
@@ -73,10 +74,7 @@ export function actionsOf(workspace: Workspace, { room, event, current }: Messag
       name: "unread",
       label: text.markUnread,
       icon: <MarkUnreadIcon />,
-      run: () => {
-        workspace.engine.reads.markUnread(room, seq - 1);
-        tell(text.markedUnread);
-      },
+      run: () => void markUnread(workspace, room, event),
     },
     is_own &&
       !current.deleted && {

@@ -4,6 +4,7 @@ import { useSignalEffect } from "@preact/signals";
 
 import { withEmoji } from "../../../composer/with-emoji.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
+import { threadWords } from "../../../i18n/threads/words.ts";
 import { plainText } from "../../../markdown/plain-text.ts";
 import { openRoom } from "../../../store/route.ts";
 import { editing } from "../../../store/view-state.ts";
@@ -126,6 +127,9 @@ function describe(workspace: Workspace, frame: RequestFrame): string {
       return rooms.leave;
     case "wish":
       return people.notifications.title;
+    case "follow":
+      return message(frame.on ? threadWords.value.follow : threadWords.value.unfollow, frame.thread, frame.room);
+    case "read_thread":
     case "read":
       return "";
   }
