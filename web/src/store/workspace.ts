@@ -1,11 +1,10 @@
 // The engine of the signed-in user as signals for the view.
 
-import { batch, computed, type ReadonlySignal, signal, type Signal } from "@preact/signals";
+import { batch, type ReadonlySignal, signal, type Signal } from "@preact/signals";
 
 import { browserClock, type Cancel } from "../clock/clock.ts";
-import type { Cluster, ErrorCode, Me, Person, PersonEntry, UserId, UserStatus } from "../generated/api.ts";
-import { people } from "../http/accounts.ts";
-import { history, me, unread } from "../http/api.ts";
+import type { Cluster, ErrorCode, Me, PeopleAnswer, Person, PersonEntry, UserId, UserStatus } from "../generated/api.ts";
+import { get, history, me, unread } from "../http/api.ts";
 import { browserRandomBytes, makeCid } from "../outbox/cid.ts";
 import { indexedDbStorage } from "../outbox/indexeddb.ts";
 import type { OutboxEntry } from "../outbox/outbox.ts";
@@ -24,6 +23,7 @@ import { forNotificationLevel, isUnread, type Unread } from "../sync/unread.ts";
 import type { Activity } from "./activity.ts";
 import { ConnectionReport } from "./connection-report.ts";
 import { DeviceStorage } from "./device-storage.ts";
+import { Directory } from "./directory.ts";
 import { addKnownPeople, clearKnownPeople } from "./known-people.ts";
 import { ObservedRoom } from "./observed-room.ts";
 import { cacheActivity, cachedActivity, cachedRooms, cacheRooms } from "./offline-cache.ts";
@@ -35,9 +35,6 @@ import { accountName } from "./stored-name.ts";
  * Longer with many rooms: after connecting, each of them replays its events.
  */
 const changesDelay = (rooms: number) => 16 + rooms / 10;
-/** After a connect, until the profiles are loaded again; up to twice this, so that the pages of a
- *  restarted gateway do not all ask at once. */
-const PROFILES_DELAY_MS = 1_000;
 
 export interface WorkspaceEvents {
   /** The session expired or was revoked, or another account replaced it. */
@@ -67,11 +64,15 @@ export class Workspace {
   /** Views get their rooms from `rooms`, because those of the engine notify no reader. */
   readonly engine: Omit<Engine, "rooms">;
   readonly storage: DeviceStorage;
-  /** The directory; empty until it is loaded. */
-  readonly people = signal<readonly PersonEntry[]>([]);
-  private readonly people_by_id = computed(
-    () => new Map(this.people.value.map((person) => [person.id, person])),
-  );
+  readonly directory = new Directory({
+    clock: browserClock,
+    random: Math.random,
+    fetch: async (): Promise<PersonEntry[]> =>
+      (await get<PeopleAnswer>(`api/v1/people?min_slot=${this.engine.seen_slot}`)).people,
+  });
+  /** Follows the changes on the server; empty until it is loaded. */
+  readonly people = this.directory.people;
+  private readonly people_by_id = this.directory.byId;
   /** A component that reads a property of one of these rooms is rendered again when it changes. */
   readonly rooms = signal<readonly RoomSync[]>([]);
   /** The user's files that are being uploaded, and what `attachments` shows of them. */
@@ -180,10 +181,7 @@ export class Workspace {
           if (!room.is_system) addKnownPeople([event.author]);
           this.latest.set(room.id, Math.max(event.ts, this.latest.get(room.id) ?? 0));
           if (!live) return;
-          // A user who signed up after the directory was loaded.
-          const people = this.people_by_id.peek();
-          if (!room.is_system && people.size > 0 && !people.has(event.author.id))
-            void this.loadPeople();
+          if (!room.is_system) this.directory.expect([event.author.id]);
           this.activity.peek()?.typing.messageReceived(room.id, event.author.id);
           events.newEvent(this.observe(room).room, event);
         },
@@ -192,8 +190,10 @@ export class Workspace {
         team: (name) => events.team(name),
         profile: () => void this.loadProfile(),
         typing: (frame) => this.activity.peek()?.typing.received(frame),
+        changed: (frame) => this.directory.changed(frame),
         presence: (frame) => {
-          this.updateProfiles(frame.people.flatMap((person) => person.profile ?? []));
+          // All that a gateway of an older version reports.
+          this.directory.changed({ people: frame.people.flatMap((person) => person.profile ?? []) });
           this.activity.peek()?.presence.received(frame);
         },
       },
@@ -245,24 +245,23 @@ export class Workspace {
     this.lifetime.abort();
     this.cancelChanges?.();
     this.report.stop();
+    this.directory.stop();
     this.engine.stop();
     this.files.close();
   }
 
   async loadProfile(): Promise<void> {
     try {
-      this.me.value = await me();
+      const current = await me();
+      if (current.role !== this.me.peek().role) this.directory.outdate();
+      this.me.value = current;
     } catch {
       // The old profile stays until it changes again, or until the next page load.
     }
   }
 
-  async loadPeople(): Promise<void> {
-    try {
-      this.people.value = await people();
-    } catch {
-      // The old list stays; the dialogs load it again.
-    }
+  loadPeople(): Promise<void> {
+    return this.directory.load();
   }
 
   /** Undefined if the user is not in the room. */
@@ -308,14 +307,6 @@ export class Workspace {
   statusOf(user: number): UserStatus | undefined {
     if (user === this.user.id) return this.me.value.status;
     return this.people_by_id.value.get(user)?.status;
-  }
-
-  private updateProfiles(changed: readonly PersonEntry[]): void {
-    if (changed.length === 0) return;
-    const people = new Map(this.people_by_id.value);
-    for (const person of changed) people.set(person.id, person);
-    this.people.value = [...people.values()].sort((a, b) => a.id - b.id);
-    addKnownPeople(changed);
   }
 
   /**
@@ -409,20 +400,13 @@ export class Workspace {
         if (!was_ready) this.cacheRooms();
         if (!was_ready) void this.loadActivity();
         this.activity.peek()?.connected();
-        // Changes are sent to pages that watch the user, so one before that would stay unnoticed.
-        this.scheduleProfiles();
+        // The gateway does not replay what has changed without a connection.
+        this.directory.outdate();
       } else {
         this.activity.peek()?.presence.disconnected();
       }
     });
     if (status.kind === "stopped" && status.code === CLOSE_UNAUTHENTICATED) events.ended();
-  }
-
-  private scheduleProfiles(): void {
-    const { signal: until } = this.lifetime;
-    browserClock.after(PROFILES_DELAY_MS * (1 + Math.random()), () => {
-      if (!until.aborted) void this.loadPeople();
-    });
   }
 
   private async loadActivity(): Promise<void> {
@@ -440,8 +424,9 @@ export class Workspace {
       this.rooms.value = rooms.sort(inOrder).map((room) => this.observe(room).room);
     });
     this.cacheRooms();
-    const known = this.people_by_id.value;
-    if (rooms.some((room) => room.people.some((id) => !known.has(id)))) void this.loadPeople();
+    // A guest sees only the people of these rooms.
+    if (this.me.peek().role === "guest") this.directory.outdate();
+    this.directory.expect(rooms.flatMap((room) => room.people));
   }
 
   /** For the next start without a network. Until the first connection, the list is that of the cache. */

@@ -61,6 +61,8 @@ export interface EngineEvents {
   profile(): void;
   typing(frame: TypingFrame): void;
   presence(frame: PresenceFrame): void;
+  /** People or other lists of the whole team changed. */
+  changed(frame: Extract<ServerFrame, { t: "changed" }>): void;
 }
 
 export interface EngineOptions {
@@ -280,6 +282,7 @@ export class Engine extends RoomRequests {
       useq: user_seq,
       min_slot,
       rooms: this.lastSeqs(),
+      changes: true,
       ...(focus !== undefined && { focus }),
     };
   }
@@ -328,6 +331,9 @@ export class Engine extends RoomRequests {
         return this.options.events.typing(frame);
       case "presence":
         return this.options.events.presence(frame);
+      case "changed":
+        this.updateMinSlot(frame.slot);
+        return this.options.events.changed(frame);
       case "hello":
       case "pong":
       case "bye":
