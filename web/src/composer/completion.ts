@@ -30,9 +30,15 @@ export interface Suggestion {
   writers_since?: number;
   /** The user, who is offered last. */
   is_self?: boolean;
+  /** After `@`, unless it is a member of the room: a keyword or group, another word for `room`, or a non-member. */
+  kind?: "several" | "alias" | "outside";
+  /** The note counts those of these users who are online. */
+  onlineOf?: readonly number[];
 }
 
 export const SUGGESTIONS_MAX = 8;
+/** Places that keywords and groups keep, however many members match. */
+const SEVERAL_MIN = 2;
 
 /** The trigger must be at the start of a word. */
 const PARTIAL_NAME = /(?<![\p{L}\p{N}_:/@#])([@#:])([^\s@#:`]{0,32})$/u;
@@ -70,14 +76,22 @@ export function suggestionsFor(
   const offered =
     trigger === ":"
       ? all.filter(({ name }) => name.startsWith(typed) || name.includes(`_${typed}`))
-      : all;
+      : all.filter(({ name, kind }) => kind === undefined || (typed === "" ? kind === "several" : startsWord(name, typed)));
   const ranked = bestMatches(typed, offered, (suggestion) => suggestion.name, offered.length);
   const writers = ranked
     .filter((one) => one.writers_since !== undefined && startsWord(one.name, typed))
     .sort((a, b) => (a.writers_since ?? 0) - (b.writers_since ?? 0));
-  return [...new Set([...writers, ...ranked])]
-    .sort((a, b) => Number(a.is_self ?? false) - Number(b.is_self ?? false))
-    .slice(0, SUGGESTIONS_MAX);
+  // `@al` and Enter must call Alice and not `@all`, so members come first unless a name is typed in full.
+  const placeOf = ({ name, kind, is_self }: Suggestion) => {
+    if (kind === undefined) return is_self ? 4 : typed === "" || startsWord(name, typed) ? 1 : 3;
+    return foldName(name) === foldName(typed) ? 0 : kind === "outside" ? 5 : 2;
+  };
+  const sorted = [...new Set([...writers, ...ranked])]
+    .map((suggestion) => ({ suggestion, place: placeOf(suggestion) }))
+    .sort((a, b) => a.place - b.place);
+  const kept = sorted.filter(({ place }) => place === 2).slice(0, SEVERAL_MIN);
+  const others = sorted.filter((one) => !kept.includes(one)).slice(0, SUGGESTIONS_MAX - kept.length);
+  return sorted.filter((one) => kept.includes(one) || others.includes(one)).map(({ suggestion }) => suggestion);
 }
 
 /** Whether the typed text is already the whole name, in any letter case. */

@@ -25,7 +25,7 @@ export type Part =
   | { kind: "room"; text: string; room: RoomId };
 
 /** `@room` mentions all members of the room. */
-export const ROOM_MENTION = "room";
+const ROOM_MENTION = "room";
 
 /** The words that call several members. An older account with such a name keeps its mentions. */
 const KEYWORD = /^(room|channel|all|everyone|here)$/;

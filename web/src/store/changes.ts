@@ -10,7 +10,11 @@ export type ListKind = "people" | "groups" | "emoji" | "settings";
  * `min_slot` for loading it. Changes are not replayed, so the listener is also called soon after
  * each connect. `workspace.people` keeps itself up to date.
  */
-export function onListChanged(workspace: Workspace, kind: ListKind, listener: (slot?: number) => void): () => void {
+export function onListChanged(
+  workspace: Workspace,
+  kind: ListKind,
+  listener: (slot?: number) => void,
+): () => void {
   return workspace.directory.onChange((kinds) => {
     if (kinds?.includes(kind) ?? true) listener(workspace.engine.seen_slot);
   });

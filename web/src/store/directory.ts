@@ -52,7 +52,13 @@ export class Directory {
   }
 
   /** Ignores kinds of `reload` that nobody listens for. */
-  changed({ people = [], reload = [] }: { people?: readonly PersonEntry[]; reload?: readonly string[] }): void {
+  changed({
+    people = [],
+    reload = [],
+  }: {
+    people?: readonly PersonEntry[];
+    reload?: readonly string[];
+  }): void {
     if (reload.includes("people")) void this.load();
     if (people.length > 0) {
       for (const newer of this.loads) newer.push(...people);
@@ -101,6 +107,8 @@ export class Directory {
 
   /** Of two entries of a person, the later one counts. */
   private show(entries: readonly PersonEntry[]): void {
-    this.people.value = [...new Map(entries.map((person) => [person.id, person])).values()].sort((a, b) => a.id - b.id);
+    this.people.value = [...new Map(entries.map((person) => [person.id, person])).values()].sort(
+      (a, b) => a.id - b.id,
+    );
   }
 }

@@ -1,14 +1,19 @@
 // The names that are recognised as mentions in the text of a message.
 
-import { computed } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 
+import type { GroupEntry } from "../generated/api.ts";
 import { indexNames, type Names } from "../markdown/mentions.ts";
 import { knownPeople } from "./known-people.ts";
 import { session } from "./session.ts";
 
+/** Undefined until groups.ts has loaded them. */
+export const groups = signal<readonly GroupEntry[] | undefined>(undefined);
+
 export const names = computed<Names>(() => ({
-  people: indexNames(people.value),
+  people: peopleIndex.value,
   rooms: indexNames(rooms.value),
+  groups: indexNames(groups.value ?? []),
 }));
 
 export const ownId = computed(() =>
@@ -16,10 +21,10 @@ export const ownId = computed(() =>
 );
 
 /** Current names, and the earlier ones that loaded messages still use. */
-const people = computed(() => {
+const peopleIndex = computed(() => {
   const current = session.value.kind === "signed-in" ? session.value.workspace.directory.byId.value : undefined;
   const earlier = [...knownPeople.value.values()].filter(({ id, name }) => current?.get(id)?.name !== name);
-  return [...earlier, ...(current?.values() ?? [])];
+  return indexNames([...earlier, ...(current?.values() ?? [])]);
 });
 
 const rooms = computed(() =>

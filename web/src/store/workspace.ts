@@ -95,7 +95,11 @@ export class Workspace {
   readonly overview: ReadonlySignal<Overview>;
   /** Typing notifications and presence; loaded after the first connection. */
   readonly activity = signal<Activity | undefined>(undefined);
+  /** The user's new messages with an `@`; removed by the view, which checks whom they have reached. */
+  readonly unchecked = signal<readonly (readonly [RoomId, MessageEvent])[]>([]);
 
+  /** The cids of this page's unsent messages. After a reconnect, their events are part of a replay. */
+  private readonly unsent = new Set<string>();
   private readonly observed = new WeakMap<RoomSync, ObservedRoom>();
   private readonly unread_counts = new WeakMap<RoomSync, { revision: number; unread: Unread }>();
   private readonly latest: Map<RoomId, number>;
@@ -164,6 +168,7 @@ export class Workspace {
         room: (room) => this.roomChanged(room),
         outbox: () => {
           this.outbox.value = [...this.engine.outbox.entries].map((entry) => ({ ...entry }));
+          for (const { stored } of this.engine.outbox.entries) this.unsent.add(stored.cid);
         },
         requests: () => {
           this.pending_requests.value = this.engine.requests.pending;
@@ -180,6 +185,10 @@ export class Workspace {
         event: (room, event, live) => {
           if (!room.is_system) addKnownPeople([event.author]);
           this.latest.set(room.id, Math.max(event.ts, this.latest.get(room.id) ?? 0));
+          if (event.kind === "message" && event.author.id === user.id) {
+            const isNew = this.unsent.delete(event.cid) || live;
+            if (isNew && event.body.includes("@")) this.unchecked.value = [...this.unchecked.peek(), [room.id, event]];
+          }
           if (!live) return;
           if (!room.is_system) this.directory.expect([event.author.id]);
           this.activity.peek()?.typing.messageReceived(room.id, event.author.id);

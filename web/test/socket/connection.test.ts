@@ -162,7 +162,7 @@ test("resumes with the highest slot and the last event of each room", async () =
   device.gateway.cut();
   await clock.advance(600);
   const start = device.gateway.received.findLast((frame) => frame.t === "start");
-  assert.deepEqual(start, { t: "start", useq: 0, min_slot: 3, rooms: { 1: 3 } });
+  assert.deepEqual(start, { t: "start", useq: 0, min_slot: 3, rooms: { 1: 3 }, changes: true });
 });
 
 test("requires the slot of a loaded page from the next gateway", async () => {

@@ -15,15 +15,19 @@ import {
 } from "../../composer/completion.ts";
 import { type CommandName, commandIn } from "../../composer/commands.ts";
 import type { Person } from "../../generated/api.ts";
-import * as api from "../../http/api.ts";
 import { commandWords } from "../../i18n/commands/words.ts";
+import { mentionWords } from "../../i18n/mentions/words.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
-import { ROOM_MENTION } from "../../markdown/mentions.ts";
+import { mentionSuggestions } from "../../mentions/suggestions.ts";
 import { addKnownPeople } from "../../store/known-people.ts";
+import { groups } from "../../store/names.ts";
 import { known_commands, loadCommands } from "../../store/program-commands.ts";
+import { membersOf } from "../../store/room-members.ts";
 import type { RoomEvent } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { announce } from "../elements/announcer.tsx";
+import { OnlineNote } from "../mentions/online-note.tsx";
+import "../styles/on-demand/mentions.css";
 import { useWorkspace } from "../use-workspace.ts";
 import { insertText } from "./insert-text.ts";
 
@@ -62,27 +66,26 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
   const workspace = useWorkspace();
   const shown = useSignal<Suggestions | undefined>(undefined);
   const members = useSignal<readonly Person[]>([]);
-  /** The number of members when their list was requested: it is loaded again when another user joins. */
-  const loaded_for = useRef<number | undefined>(undefined);
+  const requested = useRef<Promise<Person[]> | undefined>(undefined);
+  const hasAllMembers = useRef(false);
   const emoji = useSignal<readonly Suggestion[] | undefined>(undefined);
   const list_id = useId();
 
   const sources = {
     "@": () => {
-      const writers = authorsIn(room, (kind) => kind === "message");
-      if (loaded_for.current !== room.members) {
-        loaded_for.current = room.members;
+      const request = membersOf(workspace, room);
+      if (requested.current !== request) {
+        requested.current = request;
         // Until the list is loaded, and without a connection.
         if (members.value.length === 0) members.value = authorsIn(room, () => true);
-        void api.members(room.id, workspace.engine.seen_slot).then(
+        void request.then(
           (people) => {
             addKnownPeople(people);
             members.value = people;
+            hasAllMembers.current = true;
             update();
           },
-          () => {
-            loaded_for.current = undefined;
-          },
+          () => {},
         );
       }
       const typed = commands.length > 0 ? (field.current?.value ?? "") : "";
@@ -96,18 +99,17 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
           .filter(({ id, active }) => active && !ids.has(id))
           .map(({ name }) => ({ name, insert: `@${name}` }));
       }
-      return [
-        ...members.value.map(({ id, name }) => {
-          const place = writers.findIndex((writer) => writer.id === id);
-          return {
-            name,
-            insert: `@${name}`,
-            is_self: id === workspace.user.id,
-            ...(place >= 0 && { writers_since: place }),
-          };
-        }),
-        { name: ROOM_MENTION, insert: `@${ROOM_MENTION}`, note: allWords.value.completion.everyone },
-      ];
+      const offer = {
+        writer: workspace.user.id,
+        people: workspace.directory.byId.value,
+        groups: groups.value ?? [],
+        members: members.value,
+        hasAllMembers: hasAllMembers.current,
+        authors: authorsIn(room, (kind) => kind === "message").map(({ id }) => id),
+        isDirect: room.kind === "direct",
+        isEdit: commands.length === 0,
+      };
+      return mentionSuggestions(offer, mentionWords.value.completion);
     },
     "#": () =>
       workspace.rooms.value
@@ -254,6 +256,7 @@ export function CompletionList({ completion }: { completion: Completion }) {
           role="option"
           aria-selected={index === selected}
           data-name={suggestion.name}
+          data-kind={suggestion.kind}
           // Keeps the focus in the text field.
           onPointerDown={(event) => event.preventDefault()}
           onClick={() => choose(index)}
@@ -266,6 +269,7 @@ export function CompletionList({ completion }: { completion: Completion }) {
             {suggestion.example !== undefined && <span class="completion-example"> {suggestion.example}</span>}
           </span>
           {suggestion.note !== undefined && <span class="completion-note">{suggestion.note}</span>}
+          {suggestion.onlineOf !== undefined && <OnlineNote members={suggestion.onlineOf} />}
         </li>
       ))}
     </ul>

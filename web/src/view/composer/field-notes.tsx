@@ -1,5 +1,5 @@
-// What stands above a message field: its question, and the warning that no one reads a conversation.
-// Loaded on demand.
+// What stands above a message field: its question, notices about mentions, and the warning that no one
+// reads a conversation. Loaded on demand.
 
 import { useSignal } from "@preact/signals";
 import { useLayoutEffect } from "preact/hooks";
@@ -11,13 +11,22 @@ import { isDeserted } from "../../store/deserted.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { IconButton } from "../elements/buttons.tsx";
 import { CloseIcon } from "../elements/icons.tsx";
+import { MentionNotices } from "../mentions/notices.tsx";
 import "../styles/on-demand/field-notes.css";
 import { TimeDialog } from "../time/time-picker.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { questionAt } from "./field-question.ts";
 import type { FieldState } from "./message-field.tsx";
 
-export function FieldNotes({ room, state }: { room: RoomSync; state: FieldState }) {
+export function FieldNotes({
+  room,
+  thread,
+  state,
+}: {
+  room: RoomSync;
+  thread?: number | undefined;
+  state: FieldState;
+}) {
   const workspace = useWorkspace();
   return (
     <>
@@ -26,6 +35,7 @@ export function FieldNotes({ room, state }: { room: RoomSync; state: FieldState 
           {commandWords.value.nobodyReads(workspace.nameOf(room))}
         </p>
       )}
+      <MentionNotices room={room} thread={thread} leave={() => state.field.current?.focus()} />
       <QuestionLine state={state} />
     </>
   );

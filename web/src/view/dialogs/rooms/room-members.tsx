@@ -30,7 +30,8 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   const is_adding = useSignal(false);
   const { failure, send } = useRequest();
   const loading = useRequest();
-  const { typed, shown, hidden_count } = useFind(people.value, (person) => person.name);
+  const current = people.value.map((person) => workspace.named(person));
+  const { typed, shown, hidden_count } = useFind(current, (person) => person.name);
   const { members, log } = room;
   // Loaded again after each event, which may change the members. Only the latest answer is shown.
   useEffect(() => {

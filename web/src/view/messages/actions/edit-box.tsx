@@ -5,6 +5,7 @@ import { useLayoutEffect } from "preact/hooks";
 
 import { withEmoji } from "../../../composer/with-emoji.ts";
 import { words } from "../../../i18n/language.ts";
+import { checkEdit } from "../../../store/mention-notices.ts";
 import { editing } from "../../../store/view-state.ts";
 import { RequestCancelled, type RequestFrame } from "../../../sync/requests.ts";
 import { MessageField, useField } from "../../composer/message-field.tsx";
@@ -47,7 +48,10 @@ export function EditBox({ room, event, current }: MessageProps) {
     engine.requests.cancel(isThisEdit);
     try {
       const new_body = await withEmoji(body);
-      if (new_body !== current.body) await engine.edit(room, event.seq, new_body);
+      if (new_body !== current.body) {
+        await engine.edit(room, event.seq, new_body);
+        void checkEdit(workspace, room, event, current, new_body);
+      }
     } catch (error) {
       if (!(error instanceof RequestCancelled)) fail(reasonOf(error));
       return;

@@ -1,0 +1,45 @@
+// Follows the groups of the signed-in user's team, and checks the mentions in what the user sends.
+
+import { effect, untracked } from "@preact/signals";
+
+import { mentionWords } from "../../i18n/mentions/words.ts";
+import { followGroups } from "../../store/groups.ts";
+import { checkMessage, dismissNotices } from "../../store/mention-notices.ts";
+import { openRoom } from "../../store/route.ts";
+import { session } from "../../store/session.ts";
+import type { Workspace } from "../../store/workspace.ts";
+import type { MessageEvent, RoomId } from "../../sync/event.ts";
+import { tell } from "../elements/toast.tsx";
+import { explain } from "./notice-text.ts";
+
+export function watchMentions(): void {
+  effect(() => {
+    const current = session.value;
+    return current.kind === "signed-in" ? untracked(() => watch(current.workspace)) : undefined;
+  });
+}
+
+function watch(workspace: Workspace): () => void {
+  const stopGroups = followGroups(workspace);
+  const stopChecks = workspace.unchecked.subscribe((messages) => {
+    if (messages.length === 0) return;
+    workspace.unchecked.value = [];
+    for (const [room, message] of messages) void check(workspace, room, message);
+  });
+  return () => {
+    stopGroups();
+    stopChecks();
+    dismissNotices(() => true);
+  };
+}
+
+async function check(workspace: Workspace, id: RoomId, message: MessageEvent): Promise<void> {
+  const [notice] = await checkMessage(workspace, id, message);
+  const room = workspace.room(id);
+  // A message of the outbox, or a scheduled one, may be sent while another room is open.
+  if (notice === undefined || room === undefined || openRoom.peek() === id) return;
+  tell(
+    mentionWords.value.notice.elsewhere(workspace.titleOf(room), explain(workspace, room, notice).sentence),
+    "failed",
+  );
+}
