@@ -46,7 +46,7 @@ test("selects suggestions by arrow keys, and closes the list with Escape", async
   await type(alice, "@");
   await alice.id("completion").waitFor();
   const all = await suggestions(alice);
-  assert.deepEqual([...all].sort(), ["Bob Baker", "alice", "room"]);
+  assert.deepEqual([...all].sort(), ["Bob Baker", "alice", "here", "room"]);
   await alice.page.keyboard.press("ArrowDown");
   const selected = alice.id("completion").locator('[aria-selected="true"]');
   await expect(selected).toHaveAttribute("data-name", all[1]);

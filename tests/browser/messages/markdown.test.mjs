@@ -141,7 +141,8 @@ test("highlights mentions, above all of the user, and links those of rooms", asy
   for (const person of [alice, bob])
     await inLastMessage(person, '[data-testid="mention"] >> nth=1').waitFor();
   assert.deepEqual(await mentions(alice), [
-    ["@alice", "true"],
+    // Nobody is called by their own message.
+    ["@alice", "false"],
     ["@Bob <b>Bold</b>", "false"],
   ]);
   assert.deepEqual(await mentions(bob), [

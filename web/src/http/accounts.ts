@@ -12,8 +12,6 @@ import type {
   InvitationsAnswer,
   Me,
   MeAnswer,
-  PeopleAnswer,
-  PersonEntry,
   ResetPassword,
   SessionEntry,
   SessionsAnswer,
@@ -45,10 +43,6 @@ export async function sessions(): Promise<SessionEntry[]> {
 
 export async function revokeSession(id: string): Promise<void> {
   await request(`api/v1/me/sessions/${id}`, { method: "DELETE" });
-}
-
-export async function people(): Promise<PersonEntry[]> {
-  return (await get<PeopleAnswer>("api/v1/people")).people;
 }
 
 export async function changePerson(id: number, body: ChangePerson): Promise<void> {

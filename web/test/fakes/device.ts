@@ -132,6 +132,7 @@ export class Device {
       profile: nothing,
       typing: nothing,
       presence: nothing,
+      changed: nothing,
     };
     return new Engine({
       files: {

@@ -30,6 +30,8 @@ test("writes what an admin did to whom", () => {
     ["Ann deactivated their own account", "deactivated", { user: ann }],
     ["Ann created an invitation", "invitation_created", { role: "member" }],
     ["Ann created an invitation for guests to #lab", "invitation_created", { role: "guest", room_name: "lab" }],
+    ["Ann created the group @design", "group_created", { group: "design" }],
+    ["Ann deleted the group @design", "group_deleted", { group: "design" }],
     ["Ann sent a test email", "test_mail_sent", {}],
     ["Ann archived a private room", "room_archived", { room_name: "" }],
     ["Ann removed Ben from #lab", "member_removed", { user: ben, room_name: "lab" }],
@@ -39,6 +41,7 @@ test("writes what an admin did to whom", () => {
   for (const [sentence, action, about] of [
     ["Ann hat Ben die Rolle Admin gegeben", "role_changed", { user: ben, role: "admin" }],
     ["Ann hat Ben aus einem privaten Raum entfernt", "member_removed", { user: ben, room_name: "" }],
+    ["Ann hat die Gruppe @design geändert", "group_changed", { group: "design" }],
     ["Ann hat eine Test-E-Mail gesendet", "test_mail_sent", {}],
     ["Ann hat einen privaten Raum archiviert", "room_archived", { room_name: "" }],
   ] as const)

@@ -38,6 +38,9 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
   invitation_created: ({ author, room, role }) =>
     `${author} hat eine Einladung${role === "guest" ? " für Gäste" : ""}${room === undefined ? "" : ` in ${nameOf(room)}`} erstellt`,
   invitation_revoked: ({ author }) => `${author} hat eine Einladung widerrufen`,
+  group_created: ({ author, group }) => `${author} hat die Gruppe @${group} erstellt`,
+  group_changed: ({ author, group }) => `${author} hat die Gruppe @${group} geändert`,
+  group_deleted: ({ author, group }) => `${author} hat die Gruppe @${group} gelöscht`,
   hook_created: ({ author, user, room }) =>
     `${author} hat den Webhook ${user}${place("in", room)} erstellt`,
   hook_deleted: ({ author, user }) => `${author} hat den Webhook ${user} gelöscht`,
@@ -62,6 +65,7 @@ export const de: AdministrationWords = {
   section: "Bereich",
   sections: {
     people: "Personen",
+    groups: "Gruppen",
     invitations: "Einladungen",
     rooms: "Räume",
     hooks: "Webhooks",
@@ -155,6 +159,9 @@ export const de: AdministrationWords = {
       room_restored: "Wiederhergestellte Räume",
       invitation_created: "Neue Einladungen",
       invitation_revoked: "Widerrufene Einladungen",
+      group_created: "Neue Gruppen",
+      group_changed: "Geänderte Gruppen",
+      group_deleted: "Gelöschte Gruppen",
       hook_created: "Neue Webhooks",
       hook_deleted: "Gelöschte Webhooks",
       bot_created: "Neue Bots",

@@ -20,6 +20,7 @@ export interface Subjects {
   user: string;
   room: string | undefined;
   role: AuditEntry["role"];
+  group?: string;
   /** The author's own account. */
   is_own: boolean;
 }
@@ -44,6 +45,9 @@ const sentences: Record<AuditAction, Sentence> = {
   invitation_created: ({ author, room, role }) =>
     `${author} created an invitation${role === "guest" ? " for guests" : ""}${place("to", room)}`,
   invitation_revoked: ({ author }) => `${author} revoked an invitation`,
+  group_created: ({ author, group }) => `${author} created the group @${group}`,
+  group_changed: ({ author, group }) => `${author} changed the group @${group}`,
+  group_deleted: ({ author, group }) => `${author} deleted the group @${group}`,
   hook_created: ({ author, user, room }) =>
     `${author} created the webhook ${user}${place("in", room)}`,
   hook_deleted: ({ author, user }) => `${author} deleted the webhook ${user}`,
@@ -74,6 +78,9 @@ const actions: Record<AuditAction, string> = {
   room_restored: "Restored rooms",
   invitation_created: "New invitations",
   invitation_revoked: "Revoked invitations",
+  group_created: "New groups",
+  group_changed: "Changed groups",
+  group_deleted: "Deleted groups",
   hook_created: "New webhooks",
   hook_deleted: "Deleted webhooks",
   bot_created: "New bots",
@@ -88,6 +95,7 @@ export const en = {
   section: "Section",
   sections: {
     people: "People",
+    groups: "Groups",
     invitations: "Invitations",
     rooms: "Rooms",
     hooks: "Webhooks",

@@ -313,7 +313,6 @@ export const de: OnDemandWords = {
   },
   completion: {
     label: "Vorschläge",
-    everyone: "alle in diesem Raum",
     offered: (count, first) => `${many(count, { one: "Vorschlag", other: "Vorschläge" })}: ${first}`,
   },
   palette: {

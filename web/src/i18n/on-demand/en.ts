@@ -307,7 +307,6 @@ export const en = {
   },
   completion: {
     label: "Suggestions",
-    everyone: "everyone in this room",
     offered: (count: number, first: string) =>
       `${many(count, { one: "suggestion", other: "suggestions" })}: ${first}`,
   },

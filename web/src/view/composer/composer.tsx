@@ -95,7 +95,7 @@ export function Composer({ room, thread, toLatest }: ComposerProps) {
         </Suspense>
       )}
       <Suspense fallback={null}>
-        <FieldNotes room={room} state={state} />
+        <FieldNotes room={room} thread={thread} state={state} />
       </Suspense>
       <MessageField
         room={room}

@@ -2,6 +2,7 @@
 
 import { registerServiceWorker } from "../../service-worker/register.ts";
 import { zoneOffset } from "../elements/dates.ts";
+import { watchMentions } from "../mentions/watch.ts";
 import { warnBeforeLoss } from "./loss-warning.ts";
 import { noticeProxySignIn } from "./proxy-sign-in.ts";
 import { followKeyboard } from "./screen-keyboard.ts";
@@ -16,6 +17,7 @@ export function afterStart(): void {
   noticeProxySignIn();
   followKeyboard();
   watchTyping();
+  watchMentions();
   // Browsers have no event for a new time zone, but a user who has travelled returns to the page.
   addEventListener("focus", () => {
     zoneOffset.value = new Date().getTimezoneOffset();

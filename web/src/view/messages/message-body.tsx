@@ -9,8 +9,9 @@ import { words } from "../../i18n/language.ts";
 import type { Inline } from "../../markdown/inline.ts";
 import { mentions } from "../../markdown/mentions.ts";
 import { type Block, parse } from "../../markdown/parse.ts";
-import { names, ownId } from "../../store/names.ts";
+import { names } from "../../store/names.ts";
 import { showMessage } from "../../store/route.ts";
+import { Mention } from "../mentions/mention.tsx";
 import { CodeBlock } from "./code-block.tsx";
 import { isLong } from "./fold.ts";
 
@@ -205,21 +206,8 @@ function Text({ text }: { text: string }) {
         switch (part.kind) {
           case "text":
             return part.text;
-          case "person": {
-            const is_own = part.user === undefined || part.user === ownId.value;
-            return (
-              <span
-                class={is_own ? "mention mention-own" : "mention"}
-                dir="auto"
-                data-testid="mention"
-                data-own={is_own}
-                // pointer.ts opens the profile.
-                data-user={part.user}
-              >
-                {part.text}
-              </span>
-            );
-          }
+          case "person":
+            return <Mention {...part} />;
           case "room":
             return (
               <a

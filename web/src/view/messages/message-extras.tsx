@@ -55,7 +55,7 @@ export function Extras({ read = Infinity, ...props }: ExtrasProps) {
       {current.pinned && <span class="message-pinned">{text.pinned}</span>}
       {current.reactions.map(({ emoji, people }) => {
         const is_own = people.some((person) => person.id === workspace.user.id);
-        const names = people.map((person) => person.name).join(", ");
+        const names = people.map((person) => workspace.named(person).name).join(", ");
         return (
           <button
             key={emoji}

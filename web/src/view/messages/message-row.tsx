@@ -15,6 +15,7 @@ import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
 import { ActionBar, EditBox, FailedMessage, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
+import { CallsMe, callsMe } from "../mentions/mention.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { Body } from "./message-body.tsx";
 import { Edited, Extras, ReplyDraft } from "./message-extras.tsx";
@@ -64,6 +65,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
       cid={cid}
       seq={seq}
       deleted={current}
+      isCalled={callsMe(author.id, current.mentions)}
       remarks={remarksOf(current)}
       mark={
         is_own &&
@@ -184,6 +186,7 @@ interface MessageProps extends RowProps {
   cid: string;
   seq?: Seq;
   deleted?: Pick<CurrentMessage, "deleted" | "removed_by_moderator">;
+  isCalled?: boolean;
   /** Read after the text and the time. */
   remarks?: string;
   /** The delivery state, if it is shown. */
@@ -210,6 +213,7 @@ function Message({
   cid,
   seq,
   deleted,
+  isCalled = false,
   remarks = "",
   mark,
   author_status,
@@ -237,6 +241,7 @@ function Message({
       data-cid={cid}
       data-state={state}
       data-own={is_own}
+      data-calls-me={isCalled}
       data-author={author.name}
       tabIndex={is_tab_stop ? 0 : -1}
       data-deleted={is_deleted}
@@ -274,7 +279,7 @@ function Message({
             (is_deleted ? (
               <p class="message-body message-tombstone">{shown}</p>
             ) : (
-              body !== "" && <Body text={body} />
+              body !== "" && <CallsMe.Provider value={isCalled}><Body text={body} /></CallsMe.Provider>
             ))}
           {!text && after}
           {mark}

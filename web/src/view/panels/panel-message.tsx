@@ -10,6 +10,7 @@ import { Avatar } from "../elements/avatar.tsx";
 import { dayOf, fullDate, shortDate, timeOfDay } from "../elements/dates.ts";
 import { MessageFiles } from "../layout/deferred-parts.ts";
 import { panelCoversRoom } from "../layout/widths.ts";
+import { CallsMe, callsMe } from "../mentions/mention.tsx";
 import { Body } from "../messages/message-body.tsx";
 import { Edited, Extras } from "../messages/message-extras.tsx";
 import { useWorkspace } from "../use-workspace.ts";
@@ -42,7 +43,7 @@ export function PanelMessage({ room, event }: { room: RoomSync; event: MessageEv
         </button>
       </header>
       <div class="message-body">
-        {current.deleted ? <i>{text.actions.deleted}</i> : <Body text={current.body} />}
+        {current.deleted ? <i>{text.actions.deleted}</i> : <CallsMe.Provider value={callsMe(event.author.id, current.mentions)}><Body text={current.body} /></CallsMe.Provider>}
         <Edited current={current} />
       </div>
       {current.files.length > 0 && <MessageFiles files={current.files} />}

@@ -16,6 +16,7 @@ import { SectionsDialog } from "../sections-dialog.tsx";
 import { AuditLog } from "./audit-log.tsx";
 import { Bots } from "./bots.tsx";
 import { Delivery } from "./delivery.tsx";
+import { Groups } from "./groups.tsx";
 import { Invitations } from "./invitations.tsx";
 import { People } from "./people.tsx";
 import { Settings } from "./settings.tsx";
@@ -27,6 +28,7 @@ interface AdministrationProps {
 
 const SECTIONS = {
   people: People,
+  groups: Groups,
   invitations: Invitations,
   rooms: RoomList,
   hooks: Hooks,
