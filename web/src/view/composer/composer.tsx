@@ -97,7 +97,7 @@ export function Composer({ room, thread, toLatest, takeAlsoInRoom }: ComposerPro
         </Suspense>
       )}
       <Suspense fallback={null}>
-        <FieldNotes room={room} state={state} />
+        <FieldNotes room={room} thread={thread} state={state} />
       </Suspense>
       <MessageField
         room={room}
