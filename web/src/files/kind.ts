@@ -35,6 +35,15 @@ export function mayBeText({ name, type }: { name: string; type: string }): boole
   );
 }
 
+/** The gateway serves an SVG as its own preview up to this size. */
+const SVG_BYTES_MAX = 2 ** 20;
+
+/** Whether the gateway has a preview of the file. Any other picture is a card from the start. */
+export function hasPreview({ type, size }: { type: string; size: number }): boolean {
+  if (type === "image/svg+xml") return size <= SVG_BYTES_MAX;
+  return type.startsWith("image/") && type !== "image/heic";
+}
+
 /** The start of a name, which may be cut, and its end, which stays visible: a short last word and the extension. */
 export function nameParts(name: string): [start: string, end: string] {
   const at = name.search(/(?<=[\s_-])[a-z\d]{1,6}\.[a-z\d]{1,4}$|(?<=.)(\.tar)?\.[a-z\d]{1,10}$/is);

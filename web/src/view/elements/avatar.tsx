@@ -1,5 +1,11 @@
-// An avatar: letters of the name on a colour, which the user chose or which is derived from the
-// account's id.
+// An avatar: the person's picture, or letters of the name on a colour, which the user chose or which
+// is derived from the account's id.
+
+import { useState } from "preact/hooks";
+
+import { emojiPieces } from "../../emoji/custom.ts";
+import { useWorkspace } from "../use-workspace.ts";
+import { pictureAddress } from "./pictures.tsx";
 
 /** The golden angle: consecutive ids get very different hues. */
 const HUE_STEP = 137.508;
@@ -24,14 +30,19 @@ interface AvatarProps {
   id: number;
   name: string;
   colour?: number;
-  /** Instead of the letters. */
+  /** Instead of the picture and the letters; may be the `:name:` of a custom emoji. */
   emoji?: string | undefined;
   /** 20 px high, with one letter. */
   small?: boolean;
 }
 
 export function Avatar({ id, name, colour, emoji, small = false }: AvatarProps) {
-  const letters = emoji ?? initials(name);
+  const own = useWorkspace().pictureOf(id);
+  const [failed, setFailed] = useState<string>();
+  const [piece] = emojiPieces(emoji ?? "");
+  const symbol = emoji?.startsWith(":") ? undefined : emoji;
+  const picture = typeof piece === "object" ? piece.picture : symbol ? undefined : own;
+  const letters = symbol ?? initials(name);
   return (
     <span
       class={small ? "avatar avatar-small" : "avatar"}
@@ -39,6 +50,10 @@ export function Avatar({ id, name, colour, emoji, small = false }: AvatarProps) 
       style={{ "--hue": String(hueOf(id, colour)) }}
       // Not as text: it would be a part of the visible label of a button.
       data-letters={small ? [...letters][0] : letters}
-    />
+    >
+      {picture && picture !== failed && (
+        <img loading="lazy" src={pictureAddress(picture)} alt="" onError={() => setFailed(picture)} />
+      )}
+    </span>
   );
 }

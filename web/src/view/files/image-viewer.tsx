@@ -47,6 +47,8 @@ export function ImageViewer() {
 
   if (image === undefined) return null;
   const { id, name } = image;
+  // Only Safari can show a TIFF itself.
+  const source = fileAddress(id, name) + (images[index]?.type === "image/tiff" ? "?preview" : "");
   const toggleZoom = () => {
     is_zoomed.value = !is_zoomed.value;
   };
@@ -104,7 +106,7 @@ export function ImageViewer() {
         aria-pressed={is_zoomed.value}
         onClick={toggleZoom}
       >
-        <img key={id} src={fileAddress(id, name)} alt={name} />
+        <img key={id} src={source} alt={name} />
       </button>
       {images.length > 1 &&
         [-1, 1].map((step) => (
@@ -126,12 +128,12 @@ export function ImageViewer() {
 }
 
 /** The pictures of the room or the panel in which the user opened one, in the order of the page. */
-function imagesAround(id: string | undefined): { id: string; name: string }[] {
+function imagesAround(id: string | undefined): { id: string; name: string; type: string }[] {
   // The first message of a thread is in both, and Safari does not focus a button that is clicked.
   const inPanel = panelCoversRoom.peek() || document.activeElement?.closest("aside");
   const copies = [...document.querySelectorAll(`[data-image="${id}"]`)];
   const region = copies.at(inPanel ? -1 : 0)?.closest("main, aside");
   const found = [...(region?.querySelectorAll<HTMLElement>("[data-image]") ?? [])];
-  const names = new Map(found.map(({ dataset }) => [dataset["image"] ?? "", dataset["name"] ?? ""]));
-  return [...names].map(([image, name]) => ({ id: image, name }));
+  const byId = new Map(found.map(({ dataset }) => [dataset["image"] ?? "", dataset]));
+  return [...byId].map(([image, { name = "", type = "" }]) => ({ id: image, name, type }));
 }

@@ -5,6 +5,7 @@ import { useSignal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { drawBlur } from "../../files/blur.ts";
+import { hasPreview } from "../../files/kind.ts";
 import type { File, FileId } from "../../generated/api.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { shown_image } from "../../store/view-state.ts";
@@ -17,7 +18,7 @@ import "../styles/on-demand/files.css";
 export { WaitingFiles } from "./waiting-files.tsx";
 
 export function MessageFiles({ files }: { files: readonly File[] }) {
-  /** Pictures and videos that this browser cannot show, such as HEIC outside Safari. They become cards. */
+  /** Pictures and videos that this browser cannot show. They become cards. */
   const failed = useSignal<readonly FileId[]>([]);
   const previewed = useSignal<FileId | undefined>(undefined);
   const fail = ({ id }: File) => {
@@ -25,7 +26,8 @@ export function MessageFiles({ files }: { files: readonly File[] }) {
   };
   const shownAs = (kind: string) =>
     files.filter(({ id, type }) => type.startsWith(kind) && !failed.value.includes(id));
-  const [pictures, videos, sounds] = [shownAs("image/"), shownAs("video/"), shownAs("audio/")];
+  const pictures = shownAs("image/").filter(hasPreview);
+  const [videos, sounds] = [shownAs("video/"), shownAs("audio/")];
   const cards = files.filter((file) => ![pictures, videos, sounds].some((shown) => shown.includes(file)));
   const preview = cards.find(({ id }) => id === previewed.value);
   return (
@@ -86,6 +88,7 @@ function Picture({ file, isAlone, fail }: MediaProps & { isAlone: boolean }) {
       data-testid="file-image"
       data-image={id}
       data-name={name}
+      data-type={file.type}
       title={name}
       aria-label={allWords.value.files.open(name)}
       // Among others, a new width could wrap the row and move the history.

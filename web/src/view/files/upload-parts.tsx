@@ -29,7 +29,8 @@ export function UploadProgress({ attachment }: { attachment: Attachment }): Comp
 export function Thumbnail({ attachment: { content, file } }: { attachment: Attachment }) {
   const hasFailed = useSignal(false);
   const address = useMemo(
-    () => (content.type.startsWith("image/") ? URL.createObjectURL(content) : ""),
+    // An SVG at a `blob:` address has the origin of the chat, and may be opened in a tab with its scripts.
+    () => (/^image\/(?!svg)/.test(content.type) ? URL.createObjectURL(content) : ""),
     [content],
   );
   useEffect(() => () => URL.revokeObjectURL(address), [address]);

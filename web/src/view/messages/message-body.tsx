@@ -4,6 +4,7 @@ import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useId, useMemo } from "preact/hooks";
 
+import { customEmoji, emojiPieces } from "../../emoji/custom.ts";
 import { isOnlyEmoji } from "../../emoji/only-emoji.ts";
 import { words } from "../../i18n/language.ts";
 import type { Inline } from "../../markdown/inline.ts";
@@ -11,6 +12,7 @@ import { mentions } from "../../markdown/mentions.ts";
 import { type Block, parse } from "../../markdown/parse.ts";
 import { names, ownId } from "../../store/names.ts";
 import { showMessage } from "../../store/route.ts";
+import { withEmojiPictures } from "../elements/pictures.tsx";
 import { CodeBlock } from "./code-block.tsx";
 import { isLong } from "./fold.ts";
 
@@ -22,8 +24,10 @@ export function Body({ text }: { text: string }) {
     const blocks = parse(text);
     const shown = <Blocks blocks={blocks} dir="auto" />;
     if (isLong(blocks)) return <Folded>{shown}</Folded>;
-    return <div class={isOnlyEmoji(text) ? "message-body message-emoji" : "message-body"}>{shown}</div>;
-  }, [text]);
+    // A custom emoji counts like any standard one.
+    const plain = emojiPieces(text).map((piece) => (typeof piece === "string" ? piece : "🎉"));
+    return <div class={isOnlyEmoji(plain.join("")) ? "message-body message-emoji" : "message-body"}>{shown}</div>;
+  }, [text, text.includes(":") && customEmoji.value]);
 }
 
 /** Shows the beginning of a long text, and a button for the rest. */
@@ -149,7 +153,7 @@ function inlines(parts: readonly Inline[], is_link = false): ComponentChildren {
     switch (part.kind) {
       case "text":
         // No link contains another one, and an address contains no mention.
-        return is_link ? part.text : <Text text={part.text} />;
+        return is_link ? part.text : withEmojiPictures(part.text, (text) => <Text text={text} />);
       case "code":
         return <code dir="auto">{part.text}</code>;
       case "emphasis":
@@ -165,7 +169,7 @@ function inlines(parts: readonly Inline[], is_link = false): ComponentChildren {
 }
 
 export function Link({ address, children }: { address: string; children: ComponentChildren }) {
-  const [own, room, seq] = /#\/rooms\/(\d+)(?:\/(\d+))?$/.exec(address) ?? [];
+  const [own, room, seq] = /#\/rooms\/(\d+)(?:\/(\d+)|\/threads[/\d]+)?$/.exec(address) ?? [];
   // A link into this chat stays in this tab.
   if (own !== undefined && address === new URL(own, location.href).href)
     return (

@@ -1,4 +1,6 @@
-// The parts of a message around its text: reactions and its thread.
+// The parts of a message around its text: the cards of its links, reactions and its thread.
+
+import { Suspense } from "preact/compat";
 
 import { words } from "../../i18n/language.ts";
 import { isThreadOpen, menu, panel } from "../../store/view-state.ts";
@@ -6,7 +8,8 @@ import type { CurrentMessage } from "../../sync/current-message.ts";
 import type { Seq } from "../../sync/event.ts";
 import { fullDate } from "../elements/dates.ts";
 import { SmileIcon } from "../elements/icons.tsx";
-import { react } from "../layout/deferred-parts.ts";
+import { withEmojiPictures } from "../elements/pictures.tsx";
+import { LinkCards, react } from "../layout/deferred-parts.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import type { MessageProps } from "./message-requests.ts";
 import { ThreadStrip } from "./thread-strip.tsx";
@@ -39,6 +42,15 @@ export function ReplyDraft({ room, event: { seq } }: MessageProps) {
   );
 }
 
+export function Links(props: MessageProps) {
+  if (!/https?:\/\//i.test(props.current.body)) return null;
+  return (
+    <Suspense fallback={null}>
+      <LinkCards {...props} />
+    </Suspense>
+  );
+}
+
 interface ExtrasProps extends MessageProps {
   /** Replies after this event are new. */
   read?: Seq;
@@ -68,7 +80,7 @@ export function Extras({ read = Infinity, ...props }: ExtrasProps) {
             title={names}
             onClick={() => void react(workspace, props, emoji)}
           >
-            {emoji} <span>{people.length}</span>
+            {withEmojiPictures(emoji)} <span>{people.length}</span>
           </button>
         );
       })}

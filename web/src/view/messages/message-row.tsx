@@ -17,7 +17,7 @@ import { fullDate, timeOfDay } from "../elements/dates.ts";
 import { ActionBar, EditBox, FailedMessage, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { Body } from "./message-body.tsx";
-import { Edited, Extras, ReplyDraft } from "./message-extras.tsx";
+import { Edited, Extras, Links, ReplyDraft } from "./message-extras.tsx";
 import { type DeliveryState, StateMark } from "./state-mark.tsx";
 
 /** "Sent" disappears from all own messages but the last one, unless they are older than this. */
@@ -101,6 +101,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
           <MessageFiles files={current.files} />
         </Suspense>
       )}
+      <Links {...of_message} />
       <Extras {...of_message} read={read} />
       <button
         type="button"

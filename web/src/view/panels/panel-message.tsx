@@ -11,7 +11,7 @@ import { dayOf, fullDate, shortDate, timeOfDay } from "../elements/dates.ts";
 import { MessageFiles } from "../layout/deferred-parts.ts";
 import { panelCoversRoom } from "../layout/widths.ts";
 import { Body } from "../messages/message-body.tsx";
-import { Edited, Extras } from "../messages/message-extras.tsx";
+import { Edited, Extras, Links } from "../messages/message-extras.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 
 export function PanelMessage({ room, event }: { room: RoomSync; event: MessageEvent }) {
@@ -46,6 +46,7 @@ export function PanelMessage({ room, event }: { room: RoomSync; event: MessageEv
         <Edited current={current} />
       </div>
       {current.files.length > 0 && <MessageFiles files={current.files} />}
+      <Links room={room.id} event={event} current={current} />
       <Extras room={room.id} event={event} current={current} />
     </section>
   );

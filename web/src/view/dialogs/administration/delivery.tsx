@@ -1,4 +1,4 @@
-// Shows whether mails, pushes, webhook calls and reminders leave the chat, and sends a test mail.
+// Shows whether mails, pushes, webhook calls, reminders and link previews work, and sends a test mail.
 
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
@@ -7,6 +7,7 @@ import type { JobEntry } from "../../../generated/api.ts";
 import { jobs, sendTestMail } from "../../../http/administration.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 import { language } from "../../../i18n/language.ts";
+import { linkWords } from "../../../i18n/links/words.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
 import { newCid } from "../../../store/session.ts";
 import { announce } from "../../elements/announcer.tsx";
@@ -47,12 +48,13 @@ function Job({ job }: { job: JobEntry }) {
   const text = administration.value.delivery;
   const { kind, succeeded_ms, failed_ms, error } = job;
   const state = stateOf(job);
+  const { offHint } = kind === "link_preview" ? linkWords.value.setting : text;
   return (
     <li data-testid={`job-${kind}`} data-state={state}>
       {/* The gateway may be newer than this page, and know more kinds. */}
       <b>{text.kinds[kind] ?? kind}</b>
       <span class={state === "failing" ? "hint-error" : undefined}>{text.states[state]}</span>
-      {state === "off" && <p class="hint">{text.offHint}</p>}
+      {state === "off" && <p class="hint">{offHint}</p>}
       {succeeded_ms !== undefined && <p class="hint">{text.succeeded(fullDate(succeeded_ms))}</p>}
       {failed_ms !== undefined && <p class="hint">{text.failed(fullDate(failed_ms))}</p>}
       {error !== undefined && (

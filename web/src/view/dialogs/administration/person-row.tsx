@@ -1,11 +1,13 @@
-// A person in the list of the administration: role, deactivation, password reset.
+// A person in the list of the administration: role, deactivation, password reset, picture.
 
 import { useSignal } from "@preact/signals";
 
 import type { AccountRole, PersonEntry } from "../../../generated/api.ts";
 import * as accounts from "../../../http/accounts.ts";
+import { removePicture } from "../../../http/pictures.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
+import { pictureWords } from "../../../i18n/pictures/words.ts";
 import { browserRandomBytes } from "../../../outbox/cid.ts";
 import { newCid } from "../../../store/session.ts";
 import { Avatar } from "../../elements/avatar.tsx";
@@ -43,6 +45,7 @@ export function PersonRow({ person, is_only_owner, onReset }: PersonRowProps) {
   const workspace = useWorkspace();
   const { accounts: text, account } = allWords.value.people;
   const { people: own } = administration.value;
+  const picture = pictureWords.value;
   const { busy, failure, send } = useRequest();
   /** The user's own new role, until it is confirmed. */
   const askedRole = useSignal<AccountRole | undefined>(undefined);
@@ -66,6 +69,13 @@ export function PersonRow({ person, is_only_owner, onReset }: PersonRowProps) {
       () => onReset(password),
     );
   };
+  const removePhoto = async () => {
+    await send(
+      () => removePicture(id),
+      () => tell(picture.removed),
+    );
+    void workspace.loadPeople();
+  };
   const choose = (chosen: AccountRole) => {
     if (id === me.id) askedRole.value = chosen;
     else void change({ role: chosen });
@@ -88,6 +98,17 @@ export function PersonRow({ person, is_only_owner, onReset }: PersonRowProps) {
       )}
       {may_manage && id !== me.id && (
         <span class="accounts-actions">
+          {person.picture !== undefined && (
+            <ConfirmButton
+              action={picture.removeOther}
+              testid="account-remove-picture"
+              label={`${picture.removeOther}, ${name}`}
+              title={`${picture.removeOf(name)}?`}
+              warning={picture.removeWarning}
+              isBusy={busy.value}
+              run={() => void removePhoto()}
+            />
+          )}
           {!is_bot && (
             <ConfirmButton
               action={text.reset}

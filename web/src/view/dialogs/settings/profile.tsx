@@ -1,6 +1,6 @@
 // The section of the settings with what others see of the user.
 
-import { useSignal } from "@preact/signals";
+import { type Signal, useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
 
 import * as accounts from "../../../http/accounts.ts";
@@ -12,17 +12,40 @@ import { Avatar, COLOURS, hueOf } from "../../elements/avatar.tsx";
 import { SubmitButton } from "../../elements/buttons.tsx";
 import { entered, Field, SelectField } from "../../elements/field.tsx";
 import { tell } from "../../elements/toast.tsx";
+import { OwnPicture } from "../../pictures/own-picture.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
 import { useRequest } from "../use-request.ts";
 import { useUnsaved } from "./unsaved.ts";
 
 export function Profile() {
+  const me = useWorkspace().me.value;
+  const { roles } = allWords.value.people.account;
+  const colour = useSignal(me.colour);
+  return (
+    <>
+      <div class="settings-person">
+        <div class="settings-picture">
+          <Avatar id={me.id} name={me.name} colour={colour.value} />
+        </div>
+        <div>
+          <p class="settings-name" dir="auto">
+            {me.name}
+          </p>
+          <p class="hint">{settingsWords.value.role(roles[me.role])}</p>
+          <OwnPicture testid="picture-upload" />
+        </div>
+      </div>
+      <ProfileForm colour={colour} />
+    </>
+  );
+}
+
+function ProfileForm({ colour }: { colour: Signal<number> }) {
   const workspace = useWorkspace();
   const { people, signUp } = allWords.value;
   const text = people.account;
   const me = workspace.me.value;
   const name = useRef<HTMLInputElement>(null);
-  const colour = useSignal(me.colour);
   const { form, saved } = useUnsaved();
   const { busy, failure, send, refuse } = useRequest({ bad_request: signUp.refused });
 
@@ -53,17 +76,6 @@ export function Profile() {
 
   return (
     <form ref={form} class="dialog-part" noValidate onSubmit={submit}>
-      <div class="settings-person">
-        <div class="settings-picture">
-          <Avatar id={me.id} name={me.name} colour={colour.value} />
-        </div>
-        <div>
-          <p class="settings-name" dir="auto">
-            {me.name}
-          </p>
-          <p class="hint">{settingsWords.value.role(text.roles[me.role])}</p>
-        </div>
-      </div>
       <Field
         label={text.name}
         testid="account-name"

@@ -6,9 +6,12 @@ import { useEffect, useId, useLayoutEffect, useMemo, useRef } from "preact/hooks
 
 import { type Category, type Emoji, inTone, search } from "../../../emoji/catalogue.ts";
 import { recentAndPopular, storedTone, storeRecent, storeTone } from "../../../emoji/choices.ts";
+import { customChoices } from "../../../emoji/custom-choices.ts";
 import { loadCategories, loaded } from "../../../emoji/load.ts";
 import { emojiWords } from "../../../i18n/emoji/words.ts";
 import { language, words } from "../../../i18n/language.ts";
+import { openDialog } from "../../../store/view-state.ts";
+import { withEmojiPictures } from "../../elements/pictures.tsx";
 import "../../styles/on-demand/emoji-picker.css";
 import { useWorkspace } from "../../use-workspace.ts";
 
@@ -19,12 +22,10 @@ const NONE: readonly Category[] = [];
 interface EmojiPickerProps {
   pick(emoji: string): void;
   cancel(): void;
-  /** Further categories, after the recent emoji. They are searched, too. */
-  extra?: readonly Category[];
 }
 
-export function EmojiPicker({ pick, cancel, extra = NONE }: EmojiPickerProps) {
-  const { storage } = useWorkspace();
+export function EmojiPicker({ pick, cancel }: EmojiPickerProps) {
+  const { storage, me } = useWorkspace();
   const text = emojiWords.value;
   const root = useRef<HTMLFieldSetElement>(null);
   const field = useRef<HTMLInputElement>(null);
@@ -34,10 +35,15 @@ export function EmojiPicker({ pick, cancel, extra = NONE }: EmojiPickerProps) {
   /** What fits the typed text; undefined without one. */
   const found = useSignal<readonly Emoji[] | undefined>(undefined);
   const { standard, hasFailed } = useStandardCategories();
-  const known = useMemo(() => byText([...extra, ...standard]), [extra, standard]);
-  const recent = recentAndPopular(storage).map((one) => lookUp(known, one));
+  const custom = customChoices.value;
+  const known = useMemo(() => byText([{ emoji: custom }, ...standard]), [custom, standard]);
+  const recent = recentAndPopular(storage)
+    // A custom emoji may have been deleted.
+    .filter((one) => !one.startsWith(":") || known.has(one))
+    .map((one) => lookUp(known, one));
   const first: Category = { id: "recent", name: text.recent, symbol: "🕘", emoji: recent };
-  const categories = [first, ...extra, ...standard];
+  const ofTeam: Category = { id: "custom", name: text.custom.title, symbol: "⭐", emoji: custom };
+  const categories = [first, ...(custom.length > 0 ? [ofTeam] : []), ...standard];
   const open = categories.find(({ id }) => id === openId.value) ?? first;
 
   const focusGrid = () => root.current?.querySelector<HTMLElement>("[data-emoji]")?.focus();
@@ -51,7 +57,7 @@ export function EmojiPicker({ pick, cancel, extra = NONE }: EmojiPickerProps) {
   };
   const find = async (): Promise<Emoji | undefined> => {
     const typed = field.current?.value.trim() ?? "";
-    const result = typed === "" ? undefined : await findEmoji(typed, extra);
+    const result = typed === "" ? undefined : await findEmoji(typed);
     // The user may have typed on, or closed the picker, while the names were loading.
     if (field.current?.value.trim() !== typed) return undefined;
     found.value = result;
@@ -142,6 +148,20 @@ export function EmojiPicker({ pick, cancel, extra = NONE }: EmojiPickerProps) {
         headingId={headingId}
         choose={choose}
       />
+      {me.value.role !== "guest" && (
+        <button
+          type="button"
+          class="button-text emoji-manage"
+          data-testid="manage-emoji"
+          onClick={() => {
+            cancel();
+            // A menu around the picker first returns the focus, which the dialog then restores.
+            setTimeout(() => openDialog("custom-emoji"));
+          }}
+        >
+          {text.custom.open}
+        </button>
+      )}
     </fieldset>
   );
 }
@@ -169,7 +189,7 @@ function Grid({ emoji, tone, headingId, choose }: GridProps) {
             tabIndex={index === 0 ? 0 : -1}
             onClick={() => choose(one)}
           >
-            {text}
+            {withEmojiPictures(text)}
           </button>
         );
       })}
@@ -217,7 +237,7 @@ function keyOf(text: string): string {
   return text.replaceAll("\ufe0f", "");
 }
 
-function byText(categories: readonly Category[]): Map<string, Emoji> {
+function byText(categories: readonly Pick<Category, "emoji">[]): Map<string, Emoji> {
   return new Map(categories.flatMap(({ emoji }) => emoji).map((one) => [keyOf(one.text), one]));
 }
 
@@ -227,13 +247,13 @@ function lookUp(known: Map<string, Emoji>, text: string): Emoji {
 }
 
 /** By the names in the language of the page, and by those that `:` completes in the message field. */
-async function findEmoji(typed: string, extra: readonly Category[]): Promise<readonly Emoji[]> {
+async function findEmoji(typed: string): Promise<readonly Emoji[]> {
   if (IS_EMOJI.test(typed)) return [{ text: typed, name: typed }];
   const [standard, table] = await Promise.all([
     loadCategories(language.value).catch(() => NONE),
     import("../../../composer/emoji.ts").catch(() => undefined),
   ]);
-  const known = byText([...extra, ...standard]);
+  const known = byText([{ emoji: customChoices.value }, ...standard]);
   const drawable = (table?.findEmoji(typed) ?? []).filter(
     (one) => standard === NONE || known.has(keyOf(one)),
   );

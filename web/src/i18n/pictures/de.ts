@@ -1,0 +1,24 @@
+// German texts of profile pictures.
+
+import type { en } from "./en.ts";
+
+export const de: typeof en = {
+  upload: "Foto hochladen",
+  remove: "Entfernen",
+  saved: "Foto gespeichert.",
+  removed: "Foto entfernt.",
+  offer: "Mit einem Foto erkennt dich dein Team leichter.",
+  decline: "Vorerst kein Foto",
+  crop: "Foto zuschneiden",
+  photo: "Sichtbarer Ausschnitt des Fotos",
+  zoom: "Zoom",
+  cropHint: "Zieh das Foto oder verschiebe es mit den Pfeiltasten.",
+  save: "Speichern",
+  unreadable: "Diese Datei ist kein lesbares Bild. Wähle ein JPEG, PNG, GIF oder WebP.",
+  tooLarge: (mib) =>
+    `Diese Datei ist zu groß, oder dein Speicher ist voll. Wähle ein JPEG oder PNG oder eine Datei bis ${mib} MB.`,
+  noSpace: "Für dein Foto ist kein Speicher frei. Lösche einige deiner Dateien oder frag einen Admin.",
+  removeOther: "Foto entfernen",
+  removeOf: (name) => `Foto von ${name} entfernen`,
+  removeWarning: "Stattdessen erscheinen die Initialen. Die Person kann ein neues Foto hochladen.",
+};
