@@ -12,5 +12,8 @@ export const customSuggestions = computed((): Suggestion[] =>
 
 /** Their names have spaces, like those of the standard emoji and like the text that is searched for. */
 export const customChoices = computed((): Emoji[] =>
-  [...customEmoji.value.keys()].map((name) => ({ text: `:${name}:`, name: name.replaceAll("_", " ").trim() || name })),
+  [...customEmoji.value.keys()].map((name) => ({
+    text: `:${name}:`,
+    name: name.replaceAll("_", " ").trim() || name,
+  })),
 );

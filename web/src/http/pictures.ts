@@ -28,7 +28,10 @@ export async function emoji(minSlot: number): Promise<EmojiEntry[]> {
 }
 
 export async function addEmoji(cid: Cid, name: string, picture: Blob): Promise<void> {
-  await request(`api/v1/emoji/${encodeURIComponent(name)}/picture?cid=${cid}`, { method: "PUT", body: picture });
+  await request(`api/v1/emoji/${encodeURIComponent(name)}/picture?cid=${cid}`, {
+    method: "PUT",
+    body: picture,
+  });
 }
 
 export async function deleteEmoji(name: string): Promise<void> {

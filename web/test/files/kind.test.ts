@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { extensionOf, kindOf, mayBeText, nameParts } from "../../src/files/kind.ts";
+import { extensionOf, hasPreview, kindOf, mayBeText, nameParts } from "../../src/files/kind.ts";
 
 test("keeps the end of a name apart, and loses no character", () => {
   const parts = [
@@ -36,4 +36,11 @@ test("offers a preview of text that an earlier release stored without a type", (
   assert.ok(mayBeText({ name: ".gitignore", type: "text/plain" }));
   assert.ok(!mayBeText({ name: "list.xlsx", type: "application/octet-stream" }));
   assert.ok(!mayBeText({ name: "misnamed.txt", type: "application/pdf" }));
+});
+
+test("expects no preview of a HEIC photo or a large SVG", () => {
+  const types = ["image/tiff", "image/svg+xml", "image/heic", "application/pdf"];
+  const previewed = (size: number) => types.filter((type) => hasPreview({ type, size }));
+  assert.deepEqual(previewed(2 ** 20), ["image/tiff", "image/svg+xml"]);
+  assert.deepEqual(previewed(2 ** 20 + 1), ["image/tiff"]);
 });

@@ -37,7 +37,8 @@ export const de: typeof en = {
     full: (max) => `Dein Team hat die Grenze von ${max} Emoji erreicht. Lösche zuerst eines.`,
     added: (name) => `:${name}: hinzugefügt.`,
     notForGuests: "Gäste können diese Emoji verwenden, aber keine hinzufügen.",
-    count: (count) => (count === 0 ? "Noch keine eigenen Emoji" : `${count} ${count === 1 ? "eigenes" : "eigene"} Emoji`),
+    count: (count) =>
+      count === 0 ? "Noch keine eigenen Emoji" : `${count} ${count === 1 ? "eigenes" : "eigene"} Emoji`,
     find: "Nach Namen suchen",
     addedBy: (name) => `Hinzugefügt von ${name}`,
     delete: "Löschen",

@@ -25,7 +25,8 @@ export const en = {
     choose: "Choose a picture",
     name: "Name",
     add: "Add",
-    limits: (kib: number, side: number) => `PNG, JPEG, GIF or WebP, up to ${kib} kB and ${side} × ${side} pixels.`,
+    limits: (kib: number, side: number) =>
+      `PNG, JPEG, GIF or WebP, up to ${kib} kB and ${side} × ${side} pixels.`,
     noPicture: "Choose a picture first.",
     badName: (max: number) => `A name has up to ${max} characters: a to z, digits, _, + and -.`,
     taken: "An emoji already has this name. Choose another one.",

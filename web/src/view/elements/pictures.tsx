@@ -16,7 +16,6 @@ export function withEmojiPictures(text: string, show = (plain: string): Componen
     if (typeof piece === "string") return show(piece);
     const name = `:${piece.name}:`;
     return (
-      // biome-ignore lint/correctness/useJsxKeyInIterable: The pieces of a text have no identity.
       <img class="custom-emoji" loading="lazy" src={pictureAddress(piece.picture)} alt={name} title={name} />
     );
   });

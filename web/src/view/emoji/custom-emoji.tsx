@@ -50,7 +50,9 @@ export function CustomEmoji({ close }: { close(): void }) {
       {workspace.me.value.role === "guest" ? <p class="hint">{text.notForGuests}</p> : <NewEmoji />}
       <div ref={list} class="emoji-list" tabIndex={-1}>
         <h3>{text.count(all.length)}</h3>
-        {all.length > 0 && <FindField typed={typed} label={text.find} testid="find-custom-emoji" keeps_focus />}
+        {all.length > 0 && (
+          <FindField typed={typed} label={text.find} testid="find-custom-emoji" keeps_focus />
+        )}
         <ul>
           {shown.map((emoji) => (
             <Row key={emoji.name} emoji={emoji} remove={() => void remove(emoji.name)} />
@@ -134,7 +136,7 @@ function NewEmoji() {
   return (
     <form class="dialog-part" noValidate onSubmit={submit}>
       <div class="emoji-new">
-        <span>{preview !== undefined && <img src={preview} alt={picture?.name} />}</span>
+        <span>{preview !== undefined && <img src={preview} alt={picture?.name ?? ""} />}</span>
         <ChooseFile testid="emoji-choose" accept={EMOJI_TYPES.join()} chosen={choose}>
           {text.choose}
         </ChooseFile>

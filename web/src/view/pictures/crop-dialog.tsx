@@ -52,7 +52,9 @@ export function CropDialog({ photo: { image, type }, saved, close }: CropDialogP
   const upload = async () => {
     // Any other format may be transparent.
     const format = type === "image/jpeg" ? type : "image/png";
-    const square = await new Promise<Blob | null>((resolve) => canvas.current?.toBlob(resolve, format, JPEG_QUALITY));
+    const square = await new Promise<Blob | null>((resolve) =>
+      canvas.current?.toBlob(resolve, format, JPEG_QUALITY),
+    );
     if (square === null) throw new Error(text.unreadable);
     await setPicture(newCid(), square);
   };

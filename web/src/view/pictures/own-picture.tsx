@@ -59,7 +59,12 @@ export function OwnPicture({ testid }: { testid: string }) {
   return (
     <>
       <div ref={buttons} class="picture-buttons">
-        <ChooseFile testid={testid} accept="image/*" isBusy={busy.value} chosen={(file) => void send(() => open(file))}>
+        <ChooseFile
+          testid={testid}
+          accept="image/*"
+          isBusy={busy.value}
+          chosen={(file) => void send(() => open(file))}
+        >
           {text.upload}
         </ChooseFile>
         {me.picture !== undefined && (
@@ -75,7 +80,9 @@ export function OwnPicture({ testid }: { testid: string }) {
         )}
       </div>
       <Failure of={failure} />
-      {photo.value !== undefined && <CropDialog photo={photo.value} saved={() => changed(text.saved)} close={close} />}
+      {photo.value !== undefined && (
+        <CropDialog photo={photo.value} saved={() => changed(text.saved)} close={close} />
+      )}
     </>
   );
 }
