@@ -25,8 +25,11 @@ const square = (person) => person.id("crop").locator("canvas");
 const emojiRow = (person, name) => person.id("custom-emoji").filter({ hasText: `:${name}:` });
 
 async function openEmojiDialog(person) {
-  await person.id("composer").click();
-  await person.id("composer-emoji").click();
+  if (person === cleo) {
+    // A phone has the picker only for reactions.
+    await cleo.message("Sunk").getByTestId("open-menu").dispatchEvent("click");
+    await cleo.id("menu-react").tap();
+  } else await person.id("composer-emoji").click();
   await person.id("manage-emoji").click();
   await person.id("emoji-name").waitFor();
 }
@@ -151,12 +154,21 @@ test("adds a custom emoji, which a text that names it shows at once", async () =
   await expect(alice.message("Before").locator("code")).toHaveText(":ship_it:");
 });
 
-test("completes a custom emoji, shows it large, and reacts with it", async () => {
+test("completes a custom emoji, shows it large, copies its name, and reacts with it", async () => {
   await alice.id("composer").pressSequentially(":ship_");
   await expectColours(alice.id("completion").getByAltText(":ship_it:"), "lime");
   await alice.page.keyboard.press("Tab");
   await alice.page.keyboard.press("Enter");
   await expect(bob.page.locator(".message-emoji").getByAltText(":ship_it:")).toHaveCSS("height", "40px");
+
+  const copied = await bob.page.locator(".message-emoji").evaluate((body) => {
+    getSelection().selectAllChildren(body);
+    const clipboardData = new DataTransfer();
+    body.dispatchEvent(new ClipboardEvent("copy", { clipboardData, bubbles: true }));
+    getSelection().removeAllRanges();
+    return clipboardData.getData("text/plain");
+  });
+  assert.equal(copied, ":ship_it:");
 
   await bob.act("Before", "react");
   await bob.page.locator('[data-category="custom"]').click();
@@ -203,17 +215,15 @@ test("lets the creator and admins delete an emoji, whose reactions can still be 
 test("shows TIFF and SVG as pictures, and HEIC as a card", async () => {
   const drawing =
     '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 4 3"><path fill="blue" d="M0 0h4v3H0"/></svg>';
-  await alice
-    .id("file-picker")
-    .setInputFiles([
-      redTiff("scan.tiff"),
-      { name: "logo.svg", mimeType: "image/svg+xml", buffer: Buffer.from(drawing) },
-      {
-        name: "phone.heic",
-        mimeType: "image/heic",
-        buffer: Buffer.from("\0\0\0\x18ftypheic\0\0\0\0mif1heic"),
-      },
-    ]);
+  await alice.id("file-picker").setInputFiles([
+    redTiff("scan.tiff"),
+    { name: "logo.svg", mimeType: "image/svg+xml", buffer: Buffer.from(drawing) },
+    {
+      name: "phone.heic",
+      mimeType: "image/heic",
+      buffer: Buffer.from("\0\0\0\x18ftypheic\0\0\0\0mif1heic"),
+    },
+  ]);
   await expect(alice.id("attachment")).toHaveCount(3);
   // At a `blob:` address, the drawing would have the origin of the chat.
   await expect(alice.id("attachment").filter({ hasText: "logo" }).locator("img")).toHaveCount(0);

@@ -14,6 +14,7 @@ import type { RoomSync } from "../../sync/room-sync.ts";
 import { IconButton } from "../elements/buttons.tsx";
 import { CloseIcon } from "../elements/icons.tsx";
 import { pictureAddress } from "../elements/pictures.tsx";
+import { pictureBox } from "../files/picture-box.ts";
 import { attempt } from "../messages/message-requests.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { copyHook } from "./use-copy.ts";
@@ -83,7 +84,9 @@ function PageCard({ preview: { url, site, title, description, picture }, remove 
             </span>
           )}
         </span>
-        {picture && <img loading="lazy" src={pictureAddress(picture.id)} alt="" />}
+        {picture && (
+          <img loading="lazy" src={pictureAddress(picture.id)} alt="" style={pictureBox(picture)} />
+        )}
       </a>
       {remove !== undefined && (
         <IconButton
