@@ -9,7 +9,7 @@ import { expect } from "./expect.mjs";
 import { PASSWORD } from "./page.mjs";
 
 /** A UUIDv7. */
-function newCid() {
+export function newCid() {
   const ms = Date.now().toString(16).padStart(12, "0");
   return `${ms.slice(0, 8)}-${ms.slice(8)}-7${randomUUID().slice(15)}`;
 }

@@ -120,6 +120,7 @@ export async function signUp(name: string, password: string, secret?: string): P
   await workspace.clearStorage().catch(() => {
     // A browser without storage has no old data either.
   });
+  workspace.storage.write("picture-offer", "due");
   openWorkspace(workspace);
 }
 

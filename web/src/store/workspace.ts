@@ -304,6 +304,10 @@ export class Workspace {
     return this.people_by_id.value.get(user)?.colour ?? 0;
   }
 
+  pictureOf(user: number): string | undefined {
+    return (user === this.user.id ? this.me.value : this.people_by_id.value.get(user))?.picture;
+  }
+
   statusOf(user: number): UserStatus | undefined {
     if (user === this.user.id) return this.me.value.status;
     return this.people_by_id.value.get(user)?.status;

@@ -32,6 +32,9 @@ test("writes what an admin did to whom", () => {
     ["Ann created an invitation for guests to #lab", "invitation_created", { role: "guest", room_name: "lab" }],
     ["Ann sent a test email", "test_mail_sent", {}],
     ["Ann archived a private room", "room_archived", { room_name: "" }],
+    ["Ann removed the photo of Ben", "picture_removed", { user: ben }],
+    ["Ann deleted the emoji :ship:, added by Ben", "emoji_deleted", { user: ben, emoji: "ship" }],
+    ["Ann deleted the emoji :ship:", "emoji_deleted", { user: ann, emoji: "ship" }],
     ["Ann removed Ben from #lab", "member_removed", { user: ben, room_name: "lab" }],
   ] as const)
     assert.equal(written(action, about), sentence);

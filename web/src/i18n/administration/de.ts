@@ -51,6 +51,11 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
   room_restored: ({ author, room }) => `${author} hat ${nameOf(room)} wiederhergestellt`,
   member_removed: ({ author, user, room }) =>
     `${author} hat ${user}${place("aus", room)} entfernt`,
+  picture_removed: ({ author, user }) => `${author} hat das Foto von ${user} entfernt`,
+  emoji_deleted: ({ author, user, emoji, is_own }) =>
+    `${author} hat das Emoji :${emoji}:${is_own || user === "" ? "" : ` von ${user}`} gelöscht`,
+  link_previews_enabled: ({ author }) => `${author} hat die Linkvorschau eingeschaltet`,
+  link_previews_disabled: ({ author }) => `${author} hat die Linkvorschau ausgeschaltet`,
   message_removed: ({ author, user, room }) =>
     `${author} hat eine Nachricht von ${user}${place("in", room)} entfernt`,
   test_mail_sent: ({ author }) => `${author} hat eine Test-E-Mail gesendet`,
@@ -67,6 +72,7 @@ export const de: AdministrationWords = {
     hooks: "Webhooks",
     bots: "Bots und Tokens",
     storage: "Speicherplatz",
+    previews: "Linkvorschau",
     delivery: "Zustellung",
     audit: "Protokoll",
     settings: "Team-Einstellungen",
@@ -122,6 +128,7 @@ export const de: AdministrationWords = {
       mail: "E-Mail",
       webhook: "Ausgehende Webhooks",
       reminder: "Erinnerungen",
+      link_preview: "Linkvorschau",
     },
     states: {
       off: "Nicht eingerichtet",
@@ -151,6 +158,10 @@ export const de: AdministrationWords = {
       password_reset: "Zurückgesetzte Passwörter",
       member_removed: "Aus Räumen entfernte Personen",
       message_removed: "Entfernte Nachrichten",
+      picture_removed: "Entfernte Fotos",
+      emoji_deleted: "Gelöschte Emoji",
+      link_previews_enabled: "Linkvorschau eingeschaltet",
+      link_previews_disabled: "Linkvorschau ausgeschaltet",
       room_archived: "Archivierte Räume",
       room_restored: "Wiederhergestellte Räume",
       invitation_created: "Neue Einladungen",

@@ -20,6 +20,7 @@ export interface Subjects {
   user: string;
   room: string | undefined;
   role: AuditEntry["role"];
+  emoji?: string | undefined;
   /** The author's own account. */
   is_own: boolean;
 }
@@ -54,6 +55,11 @@ const sentences: Record<AuditAction, Sentence> = {
   room_archived: ({ author, room }) => `${author} archived ${nameOf(room)}`,
   room_restored: ({ author, room }) => `${author} restored ${nameOf(room)}`,
   member_removed: ({ author, user, room }) => `${author} removed ${user}${place("from", room)}`,
+  picture_removed: ({ author, user }) => `${author} removed the photo of ${user}`,
+  emoji_deleted: ({ author, user, emoji, is_own }) =>
+    `${author} deleted the emoji :${emoji}:${is_own || user === "" ? "" : `, added by ${user}`}`,
+  link_previews_enabled: ({ author }) => `${author} turned link previews on`,
+  link_previews_disabled: ({ author }) => `${author} turned link previews off`,
   message_removed: ({ author, user, room }) =>
     `${author} removed a message of ${user}${place("in", room)}`,
   test_mail_sent: ({ author }) => `${author} sent a test email`,
@@ -70,6 +76,10 @@ const actions: Record<AuditAction, string> = {
   password_reset: "Reset passwords",
   member_removed: "People removed from rooms",
   message_removed: "Removed messages",
+  picture_removed: "Removed photos",
+  emoji_deleted: "Deleted emoji",
+  link_previews_enabled: "Link previews turned on",
+  link_previews_disabled: "Link previews turned off",
   room_archived: "Archived rooms",
   room_restored: "Restored rooms",
   invitation_created: "New invitations",
@@ -93,6 +103,7 @@ export const en = {
     hooks: "Webhooks",
     bots: "Bots and tokens",
     storage: "Storage",
+    previews: "Link previews",
     delivery: "Delivery",
     audit: "Audit log",
     settings: "Team settings",
@@ -149,6 +160,7 @@ export const en = {
       mail: "Email",
       webhook: "Outgoing webhooks",
       reminder: "Reminders",
+      link_preview: "Link previews",
     },
     states: { off: "Not set up", idle: "Nothing sent yet", working: "Working", failing: "Failing" },
     offHint: "The person who runs this chat can set it up in the gateway's settings.",

@@ -14,6 +14,7 @@ import {
   suggestionsFor,
 } from "../../composer/completion.ts";
 import { type CommandName, commandIn } from "../../composer/commands.ts";
+import { customSuggestions } from "../../emoji/custom-choices.ts";
 import type { Person } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
 import { commandWords } from "../../i18n/commands/words.ts";
@@ -26,6 +27,7 @@ import type { RoomSync } from "../../sync/room-sync.ts";
 import { announce } from "../elements/announcer.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { insertText } from "./insert-text.ts";
+import { SuggestionSymbol } from "./suggestion-symbol.tsx";
 
 /** Two letters after a colon may be a smiley: Enter sends them, unless an emoji is selected. */
 const EMOJI_SELECTED_FROM = 3;
@@ -126,7 +128,7 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
           },
         );
       }
-      return emoji.value ?? [];
+      return [...customSuggestions.value, ...(emoji.value ?? [])];
     },
     "/": () => {
       if (commands.length === 0) return [];
@@ -259,7 +261,7 @@ export function CompletionList({ completion }: { completion: Completion }) {
           onClick={() => choose(index)}
         >
           <span class="completion-symbol" aria-hidden="true">
-            {suggestion.symbol ?? partial.trigger}
+            <SuggestionSymbol suggestion={suggestion} trigger={partial.trigger} />
           </span>
           <span dir="auto">
             {suggestion.name}

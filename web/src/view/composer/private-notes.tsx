@@ -4,6 +4,7 @@ import { allWords } from "../../i18n/on-demand/words.ts";
 import { dismissNote, private_notes } from "../../store/private-notes.ts";
 import { IconButton } from "../elements/buttons.tsx";
 import { CloseIcon } from "../elements/icons.tsx";
+import { withEmojiPictures } from "../elements/pictures.tsx";
 import { Body } from "../messages/message-body.tsx";
 import "../styles/on-demand/private-notes.css";
 
@@ -16,7 +17,7 @@ export function PrivateNotes({ place }: { place: string }) {
         <section class="private-note" data-testid="private-note" aria-label={text.onlyYou}>
           <header>
             <span dir="auto">
-              {note.emoji} <strong>{note.name}</strong>
+              {withEmojiPictures(note.emoji, (plain) => !plain.startsWith(":") && plain)} <strong>{note.name}</strong>
             </span>
             <span class="hint">{text.onlyYou}</span>
             <IconButton label={allWords.value.close} onClick={() => dismissNote(note)}>

@@ -52,6 +52,8 @@ export function Account({ first = "profile", close }: { first?: SectionName; clo
     // Browsers let a dialog refuse only one Escape in a row, so the key must not reach it.
     const onKey = (event: KeyboardEvent) => {
       if (event.key !== "Escape" || event.isComposing || !hasChanges()) return;
+      // The key closes a dialog above this one.
+      if (document.querySelector("dialog dialog[open]") !== null) return;
       event.preventDefault();
       postponed.value = postponed.value === undefined ? close : undefined;
     };

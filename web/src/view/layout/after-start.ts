@@ -1,6 +1,7 @@
 // What the page needs soon, but not to show a room: this file is not part of the first load.
 
 import { registerServiceWorker } from "../../service-worker/register.ts";
+import { followEmoji } from "../../store/follow-emoji.ts";
 import { zoneOffset } from "../elements/dates.ts";
 import { warnBeforeLoss } from "./loss-warning.ts";
 import { noticeProxySignIn } from "./proxy-sign-in.ts";
@@ -15,6 +16,7 @@ export function afterStart(): void {
   warnBeforeLoss();
   noticeProxySignIn();
   followKeyboard();
+  followEmoji();
   watchTyping();
   // Browsers have no event for a new time zone, but a user who has travelled returns to the page.
   addEventListener("focus", () => {

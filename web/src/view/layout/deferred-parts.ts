@@ -22,6 +22,8 @@ export const LateReplies = onDemand(actions, "LateReplies");
 const files = () => import("../files/message-files.tsx");
 export const MessageFiles = onDemand(files, "MessageFiles");
 export const WaitingFiles = onDemand(files, "WaitingFiles");
+export const LinkCards = onDemand(() => import("../links/link-cards.tsx"), "LinkCards");
+export const PictureOffer = onDemand(() => import("../pictures/picture-offer.tsx"), "PictureOffer");
 export const ProfileCard = onDemand(actions, "ProfileCard");
 export const EventLine = onDemand(() => import("../cluster/event-line.tsx"), "EventLine");
 export const UserStatus = onDemand(() => import("../elements/user-status.tsx"), "UserStatus");

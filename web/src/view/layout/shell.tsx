@@ -47,6 +47,7 @@ const Administration = onDemand(
   "Administration",
 );
 const BrowseRooms = onDemand(() => import("../dialogs/rooms/browse-rooms.tsx"), "BrowseRooms");
+const CustomEmoji = onDemand(() => import("../emoji/custom-emoji.tsx"), "CustomEmoji");
 const ImageViewer = onDemand(() => import("../files/image-viewer.tsx"), "ImageViewer");
 const Help = onDemand(() => import("../dialogs/help.tsx"), "Help");
 const NewRoom = onDemand(() => import("../dialogs/rooms/new-room.tsx"), "NewRoom");
@@ -150,6 +151,7 @@ export function Shell() {
         {dialog.value === "notifications" && <Notifications close={closeDialog} />}
         {dialog.value === "sign-ups" && <SignUps close={closeDialog} />}
         {dialog.value === "administration" && <Administration close={closeDialog} />}
+        {dialog.value === "custom-emoji" && <CustomEmoji close={closeDialog} />}
         {dialog.value === "new-direct" && <NewDirect close={closeDialog} />}
         {dialog.value === "room-members" && room !== undefined && (
           <RoomMembers key={room.id} room={room} close={closeDialog} />

@@ -24,6 +24,7 @@ import {
 import { onDemand } from "../elements/on-demand.ts";
 import { Popover } from "../elements/popover.tsx";
 import { badge } from "../layout/badge.ts";
+import { PictureOffer } from "../layout/deferred-parts.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { RoomSection } from "./room-section.tsx";
 
@@ -108,6 +109,9 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
           <MoreUnread list={list} />
         </Suspense>
       </div>
+      <Suspense fallback={null}>
+        <PictureOffer />
+      </Suspense>
       <footer class="account" aria-label={text.regions.account}>
         <button
           type="button"

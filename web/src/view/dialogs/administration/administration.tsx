@@ -17,6 +17,7 @@ import { AuditLog } from "./audit-log.tsx";
 import { Bots } from "./bots.tsx";
 import { Delivery } from "./delivery.tsx";
 import { Invitations } from "./invitations.tsx";
+import { LinkPreviews } from "./link-previews.tsx";
 import { People } from "./people.tsx";
 import { Settings } from "./settings.tsx";
 import { Storage } from "./storage.tsx";
@@ -32,6 +33,7 @@ const SECTIONS = {
   hooks: Hooks,
   bots: Bots,
   storage: Storage,
+  previews: LinkPreviews,
   delivery: Delivery,
   audit: AuditLog,
   settings: Settings,

@@ -3,7 +3,7 @@
 import type { AuditEntry } from "../../../generated/api.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 
-export function sentenceOf({ author, action, user, room_name, role }: AuditEntry): string {
+export function sentenceOf({ author, action, user, room_name, role, emoji }: AuditEntry): string {
   const { sentences, operator } = administration.value.audit;
   // The gateway may be newer than this page.
   const write = sentences[action] ?? sentences.other;
@@ -13,6 +13,7 @@ export function sentenceOf({ author, action, user, room_name, role }: AuditEntry
     user: isolated(user?.name ?? ""),
     room: room_name === undefined || room_name === "" ? room_name : isolated(room_name),
     role,
+    emoji,
     is_own: user?.id === author.id,
   });
 }
