@@ -12,7 +12,7 @@ import { MessageFiles } from "../layout/deferred-parts.ts";
 import { panelCoversRoom } from "../layout/widths.ts";
 import { CallsMe, callsMe } from "../mentions/mention.tsx";
 import { Body } from "../messages/message-body.tsx";
-import { Edited, Extras } from "../messages/message-extras.tsx";
+import { Edited, Extras, Links } from "../messages/message-extras.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 
 export function PanelMessage({ room, event }: { room: RoomSync; event: MessageEvent }) {
@@ -47,6 +47,7 @@ export function PanelMessage({ room, event }: { room: RoomSync; event: MessageEv
         <Edited current={current} />
       </div>
       {current.files.length > 0 && <MessageFiles files={current.files} />}
+      <Links room={room.id} event={event} current={current} />
       <Extras room={room.id} event={event} current={current} />
     </section>
   );

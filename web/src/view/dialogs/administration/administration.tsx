@@ -18,6 +18,7 @@ import { Bots } from "./bots.tsx";
 import { Delivery } from "./delivery.tsx";
 import { Groups } from "./groups.tsx";
 import { Invitations } from "./invitations.tsx";
+import { LinkPreviews } from "./link-previews.tsx";
 import { People } from "./people.tsx";
 import { Settings } from "./settings.tsx";
 import { Storage } from "./storage.tsx";
@@ -34,6 +35,7 @@ const SECTIONS = {
   hooks: Hooks,
   bots: Bots,
   storage: Storage,
+  previews: LinkPreviews,
   delivery: Delivery,
   audit: AuditLog,
   settings: Settings,
