@@ -1,18 +1,14 @@
 // The invitation link that the user shares. The gateway keeps only a hash of its secret, so this device
 // remembers it: who opens the dialog again gets the same link, not one more.
 
-import type { UserId } from "../generated/api.ts";
+import type { InvitationEntry, UserId } from "../generated/api.ts";
 import * as accounts from "../http/accounts.ts";
+import { DEFAULT_TERMS, isFresh, mayBeUpgrading, requestFor, type Terms, UPGRADE_TERMS } from "./invitation-terms.ts";
 import { invitationAddress } from "./route.ts";
 import { makeSecret, newCid } from "./session.ts";
 import { accountName } from "./stored-name.ts";
 
-const USES = 10;
-
-export interface OwnInvitation {
-  address: string;
-  uses_left: number;
-}
+export type OwnInvitation = Omit<InvitationEntry, "created_by" | "created_ms"> & { address: string };
 
 interface Stored {
   id: number;
@@ -22,22 +18,38 @@ interface Stored {
 /** Rejects with `RequestFailed`. */
 export async function ownInvitation(user: UserId): Promise<OwnInvitation> {
   const stored = read(user);
-  if (stored === undefined) return createInvitation(user, USES);
-  const valid = (await accounts.invitations()).find(({ id }) => id === stored.id);
-  if (valid === undefined) return createInvitation(user, USES);
-  return { address: invitationAddress(stored.secret), uses_left: valid.uses_left };
+  const valid = stored && (await accounts.invitations()).find(({ id }) => id === stored.id);
+  if (stored && valid && isFresh(valid, Date.now())) return { ...valid, address: invitationAddress(stored.secret) };
+  try {
+    return await createInvitation(user, DEFAULT_TERMS);
+  } catch (error) {
+    if (!mayBeUpgrading(error)) throw error;
+    return createInvitation(user, UPGRADE_TERMS);
+  }
 }
 
-/** Rejects with `RequestFailed`. Replaces the link that the user shares; the old one stays valid. */
-export async function createInvitation(user: UserId, uses: number): Promise<OwnInvitation> {
+/**
+ * Rejects with `RequestFailed`. Replaces the link that the user shares; the old one stays valid. A link to
+ * a room is not remembered, because "Invite" would offer it to every colleague.
+ */
+export async function createInvitation(user: UserId, terms: Terms): Promise<OwnInvitation> {
   const secret = makeSecret();
-  const id = await accounts.createInvitation({ cid: newCid(), secret, uses, role: "member" });
+  const request = requestFor(terms, Date.now());
+  const id = await accounts.createInvitation({ cid: newCid(), secret, ...request });
   try {
-    localStorage.setItem(keyOf(user), JSON.stringify({ id, secret } satisfies Stored));
+    if (terms.room === undefined) localStorage.setItem(keyOf(user), JSON.stringify({ id, secret } satisfies Stored));
   } catch {
     // Without storage the next visit creates another link.
   }
-  return { address: invitationAddress(secret), uses_left: uses };
+  return {
+    id,
+    address: invitationAddress(secret),
+    role: terms.role,
+    uses_left: terms.uses ?? 0,
+    unlimited: terms.uses === undefined,
+    ...(terms.room !== undefined && { room: terms.room }),
+    ...(request.until_ms && { until_ms: request.until_ms }),
+  };
 }
 
 export function hasInvited(user: UserId): boolean {

@@ -46,6 +46,11 @@ effect(() => {
   if (settings.value !== undefined) showTeam(settings.value.team ?? "");
 });
 
+// The secret has left the address, so the tab keeps it for a reload.
+const INVITATION_KEY = storedName("invitation");
+invitation.value ??= sessionStorage.getItem(INVITATION_KEY) || undefined;
+invitation.subscribe((secret = "") => sessionStorage.setItem(INVITATION_KEY, secret));
+
 /** The view sets `listener` to announce new messages to screen readers, and `notify` to show them outside
  *  of the page. */
 export const newEvents: Record<"listener" | "notify", (room: RoomSync, event: RoomEvent) => void> = {
@@ -126,6 +131,7 @@ export async function signUp(name: string, password: string, secret?: string): P
 /** Rejects with `RequestFailed`. Keeps the account's data on this device, such as drafts. */
 export async function signIn(name: string, password: string): Promise<void> {
   const user = await accounts.signIn({ cid: newCid(), name, password, secret: makeSecret() });
+  invitation.value = undefined;
   openWorkspace(createWorkspace(user));
 }
 

@@ -91,13 +91,6 @@ export const de: AdministrationWords = {
     ownRoleWarning: "Nur ein anderer Admin kann sie dir zurückgeben.",
     ownRoleAction: "Ändern",
   },
-  invitations: {
-    role: "Rolle",
-    roles: { member: "Mitglied", guest: "Gast (sieht nur eigene Räume)" },
-    noRoom: "Kein bestimmter Raum",
-    roomRequired: "Wähle einen Raum für den Gast.",
-    caption: (roleAndRoom) => `Link für: ${roleAndRoom}`,
-  },
   bots: {
     none: "Noch keine Bots.",
     remove: "Deaktivieren",
@@ -174,7 +167,25 @@ export const de: AdministrationWords = {
     zone: (zone) => `Uhrzeiten: ${zone}`,
   },
   settings: {
-    onlyOwners: "Nur Hauptadmins können diese Einstellungen ändern.",
+    onlyOwners: "Nur Hauptadmins können den Namen ändern und festlegen, wer beitreten kann.",
     noName: "Noch kein Name",
+    notLoaded:
+      "Die Standardräume und die Adresse für Anrufe lassen sich nicht laden. Vielleicht werden die Server gerade aktualisiert.",
+    upgrading: "Die Server sind ausgelastet oder werden gerade aktualisiert. Versuch es später noch einmal.",
+  },
+  defaultRooms: {
+    title: "Standardräume",
+    hint: "Neue Mitglieder treten diesen öffentlichen Räumen bei, Gäste und bestehende Konten nicht.",
+    choose: "Raum hinzufügen",
+    add: "Hinzufügen",
+    remove: (name) => `#${name} aus den Standardräumen entfernen`,
+    tooMany: (max) => `Du kannst bis zu ${max} Räume hinzufügen. Entferne zuerst einen.`,
+    refused: "Standardräume müssen öffentlich sein und dürfen nicht archiviert sein. Öffne diesen Bereich noch einmal.",
+  },
+  calls: {
+    address: "Adresse für Anrufe",
+    hint: "Für Jitsi Meet genügt dessen Adresse, etwa https://meet.jit.si. Jeder Raum hat dann eine Kamera, die einen Link mit einem zufälligen Namen sendet, am Ende oder anstelle von {room}. Ein leeres Feld schaltet Anrufe aus.",
+    refused:
+      "Gib eine Adresse wie https://meet.example.org ein, mit höchstens 512 Zeichen, ohne Leerzeichen und Passwort. Als Platzhalter geht nur {room}.",
   },
 };

@@ -117,13 +117,6 @@ export const en = {
     ownRoleWarning: "Only another admin can give it back to you.",
     ownRoleAction: "Change",
   },
-  invitations: {
-    role: "Role",
-    roles: { member: "Member", guest: "Guest (sees only their rooms)" },
-    noRoom: "No particular room",
-    roomRequired: "Choose a room for the guest.",
-    caption: (roleAndRoom: string) => `Link for: ${roleAndRoom}`,
-  },
   bots: {
     none: "No bots yet.",
     remove: "Deactivate",
@@ -174,8 +167,25 @@ export const en = {
     zone: (zone: string) => `Times: ${zone}`,
   },
   settings: {
-    onlyOwners: "Only owners can change these settings.",
+    onlyOwners: "Only owners can change the name and who can join.",
     noName: "No name yet",
+    notLoaded: "Can't load the default rooms and the address for calls. The servers may be being upgraded.",
+    upgrading: "The servers are busy or being upgraded. Try again later.",
+  },
+  defaultRooms: {
+    title: "Default rooms",
+    hint: "New members join these public rooms. Guests and existing accounts aren't added.",
+    choose: "Add a room",
+    add: "Add",
+    remove: (name: string) => `Remove #${name} from the default rooms`,
+    tooMany: (max: number) => `You can add up to ${max} rooms. Remove one first.`,
+    refused: "Only public rooms that aren't archived can be default rooms. Open this section again.",
+  },
+  calls: {
+    address: "Address for calls",
+    hint: "For Jitsi Meet, enter its address, such as https://meet.jit.si. Each room then has a camera that posts a link with a random name, at the end or in place of {room}. Leave it empty to turn calls off.",
+    refused:
+      "Enter an address such as https://meet.example.org, of up to 512 characters, without spaces or a password. Its only placeholder is {room}.",
   },
 };
 

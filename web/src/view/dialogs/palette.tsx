@@ -198,6 +198,7 @@ function commands(workspace: Workspace): Entry[] {
   return [
     command("new-room", text.rooms.create, () => openDialog("new-room")),
     command("browse-rooms", text.rooms.browse, () => openDialog("browse-rooms")),
+    command("people", text.sidebar.people, () => openDialog("people")),
     command("search", text.panel.search, () => {
       panel.value = { kind: "search" };
     }),

@@ -11,6 +11,7 @@ import { Field } from "../elements/field.tsx";
 import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { Failure } from "./failure.tsx";
+import { LocalNote } from "./invitations/local-note.tsx";
 import { useRequest } from "./use-request.ts";
 
 const MODES: readonly SignUpMode[] = ["invitation", "open", "closed"];
@@ -64,14 +65,9 @@ export function TeamName() {
 
 /** Beside an invitation link: what would surprise the person who sends it. */
 export function LinkNote() {
-  const is_local = /^((.+\.)?localhost|127[.\d]+|\[::1\])$/.test(location.hostname);
   return (
     <>
-      {is_local && (
-        <div class="link-note" data-testid="link-local">
-          <p>{allWords.value.people.signUps.linkLocal}</p>
-        </div>
-      )}
+      <LocalNote />
       <SignUpModeNote />
     </>
   );

@@ -18,6 +18,7 @@ import { useWorkspace } from "../use-workspace.ts";
 
 const RoomMenu = onDemand(() => import("./room-menu.tsx"), "RoomMenu");
 const RoomAbout = onDemand(() => import("./room-about.tsx"), "RoomAbout");
+const CallButton = onDemand(() => import("../calls/calls.tsx"), "CallButton");
 
 const FACES_MAX = 3;
 
@@ -68,6 +69,9 @@ export function RoomHeader({ room }: { room: RoomSync }) {
             <span aria-hidden="true">{room.members}</span>
             <span class="hidden-visually">{text.rooms.members(room.members)}</span>
           </button>
+          <Suspense fallback={null}>
+            <CallButton room={room} />
+          </Suspense>
           <IconButton
             class="only-wide"
             label={`${text.header.notifications}: ${text.people.notifications.levels[room.level]}`}

@@ -5,10 +5,13 @@ import { untracked, useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 
 import { allWords } from "../../i18n/on-demand/words.ts";
-import { hasInvited, ownInvitation } from "../../store/own-invitation.ts";
+import { hasInvited, type OwnInvitation, ownInvitation } from "../../store/own-invitation.ts";
 import type { Workspace } from "../../store/workspace.ts";
+import { FIRST_ROOM } from "../../sync/first-room.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Failure } from "../dialogs/failure.tsx";
+import { usesAndEnd } from "../dialogs/invitations/describe.ts";
+import { OnlyOwnerNote } from "../dialogs/only-owner.tsx";
 import { NewRoom } from "../dialogs/rooms/new-room.tsx";
 import { LinkNote, TeamName, useSettings } from "../dialogs/team-settings.tsx";
 import { useRequest } from "../dialogs/use-request.ts";
@@ -18,9 +21,6 @@ import { CheckIcon, CloseIcon, InviteIcon, PlusIcon, SendIcon } from "../element
 import { tell } from "../elements/toast.tsx";
 import "../styles/on-demand/welcome.css";
 import { useWorkspace } from "../use-workspace.ts";
-
-/** The room that the first account creates (ids.rs). */
-const FIRST_ROOM = 1;
 
 export function Welcome({ room }: { room: RoomSync }) {
   // The steps are looked for in the messages of all rooms, which other rooms need not do.
@@ -57,12 +57,13 @@ function Card({ done, hide }: CardProps) {
   const { welcome: text, people } = allWords.value;
   const is_creating = useSignal(false);
   const has_copied = useSignal(false);
+  const link = useSignal<OwnInvitation | undefined>(undefined);
   const inviting = useRequest();
   const settings_failure = useSettings();
   const invite = () =>
     inviting.send(async () => {
-      const { address } = await ownInvitation(workspace.user.id);
-      has_copied.value = await copyToClipboard(address);
+      link.value = await ownInvitation(workspace.user.id);
+      has_copied.value = await copyToClipboard(link.value.address);
       if (has_copied.value) tell(people.signUps.linkCopied);
       else tell(allWords.value.failed.notCopied, "failed");
     });
@@ -83,7 +84,16 @@ function Card({ done, hide }: CardProps) {
           title={text.invite}
           hint={text.inviteHint}
           is_done={done.invite || has_copied.value}
-          note={<LinkNote />}
+          note={
+            <>
+              {link.value !== undefined && (
+                <p class="hint" data-testid="welcome-terms">
+                  {usesAndEnd(link.value)}
+                </p>
+              )}
+              <LinkNote />
+            </>
+          }
         >
           <button
             type="button"
@@ -126,6 +136,7 @@ function Card({ done, hide }: CardProps) {
       <Failure of={inviting.failure} />
       <TeamName />
       <Failure of={settings_failure} />
+      <OnlyOwnerNote />
       {is_creating.value && (
         <NewRoom
           close={() => {

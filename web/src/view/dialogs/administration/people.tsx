@@ -9,6 +9,7 @@ import { language } from "../../../i18n/language.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { FindField, HiddenCount, useFind } from "../find.tsx";
+import { OnlyOwnerNote } from "../only-owner.tsx";
 import { Secret } from "../secret.tsx";
 import { PersonRow } from "./person-row.tsx";
 
@@ -37,6 +38,7 @@ export function People() {
   const owners = people.filter(({ role, active }) => role === "owner" && active);
   return (
     <>
+      <OnlyOwnerNote />
       <div class="administration-filters">
         <FindField typed={typed} label={text.find} testid="accounts-find" keeps_focus />
         <select

@@ -1,13 +1,38 @@
-// The settings of the team. Admins see them, owners change them.
+// The settings of the team. Only owners change its name and who can join; admins change the others too.
 
 import { administration } from "../../../i18n/administration/words.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
 import { settings } from "../../../store/session.ts";
+import { loadTeam, teamSettings } from "../../../store/team.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { Failure } from "../failure.tsx";
 import { SignUpModes, TeamName, useSettings } from "../team-settings.tsx";
+import { useLoaded } from "../use-request.ts";
+import { CallAddress } from "./call-address.tsx";
+import { DefaultRooms } from "./default-rooms.tsx";
 
 export function Settings() {
+  const workspace = useWorkspace();
+  const { failure, reload } = useLoaded(() => loadTeam(workspace));
+  const team = teamSettings.value;
+  return (
+    <>
+      <OwnerSettings />
+      {team !== undefined && <DefaultRooms chosen={team.default_rooms} />}
+      {team !== undefined && <CallAddress saved={team.call_url ?? ""} />}
+      {team === undefined && failure.value !== undefined && (
+        <div class="dialog-part">
+          <p class="hint hint-error">{administration.value.settings.notLoaded}</p>
+          <button type="button" class="button button-small" onClick={reload}>
+            {allWords.value.failed.retry}
+          </button>
+        </div>
+      )}
+    </>
+  );
+}
+
+function OwnerSettings() {
   const workspace = useWorkspace();
   const failure = useSettings();
   const loaded = settings.value;
@@ -26,7 +51,7 @@ export function Settings() {
   const { team, people } = allWords.value;
   const text = administration.value.settings;
   return (
-    <>
+    <div class="dialog-part">
       <p class="hint">{text.onlyOwners}</p>
       <dl class="administration-facts">
         <dt>{team.name}</dt>
@@ -34,6 +59,6 @@ export function Settings() {
         <dt>{people.signUps.who}</dt>
         <dd>{people.signUps.modes[loaded.sign_up]}</dd>
       </dl>
-    </>
+    </div>
   );
 }

@@ -1,0 +1,73 @@
+// German texts of invitations, calls and the list of people.
+
+import { counter } from "../counter.ts";
+import type { TeamWords } from "./en.ts";
+
+const many = counter("de");
+
+export const de: TeamWords = {
+  invitations: {
+    role: "Rolle",
+    roles: { member: "Mitglied", guest: "Gast (sieht nur eigene Räume)" },
+    noRoom: "Kein bestimmter Raum",
+    roomRequired: "Wähle einen Raum für den Gast.",
+    expires: "Läuft ab",
+    after: (days) => `Nach ${many(days, { one: "Tag", other: "Tagen" })}`,
+    never: "Nie",
+    anyNumber: "Beliebig viele",
+    usesRefused: (max) =>
+      `Gib eine Zahl von 1 bis ${max.toLocaleString("de")} ein, oder lass das Feld für beliebig viele leer.`,
+    upgrading:
+      "Die Server sind ausgelastet oder werden gerade aktualisiert. Versuch es später, oder wähle „Nie“ und gib eine Anzahl an.",
+    caption: (roleAndRoom) => `Link für: ${roleAndRoom}`,
+    forAnyone: "Für beliebig viele Personen",
+    forPeople: (left) => `Für ${many(left, { one: "weitere Person", other: "weitere Personen" })}`,
+    until: (date) => `gültig bis ${date}`,
+    noEnd: "unbegrenzt gültig",
+    by: (name) => `von ${name}`,
+  },
+  visitor: {
+    checking: "Deine Einladung wird geprüft…",
+    asGuest: "Du bist als Gast eingeladen! Wähle einen Namen und ein Passwort, dann geht es los.",
+    deadTitle: "Mit diesem Link kannst du nicht beitreten",
+    dead: {
+      expired: "Dieser Link ist abgelaufen. Bitte um einen neuen.",
+      used_up: "Dieser Link ist aufgebraucht. Bitte um einen neuen.",
+      revoked: "Dieser Link wurde zurückgezogen. Bitte um einen neuen.",
+      closed: "Dieses Team nimmt gerade keine neuen Konten auf. Frag die Person, die dich eingeladen hat.",
+      unknown: "Dieser Link ist ungültig. Prüfe, ob du ihn ganz kopiert hast, oder bitte um einen neuen.",
+      refused: "Dieser Link geht nicht mehr. Bitte um einen neuen.",
+    },
+    withoutLink: "Konto ohne den Link anlegen",
+  },
+  reach: {
+    local: "Dieser Link geht nur auf diesem Computer.",
+    how: "So erreicht dein Team den Chat",
+    processes: "Wenn du ihn mit chatterbox up gestartet hast, oder mit make up ohne Docker, starte ihn neu:",
+    containers: "Mit Docker Compose ist er in deinem Netz schon erreichbar.",
+    kubernetes: "Auf Kubernetes braucht er einen Ingress: siehe docs/operate/kubernetes.md im Handbuch.",
+    reopen: "Öffne den Chat dann unter der Adresse, die dein Team benutzen wird, und kopiere den Link dort.",
+    proxy: "HTTPS und eine eigene Domain erklärt docs/operate/proxies.md im Handbuch.",
+  },
+  onlyOwner:
+    "Außer dir gibt es keinen Hauptadmin. Vergisst du dein Passwort, lässt es sich nur auf dem Server zurücksetzen. Ernenne deshalb unter Verwaltung, Personen einen zweiten.",
+  calls: {
+    start: "Anruf starten",
+    started: "Anruf gestartet",
+    join: "Teilnehmen",
+    joinAt: (host) => `Teilnehmen am Anruf auf ${host}`,
+  },
+  people: {
+    find: "Nach Name, Tätigkeit oder Rolle suchen",
+    deactivated: "Deaktivierte anzeigen",
+    you: "du",
+    count: (count) => many(count, { one: "Person", other: "Personen" }),
+    range: (first, last, count) =>
+      `${first.toLocaleString("de")}–${last.toLocaleString("de")} von ${count.toLocaleString("de")} Personen`,
+    none: "Niemand gefunden.",
+    notLoaded: "Die Liste lässt sich nicht laden. Prüfe deine Verbindung.",
+    message: (name) => `Nachricht an ${name}`,
+    previous: "Zurück",
+    next: "Weiter",
+  },
+};

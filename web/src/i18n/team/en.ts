@@ -1,0 +1,74 @@
+// English texts of invitations, calls and the list of people. This table defines the keys of all languages.
+
+import { counter } from "../counter.ts";
+
+const many = counter("en");
+
+export const en = {
+  invitations: {
+    role: "Role",
+    roles: { member: "Member", guest: "Guest (sees only their rooms)" },
+    noRoom: "No particular room",
+    roomRequired: "Choose a room for the guest.",
+    expires: "Expires",
+    after: (days: number) => `After ${many(days, { one: "day", other: "days" })}`,
+    never: "Never",
+    anyNumber: "Any number",
+    usesRefused: (max: number) =>
+      `Enter a number from 1 to ${max.toLocaleString("en")}, or leave it empty for any number.`,
+    upgrading:
+      "The servers are busy or being upgraded. Try again later, or choose “Never” and enter a number of people.",
+    caption: (roleAndRoom: string) => `Link for: ${roleAndRoom}`,
+    forAnyone: "For any number of people",
+    forPeople: (left: number) => `For ${many(left, { one: "more person", other: "more people" })}`,
+    until: (date: string) => `expires ${date}`,
+    noEnd: "never expires",
+    by: (name: string) => `by ${name}`,
+  },
+  visitor: {
+    checking: "Checking your invitation…",
+    asGuest: "You're invited as a guest! Pick a name and a password to join.",
+    deadTitle: "You can't join with this link",
+    dead: {
+      expired: "This link has expired. Ask for a new one.",
+      used_up: "This link has been used up. Ask for a new one.",
+      revoked: "This link has been revoked. Ask for a new one.",
+      closed: "This team isn't taking new accounts right now. Ask the person who invited you.",
+      unknown: "This link isn't valid. Check that you copied all of it, or ask for a new one.",
+      refused: "This link no longer works. Ask for a new one.",
+    },
+    withoutLink: "Create an account without the link",
+  },
+  reach: {
+    local: "This link only works on this computer.",
+    how: "How colleagues can reach the chat",
+    processes: "If you started it with chatterbox up, or with make up without Docker, start it again:",
+    containers: "With Docker Compose, it's already open to your network.",
+    kubernetes: "On Kubernetes, it needs an Ingress: see docs/operate/kubernetes.md in the manual.",
+    reopen: "Then open the chat at the address that your colleagues will use, and copy the link there.",
+    proxy: "For HTTPS and a domain of your own, see docs/operate/proxies.md in the manual.",
+  },
+  onlyOwner:
+    "You're the only owner. If you forget your password, it can only be reset on the server, so make a colleague an owner too, under Administration, People.",
+  calls: {
+    start: "Start a call",
+    started: "Call started",
+    join: "Join",
+    joinAt: (host: string) => `Join the call at ${host}`,
+  },
+  people: {
+    find: "Search by name, title or role",
+    deactivated: "Show deactivated people",
+    you: "you",
+    count: (count: number) => many(count, { one: "person", other: "people" }),
+    range: (first: number, last: number, count: number) =>
+      `${first.toLocaleString("en")}–${last.toLocaleString("en")} of ${count.toLocaleString("en")} people`,
+    none: "No one found.",
+    notLoaded: "Can't load the list of people. Check your connection.",
+    message: (name: string) => `Message ${name}`,
+    previous: "Previous",
+    next: "Next",
+  },
+};
+
+export type TeamWords = typeof en;

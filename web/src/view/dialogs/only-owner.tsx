@@ -1,0 +1,16 @@
+// Advises the only owner of a team to appoint a second one.
+
+import { teamWords } from "../../i18n/team/words.ts";
+import "../styles/on-demand/team.css";
+import { useWorkspace } from "../use-workspace.ts";
+
+export function OnlyOwnerNote() {
+  const workspace = useWorkspace();
+  const owners = workspace.people.value.filter(({ role, active }) => role === "owner" && active);
+  if (owners.length !== 1 || owners[0]?.id !== workspace.user.id) return null;
+  return (
+    <p class="hint only-owner" data-testid="only-owner">
+      {teamWords.value.onlyOwner}
+    </p>
+  );
+}
