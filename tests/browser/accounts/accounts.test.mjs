@@ -86,11 +86,7 @@ test("requires an invitation link to sign up, and accepts it as often as allowed
 
   // The invitation was valid for one account.
   const late = await Person.visit(browser, cluster, link);
-  await late.id("sign-up-name").fill("Late");
-  await late.id("sign-up-password").fill(PASSWORD);
-  await late.id("sign-up-submit").click();
-  await late.id("sign-up-failure").waitFor();
-  await expect(late.id("sign-up-failure")).toHaveText(/already used/);
+  await expect(late.id("invitation-dead")).toHaveText(/used up/);
 
   await ada.page.locator('input[value="open"]').check();
   await ada.page.keyboard.press("Escape");

@@ -44,8 +44,8 @@ test("lets a guest into one room only, and keeps the link for colleagues", async
   await olga.id("invitation-create").click();
   await expect(olga.id("invitation-caption")).toHaveText("Link for: guest · #supplier");
   await expect(olga.id("invitations").locator(".browse-name")).toHaveText([
-    "For 1 more person · by Olga · guest · #supplier",
-    "For 10 more people · by Olga · member",
+    /^For 1 more person · expires .+ guest · #supplier · by Olga$/,
+    /^For any number of people · expires .+ member · by Olga$/,
   ]);
   const link = await olga.id("invitation-link").inputValue();
   await checkScreen(olga.page, "guest-invitation");

@@ -37,6 +37,14 @@ test("shows the best matches, and how many there are besides", async () => {
   await olga.id("accounts-count").filter({ hasText: "1 person" }).waitFor();
   await olga.page.keyboard.press("Escape");
 
+  await olga.id("open-directory").click();
+  await olga.id("directory-next").click();
+  await expect(olga.id("directory-count")).toHaveText("51–100 of 10,001 people");
+  await expect(olga.id("directory-person")).toHaveCount(50);
+  await olga.id("directory-find").pressSequentially("lukasz");
+  await expect(olga.id("directory-count")).toHaveText("1–50 of 2,500 people");
+  await olga.page.keyboard.press("Escape");
+
   await olga.page.keyboard.press("Control+k");
   await olga.id("palette-field").pressSequentially("priya nair 9999");
   await olga.page.locator('[role="option"][aria-selected="true"]', { hasText: "9999" }).waitFor();

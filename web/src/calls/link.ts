@@ -28,7 +28,10 @@ export function callLink(address: string, name: string): string | undefined {
   // In the text of a message, these characters would end the link.
   const rest = url.href
     .slice(url.origin.length)
-    .replace(/["`\\<>()[\]{}|*]|[.,;:!?'_~]$/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);
+    .replace(
+      /["`\\<>()[\]{}|*]|[.,;:!?'_~]$/g,
+      (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`,
+    );
   return url.origin + rest;
 }
 

@@ -20,7 +20,10 @@ export const DEFAULT_TERMS: Terms = { role: "member", days: 7 };
 export const UPGRADE_TERMS: Terms = { role: "member", uses: 50 };
 
 /** Older gateways know only `uses`. They refuse `max_uses`, and so never drop an end without a word. */
-export function requestFor({ role, room, uses, days }: Terms, nowMs: number): Omit<CreateInvitation, "cid" | "secret"> {
+export function requestFor(
+  { role, room, uses, days }: Terms,
+  nowMs: number,
+): Omit<CreateInvitation, "cid" | "secret"> {
   const whom = { role, ...(room !== undefined && { room }) };
   if (days !== undefined) return { ...whom, max_uses: uses ?? 0, until_ms: nowMs + days * DAY_MS };
   return uses === undefined ? { ...whom, max_uses: 0 } : { ...whom, uses };

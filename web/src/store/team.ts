@@ -54,7 +54,7 @@ function follow(workspace: Workspace): () => void {
       retry = setTimeout(() => void reload(slot, attempt + 1), backoffMs(attempt, Math.random));
     }
   };
-  // Changes are reported from the first connection on, so an earlier load could miss one.
+  // The listener is called a while after each connect, but the first screen needs the camera at once.
   let hasConnected = false;
   const stopWaiting = workspace.status.subscribe(({ kind }) => {
     if (kind !== "ready" || hasConnected) return;

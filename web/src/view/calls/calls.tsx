@@ -8,7 +8,7 @@ import { teamSettings } from "../../store/team.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { IconButton } from "../elements/buttons.tsx";
 import { tell } from "../elements/toast.tsx";
-import { toLatest } from "../layout/room-pane.tsx";
+import { openPane } from "../layout/room-pane.tsx";
 import "../styles/on-demand/calls.css";
 import { useWorkspace } from "../use-workspace.ts";
 
@@ -23,7 +23,7 @@ export function CallButton({ room }: { room: RoomSync }) {
     if (link === undefined || event.detail > 1) return;
     try {
       await engine.send(room.id, callMessage(text.started, link));
-      toLatest();
+      openPane.toLatest();
     } catch {
       tell(words.value.composer.notStored, "failed");
     }

@@ -93,7 +93,9 @@ export function Directory({ close }: { close(): void }) {
 function matches(typed: string, people: readonly PersonEntry[]): PersonEntry[] {
   const { roles } = allWords.value.people.account;
   const by = (textOf: (person: PersonEntry) => string) => bestMatches(typed, people, textOf, people.length);
-  return [...new Set([...by(({ name }) => name), ...by(({ title = "", role }) => `${title} ${roles[role]}`)])];
+  return [
+    ...new Set([...by(({ name }) => name), ...by(({ title = "", role }) => `${title} ${roles[role]}`)]),
+  ];
 }
 
 interface PagesProps {
@@ -113,7 +115,8 @@ function Pages({ people, search, empty, write }: PagesProps) {
   const page = chosen.value.search === search ? Math.min(chosen.value.page, lastPage) : 0;
   const first = page * PAGE_ROWS;
   const shown = people.slice(first, first + PAGE_ROWS);
-  const count = lastPage === 0 ? text.count(people.length) : text.range(first + 1, first + shown.length, people.length);
+  const count =
+    lastPage === 0 ? text.count(people.length) : text.range(first + 1, first + shown.length, people.length);
   useEffect(() => list.current?.scrollTo(0, 0), [page, search]);
   const turn = (to: number, label: string, testid: string) => (
     <button

@@ -20,7 +20,10 @@ const DEFAULT_ROOMS_MAX = 20;
 export function DefaultRooms({ chosen }: { chosen: readonly number[] }) {
   const { settings, defaultRooms: text } = administration.value;
   const loading = useLoaded(api.rooms);
-  const { busy, failure, send, refuse } = useRequest({ bad_request: text.refused, overloaded: settings.upgrading });
+  const { busy, failure, send, refuse } = useRequest({
+    bad_request: text.refused,
+    overloaded: settings.upgrading,
+  });
   const heading = useRef<HTMLHeadingElement>(null);
   const rooms = loading.found.value?.filter(({ kind, archived }) => kind === "public" && !archived) ?? [];
   const joined = rooms.filter(({ id }) => id === FIRST_ROOM || chosen.includes(id));

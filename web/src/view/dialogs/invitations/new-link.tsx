@@ -27,7 +27,10 @@ export function NewLink({ created }: { created(link: OwnInvitation): void }) {
   const uses = useRef<HTMLInputElement>(null);
   const usesFailure = useSignal<string | undefined>(undefined);
   // Terms that the user has chosen are never replaced by others that an older server accepts.
-  const { busy, failure, send, refuse } = useRequest({ bad_request: text.upgrading, overloaded: text.upgrading });
+  const { busy, failure, send, refuse } = useRequest({
+    bad_request: text.upgrading,
+    overloaded: text.upgrading,
+  });
 
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
@@ -51,7 +54,12 @@ export function NewLink({ created }: { created(link: OwnInvitation): void }) {
   return (
     <form class="dialog-part new-link" noValidate onSubmit={submit}>
       <div>
-        <SelectField label={text.role} testid="invitation-role" name="role" options={Object.entries(text.roles)} />
+        <SelectField
+          label={text.role}
+          testid="invitation-role"
+          name="role"
+          options={Object.entries(text.roles)}
+        />
       </div>
       <div>
         <RoomField testid="invitation-room" none={text.noRoom} />

@@ -1,0 +1,21 @@
+// Requests to the HTTP API with the session of a user's page.
+
+import assert from "node:assert/strict";
+
+/** A UUIDv7. */
+function newCid() {
+  const ms = Date.now().toString(16).padStart(12, "0");
+  return `${ms.slice(0, 8)}-${ms.slice(8)}-7${crypto.randomUUID().slice(15)}`;
+}
+
+/** `path` follows `/api/v1`. A body gets a `cid`. Returns the parsed response, and fails on an error. */
+export async function api({ page }, method, path, body) {
+  const response = await page.request.fetch(new URL(`api/v1${path}`, page.url()).href, {
+    method,
+    headers: { origin: new URL(page.url()).origin },
+    data: body && { cid: newCid(), ...body },
+  });
+  const text = await response.text();
+  assert.ok(response.ok(), `${method} ${path}: ${text}`);
+  return text === "" ? undefined : JSON.parse(text);
+}
