@@ -41,12 +41,13 @@ export const de: TeamWords = {
     withoutLink: "Konto ohne den Link anlegen",
   },
   reach: {
-    local: "Dieser Link geht nur auf diesem Computer.",
-    how: "So erreicht dein Team den Chat",
-    processes: "Wenn du ihn mit chatterbox up gestartet hast, oder mit make up ohne Docker, starte ihn neu:",
-    containers: "Mit Docker Compose ist er in deinem Netz schon erreichbar.",
+    local:
+      "Dieser Link geht nur auf diesem Computer. Öffne den Chat für dein Netz und kopiere den Link unter der neuen Adresse:",
+    how: "Mit make up, Docker, Kubernetes oder HTTPS",
+    make: "Nach make up ohne Docker heißt das Programm target/bin/chatterbox.",
+    containers:
+      "Mit Docker Compose ist der Chat schon offen. Ruf ihn unter der Netzadresse dieses Computers auf.",
     kubernetes: "Auf Kubernetes braucht er einen Ingress: siehe docs/operate/kubernetes.md im Handbuch.",
-    reopen: "Öffne den Chat dann unter der Adresse, die dein Team benutzen wird, und kopiere den Link dort.",
     proxy: "HTTPS und eine eigene Domain erklärt docs/operate/proxies.md im Handbuch.",
   },
   onlyOwner:
@@ -58,7 +59,7 @@ export const de: TeamWords = {
     joinAt: (host) => `Teilnehmen am Anruf auf ${host}`,
   },
   people: {
-    find: "Nach Name, Tätigkeit oder Rolle suchen",
+    find: "Name, Tätigkeit oder Rolle",
     deactivated: "Deaktivierte anzeigen",
     you: "du",
     count: (count) => many(count, { one: "Person", other: "Personen" }),

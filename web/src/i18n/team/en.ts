@@ -40,12 +40,12 @@ export const en = {
     withoutLink: "Create an account without the link",
   },
   reach: {
-    local: "This link only works on this computer.",
-    how: "How colleagues can reach the chat",
-    processes: "If you started it with chatterbox up, or with make up without Docker, start it again:",
-    containers: "With Docker Compose, it's already open to your network.",
+    local:
+      "This link only works on this computer. Open the chat to your network, and copy the link at its new address:",
+    how: "With make up, Docker, Kubernetes or HTTPS",
+    make: "After make up without Docker, the program is target/bin/chatterbox.",
+    containers: "With Docker Compose, the chat is open already. Visit it at this computer's network address.",
     kubernetes: "On Kubernetes, it needs an Ingress: see docs/operate/kubernetes.md in the manual.",
-    reopen: "Then open the chat at the address that your colleagues will use, and copy the link there.",
     proxy: "For HTTPS and a domain of your own, see docs/operate/proxies.md in the manual.",
   },
   onlyOwner:

@@ -31,6 +31,8 @@ export function Directory({ close }: { close(): void }) {
   const typed = useSignal("");
   const withDeactivated = useSignal(false);
   const isLoading = useSignal(true);
+  // The focus in a field would open the keyboard, which covers the list or the room.
+  const isTouch = !matchMedia("(hover: hover)").matches;
   const { failure, send } = useRequest();
   useEffect(() => {
     void workspace.loadPeople().then(() => {
@@ -54,16 +56,16 @@ export function Directory({ close }: { close(): void }) {
       (room) => {
         showRoom(room);
         close();
-        // The dialog returns the focus first. On a touch screen the keyboard would cover the room.
-        if (matchMedia("(hover: hover)").matches) setTimeout(() => composerField()?.focus());
+        // The dialog returns the focus first.
+        if (!isTouch) setTimeout(() => composerField()?.focus());
       },
     );
 
   const noList = isLoading.value ? allWords.value.loading : text.notLoaded;
   return (
     <Dialog title={allWords.value.sidebar.people} close={close}>
-      <div class="directory" data-testid="directory">
-        <FindField typed={typed} label={text.find} testid="directory-find" />
+      <div class="directory" data-testid="directory" tabIndex={-1} data-autofocus={isTouch || undefined}>
+        <FindField typed={typed} label={text.find} testid="directory-find" keeps_focus={isTouch} />
         {everyone.some(({ role, active }) => role !== "bot" && !active) && (
           <label class="choice">
             <input

@@ -5,6 +5,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { teamWords } from "../../i18n/team/words.ts";
 import { settings } from "../../store/session.ts";
+import "../styles/on-demand/team.css";
 import type { DeadReason } from "./use-invitation.ts";
 
 interface DeadLinkProps {

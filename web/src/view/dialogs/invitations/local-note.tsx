@@ -9,16 +9,13 @@ export function LocalNote() {
   return (
     <div class="link-note local-note" data-testid="link-local">
       <p>{text.local}</p>
+      <code>chatterbox down && chatterbox up --host 0.0.0.0</code>
       <details>
         <summary data-testid="link-local-how">{text.how}</summary>
-        <p>{text.processes}</p>
-        <code>chatterbox down && chatterbox up --host 0.0.0.0</code>
-        <p>
-          {text.containers} {text.kubernetes}
-        </p>
-        <p>
-          {text.reopen} {text.proxy}
-        </p>
+        <p>{text.make}</p>
+        <p>{text.containers}</p>
+        <p>{text.kubernetes}</p>
+        <p>{text.proxy}</p>
       </details>
     </div>
   );
