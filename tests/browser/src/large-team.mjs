@@ -4,7 +4,7 @@
 const NAMES = ["Jörg Müller", "Ann Lee", "Łukasz Nowak", "Priya Nair"];
 
 async function extend({ page }, path, list, makeEntry, count) {
-  await page.route(`**/api/v1/${path}`, async (route) => {
+  await page.route(({ pathname }) => pathname.endsWith(`/api/v1/${path}`), async (route) => {
     const answer = await route.fetch();
     const body = await answer.json();
     body[list].push(...Array.from({ length: count }, (_, index) => makeEntry(index)));

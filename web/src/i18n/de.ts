@@ -316,6 +316,7 @@ export const de: Words = {
     muted: "stumm",
     moreUnread: (count) => `${count} weitere ungelesen`,
     compose: "Neue Nachricht",
+    people: "Personen",
     tabs: "Hauptmenü",
     home: "Start",
     you: "Du",

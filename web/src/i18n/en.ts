@@ -310,6 +310,7 @@ export const en = {
     muted: "muted",
     moreUnread: (count: number) => `${count} more unread below`,
     compose: "New message",
+    people: "People",
     tabs: "Main menu",
     home: "Home",
     you: "You",

@@ -65,7 +65,7 @@ addEventListener("hashchange", () => {
 });
 
 function takeInvitation(): string | undefined {
-  const found = /^#\/invitation\/([\w-]{32,128})$/.exec(location.hash)?.[1];
+  const found = /^#\/invitation\/([\w-]+)/.exec(location.hash)?.[1];
   if (found !== undefined) moveTo("#/", "replace");
   return found;
 }

@@ -16,6 +16,7 @@ export type DialogName =
   | "sign-ups"
   | "administration"
   | "new-direct"
+  | "people"
   | "notifications"
   | "room-notifications"
   | "room-members"

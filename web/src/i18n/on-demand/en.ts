@@ -22,7 +22,6 @@ export const en = {
       closed: "New accounts are closed right now. Ask your admin.",
       invitationOnly: "You need an invitation link to join. Ask a colleague.",
       invited: "You're invited! Pick a name and a password to join.",
-      badInvitation: "This invitation link has expired or was already used. Ask for a new one.",
       first: "You're the first one here, so this will be your chat.",
       passwordHint: "At least 8 characters. A short sentence works well.",
       passwordRefused: "Use at least 8 characters.",
@@ -83,8 +82,6 @@ export const en = {
       },
       // Beside the link, if it is not what decides.
       linkNotNeeded: "Anyone who can open this page can join, even without the link.",
-      linkLocal:
-        "This link only works on this computer. To invite others, open the chat at an address they can reach.",
       requireLink: "Require the link",
       linkRequired: "Only people with an invitation link can join.",
       allowLink: "Allow people with the link",
@@ -96,15 +93,11 @@ export const en = {
       linkCopied: "Link copied",
       created: "New link created",
       closed: "No one can join right now, not even with the link.",
-      forPeople: (left: number) => `For ${many(left, { one: "more person", other: "more people" })}`,
       change: "Change",
-      usesRefused: (max: number) => `Enter a number from 1 to ${max.toLocaleString("en")}.`,
       copy: "Copy",
       copied: "Copied",
       list: "Active invitations",
       none: "No active invitations.",
-      entry: (left: number, by: string) =>
-        `For ${many(left, { one: "more person", other: "more people" })} · by ${by}`,
       revoke: "Revoke",
       revoked: "Invitation revoked",
       revokeOne: (entry: string) => `Revoke invitation: ${entry}`,

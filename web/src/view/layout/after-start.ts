@@ -1,6 +1,7 @@
 // What the page needs soon, but not to show a room: this file is not part of the first load.
 
 import { registerServiceWorker } from "../../service-worker/register.ts";
+import { followTeam } from "../../store/team.ts";
 import { zoneOffset } from "../elements/dates.ts";
 import { warnBeforeLoss } from "./loss-warning.ts";
 import { noticeProxySignIn } from "./proxy-sign-in.ts";
@@ -14,6 +15,7 @@ export function afterStart(): void {
   registerServiceWorker();
   warnBeforeLoss();
   noticeProxySignIn();
+  followTeam();
   followKeyboard();
   watchTyping();
   // Browsers have no event for a new time zone, but a user who has travelled returns to the page.

@@ -16,6 +16,9 @@ interface RoomPaneProps {
   addPeople(): void;
 }
 
+/** For what sends a message from outside of the pane. */
+export const openPane = { toLatest() {} };
+
 export function RoomPane({ room, addPeople }: RoomPaneProps) {
   const workspace = useWorkspace();
   /** Increased to scroll the history to its end: after sending a message, or with Esc. */
@@ -23,6 +26,7 @@ export function RoomPane({ room, addPeople }: RoomPaneProps) {
   const toLatest = () => {
     to_latest.value += 1;
   };
+  openPane.toLatest = toLatest;
   useEffect(() => {
     // Esc marks the room as read and shows its end, wherever the focus is.
     const listener = (event: KeyboardEvent) => {

@@ -53,6 +53,7 @@ const NewRoom = onDemand(() => import("../dialogs/rooms/new-room.tsx"), "NewRoom
 const SignOut = onDemand(() => import("../dialogs/sign-out.tsx"), "SignOut");
 const MessageDetails = onDemand(() => import("../dialogs/message-details.tsx"), "MessageDetails");
 const NewDirect = onDemand(() => import("../dialogs/people.tsx"), "NewDirect");
+const Directory = onDemand(() => import("../dialogs/directory.tsx"), "Directory");
 const RoomMembers = onDemand(() => import("../dialogs/rooms/room-members.tsx"), "RoomMembers");
 const RoomNotifications = onDemand(
   () => import("../dialogs/rooms/room-notifications.tsx"),
@@ -151,6 +152,7 @@ export function Shell() {
         {dialog.value === "sign-ups" && <SignUps close={closeDialog} />}
         {dialog.value === "administration" && <Administration close={closeDialog} />}
         {dialog.value === "new-direct" && <NewDirect close={closeDialog} />}
+        {dialog.value === "people" && <Directory close={closeDialog} />}
         {dialog.value === "room-members" && room !== undefined && (
           <RoomMembers key={room.id} room={room} close={closeDialog} />
         )}

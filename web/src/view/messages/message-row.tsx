@@ -14,7 +14,7 @@ import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
-import { ActionBar, EditBox, FailedMessage, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
+import { ActionBar, CallCard, EditBox, FailedMessage, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { Body } from "./message-body.tsx";
 import { Edited, Extras, ReplyDraft } from "./message-extras.tsx";
@@ -276,6 +276,7 @@ function Message({
             ) : (
               body !== "" && <Body text={body} />
             ))}
+          {!text && body.includes("https://") && <Suspense fallback={null}><CallCard body={body} /></Suspense>}
           {!text && after}
           {mark}
         </div>

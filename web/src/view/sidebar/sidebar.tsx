@@ -16,6 +16,7 @@ import {
   AtIcon,
   EditIcon,
   Logo,
+  PeopleIcon,
   PlusIcon,
   SearchIcon,
   ThreadIcon,
@@ -75,6 +76,12 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
             {mentions > 0 && <span class="call-count">{badge(mentions)}</span>}
           </ListItem>
           <ListItem name="threads" icon={ThreadIcon} />
+          <li>
+            <button type="button" class="room-item" data-testid="open-directory" onClick={() => openDialog("people")}>
+              <PeopleIcon />
+              <span class="room-item-name">{text.sidebar.people}</span>
+            </button>
+          </li>
         </ul>
         <RoomSection open_id={open_id} title={text.sidebar.favourites} section={favourites} />
         <RoomSection open_id={open_id} title={text.rooms.title} section={rooms} fold={text.sidebar.quiet}>
