@@ -17,6 +17,7 @@ export type DialogName =
   | "administration"
   | "new-direct"
   | "custom-emoji"
+  | "people"
   | "notifications"
   | "room-notifications"
   | "room-members"

@@ -2,6 +2,7 @@
 
 import { registerServiceWorker } from "../../service-worker/register.ts";
 import { followEmoji } from "../../store/follow-emoji.ts";
+import { followTeam } from "../../store/team.ts";
 import { zoneOffset } from "../elements/dates.ts";
 import { watchMentions } from "../mentions/watch.ts";
 import { warnBeforeLoss } from "./loss-warning.ts";
@@ -16,6 +17,7 @@ export function afterStart(): void {
   registerServiceWorker();
   warnBeforeLoss();
   noticeProxySignIn();
+  followTeam();
   followKeyboard();
   followEmoji();
   watchTyping();

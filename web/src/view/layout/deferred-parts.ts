@@ -25,6 +25,7 @@ export const WaitingFiles = onDemand(files, "WaitingFiles");
 export const LinkCards = onDemand(() => import("../links/link-cards.tsx"), "LinkCards");
 export const PictureOffer = onDemand(() => import("../pictures/picture-offer.tsx"), "PictureOffer");
 export const ProfileCard = onDemand(actions, "ProfileCard");
+export const CallCard = onDemand(() => import("../calls/calls.tsx"), "CallCard");
 export const EventLine = onDemand(() => import("../cluster/event-line.tsx"), "EventLine");
 export const UserStatus = onDemand(() => import("../elements/user-status.tsx"), "UserStatus");
 export const Welcome = onDemand(() => import("./welcome.tsx"), "Welcome");

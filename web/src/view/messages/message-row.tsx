@@ -14,7 +14,7 @@ import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
-import { ActionBar, EditBox, FailedMessage, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
+import { ActionBar, CallCard, EditBox, FailedMessage, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
 import { CallsMe, callsMe } from "../mentions/mention.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { Body } from "./message-body.tsx";
@@ -286,6 +286,7 @@ function Message({
             ) : (
               body !== "" && <CallsMe.Provider value={isCalled}><Body text={body} /></CallsMe.Provider>
             ))}
+          {!text && body.includes("https://") && <Suspense fallback={null}><CallCard body={body} /></Suspense>}
           {!text && after}
           {mark}
         </div>
