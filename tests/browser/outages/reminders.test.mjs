@@ -1,8 +1,10 @@
-// A reminder is sent once, although all servers are killed before it is due and again afterwards.
+// A reminder is sent once, although all servers are killed before it is due and again afterwards, and so is
+// a scheduled message whose leader is killed.
 
 import { test } from "node:test";
 
 import { expect } from "../src/expect.mjs";
+import { callLater, scheduleForTomorrow } from "../src/later.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { cluster, users } = await setUp({ cluster: { replicas: 3, gateways: 2 }, users: ["ann"] });
@@ -36,4 +38,23 @@ test("sends a reminder once, whatever restarts", async () => {
   await ann.page.reload();
   await reminder("feed the cat").waitFor({ timeout: 60_000 });
   await expect(reminder("water the plants")).toHaveCount(1);
+});
+
+test("sends a scheduled message once, although the leader is killed before its time", async () => {
+  await ann.enter("general");
+  await ann.id("composer").fill("Good morning, team");
+  await scheduleForTomorrow(ann);
+  await ann.id("field-question").waitFor();
+  const [{ id, room }] = (await callLater(ann, "GET")).scheduled;
+  const leader = await cluster.leader();
+  await callLater(ann, "PATCH", `/scheduled/${id}`, { at_ms: Date.now() + 4_000 });
+  await cluster.kill(leader);
+  await ann.sees("Good morning, team", 60_000);
+  await expect(ann.id("later-count")).toHaveCount(0);
+  await cluster.kill(await cluster.leader());
+  // The job sends the oldest first, so a repetition would arrive before this one.
+  await cluster.leader();
+  await callLater(ann, "POST", "/scheduled", { room, body: "Good night", at_ms: Date.now() + 4_000 });
+  await ann.sees("Good night", 60_000);
+  await expect(ann.id("message").filter({ hasText: "Good morning, team" })).toHaveCount(1);
 });

@@ -7,3 +7,7 @@ import { request, withBody } from "./api.ts";
 export async function addReminder(body: AddReminder): Promise<void> {
   await request("api/v1/reminders", withBody("POST", body));
 }
+
+export async function deleteReminder(id: string): Promise<void> {
+  await request(`api/v1/reminders/${id}`, { method: "DELETE" });
+}

@@ -44,8 +44,6 @@ export const de: CommandWords = {
     `Die Unterhaltung mit ${name} lässt sich gerade nicht beginnen. Versuch es gleich noch einmal.`,
   written: (name) => `Deine Nachricht steht in deiner Unterhaltung mit ${name}.`,
   openConversation: "Öffnen",
-  reminderSet: (when) => `Erinnerung für ${when} gestellt`,
-  remindMe: "Erinnerung stellen",
   noSubject: "Woran sollen wir dich erinnern?",
   forOthers: "Du kannst nur dich selbst erinnern, keine anderen Leute oder Räume. Schreib /remind mich …",
   noRepeats: "Erinnerungen lassen sich nicht wiederholen. Wähle einen einzelnen Tag.",

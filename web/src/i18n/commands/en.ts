@@ -43,8 +43,6 @@ export const en = {
     `Can't start a conversation with ${name} right now. Try again in a moment.`,
   written: (name: string) => `Your message is in your conversation with ${name}.`,
   openConversation: "Open it",
-  reminderSet: (when: string) => `Reminder set for ${when}`,
-  remindMe: "Set reminder",
   noSubject: "What should we remind you of?",
   forOthers: "You can only remind yourself, not other people or rooms. Write /remind me …",
   noRepeats: "Reminders can't repeat. Choose a single day.",

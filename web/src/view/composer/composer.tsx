@@ -1,6 +1,7 @@
 // Writes messages into a room or a thread. Also without a connection: the message then waits in the
 // outbox.
 
+import { useSignal } from "@preact/signals";
 import { Suspense } from "preact/compat";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
@@ -21,6 +22,9 @@ import { MessageField, useField } from "./message-field.tsx";
 const TypingLine = onDemand(() => import("./typing-line.tsx"), "TypingLine");
 const FieldNotes = onDemand(() => import("./field-notes.tsx"), "FieldNotes");
 const PrivateNotes = onDemand(() => import("./private-notes.tsx"), "PrivateNotes");
+const sendLater = () => import("../later/send-later.tsx");
+const SendLater = onDemand(sendLater, "SendLater");
+const SendLaterButton = onDemand(sendLater, "SendLaterButton");
 
 interface ComposerProps {
   room: RoomSync;
@@ -38,6 +42,7 @@ export function Composer({ room, thread, toLatest }: ComposerProps) {
   const place = is_thread ? `${room.id}.${thread}.reply` : `${room.id}`;
   const state = useField(place);
   const { field, draft, fail } = state;
+  const later = { room, thread, place, state, isOpen: useSignal(false) };
   /** Keeps the order of the messages. */
   const last = useRef(Promise.resolve());
   /** Commands that have left the field, and may return to it. */
@@ -96,6 +101,7 @@ export function Composer({ room, thread, toLatest }: ComposerProps) {
       )}
       <Suspense fallback={null}>
         <FieldNotes room={room} state={state} />
+        <SendLater {...later} />
       </Suspense>
       <MessageField
         room={room}
@@ -125,6 +131,9 @@ export function Composer({ room, thread, toLatest }: ComposerProps) {
         onKeyDown={(event) => isPlainArrowUp(event) && draft.text.value === "" && editLast(room, event)}
       >
         <span class="composer-hint">{text.hint}</span>
+        <Suspense fallback={null}>
+          <SendLaterButton {...later} />
+        </Suspense>
         <button
           type="submit"
           class="composer-send"

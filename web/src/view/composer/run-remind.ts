@@ -1,27 +1,27 @@
-// Runs `/remind`, and asks back about a time that is not clear.
+// Runs `/remind`: sets a reminder, asks back about a time that is not clear, or opens the list.
 
 import type { Command } from "../../composer/commands.ts";
 import { type NoReminder, reminderIn } from "../../composer/reminder.ts";
 import { addReminder } from "../../http/reminders.ts";
 import { commandWords } from "../../i18n/commands/words.ts";
-import { words } from "../../i18n/language.ts";
+import { laterWords } from "../../i18n/later/words.ts";
 import { timeWords } from "../../i18n/time/words.ts";
-import { newCid } from "../../store/session.ts";
-import type { Cid } from "../../sync/event.ts";
-import { RequestFailed } from "../../sync/history.ts";
+import { remindOnce } from "../../later/reminding.ts";
+import { showList } from "../../store/open-list.ts";
 import { tell } from "../elements/toast.tsx";
+import { errorText } from "../later/requests.ts";
 import { fullTime } from "../time/time-names.ts";
 import { timeQuestion } from "../time/time-question.ts";
-import { explained, perform, Refused, type Run, takeBack } from "./command-run.ts";
+import { perform, Refused, type Run, takeBack } from "./command-run.ts";
 
-/** Reminders without an answer, which may exist: a retry must not add a second one. */
-const unanswered = new Map<string, { cid: Cid; atMs: number }>();
+const LIST = /^liste?$/i;
 
 export async function remind(run: Run, command: Command): Promise<void> {
+  if (LIST.test(command.text)) return showList("later");
   const reminder = reminderIn(command.text, new Date());
   if (reminder.kind === "nothing") throw new Refused(reasonText(reminder.reason));
   if (reminder.kind === "time") return await add(command.text, reminder.text, reminder.atMs);
-  const { text, ...choices } = timeQuestion(reminder.choices, commandWords.value.remindMe, (atMs) => {
+  const { text, ...choices } = timeQuestion(reminder.choices, laterWords.value.setReminder, (atMs) => {
     takeBack(run);
     void perform(run, async () => {
       // The question may have stood there for a while.
@@ -34,18 +34,12 @@ export async function remind(run: Run, command: Command): Promise<void> {
 
 /** `key`: the same for a retry. */
 async function add(key: string, text: string, wantedMs: number): Promise<void> {
-  const earlier = unanswered.get(key);
-  // A retry of `in 10 minutes` confirms the time that the first request may have stored.
-  const { cid, atMs } = earlier && earlier.atMs > Date.now() ? earlier : { cid: newCid(), atMs: wantedMs };
-  unanswered.set(key, { cid, atMs });
-  const request = addReminder({ cid, at_ms: atMs, text }).catch((error: unknown) => {
-    if (error instanceof RequestFailed && !error.temporary) unanswered.delete(key);
-    throw error;
-  });
-  // A server of an earlier version does not know the route.
-  await explained(request, { not_found: words.value.errors.internal });
-  unanswered.delete(key);
-  tell(commandWords.value.reminderSet(fullTime(atMs)));
+  const atMs = await remindOnce(key, wantedMs, (cid, at_ms) => addReminder({ cid, at_ms, text })).catch(
+    (error: unknown) => {
+      throw new Refused(errorText(error, "reminders"));
+    },
+  );
+  tell(laterWords.value.reminderSet(fullTime(atMs)));
 }
 
 function reasonText(reason: NoReminder): string {

@@ -4,6 +4,7 @@
 // in WebKit. The time of day is a list, which looks the same in all browsers.
 
 import { useSignal } from "@preact/signals";
+import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
 
 import { timeWords } from "../../i18n/time/words.ts";
@@ -24,8 +25,12 @@ export interface TimePickerProps {
   presets?: readonly Preset[];
   /** The text of the button, such as "Set reminder". */
   confirm: string;
+  /** The time that the fields show at first, if it is still to come. */
+  startMs?: number;
   /** Gets only times to come. */
-  choose(atMs: number): void;
+  choose(atMs: number, preset?: Preset): void;
+  /** Above the button: the progress of a request, or its error. */
+  children?: ComponentChildren;
 }
 
 export function TimeDialog({ title, close, ...picker }: TimePickerProps & { title?: string; close(): void }) {
@@ -36,15 +41,21 @@ export function TimeDialog({ title, close, ...picker }: TimePickerProps & { titl
   );
 }
 
-export function TimePicker({ presets = Object.keys(PRESETS) as Preset[], confirm, choose }: TimePickerProps) {
+export function TimePicker(props: TimePickerProps) {
+  const { presets = Object.keys(PRESETS) as Preset[], confirm, startMs = 0, choose, children } = props;
   const text = timeWords.value;
   const id = useId();
   const field = useRef<HTMLInputElement>(null);
   const phrase = useSignal("");
-  const date = useSignal(dateValue(PRESETS.tomorrow(new Date())));
-  const minute = useSignal(minuteOf(PRESETS.tomorrow(new Date())));
+  const firstMs = startMs > Date.now() ? startMs : PRESETS.tomorrow(new Date());
+  const date = useSignal(dateValue(firstMs));
+  const minute = useSignal(minuteOf(firstMs));
   const wasRefused = useSignal(false);
-  useLayoutEffect(() => field.current?.focus(), []);
+  // The keyboard of a phone would cover the presets.
+  const takesFocus = !matchMedia("(pointer: coarse)").matches;
+  useLayoutEffect(() => {
+    if (takesFocus) field.current?.focus();
+  }, [takesFocus]);
 
   const hasPhrase = phrase.value.trim() !== "";
   // The fields are read as a phrase too, which finds a time that is past, or that the clocks skip.
@@ -81,7 +92,7 @@ export function TimePicker({ presets = Object.keys(PRESETS) as Preset[], confirm
             key={name}
             type="button"
             data-testid={`time-${name}`}
-            onClick={() => choose(PRESETS[name](new Date()))}
+            onClick={() => choose(PRESETS[name](new Date()), name)}
           >
             {text.presets[name]}
             <span class="hint">{shortTime(PRESETS[name](new Date()))}</span>
@@ -92,7 +103,7 @@ export function TimePicker({ presets = Object.keys(PRESETS) as Preset[], confirm
         label={text.phrase}
         testid="time-phrase"
         field={field}
-        data-autofocus
+        data-autofocus={takesFocus || undefined}
         placeholder={text.phraseExample}
         aria-describedby={`${id}-note`}
         value={phrase.value}
@@ -141,6 +152,7 @@ export function TimePicker({ presets = Object.keys(PRESETS) as Preset[], confirm
           ))}
         </div>
       )}
+      {children}
       <div class="dialog-actions">
         <button type="submit" class="button button-primary" data-testid="time-confirm">
           {confirm}

@@ -2,12 +2,15 @@
 
 import type { VNode } from "preact";
 
+import { laterWords } from "../../../i18n/later/words.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
+import { laterOf } from "../../../store/later.ts";
 import { permalink } from "../../../store/route.ts";
 import { deleting, editing, inspecting, panel } from "../../../store/view-state.ts";
 import type { Workspace } from "../../../store/workspace.ts";
 import { copy } from "../../elements/clipboard.ts";
 import {
+  BookmarkIcon,
   CopyIcon,
   EditIcon,
   HistoryIcon,
@@ -19,18 +22,23 @@ import {
   TrashIcon,
 } from "../../elements/icons.tsx";
 import { tell } from "../../elements/toast.tsx";
+import { ClockIcon, ForwardIcon, QuoteIcon } from "../../later/icons.tsx";
+import { save } from "../../later/requests.ts";
 import { type MessageProps, threadOf, toggle } from "../message-requests.ts";
+import { quote } from "./quote.ts";
 
-export interface Action {
-  name: string;
-  label: string;
-  icon: VNode;
-  run(): void;
-}
+/** `step`: the action continues in the menu, or in a dialog that takes its place. */
+export type Action = { name: string; label: string; icon: VNode } & (
+  | { run(): void }
+  | { step: "remind" | "forward" }
+);
 
 /** Without reactions, which need an emoji first. */
-export function actionsOf(workspace: Workspace, { room, event, current }: MessageProps): Action[] {
+export function actionsOf(workspace: Workspace, message: MessageProps, inThread: boolean): Action[] {
+  const { room, event, current } = message;
   const text = allWords.value.actions;
+  const later = laterWords.value;
+  const isSaved = laterOf(workspace).isSaved(room, event.seq);
   const { seq } = event;
   const is_own = event.author.id === workspace.user.id;
   const pin = async () => {
@@ -50,6 +58,21 @@ export function actionsOf(workspace: Workspace, { room, event, current }: Messag
         panel.value = { kind: "thread", room, seq: threadOf(event) };
       },
     },
+    !current.deleted &&
+      workspace.room(room)?.archived === false && {
+        name: "quote",
+        label: later.quote,
+        icon: <QuoteIcon />,
+        run: () => quote(workspace, message, inThread),
+      },
+    !current.deleted && { name: "forward", label: later.forward.open, icon: <ForwardIcon />, step: "forward" },
+    !current.deleted && {
+      name: "save",
+      label: isSaved ? later.unsave : later.save,
+      icon: <BookmarkIcon />,
+      run: () => void save(workspace, room, seq, !isSaved),
+    },
+    !current.deleted && { name: "remind", label: later.remind, icon: <ClockIcon />, step: "remind" },
     !current.deleted && {
       name: "copy",
       label: text.copy,

@@ -2,17 +2,29 @@
 // message, and by a button for screen readers.
 
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef } from "preact/hooks";
+import { Suspense } from "preact/compat";
+import { useEffect, useRef, useState } from "preact/hooks";
 
 import { words } from "../../../i18n/language.ts";
+import { laterWords } from "../../../i18n/later/words.ts";
 import { plainText } from "../../../markdown/plain-text.ts";
 import { menu } from "../../../store/view-state.ts";
-import { SmileIcon } from "../../elements/icons.tsx";
+import { NextIcon, SmileIcon } from "../../elements/icons.tsx";
+import { onDemand } from "../../elements/on-demand.ts";
+import { remind } from "../../later/requests.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { hasReacted, type MessageProps, react } from "../message-requests.ts";
 import { actionsOf } from "./actions.tsx";
 import { EmojiPicker } from "./emoji-picker.tsx";
+import { Forward } from "./forward.tsx";
+import { isInThread } from "./quote.ts";
+import { RemindMenu } from "./remind-menu.tsx";
 import { Sheet } from "./sheet.tsx";
+
+// The library that reads times must not delay the toolbar of a message.
+const TimeDialog = onDemand(() => import("../../time/time-picker.tsx"), "TimeDialog");
+
+type Step = "actions" | "remind" | "time" | "forward";
 
 const QUICK = ["👍", "❤️", "😂", "🎉", "✅"];
 
@@ -21,6 +33,8 @@ export function MessageMenu(props: MessageProps) {
   const { event, current } = props;
   const text = words.value.actions;
   const is_picking = useSignal(menu.value?.is_picking === true);
+  const shown = useSignal<Step>("actions");
+  const [inThread] = useState(() => isInThread(props, document.activeElement));
   const list = useRef<HTMLUListElement>(null);
   const close = () => {
     menu.value = undefined;
@@ -34,8 +48,20 @@ export function MessageMenu(props: MessageProps) {
     setTimeout(run);
   };
   const pick = (emoji: string) => choose(() => void react(workspace, props, emoji));
+  const remindAt = (atMs: number, preset?: string) =>
+    choose(() => void remind(workspace, props.room, event, atMs, preset));
+  const show = (step: Step) => {
+    shown.value = step;
+  };
+  const remindButton = () => list.current?.querySelector<HTMLElement>('[data-testid="menu-remind"]');
+  const back = () => {
+    show("actions");
+    setTimeout(() => remindButton()?.focus());
+  };
 
-  const step = (key: KeyboardEvent) => {
+  const onKeyDown = (key: KeyboardEvent) => {
+    if (key.key === "ArrowRight" && key.target === remindButton()) show("remind");
+    if (key.key === "ArrowLeft" && shown.value === "remind") back();
     if (key.key !== "ArrowDown" && key.key !== "ArrowUp") return;
     key.preventDefault();
     const buttons = [...(list.current?.querySelectorAll("button") ?? [])];
@@ -44,6 +70,19 @@ export function MessageMenu(props: MessageProps) {
     buttons[(next + buttons.length) % buttons.length]?.focus();
   };
 
+  if (shown.value === "forward") return <Forward message={props} close={close} />;
+  if (shown.value === "time")
+    return (
+      <Suspense fallback={null}>
+        <TimeDialog
+          title={laterWords.value.remind}
+          confirm={laterWords.value.setReminder}
+          presets={["hours3", "nextWeek"]}
+          choose={remindAt}
+          close={close}
+        />
+      </Suspense>
+    );
   return (
     <Sheet
       label={text.label}
@@ -62,7 +101,7 @@ export function MessageMenu(props: MessageProps) {
               <b>{workspace.authorOf(event).name}</b>{" "}
               {current.deleted ? text.deleted : plainText(current.body)}
             </p>
-            {!current.deleted && (
+            {!current.deleted && shown.value === "actions" && (
               <div class="message-menu-emoji" role="group" aria-label={text.react}>
                 {QUICK.map((emoji) => (
                   <button
@@ -87,20 +126,29 @@ export function MessageMenu(props: MessageProps) {
                 </button>
               </div>
             )}
-            <ul ref={list} onKeyDown={step}>
-              {actionsOf(workspace, props).map(({ name, label, icon, run }, index) => (
-                <li key={name}>
-                  <button
-                    type="button"
-                    data-testid={`menu-${name}`}
-                    data-autofocus={index === 0 ? true : undefined}
-                    onClick={() => choose(run)}
-                  >
-                    {icon}
-                    {label}
-                  </button>
-                </li>
-              ))}
+            <ul ref={list} onKeyDown={onKeyDown}>
+              {shown.value === "remind" ? (
+                <RemindMenu choose={remindAt} chooseOther={() => show("time")} back={back} />
+              ) : (
+                actionsOf(workspace, props, inThread).map((action, index) => (
+                  <li key={action.name}>
+                    <button
+                      type="button"
+                      data-testid={`menu-${action.name}`}
+                      data-autofocus={index === 0 ? true : undefined}
+                      onClick={() => ("run" in action ? choose(action.run) : show(action.step))}
+                    >
+                      {action.icon}
+                      {action.label}
+                      {action.name === "remind" && (
+                        <span class="menu-end">
+                          <NextIcon />
+                        </span>
+                      )}
+                    </button>
+                  </li>
+                ))
+              )}
             </ul>
           </>
         )}

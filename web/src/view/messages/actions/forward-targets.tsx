@@ -1,0 +1,60 @@
+// The rooms and people that a message can be forwarded to.
+
+import { useEffect } from "preact/hooks";
+
+import type { PersonEntry } from "../../../generated/api.ts";
+import { laterWords } from "../../../i18n/later/words.ts";
+import { isDeserted } from "../../../store/deserted.ts";
+import type { Workspace } from "../../../store/workspace.ts";
+import type { RoomId } from "../../../sync/event.ts";
+import { FindField, HiddenCount, useFind } from "../../dialogs/find.tsx";
+import { useWorkspace } from "../../use-workspace.ts";
+
+/** `person`: one with whom the user has no conversation yet. */
+export type Target = { title: string } & ({ room: RoomId } | { person: PersonEntry });
+
+export function ChooseTarget({ choose }: { choose(target: Target): void }) {
+  const workspace = useWorkspace();
+  const text = laterWords.value.forward;
+  useEffect(() => void workspace.loadPeople(), [workspace]);
+  const { typed, shown, hidden_count } = useFind(targetsOf(workspace), ({ title }) => title);
+  const first = typed.value.trim() === "" ? undefined : shown[0];
+  return (
+    <>
+      <FindField typed={typed} label={text.find} testid="forward-find" enter={() => first && choose(first)} />
+      <ul class="forward-targets">
+        {shown.map((target) => (
+          <li key={"room" in target ? target.room : `@${target.person.id}`}>
+            <button
+              type="button"
+              class="people-button"
+              data-testid="forward-target"
+              data-first={target === first}
+              dir="auto"
+              onClick={() => choose(target)}
+            >
+              {target.title}
+            </button>
+          </li>
+        ))}
+      </ul>
+      <HiddenCount count={hidden_count} />
+      {shown.length === 0 && <p class="browse-empty">{text.noResults}</p>}
+    </>
+  );
+}
+
+/** The rooms with the latest activity first. */
+function targetsOf(workspace: Workspace): Target[] {
+  const rooms = workspace.rooms.value;
+  const partners = new Set([workspace.user.id, ...rooms.map((room) => workspace.partnerIn(room))]);
+  return [
+    ...rooms
+      .filter((room) => !room.is_system && !room.archived && !isDeserted(workspace, room))
+      .sort((a, b) => (workspace.latestIn(b) ?? 0) - (workspace.latestIn(a) ?? 0))
+      .map((room) => ({ title: workspace.titleOf(room), room: room.id })),
+    ...workspace.people.value
+      .filter(({ id, active, role }) => active && role !== "bot" && !partners.has(id))
+      .map((person) => ({ title: person.name, person })),
+  ];
+}
