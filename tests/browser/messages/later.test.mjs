@@ -193,7 +193,7 @@ test("schedules a text with a file, takes both back, edits them and sends them",
   await press("Enter");
   await alice.id("field-question").waitFor();
   await alice.page.reload();
-  await expect(alice.id("later-line")).toContainText("Your message will be sent");
+  await expect(alice.id("later-line")).toContainText("A message is scheduled for");
   await expect(alice.id("composer")).toHaveValue("");
   await alice.id("later-line").getByRole("button").click();
   await row("agenda.txt").getByTestId("later-edit").click();

@@ -15,10 +15,10 @@ export const de: LaterWords = {
     to: "An",
     change: "Ändern",
     comment: "Kommentar (optional)",
-    hiddenFromOne: (name) => `${name} kann das Original nicht sehen und bekommt nur einen Link.`,
+    hiddenFromOne: (name) => `${name} kann das Original nicht sehen.`,
     hiddenFromMany: (count) =>
-      `${many(count, { one: "Person", other: "Personen" })} dort können das Original nicht sehen und bekommen nur einen Link.`,
-    unchecked: "Das Original sehen nur die Mitglieder seines Raums. Andere bekommen nur einen Link.",
+      `${many(count, { one: "Person", other: "Personen" })} dort können das Original nicht sehen.`,
+    unchecked: "Das Original sehen nur die Mitglieder seines Raums.",
     unlessJoined: (room) => `Wer ${room} beitritt, sieht es.`,
     include: "Text als Zitat mitsenden",
     includeHint:
@@ -44,6 +44,7 @@ export const de: LaterWords = {
     "Diese Nachricht ist nicht verfügbar. Sie wurde gelöscht, oder du bist nicht mehr in ihrem Raum.",
   notLoaded: "Diese Nachricht lässt sich gerade nicht laden.",
   open: "„Später“ öffnen",
+  show: "Anzeigen",
 
   sendLater: "Später senden",
   schedule: "Planen",
@@ -58,7 +59,7 @@ export const de: LaterWords = {
   undone: "Nicht mehr geplant",
   scheduledHere: (count, when) =>
     count === 1
-      ? `Deine Nachricht wird ${when} gesendet.`
+      ? `Eine Nachricht ist für ${when} geplant.`
       : `Hier sind ${count} Nachrichten geplant, die erste für ${when}.`,
   failedHere: (count) =>
     `${many(count, { one: "geplante Nachricht wurde", other: "geplante Nachrichten wurden" })} nicht gesendet.`,

@@ -14,10 +14,10 @@ export const en = {
     to: "To",
     change: "Change",
     comment: "Add a comment (optional)",
-    hiddenFromOne: (name: string) => `${name} can't see the original and gets only a link.`,
+    hiddenFromOne: (name: string) => `${name} can't see the original.`,
     hiddenFromMany: (count: number) =>
-      `${many(count, { one: "person", other: "people" })} there can't see the original and get only a link.`,
-    unchecked: "Only members of the original's room can see it. Others get only a link.",
+      `${many(count, { one: "person", other: "people" })} there can't see the original.`,
+    unchecked: "Only members of the original's room can see it.",
     unlessJoined: (room: string) => `They see it after joining ${room}.`,
     include: "Include the text as a quote",
     includeHint:
@@ -42,6 +42,7 @@ export const en = {
   unavailable: "This message is not available. It was deleted, or you are no longer in its room.",
   notLoaded: "This message can't be loaded right now.",
   open: "Open Later",
+  show: "Show",
 
   sendLater: "Send later",
   schedule: "Schedule",
@@ -56,7 +57,7 @@ export const en = {
   undone: "No longer scheduled",
   scheduledHere: (count: number, when: string) =>
     count === 1
-      ? `Your message will be sent ${when}.`
+      ? `A message is scheduled for ${when}.`
       : `${count} messages are scheduled here, the first for ${when}.`,
   failedHere: (count: number) =>
     `${many(count, { one: "scheduled message was", other: "scheduled messages were" })} not sent.`,

@@ -108,7 +108,7 @@ function WaitingLine({ room, thread }: SendLaterProps) {
       <ClockIcon />
       <span>{sentences.join(" ")}</span>
       <button type="button" class="button-text" onClick={() => showList("later")}>
-        {text.open}
+        {text.show}
       </button>
     </p>
   );
