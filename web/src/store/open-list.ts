@@ -7,7 +7,7 @@ import { arrival, moveTo } from "./browser-history.ts";
 import { openRoom, showRoom } from "./route.ts";
 
 /** `you`: the own profile and settings, on a phone. */
-const LISTS = ["unread", "mentions", "threads", "you"] as const;
+const LISTS = ["unread", "mentions", "threads", "later", "you"] as const;
 export type ListName = (typeof LISTS)[number];
 
 /** Kept while a room is open, so that a phone returns from the room to the list. */

@@ -25,6 +25,7 @@ import type { Activity } from "./activity.ts";
 import { ConnectionReport } from "./connection-report.ts";
 import { DeviceStorage } from "./device-storage.ts";
 import { addKnownPeople, clearKnownPeople } from "./known-people.ts";
+import type { Later } from "./later.ts";
 import { ObservedRoom } from "./observed-room.ts";
 import { cacheActivity, cachedActivity, cachedRooms, cacheRooms } from "./offline-cache.ts";
 import { type Overview, overviewOf } from "./overview.ts";
@@ -94,6 +95,8 @@ export class Workspace {
   readonly overview: ReadonlySignal<Overview>;
   /** Typing notifications and presence; loaded after the first connection. */
   readonly activity = signal<Activity | undefined>(undefined);
+  /** Set by `laterOf`, which is loaded on demand. */
+  readonly later = signal<Later | undefined>(undefined);
 
   private readonly observed = new WeakMap<RoomSync, ObservedRoom>();
   private readonly unread_counts = new WeakMap<RoomSync, { revision: number; unread: Unread }>();
@@ -191,6 +194,7 @@ export class Workspace {
         accountChanged: () => events.ended(),
         team: (name) => events.team(name),
         profile: () => void this.loadProfile(),
+        later: () => void this.later.peek()?.reload(),
         typing: (frame) => this.activity.peek()?.typing.received(frame),
         presence: (frame) => {
           this.updateProfiles(frame.people.flatMap((person) => person.profile ?? []));

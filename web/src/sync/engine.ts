@@ -59,6 +59,8 @@ export interface EngineEvents {
   team(name: string): void;
   /** The user's name, colour, role or password changed. */
   profile(): void;
+  /** The saved messages, reminders or scheduled messages changed. */
+  later?(): void;
   typing(frame: TypingFrame): void;
   presence(frame: PresenceFrame): void;
 }
@@ -416,6 +418,7 @@ export class Engine extends RoomRequests {
 
   private userEvent(frame: Extract<ServerFrame, { t: "uev" }>): void {
     this.user_seq = Math.max(this.user_seq, frame.useq);
+    if (frame.later === true) this.options.events.later?.();
     if (frame.profile === true) this.options.events.profile();
     if (frame.read !== undefined) {
       const { room, seq } = frame.read;

@@ -1,6 +1,6 @@
 // SVG icons of 20 px in the colour of the surrounding text. Each is one path.
 
-function icon(path: string, width = 1.6) {
+export function icon(path: string, width = 1.6) {
   return () => (
     <svg
       class="icon"
@@ -28,6 +28,7 @@ export const BellIcon = icon("M5 14V9a5 5 0 0 1 10 0v5l1.5 1h-13zM8.5 17.5h3");
 export const BellOffIcon = icon(
   "M5 14V9c0-.7.1-1.4.4-2M7.5 4.7A5 5 0 0 1 15 9v3.5M12.5 15h-9L5 14M8.5 17.5h3M3.5 3l13 14",
 );
+export const BookmarkIcon = icon("M5.5 3.5h9v13L10 13l-4.5 3.5z");
 export const CheckIcon = icon("m4 10.5 4 4 8-9");
 export const CloseIcon = icon("m5 5 10 10M15 5 5 15");
 export const CopyIcon = icon(

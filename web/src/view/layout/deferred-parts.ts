@@ -23,6 +23,7 @@ const files = () => import("../files/message-files.tsx");
 export const MessageFiles = onDemand(files, "MessageFiles");
 export const WaitingFiles = onDemand(files, "WaitingFiles");
 export const ProfileCard = onDemand(actions, "ProfileCard");
+export const LaterNote = onDemand(() => import("../later/message-note.tsx"), "MessageNote");
 export const EventLine = onDemand(() => import("../cluster/event-line.tsx"), "EventLine");
 export const UserStatus = onDemand(() => import("../elements/user-status.tsx"), "UserStatus");
 export const Welcome = onDemand(() => import("./welcome.tsx"), "Welcome");

@@ -6,6 +6,7 @@ import { openDialog } from "../../store/view-state.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { InviteIcon } from "../elements/icons.tsx";
 import { MenuItem } from "../elements/menu.tsx";
+import { LaterList } from "../later/later-list.tsx";
 import { AccountMenu } from "../sidebar/account-menu.tsx";
 import "../styles/on-demand/lists.css";
 import { useWorkspace } from "../use-workspace.ts";
@@ -30,6 +31,8 @@ export function ListPane({ name }: { name: ListName }) {
           <Threads />
         </List>
       );
+    case "later":
+      return <LaterList />;
     case "you":
       return <You />;
   }

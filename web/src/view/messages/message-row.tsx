@@ -14,7 +14,7 @@ import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
-import { ActionBar, EditBox, FailedMessage, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
+import { ActionBar, EditBox, FailedMessage, LaterNote, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { Body } from "./message-body.tsx";
 import { Edited, Extras, ReplyDraft } from "./message-extras.tsx";
@@ -57,7 +57,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
     <Message
       {...props}
       author={author}
-      body={current.body}
+      body={event.later?.failed ? words.value.actions.notSent : current.body}
       ts={ts}
       state="applied"
       is_own={is_own}
@@ -99,6 +99,11 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
       {current.files.length > 0 && (
         <Suspense fallback={null}>
           <MessageFiles files={current.files} />
+        </Suspense>
+      )}
+      {(event.later || workspace.later.value?.isSaved(room.id, seq)) && (
+        <Suspense fallback={null}>
+          <LaterNote {...of_message} />
         </Suspense>
       )}
       <Extras {...of_message} read={read} />

@@ -14,6 +14,7 @@ import { Avatar } from "../elements/avatar.tsx";
 import { IconButton } from "../elements/buttons.tsx";
 import {
   AtIcon,
+  BookmarkIcon,
   EditIcon,
   Logo,
   PlusIcon,
@@ -28,6 +29,7 @@ import { useWorkspace } from "../use-workspace.ts";
 import { RoomSection } from "./room-section.tsx";
 
 const MoreUnread = onDemand(() => import("./more-unread.tsx"), "MoreUnread");
+const LaterCount = onDemand(() => import("../later/later-count.tsx"), "LaterCount");
 const AwayMark = onDemand(() => import("./away-mark.tsx"), "AwayMark");
 const AccountMenu = onDemand(() => import("./account-menu.tsx"), "AccountMenu");
 
@@ -75,6 +77,11 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
             {mentions > 0 && <span class="call-count">{badge(mentions)}</span>}
           </ListItem>
           <ListItem name="threads" icon={ThreadIcon} />
+          <ListItem name="later" icon={BookmarkIcon}>
+            <Suspense fallback={null}>
+              <LaterCount />
+            </Suspense>
+          </ListItem>
         </ul>
         <RoomSection open_id={open_id} title={text.sidebar.favourites} section={favourites} />
         <RoomSection open_id={open_id} title={text.rooms.title} section={rooms} fold={text.sidebar.quiet}>
@@ -150,7 +157,7 @@ interface ListItemProps {
 
 function ListItem({ name, icon: Icon, is_new = false, children }: ListItemProps) {
   return (
-    <li class={name === "threads" ? undefined : "only-wide"}>
+    <li class={name === "threads" || name === "later" ? undefined : "only-wide"}>
       <button
         type="button"
         class={is_new ? "room-item room-item-unread" : "room-item"}

@@ -18,7 +18,7 @@ const TABS: readonly [ListName | "home", ComponentType][] = [
 export function Tabs() {
   const workspace = useWorkspace();
   const { calls, mentions } = workspace.overview.value;
-  const counts = { home: calls, mentions, unread: 0, threads: 0, you: 0 };
+  const counts = { home: calls, mentions, unread: 0, threads: 0, later: 0, you: 0 };
   const open = openList.value ?? "home";
   return (
     <nav class="tabs" aria-label={words.value.sidebar.tabs}>
@@ -27,7 +27,7 @@ export function Tabs() {
           key={name}
           type="button"
           data-testid={`tab-${name}`}
-          aria-current={name === open || (name === "home" && open === "threads") ? "page" : undefined}
+          aria-current={name === open || (name === "home" && (open === "threads" || open === "later")) ? "page" : undefined}
           onClick={() => (name === "home" ? showFromSidebar(undefined) : showList(name))}
         >
           <Icon />
