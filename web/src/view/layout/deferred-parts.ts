@@ -26,6 +26,7 @@ export const LinkCards = onDemand(() => import("../links/link-cards.tsx"), "Link
 export const PictureOffer = onDemand(() => import("../pictures/picture-offer.tsx"), "PictureOffer");
 export const ProfileCard = onDemand(actions, "ProfileCard");
 export const CallCard = onDemand(() => import("../calls/calls.tsx"), "CallCard");
+export const LaterNote = onDemand(() => import("../later/message-note.tsx"), "MessageNote");
 export const EventLine = onDemand(() => import("../cluster/event-line.tsx"), "EventLine");
 export const UserStatus = onDemand(() => import("../elements/user-status.tsx"), "UserStatus");
 export const Welcome = onDemand(() => import("./welcome.tsx"), "Welcome");

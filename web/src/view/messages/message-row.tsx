@@ -14,7 +14,7 @@ import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
-import { ActionBar, CallCard, EditBox, FailedMessage, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
+import { ActionBar, CallCard, EditBox, FailedMessage, LaterNote, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
 import { CallsMe, callsMe } from "../mentions/mention.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { Body } from "./message-body.tsx";
@@ -60,7 +60,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
     <Message
       {...props}
       author={author}
-      body={current.body}
+      body={event.later?.failed ? words.value.actions.notSent : current.body}
       ts={ts}
       state="applied"
       is_own={is_own}
@@ -106,6 +106,11 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
         </Suspense>
       )}
       <Links {...of_message} />
+      {(event.later || workspace.later.value?.isSaved(room.id, seq)) && (
+        <Suspense fallback={null}>
+          <LaterNote {...of_message} />
+        </Suspense>
+      )}
       <Extras {...of_message} read={read} />
       <button
         type="button"

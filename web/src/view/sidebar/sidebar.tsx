@@ -14,6 +14,7 @@ import { Avatar } from "../elements/avatar.tsx";
 import { IconButton } from "../elements/buttons.tsx";
 import {
   AtIcon,
+  BookmarkIcon,
   EditIcon,
   Logo,
   PeopleIcon,
@@ -30,6 +31,7 @@ import { useWorkspace } from "../use-workspace.ts";
 import { RoomSection } from "./room-section.tsx";
 
 const MoreUnread = onDemand(() => import("./more-unread.tsx"), "MoreUnread");
+const LaterCount = onDemand(() => import("../later/later-count.tsx"), "LaterCount");
 const AwayMark = onDemand(() => import("./away-mark.tsx"), "AwayMark");
 const AccountMenu = onDemand(() => import("./account-menu.tsx"), "AccountMenu");
 
@@ -80,6 +82,11 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
           <ListItem name="threads" icon={ThreadIcon} is_new={unreadThreads > 0}>
             {unreadThreads > 0 && <span class="hidden-visually">, {text.rooms.unread}</span>}
             {threadCalls > 0 && <span class="call-count">{badge(threadCalls)}</span>}
+          </ListItem>
+          <ListItem name="later" icon={BookmarkIcon}>
+            <Suspense fallback={null}>
+              <LaterCount />
+            </Suspense>
           </ListItem>
           <li>
             <button type="button" class="room-item" data-testid="open-directory" onClick={() => openDialog("people")}>
@@ -165,7 +172,7 @@ interface ListItemProps {
 
 function ListItem({ name, icon: Icon, is_new = false, children }: ListItemProps) {
   return (
-    <li class={name === "threads" ? undefined : "only-wide"}>
+    <li class={name === "threads" || name === "later" ? undefined : "only-wide"}>
       <button
         type="button"
         class={is_new ? "room-item room-item-unread" : "room-item"}
