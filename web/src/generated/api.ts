@@ -1723,6 +1723,8 @@ export interface components {
         };
         /** @description `POST /api/v1/later/scheduled`. */
         ScheduleMessage: {
+            /** @description Shows the reply in the room, too. */
+            also_in_room?: boolean;
             /** @description Milliseconds since 1970, in the future by at most 366 days. */
             at_ms: number;
             body?: string;
@@ -1736,6 +1738,8 @@ export interface components {
             room: number;
         };
         ScheduledMessage: {
+            /** @description The reply will be shown in the room, too. */
+            also_in_room?: boolean;
             /** @description Milliseconds since 1970. */
             at_ms: number;
             body: string;

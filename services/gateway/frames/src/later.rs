@@ -51,6 +51,9 @@ pub struct ScheduledMessage {
     pub body: String,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reply_to: Option<Seq>,
+    /// The reply will be shown in the room, too.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub also_in_room: bool,
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub files: Vec<File>,
     /// Why it was not posted. Absent while it waits.
@@ -151,6 +154,9 @@ pub struct ScheduleMessage {
     /// The message that it replies to.
     #[serde(default)]
     pub reply_to: Option<Seq>,
+    /// Shows the reply in the room, too.
+    #[serde(default)]
+    pub also_in_room: bool,
     /// Complete uploads.
     #[serde(default)]
     #[schemars(length(max = limits::FILES_PER_MESSAGE_MAX))]

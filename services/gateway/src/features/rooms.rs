@@ -266,11 +266,7 @@ pub(crate) fn post_command(
     if files.is_empty() || !body.is_empty() {
         validate::body(&body)?;
     }
-    if also_in_room && reply_to.is_none() {
-        return Err(Error::bad_request(
-            "also_in_room: only a reply can have it; add reply_to",
-        ));
-    }
+    validate::also_in_room(also_in_room, reply_to)?;
     let reply_to = reply_to.map_or(0, |seq| seq.0);
     Ok(command::Body::PostMessage(PostMessage {
         room: room.0,

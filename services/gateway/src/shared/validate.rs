@@ -92,6 +92,18 @@ pub(crate) fn time_zone(name: &str) -> Result<(), Error> {
     }
 }
 
+pub(crate) fn also_in_room(
+    also_in_room: bool,
+    reply_to: Option<frames::ids::Seq>,
+) -> Result<(), Error> {
+    if also_in_room && reply_to.is_none() {
+        return Err(Error::bad_request(
+            "also_in_room: only a reply can have it; add reply_to",
+        ));
+    }
+    Ok(())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,7 +1,7 @@
 // Writes messages into a room or a thread. Also without a connection: the message then waits in the
 // outbox.
 
-import { useSignal } from "@preact/signals";
+import { type Signal, useSignal } from "@preact/signals";
 import { Suspense } from "preact/compat";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
@@ -32,11 +32,11 @@ interface ComposerProps {
   thread?: Seq;
   /** Called after sending a message. */
   toLatest(): void;
-  /** Whether the reply that is being sent goes to the room too. */
-  takeAlsoInRoom?(): boolean;
+  /** Whether the next reply goes to the room too. */
+  alsoInRoom?: Signal<boolean>;
 }
 
-export function Composer({ room, thread, toLatest, takeAlsoInRoom }: ComposerProps) {
+export function Composer({ room, thread, toLatest, alsoInRoom }: ComposerProps) {
   const workspace = useWorkspace();
   const { engine } = workspace;
   const text = words.value.composer;
@@ -44,7 +44,7 @@ export function Composer({ room, thread, toLatest, takeAlsoInRoom }: ComposerPro
   const place = is_thread ? `${room.id}.${thread}.reply` : `${room.id}`;
   const state = useField(place);
   const { field, draft, fail } = state;
-  const later = { room, thread, place, state, isOpen: useSignal(false) };
+  const later = { room, thread, place, state, alsoInRoom, isOpen: useSignal(false) };
   /** Keeps the order of the messages. */
   const last = useRef(Promise.resolve());
   /** Commands that have left the field, and may return to it. */
@@ -60,8 +60,10 @@ export function Composer({ room, thread, toLatest, takeAlsoInRoom }: ComposerPro
   /** Puts a text that was not sent back into the field. */
   const restore = (body: string) => draft.write([body, draft.text.value].filter((part) => part !== "").join("\n"));
   const send = async (body: string, files: readonly SentFile[]) => {
+    const isAlsoInRoom = alsoInRoom?.peek();
+    if (alsoInRoom) alsoInRoom.value = false;
     try {
-      await engine.send(room.id, await withEmoji(body), thread, files, takeAlsoInRoom?.());
+      await engine.send(room.id, await withEmoji(body), thread, files, isAlsoInRoom);
       // Deleted last, so that the draft survives a crash before the message is stored.
       draft.sent();
       toLatest();

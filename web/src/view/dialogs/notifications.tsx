@@ -41,7 +41,7 @@ export function NotificationSettings() {
       mail.value = answer;
     });
   }, []);
-  const forms = useContext(UnsavedForms);
+  const { forms } = useContext(UnsavedForms);
   /** Increased to fill the form again. */
   const fills = useSignal(0);
   // Without this, saving would undo what the user has changed on another device meanwhile.

@@ -32,6 +32,7 @@ interface SendLaterProps {
   thread: Seq | undefined;
   place: string;
   state: FieldState;
+  alsoInRoom: Signal<boolean> | undefined;
   /** Whether the dialog is open. */
   isOpen: Signal<boolean>;
 }
@@ -120,7 +121,7 @@ function isWithReminderBot(workspace: Workspace, room: RoomSync): boolean {
   return !workspace.people.value.some(({ id, role }) => id === partner && role !== "bot");
 }
 
-function ScheduleDialog({ room, thread, state, isOpen, contents }: SendLaterProps & { contents: Contents }) {
+function ScheduleDialog({ room, thread, state, alsoInRoom, isOpen, contents }: SendLaterProps & { contents: Contents }) {
   const text = laterWords.value;
   /** The chosen time, while the files or the request are on their way. */
   const chosenMs = useSignal<number | undefined>(undefined);
@@ -149,8 +150,9 @@ function ScheduleDialog({ room, thread, state, isOpen, contents }: SendLaterProp
         // The first line keeps its indentation: it may be code.
         body: await withEmoji(typed.replace(/^(?:[^\S\n]*\n)+/, "").trimEnd()),
         files: files.flatMap(({ id }) => id ?? []),
-        ...(thread !== undefined && { reply_to: thread }),
+        ...(thread !== undefined && { reply_to: thread, also_in_room: alsoInRoom?.peek() === true }),
       });
+      if (alsoInRoom) alsoInRoom.value = false;
       state.failure.value = undefined;
       confirmScheduled(contents, attempt, atMs);
       // The dialog keeps the focus until it is gone.

@@ -150,11 +150,7 @@ export function Thread({ room, shown }: ThreadProps) {
               reading.finish();
               toLatest();
             }}
-            takeAlsoInRoom={() => {
-              const isTicked = alsoInRoom.peek();
-              alsoInRoom.value = false;
-              return isTicked;
-            }}
+            alsoInRoom={alsoInRoom}
           />
           {canAlsoSend.current && !room.archived && <AlsoSend room={room} root={root} isTicked={alsoInRoom} />}
         </div>

@@ -55,6 +55,7 @@ pub(super) fn from_wire(found: v1::ScheduledMessage) -> Result<ScheduledMessage,
         room: RoomId(found.room),
         body: found.body,
         reply_to: (found.reply_to > 0).then_some(Seq(found.reply_to)),
+        also_in_room: found.also_in_room,
         files: found.files.into_iter().map(convert::file).collect(),
     })
 }
@@ -81,10 +82,12 @@ async fn schedule(
 ) -> Result<NoContent, Error> {
     auth.user_limiter.count_request(caller.user.id)?;
     validate_body(&request.body)?;
+    validate::also_in_room(request.also_in_room, request.reply_to)?;
     let body = command::Body::ScheduleMessage(v1::ScheduleMessage {
         room: request.room.0,
         body: request.body,
         reply_to: request.reply_to.map_or(0, |seq| seq.0),
+        also_in_room: request.also_in_room,
         files: request.files.iter().map(|file| file.0).collect(),
         at_ms: request.at_ms,
         token_hash: parent_hash(&caller),

@@ -5,7 +5,8 @@
 use bytes::Bytes;
 use futures_util::future::join_all;
 use proto::v1::{
-    JobKind, LinkPreview, ListLinkPreviewJobsRequest, StoreLinkPreviews, command, effect,
+    GetSettingsRequest, JobKind, LinkPreview, ListLinkPreviewJobsRequest, StoreLinkPreviews,
+    command, effect,
 };
 use reqwest::Url;
 use tokio::task::spawn_blocking;
@@ -48,6 +49,18 @@ impl LinkPreviewJob {
             outgoing,
             own: own.filter_map(|address| address.parse().ok()).collect(),
         }
+    }
+
+    /// The addresses of the chat, and that of calls: the page draws its own cards for both.
+    async fn never_fetched(&self) -> Result<Vec<Url>, Error> {
+        let request = GetSettingsRequest::default();
+        let settings = self.replicas.reads.query(request).await?.settings;
+        let template = settings.unwrap_or_default().call_url;
+        let calls = template
+            .split("{room}")
+            .next()
+            .and_then(|start| start.parse().ok());
+        Ok(self.own.iter().cloned().chain(calls).collect())
     }
 
     /// `None`: the link leads to nothing that can be shown.
@@ -143,7 +156,7 @@ impl Kind for LinkPreviewJob {
         let Some(job) = found.and_then(|mut found| found.jobs.pop()) else {
             return Ok(Attempt::Idle);
         };
-        let links = links::find(&job.text, &self.own);
+        let links = links::find(&job.text, &self.never_fetched().await?);
         let mut requests = Vec::new();
         for (written, url) in &links {
             if !job.settled.contains(written) {

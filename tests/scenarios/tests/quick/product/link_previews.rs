@@ -183,6 +183,25 @@ async fn leaves_the_networks_of_webhooks_alone() -> Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn fetches_no_link_of_a_call() -> Result<()> {
+    let (chat, site) = (
+        start_enabled(&[NETWORKS]).await?,
+        Site::start("127.0.0.1").await?,
+    );
+    let calls = site.url.replace("http:", "https:");
+    let team = json!({"call_url": format!("{calls}/call/{{room}}")});
+    chat.owner.expect(204, "PATCH team", team).await?;
+    // Only the first three links of a message are fetched.
+    let text = format!("{calls}/call/a {calls}/call/b {calls}/call/c {}", site.url);
+    let seq = chat.owner.post(GENERAL, &text).await?;
+    assert_eq!(
+        wait_for_previews(&chat.owner, seq).await?[0]["url"],
+        site.url
+    );
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn checks_each_redirect_and_reads_only_the_beginning_of_a_page() -> Result<()> {
     let (chat, site) = (
         start_enabled(&[NETWORKS]).await?,

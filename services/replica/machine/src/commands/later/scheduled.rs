@@ -33,6 +33,7 @@ impl Context<'_> {
             room: command.room,
             body: command.body,
             reply_to: command.reply_to,
+            also_in_room: command.also_in_room && command.reply_to != 0,
             at_ms: command.at_ms,
             ..ScheduledMessage::default()
         };
@@ -177,6 +178,7 @@ impl Context<'_> {
             room: message.room,
             body: message.body.clone(),
             reply_to: message.reply_to,
+            also_in_room: message.also_in_room,
             files: file_ids(message),
             online,
             ..PostMessage::default()

@@ -374,6 +374,24 @@ fn keeps_the_text_and_notifies_the_author_when_a_right_has_ended() {
 }
 
 #[test]
+fn shows_a_scheduled_reply_in_the_room_only_if_its_author_chose_that() {
+    for also_in_room in [false, true] {
+        let mut lab = Lab::new();
+        lab.schedule(ScheduleMessage {
+            reply_to: lab.seq,
+            also_in_room,
+            ..lab.draft()
+        });
+        let effects = lab.wait(HOUR_MS);
+        let (_, _, reply) = &messages(&effects)[0];
+        assert_eq!(
+            (reply.also_in_room, reply.thread_only),
+            (also_in_room, !also_in_room)
+        );
+    }
+}
+
+#[test]
 fn posts_nothing_for_an_author_who_was_deactivated_until_the_author_asks_again() {
     let mut lab = Lab::new();
     let id = lab.schedule(lab.draft());
