@@ -121,7 +121,7 @@ test("shows the slot, the latency and the replicas of a message", async () => {
   await expect(details).toHaveAttribute("data-seq", seq);
   const text = await details.textContent();
   assert.match(text, /slot [\d,]+ in the log/);
-  assert.match(text, /Stored by a majorityafter [\d.,]+ m?s/);
+  assert.match(text, /Stored by a majority(after|within) [\d.,]+ m?s/);
   await details.filter({ hasText: "Visible onr1, r2, r3" }).waitFor();
   await details.filter({ hasText: "Stored onr1, r2, r3" }).waitFor();
   await expect(details).toHaveText(/Ballot\d+\.\d+, proposed by r[123]/);
@@ -134,7 +134,7 @@ test("shows the slot, the latency and the replicas of a message", async () => {
   await alice.id("menu-xray").press("Enter");
   await alice.id("xray").waitFor();
   const timeline = await alice.id("xray-step").allTextContents();
-  assert.match(timeline.join("\n"), /^Written on this device.*\n(.*after [\d.,]+ m?s\n)+Shown on this deviceafter/);
+  assert.match(timeline.join("\n"), /^Written on this device.*\n(.*(after|within) [\d.,]+ m?s\n)+Shown on this deviceafter/);
   await alice.page.keyboard.press("Escape");
 });
 

@@ -18,7 +18,15 @@ export async function findings(page, rules) {
   if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(source);
   return page.evaluate(async (runOnly) => {
     const options = { resultTypes: ["violations"], ...(runOnly && { runOnly }) };
+    // A delayed animation, such as that of "Sent", must not begin to fade while axe measures.
+    const waiting = document.getAnimations().filter(({ playState }) => playState === "running");
+    for (const animation of waiting) {
+      const { progress, endTime } = animation.effect.getComputedTiming();
+      if (progress !== null && Number.isFinite(endTime)) animation.finish();
+      else animation.pause();
+    }
     const { violations } = await globalThis.axe.run(document, options);
+    for (const animation of waiting) if (animation.playState === "paused") animation.play();
     return violations
       .filter(({ impact }) => impact === "serious" || impact === "critical")
       .map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html.slice(0, 120)).join(" | ")}`);

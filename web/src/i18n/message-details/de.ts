@@ -18,6 +18,7 @@ export const de: typeof en = {
   },
   sentAgain: (attempt) => `Erneut geschickt (${attempt}. Versuch)`,
   after: (time) => `nach ${time}`,
+  within: (time) => `spätestens nach ${time}`,
   noTime: "keine Zeit gemeldet",
   measured: "Die Zeiten geben an, wann dieses Gerät nach seiner eigenen Uhr von einem Schritt erfahren hat.",
   notMeasured: (count) =>

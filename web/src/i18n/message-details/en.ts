@@ -16,6 +16,7 @@ export const en = {
   },
   sentAgain: (attempt: number) => `Sent again (attempt ${attempt})`,
   after: (time: string) => `after ${time}`,
+  within: (time: string) => `within ${time}`,
   noTime: "no time reported",
   measured: "Each time is when this device learned of the step, by its own clock.",
   notMeasured: (count: number) =>

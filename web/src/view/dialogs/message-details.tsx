@@ -45,17 +45,21 @@ export function MessageDetails({ event, close }: MessageDetailsProps) {
 function Way({ steps }: { steps: Steps }) {
   const text = detailWords.value;
   const writtenMs = steps.written?.[0] ?? 0;
-  const timeOf = (step: Step, atMs: number | undefined) => {
+  const way = wayOf(steps);
+  const timeOf = (step: Step, index: number) => {
     if (step === "written") return exactDate(writtenMs);
+    // A report can be overtaken by that of the next step, whose time then is an upper bound.
+    const timed = way.slice(index).find(({ atMs }) => atMs !== undefined);
     // The clock of the device may have been set back meanwhile.
-    if (atMs === undefined || atMs < writtenMs) return text.noTime;
-    return text.after(exactDuration(atMs - writtenMs, language.value));
+    if (timed?.atMs === undefined || timed.atMs < writtenMs) return text.noTime;
+    const duration = exactDuration(timed.atMs - writtenMs, language.value);
+    return timed === way[index] ? text.after(duration) : text.within(duration);
   };
   return (
     <>
       <h3>{text.way}</h3>
       <ol class="xray-way">
-        {wayOf(steps).map(({ step, atMs, attempt }) => (
+        {way.map(({ step, attempt }, index) => (
           <li
             key={`${step}${attempt}`}
             class={WAITS.includes(step) || attempt !== undefined ? "xray-delay" : undefined}
@@ -63,7 +67,7 @@ function Way({ steps }: { steps: Steps }) {
             data-step={step}
           >
             <span>{attempt === undefined ? text.steps[step] : text.sentAgain(attempt)}</span>
-            <span class="xray-time">{timeOf(step, atMs)}</span>
+            <span class="xray-time">{timeOf(step, index)}</span>
           </li>
         ))}
       </ol>
