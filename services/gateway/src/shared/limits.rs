@@ -167,8 +167,10 @@ pub(crate) const EMOJI_SIDE: u32 = 128;
 pub(crate) const PICTURE_BODY_TIMEOUT: Duration = Duration::from_secs(60);
 /// What is read of a linked page, and the size of its picture.
 pub(crate) const LINK_RESPONSE_BYTES_MAX: usize = 1_000_000;
-/// For a linked page with all its redirects, and once more for its picture.
+/// For a linked page with all its redirects, and once more for its pictures.
 pub(crate) const LINK_TIMEOUT: Duration = Duration::from_secs(5);
+/// The first picture of a page may be gone, or in a format that the gateway does not decode.
+pub(crate) const LINK_PICTURES_TRIED_MAX: usize = 3;
 /// Enough for a short link that leads to a site that chooses a language.
 pub(crate) const LINK_REDIRECTS_MAX: usize = 5;
 pub(crate) const LINK_PREVIEW_PACE: Pace = Pace {

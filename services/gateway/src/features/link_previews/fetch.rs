@@ -6,7 +6,7 @@
 use bytes::{Bytes, BytesMut};
 use reqwest::header::{ACCEPT, CONTENT_TYPE, HeaderName, LOCATION};
 use reqwest::{Response, Url};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout_at};
 
 use super::links::is_plain_web_address;
 use crate::shared::limits::{LINK_REDIRECTS_MAX, LINK_RESPONSE_BYTES_MAX, LINK_TIMEOUT};
@@ -21,11 +21,14 @@ pub(super) struct Fetched {
     /// In small letters.
     pub(super) content_type: String,
     pub(super) content: Content,
+    /// Why a page has only arrived in part.
+    pub(super) interruption: Option<Failure>,
 }
 
 pub(super) enum Content {
-    /// Its beginning, if it exceeds the limit.
+    /// Its beginning, if it exceeds a limit or breaks off.
     Page(Bytes),
+    /// The content may turn out to be something else.
     Picture(Bytes),
     /// Another type, or a picture that exceeds the limit.
     Other,
@@ -46,10 +49,13 @@ pub(super) enum Failure {
     Redirects,
 }
 
-pub(super) async fn fetch(outgoing: &Outgoing, url: Url) -> Result<Fetched, Failure> {
-    let fetched = async { read(follow(outgoing, url).await?).await };
-    let fetched = timeout(LINK_TIMEOUT, fetched).await;
-    fetched.map_err(|_| Failure::Slow)?
+pub(super) async fn fetch(
+    outgoing: &Outgoing,
+    url: Url,
+    deadline: Instant,
+) -> Result<Fetched, Failure> {
+    let response = timeout_at(deadline, follow(outgoing, url)).await;
+    read(response.map_err(|_| Failure::Slow)??, deadline).await
 }
 
 async fn follow(outgoing: &Outgoing, mut url: Url) -> Result<Response, Failure> {
@@ -76,15 +82,19 @@ async fn follow(outgoing: &Outgoing, mut url: Url) -> Result<Response, Failure> 
     Err(Failure::Redirects)
 }
 
-async fn read(mut response: Response) -> Result<Fetched, Failure> {
+async fn read(mut response: Response, deadline: Instant) -> Result<Fetched, Failure> {
     let content_type = header(&response, CONTENT_TYPE).to_ascii_lowercase();
     let is = |prefix: &str| content_type.starts_with(prefix);
+    let (mut body, mut interruption) = (BytesMut::new(), None);
     let content = if is("text/html") || is("application/xhtml+xml") {
-        Content::Page(beginning(&mut response).await?.0)
-    } else if is("image/") {
-        match beginning(&mut response).await? {
-            (content, true) => Content::Picture(content),
-            (_, false) => Content::Other,
+        // A page describes itself at its beginning, so a slow rest does not matter.
+        interruption = read_body(&mut response, &mut body, deadline).await.err();
+        Content::Page(body.freeze())
+    } else if is("image/") || content_type.ends_with("/octet-stream") {
+        // Object stores serve a picture as a stream of octets unless its uploader has named a type.
+        match read_body(&mut response, &mut body, deadline).await? {
+            true => Content::Picture(body.freeze()),
+            false => Content::Other,
         }
     } else {
         Content::Other
@@ -93,20 +103,29 @@ async fn read(mut response: Response) -> Result<Fetched, Failure> {
         url: response.url().clone(),
         content_type,
         content,
+        interruption,
     })
 }
 
-/// The body up to the limit, and whether that is all of it.
-async fn beginning(response: &mut Response) -> Result<(Bytes, bool), Failure> {
-    let mut content = BytesMut::new();
-    while let Some(piece) = response.chunk().await.map_err(|_| Failure::Unreachable)? {
-        let space = LINK_RESPONSE_BYTES_MAX - content.len();
-        content.extend_from_slice(&piece[..piece.len().min(space)]);
+/// Reads up to the limit, and returns whether that is all. After a failure, `body` has what arrived.
+async fn read_body(
+    response: &mut Response,
+    body: &mut BytesMut,
+    deadline: Instant,
+) -> Result<bool, Failure> {
+    loop {
+        let piece = timeout_at(deadline, response.chunk())
+            .await
+            .map_err(|_| Failure::Slow)?;
+        let Some(piece) = piece.map_err(|_| Failure::Unreachable)? else {
+            return Ok(true);
+        };
+        let space = LINK_RESPONSE_BYTES_MAX - body.len();
+        body.extend_from_slice(&piece[..piece.len().min(space)]);
         if piece.len() > space {
-            return Ok((content.freeze(), false));
+            return Ok(false);
         }
     }
-    Ok((content.freeze(), true))
 }
 
 fn header(response: &Response, name: HeaderName) -> String {

@@ -10,17 +10,18 @@ use proto::v1::{
 };
 use reqwest::Url;
 use tokio::task::spawn_blocking;
+use tokio::time::Instant;
 use uuid::Uuid;
 
 use super::fetch::{Content, Failure, fetch};
 use super::links;
 use super::page::{self, Summary};
 use crate::features::files::Files;
-use crate::features::files::preview::conversion::Purpose;
+use crate::features::files::preview::conversion::{Picture, Purpose};
 use crate::shared::config::Options;
 use crate::shared::errors::Error;
 use crate::shared::jobs::{Attempt, Found, Kind, Pace};
-use crate::shared::limits::LINK_PREVIEW_PACE;
+use crate::shared::limits::{LINK_PREVIEW_PACE, LINK_TIMEOUT};
 use crate::shared::outgoing::Outgoing;
 use crate::shared::replicas::Replicas;
 use frames::ids::{Cid, UserId};
@@ -51,16 +52,10 @@ impl LinkPreviewJob {
         }
     }
 
-    /// The addresses of the chat, and that of calls: the page draws its own cards for both.
-    async fn never_fetched(&self) -> Result<Vec<Url>, Error> {
+    async fn call_url(&self) -> Result<String, Error> {
         let request = GetSettingsRequest::default();
         let settings = self.replicas.reads.query(request).await?.settings;
-        let template = settings.unwrap_or_default().call_url;
-        let calls = template
-            .split("{room}")
-            .next()
-            .and_then(|start| start.parse().ok());
-        Ok(self.own.iter().cloned().chain(calls).collect())
+        Ok(settings.unwrap_or_default().call_url)
     }
 
     /// `None`: the link leads to nothing that can be shown.
@@ -70,18 +65,18 @@ impl LinkPreviewJob {
         written: &str,
         url: &Url,
     ) -> Result<Option<LinkPreview>, Failure> {
-        let fetched = fetch(&self.outgoing, url.clone()).await?;
+        let fetched = fetch(&self.outgoing, url.clone(), Instant::now() + LINK_TIMEOUT).await?;
         let (summary, picture) = match fetched.content {
             Content::Other => return Ok(None),
-            Content::Picture(content) => (Summary::default(), Some(content)),
+            Content::Picture(content) => (Summary::default(), self.convert(author, content).await),
             Content::Page(content) => {
                 let content_type = fetched.content_type;
                 let summary = spawn_blocking(move || page::summarise(&content, &content_type));
                 let summary = summary.await.unwrap_or_default();
                 if summary.title.is_empty() {
-                    return Ok(None);
+                    return fetched.interruption.map_or(Ok(None), Err);
                 }
-                let picture = self.fetch_picture(&fetched.url, &summary.picture).await;
+                let picture = self.fetch_picture(author, fetched.url, &summary).await;
                 (summary, picture)
             }
         };
@@ -95,31 +90,45 @@ impl LinkPreviewJob {
             description: summary.description,
             ..LinkPreview::default()
         };
-        if let Some(content) = picture
-            && let Err(error) = self.add_picture(author, content, &mut preview).await
+        if let Some(picture) = picture
+            && let Err(error) = self.add_picture(author, picture, &mut preview).await
         {
             tracing::debug!(%error, "cannot store the picture of a link");
         }
         Ok((preview.picture > 0 || !preview.title.is_empty()).then_some(preview))
     }
 
-    /// A preview can do without its picture, so a failure is `None`.
-    async fn fetch_picture(&self, page: &Url, address: &str) -> Option<Bytes> {
-        let url = page.join(address).ok().filter(|_| !address.is_empty())?;
-        match fetch(&self.outgoing, url).await.ok()?.content {
-            Content::Picture(content) => Some(content),
-            Content::Page(_) | Content::Other => None,
+    /// The first picture of a page that can be shown. A preview can do without, so a failure is `None`.
+    async fn fetch_picture(&self, author: UserId, page: Url, summary: &Summary) -> Option<Picture> {
+        let base = page.join(&summary.base).unwrap_or(page);
+        let deadline = Instant::now() + LINK_TIMEOUT;
+        for address in &summary.pictures {
+            if Instant::now() < deadline
+                && let Ok(url) = base.join(address)
+                && let Ok(fetched) = fetch(&self.outgoing, url, deadline).await
+                && let Content::Picture(content) = fetched.content
+                && let Some(picture) = self.convert(author, content).await
+            {
+                return Some(picture);
+            }
         }
+        None
+    }
+
+    async fn convert(&self, author: UserId, content: Bytes) -> Option<Picture> {
+        let converted = self.files.convert(author, Purpose::Link, content).await;
+        converted
+            .inspect_err(|error| tracing::debug!(%error, "cannot convert the picture of a link"))
+            .ok()
     }
 
     /// The picture becomes a file of the author, and so counts against that user's space.
     async fn add_picture(
         &self,
         author: UserId,
-        content: Bytes,
+        picture: Picture,
         preview: &mut LinkPreview,
     ) -> Result<(), Error> {
-        let picture = self.files.convert(author, Purpose::Link, content).await?;
         let size = (picture.width, picture.height);
         preview.picture = self.files.store_picture(author, picture).await?.0;
         (preview.width, preview.height) = size;
@@ -156,7 +165,7 @@ impl Kind for LinkPreviewJob {
         let Some(job) = found.and_then(|mut found| found.jobs.pop()) else {
             return Ok(Attempt::Idle);
         };
-        let links = links::find(&job.text, &self.never_fetched().await?);
+        let links = links::find(&job.text, &self.own, &self.call_url().await?);
         let mut requests = Vec::new();
         for (written, url) in &links {
             if !job.settled.contains(written) {

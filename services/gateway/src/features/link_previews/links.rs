@@ -6,8 +6,8 @@ use reqwest::Url;
 use frames::limits::{LINK_BYTES_MAX, LINK_PREVIEWS_MAX};
 
 /// The first links outside of code, each as it is written and as an address. `own`: the addresses
-/// of the chat itself, whose links the page shows without a request.
-pub(super) fn find(text: &str, own: &[Url]) -> Vec<(String, Url)> {
+/// of the chat itself, whose links the page shows without a request, as it does those of `call_url`.
+pub(super) fn find(text: &str, own: &[Url], call_url: &str) -> Vec<(String, Url)> {
     let mut finder = LinkFinder::new();
     finder.kinds(&[LinkKind::Url]);
     let mut found: Vec<(String, Url)> = Vec::new();
@@ -18,6 +18,9 @@ pub(super) fn find(text: &str, own: &[Url]) -> Vec<(String, Url)> {
             let Ok(mut url) = Url::parse(written) else {
                 continue;
             };
+            if is_call(&url, call_url) {
+                continue;
+            }
             url.set_fragment(None);
             let is_wanted = written.len() <= LINK_BYTES_MAX
                 && is_plain_web_address(&url)
@@ -39,6 +42,23 @@ pub(super) fn is_plain_web_address(url: &Url) -> bool {
     matches!(url.scheme(), "http" | "https")
         && url.username().is_empty()
         && url.password().is_none()
+}
+
+/// `call_url`: the team's address for calls, with `{room}` in any of its parts or in none.
+fn is_call(url: &Url, call_url: &str) -> bool {
+    // Parsing leaves small letters as they are.
+    const NAME: &str = "nameofthecall";
+    let Ok(example) = Url::parse(&call_url.replace("{room}", NAME)) else {
+        return false;
+    };
+    let mut parts = example.as_str().split(NAME);
+    let (Some(before), Some(after)) = (parts.next(), parts.next()) else {
+        return is_below(url, &example);
+    };
+    url.as_str().strip_prefix(before).is_some_and(|rest| {
+        let rest = rest.trim_start_matches(|c: char| c.is_ascii_alphanumeric());
+        rest.starts_with(after)
+    })
 }
 
 fn is_below(url: &Url, own: &Url) -> bool {
@@ -79,7 +99,7 @@ mod tests {
 
     fn links(text: &str) -> Vec<String> {
         let own = ["https://team.example/chat/".parse().unwrap()];
-        let found = find(text, &own).into_iter();
+        let found = find(text, &own, "").into_iter();
         found.map(|(written, _)| written).collect()
     }
 
@@ -117,6 +137,30 @@ mod tests {
             assert_eq!(links(text), [""; 0], "{text}");
         }
         assert_eq!(links("https://team.example/chatter").len(), 1);
+    }
+
+    #[test]
+    fn leaves_out_calls_wherever_their_address_has_the_name() {
+        for (call_url, call) in [
+            ("https://meet.example", "https://meet.example/k7x"),
+            (
+                "https://meet.example/team-{room}",
+                "https://meet.example/team-k7x",
+            ),
+            (
+                "https://meet.example/join?id={room}&a=1",
+                "https://meet.example/join?id=k7x&a=1",
+            ),
+            (
+                "https://meet.example/#/{room}",
+                "https://meet.example/#/k7x",
+            ),
+            ("https://{room}.meet.example", "https://k7x.meet.example/"),
+        ] {
+            let found = find(&format!("{call} https://a.example"), &[], call_url);
+            let written: Vec<&str> = found.iter().map(|(written, _)| written.as_str()).collect();
+            assert_eq!(written, ["https://a.example"], "{call_url}");
+        }
     }
 
     #[test]

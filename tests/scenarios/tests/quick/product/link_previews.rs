@@ -1,11 +1,14 @@
 //! Previews of links, fetched from a site of the test.
 
+use std::convert::Infallible;
 use std::future::pending;
 
 use anyhow::{Context as _, Result};
 use axum::Router;
+use axum::body::Body;
 use axum::http::{HeaderMap, Uri, header};
 use axum::response::{Html, IntoResponse as _, Redirect, Response};
+use futures_util::{StreamExt as _, stream};
 use scenarios::client::GENERAL;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
@@ -72,6 +75,17 @@ async fn respond(uri: Uri, headers: HeaderMap, mut released: watch::Receiver<boo
                 " ".repeat(1_000_000)
             ))
             .into_response()
+        }
+        "/gallery" => Html(
+            "<title>Gallery</title><base href=/store/><meta property=og:image content=drawing>\
+             <meta property=og:image content=untyped>",
+        )
+        .into_response(),
+        "/store/drawing" => ([(header::CONTENT_TYPE, "image/svg+xml")], "<svg/>").into_response(),
+        "/store/untyped" => ([(header::CONTENT_TYPE, "binary/octet-stream")], GIF).into_response(),
+        "/stalls" => {
+            let head = stream::iter([Ok::<_, Infallible>("<title>Stalls</title>")]);
+            Html(Body::from_stream(head.chain(stream::pending()))).into_response()
         }
         "/never" => pending().await,
         "/held" => {
@@ -224,15 +238,36 @@ async fn checks_each_redirect_and_reads_only_the_beginning_of_a_page() -> Result
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn takes_the_first_picture_that_can_be_shown() -> Result<()> {
+    let (chat, mut site) = (
+        start_enabled(&[NETWORKS]).await?,
+        Site::start("127.0.0.1").await?,
+    );
+    let seq = chat
+        .owner
+        .post(GENERAL, &format!("{}/gallery", site.url))
+        .await?;
+    let found = wait_for_previews(&chat.owner, seq).await?;
+    assert_fields(&found[0]["picture"], &json!({"width": 1, "height": 1}));
+    for path in ["/gallery", "/store/drawing", "/store/untyped"] {
+        assert_eq!(site.next().await?, path);
+    }
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn gives_up_on_a_slow_site_without_delaying_other_previews() -> Result<()> {
     let (chat, mut site) = (
         start_enabled(&[NETWORKS]).await?,
         Site::start("127.0.0.1").await?,
     );
-    chat.owner
-        .post(GENERAL, &format!("{}/never", site.url))
+    let slow = chat
+        .owner
+        .post(GENERAL, &format!("{0}/never {0}/stalls", site.url))
         .await?;
-    assert_eq!(site.next().await?, "/never");
+    let mut paths = [site.next().await?, site.next().await?];
+    paths.sort();
+    assert_eq!(paths, ["/never", "/stalls"]);
     let held = chat
         .owner
         .post(GENERAL, &format!("{}/held", site.url))
@@ -248,6 +283,9 @@ async fn gives_up_on_a_slow_site_without_delaying_other_previews() -> Result<()>
     wait_for_previews(&chat.owner, held).await?;
     let entry = wait_for_failure(&chat).await?;
     assert_eq!(entry["error"], "A site did not respond within 5 s.");
+    // The beginning of a page is enough.
+    let found = wait_for_previews(&chat.owner, slow).await?;
+    assert_eq!(column(&found, "title"), json!(["Stalls"]));
     Ok(())
 }
 
