@@ -40,6 +40,7 @@ impl Context<'_> {
         self.require_destination(author, &message)?;
         self.require_time_to_send(message.at_ms)?;
         message.files = self.files_to_send(author, &command.files)?;
+        self.require_unscheduled_files(author, &command.files)?;
         require_content(&message)?;
         let count: i64 = self.connection.value(
             "SELECT count(*) FROM scheduled_messages WHERE user = ?1",
@@ -228,6 +229,23 @@ impl Context<'_> {
         let room = self.permitted_room(user, message.room)?;
         if message.reply_to != 0 && !has_message(self.connection, room, Seq(message.reply_to))? {
             return Err(CommandRefusal::ReplyTargetMissing.into());
+        }
+        Ok(())
+    }
+
+    /// Only one message can post a file. The other one would fail when its author is not there to see
+    /// it, and deleting either would delete the file of both.
+    fn require_unscheduled_files(&self, user: UserId, files: &[u64]) -> Result<(), CommandError> {
+        if files.is_empty() {
+            return Ok(());
+        }
+        let scheduled = scheduled_by(self.connection, user)?;
+        if scheduled
+            .iter()
+            .flat_map(file_ids)
+            .any(|file| files.contains(&file))
+        {
+            return Err(CommandRefusal::NoSuchFile.into());
         }
         Ok(())
     }
