@@ -165,7 +165,7 @@ fn statement(
         require("e.ts >=", number(after_ms));
     }
     let authors = match &request.from {
-        Some(name) => Some(("author", accounts_named(connection, name)?)),
+        Some(name) => Some(("author", accounts_named(connection, user, name)?)),
         None => None,
     };
     let rooms = request.in_room.is_some().then_some(("room", rooms));
@@ -223,8 +223,12 @@ fn hit(
     })
 }
 
-/// The account with this name, or else all whose names contain it.
-fn accounts_named(connection: &Connection, name: &str) -> Result<Vec<i64>, StorageError> {
+/// The account with this name, or else the user for `me`, or else all whose names contain it.
+fn accounts_named(
+    connection: &Connection,
+    user: UserId,
+    name: &str,
+) -> Result<Vec<i64>, StorageError> {
     let exact: Option<i64> = connection.find_value(
         "SELECT id FROM state.accounts WHERE name_folded IN (?1, ?2)
          ORDER BY name_folded = ?1 DESC",
@@ -232,6 +236,9 @@ fn accounts_named(connection: &Connection, name: &str) -> Result<Vec<i64>, Stora
     )?;
     if let Some(exact) = exact {
         return Ok(vec![exact]);
+    }
+    if name.eq_ignore_ascii_case("me") {
+        return Ok(vec![to_sql(user.0)]);
     }
     let mut closest = Closest::to(name);
     let mut statement = connection.prepare_cached("SELECT id, name FROM state.accounts")?;

@@ -444,6 +444,8 @@ fn finds_messages_by_filters_alone() {
     );
     let in_general = [(1, "the quorum is back".to_owned())];
     assert_eq!(found(&fixture, 2, &from("Ann")), in_general);
+    let own = find(&fixture, 2, &from("Me")).hits;
+    assert!(!own.is_empty() && own.iter().all(|hit| hit.author == 2));
     let without_one = Search {
         without: vec!["one".to_owned()],
         ..from("Ann")
