@@ -27,7 +27,7 @@ export type Part =
 /** `@room` mentions all members of the room. */
 const ROOM_MENTION = "room";
 
-/** The words that call several members. An older account with such a name keeps its mentions. */
+/** The words that call several members, but not in `@all-hands`. An older account with such a name wins. */
 const KEYWORD = /^(room|channel|all|everyone|here)$/;
 
 /** The limit for names of rooms; names of people are shorter. */
@@ -100,7 +100,7 @@ function nameAt(text: string, at: number, names: Names): Part | undefined {
     if (is_person && (exact === undefined || key === ROOM_MENTION)) {
       const several = { kind: "person", text: shown, user: undefined } as const;
       const group = names.groups?.get(key);
-      if (KEYWORD.test(key)) return several;
+      if (KEYWORD.test(key) && !/^-[a-z]/.test(rest.slice(end))) return several;
       if (group !== undefined) return { ...several, group };
     }
     const id = exact ?? index.get(searchKey(name));

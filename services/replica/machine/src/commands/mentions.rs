@@ -4,7 +4,8 @@
 //! spaces. Names contain spaces, so several may match. The longest one counts whose account was
 //! created *before the slot of the message*: the result is then the same when the log is applied
 //! again. `@Renee` means Renée if no other user has that name without accents. Addresses contain no
-//! mentions. Markdown is ignored: a name in code is a mention, too.
+//! mentions. A name in code is a mention, too, but a keyword or a group is not: `@channel` is a
+//! variable in Ruby. Nor is the beginning of a longer word a keyword, as in `@all-hands`.
 //!
 //! Of equally long names, the first of these counts: `@room`, an account with exactly this name,
 //! another keyword, a group, an account with other accents. So a new account `Àll` does not take
@@ -12,6 +13,8 @@
 //!
 //! The page has the same rules (web/src/markdown/mentions.ts), and the cases in
 //! tests/cases/text.json hold for both. A text without `@` costs nothing.
+
+use std::ops::Range;
 
 use rusqlite::{Connection, OptionalExtension as _, params};
 
@@ -50,8 +53,14 @@ impl Mentionable<'_> {
     pub(crate) fn find(&self, text: &str) -> rusqlite::Result<Vec<Mention>> {
         let mut found = Vec::new();
         if self.rules.has(Rule::UNICODE_FOLDING) {
+            let code = match self.rules.has(Rule::TEAM_MENTIONS) {
+                true => code_spans(text),
+                false => Vec::new(),
+            };
             for start in starts(text).take(limits::MENTION_CANDIDATES_MAX) {
-                found.extend(self.longest_name(text.get(start..).unwrap_or_default())?);
+                let is_prose = !code.iter().any(|span| span.contains(&start));
+                let mention = self.longest_name(text.get(start..).unwrap_or_default())?;
+                found.extend(mention.filter(|one| is_prose || matches!(one, Mention::Account(_))));
             }
         } else {
             for candidates in released_candidates(text) {
@@ -72,8 +81,10 @@ impl Mentionable<'_> {
         for end in name_ends(text) {
             let name = text.get(..end).unwrap_or_default();
             let (key, folded) = (fold_name(name), fold_for_search(name));
+            let continues = self.rules.has(Rule::TEAM_MENTIONS)
+                && continues_with_hyphen(text.get(end..).unwrap_or_default());
             if key == ROOM_KEYWORD {
-                longest = Some(Mention::Room);
+                longest = (!continues).then_some(Mention::Room);
                 continue;
             }
             let next: Option<String> = next_name
@@ -84,6 +95,7 @@ impl Mentionable<'_> {
                 _ => None,
             };
             let (several, begins_group) = self.keyword_or_group(&key)?;
+            let several = several.filter(|one| !continues || matches!(one, Mention::Group(_)));
             let found = match account {
                 Some((user, true)) => Some(Mention::Account(user)),
                 _ => several.or_else(|| account.map(|(user, _)| Mention::Account(user))),
@@ -195,6 +207,30 @@ pub(crate) fn starts(text: &str) -> impl Iterator<Item = usize> {
         let begins = !in_address && !in_path && !before.is_some_and(is_email_char);
         begins.then_some(at + 1)
     })
+}
+
+/// Code: from three backticks to the next three, or between backticks within a line. A backtick
+/// behind a letter is an apostrophe. web/src/mentions/called.ts has the same rule.
+fn code_spans(text: &str) -> Vec<Range<usize>> {
+    let (mut spans, mut rest) = (Vec::new(), text);
+    while let Some((prose, marked)) = rest.find('`').and_then(|at| rest.split_at_checked(at)) {
+        let code = marked.trim_start_matches('`');
+        let after_block = || Some(marked.strip_prefix("```")?.split_once("```")?.1);
+        let after_inline = || {
+            let (inner, after) = code.split_once('`')?;
+            let is_apostrophe = prose.ends_with(|c: char| c.is_lowercase() || c.is_uppercase());
+            (!is_apostrophe && !inner.contains('\n')).then(|| after.trim_start_matches('`'))
+        };
+        let after = after_block().or_else(after_inline);
+        spans.extend(after.map(|after| text.len() - marked.len()..text.len() - after.len()));
+        rest = after.unwrap_or(code);
+    }
+    spans
+}
+
+fn continues_with_hyphen(rest: &str) -> bool {
+    let word = rest.strip_prefix('-');
+    word.is_some_and(|word| word.starts_with(|c: char| c.is_ascii_lowercase()))
 }
 
 /// Letters with two cases, digits and `_`. Other scripts write no space before an `@`.
