@@ -1,9 +1,10 @@
 // Finds the mentions of a message that have notified no one. Tests: test/mentions/unreached.test.ts
 
 import type { GroupEntry, PersonEntry, UserId } from "../generated/api.ts";
-import { mentions, type Names } from "../markdown/mentions.ts";
+import type { Names } from "../markdown/mentions.ts";
 import { ROOM_MENTION } from "../sync/unread.ts";
 import { foldName } from "../text/fold.ts";
+import { calledIn } from "./called.ts";
 
 export type Unreached =
   /** Active people who are not in the room: named ones, or members of `group`. */
@@ -116,9 +117,9 @@ export function reachable(
   return users.filter((id) => id !== writer && people.get(id)?.active !== false);
 }
 
-/** Each once. Like the server, this ignores Markdown. */
+/** Each once. */
 function callsIn(body: string, { names, groups }: Audience): Call[] {
-  const calls = mentions(body, names).flatMap((part): Call[] => {
+  const calls = calledIn(body, names).flatMap((part): Call[] => {
     if (part.kind !== "person") return [];
     const { text, user } = part;
     if (user !== undefined) return [{ text, user }];

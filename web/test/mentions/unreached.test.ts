@@ -17,6 +17,10 @@ test("says nothing about mentions that have reached their people", () => {
   assert.deepEqual(sent("@here", [ALICE]), []);
 });
 
+test("says nothing about words that only look like a call", () => {
+  assert.deepEqual(sent("`@channel` ```\n@here @sales\n``` @all-hands", []), []);
+});
+
 test("names people who are outside the room or deactivated, each once", () => {
   assert.deepEqual(sent("@Carl @Dora @carl @design", [BEN, CARL, DORA]), [
     { kind: "outside", people: [CARL] },

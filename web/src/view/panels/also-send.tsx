@@ -4,7 +4,7 @@ import type { Signal } from "@preact/signals";
 import { useState } from "preact/hooks";
 
 import { threadWords } from "../../i18n/threads/words.ts";
-import { mentions } from "../../markdown/mentions.ts";
+import { calledIn } from "../../mentions/called.ts";
 import { names } from "../../store/names.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
@@ -41,7 +41,7 @@ export function AlsoSend({ room, root, isTicked }: AlsoSendProps) {
 }
 
 function roomMentionIn(typed: string): string | undefined {
-  return mentions(typed, names.value).find(
+  return calledIn(typed, names.value).find(
     (part) => part.kind === "person" && (part.user ?? part.group) === undefined && !/here$/i.test(part.text),
   )?.text;
 }
