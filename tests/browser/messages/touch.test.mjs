@@ -8,6 +8,7 @@ import { devices } from "@playwright/test";
 import { findings } from "../src/axe.mjs";
 import { expect } from "../src/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
+import { stripes } from "../src/pictures.mjs";
 import { numbered, sendAll } from "../src/requests.mjs";
 import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
@@ -131,6 +132,26 @@ test("opens no menu after scrolling, or by a tap on a reaction", async () => {
   await expect(alice.id("message-menu")).toHaveCount(0);
 });
 
+/** Moves one finger down the screen. */
+async function swipeDown(fromY) {
+  const devtools = await alice.context.newCDPSession(alice.page);
+  const touch = (type, ...touchPoints) => devtools.send("Input.dispatchTouchEvent", { type, touchPoints });
+  await touch("touchStart", { x: 200, y: fromY });
+  for (const step of [40, 80, 120]) await touch("touchMove", { x: 200, y: fromY + step });
+  await touch("touchEnd");
+}
+
+test("closes the menu by a swipe down, unless the swipe scrolls its emoji back", async () => {
+  await tapAction("line 29.", "react");
+  await alice.page.locator('[data-category="people"]').tap();
+  const grid = alice.page.locator(".emoji-grid");
+  await grid.evaluate((element) => element.scrollTo(0, 500));
+  await swipeDown((await grid.boundingBox()).y + 20);
+  await expect.poll(() => grid.evaluate((element) => element.scrollTop)).toBeLessThan(500);
+  await swipeDown((await alice.page.locator("dialog[open]").boundingBox()).y + 10);
+  await alice.id("message-menu").waitFor({ state: "detached" });
+});
+
 test("has a button for screen readers that opens the menu", async () => {
   // The double tap of a screen reader causes a click without touch events.
   await alice
@@ -140,6 +161,25 @@ test("has a button for screen readers that opens the menu", async () => {
   await alice.page.getByRole("dialog", { name: "Message actions" }).waitFor();
   await alice.page.getByRole("button", { name: "Reply in a thread" }).waitFor();
   await alice.page.keyboard.press("Escape");
+});
+
+test("opens a photo by a tap and the menu of its message by a long press", async () => {
+  await bob.id("file-picker").setInputFiles(await stripes(bob, "sky.png", ["blue"]));
+  await expect(bob.id("attachment")).toHaveAttribute("data-complete", "true");
+  await bob.send("");
+  await alice.id("file-image").tap();
+  await alice.id("image-viewer").waitFor();
+  await swipeDown(200);
+  await alice.id("image-viewer").waitFor({ state: "detached" });
+
+  const devtools = await alice.context.newCDPSession(alice.page);
+  const { x, y } = await alice.id("file-image").boundingBox();
+  const touchPoints = [{ x: x + 20, y: y + 20 }];
+  await devtools.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints });
+  await alice.id("message-menu").waitFor();
+  await devtools.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+  await alice.id("menu-link").tap();
+  await expect(alice.page.locator("dialog[open]")).toHaveCount(0);
 });
 
 test("leaves the text free of buttons while it is written", async () => {

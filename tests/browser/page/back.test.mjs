@@ -86,6 +86,22 @@ test("closes the menu and the profile on a phone, and gives a menu's entry to it
   await expect(dialogs(ben)).toHaveCount(0);
 });
 
+test("closes menus, the profile and the emoji picker on a phone that is held sideways", async (t) => {
+  await ben.page.setViewportSize({ width: 844, height: 390 });
+  t.after(() => ben.page.setViewportSize(PHONE.viewport));
+  for (const [opener, layer] of [
+    [ben.id("open-room-menu"), "room-menu"],
+    [ben.message("Lunch?").locator(".message-author"), "profile-card"],
+    [ben.id("composer-emoji"), "emoji-picker"],
+  ]) {
+    await opener.tap();
+    await isAt(ben, general, 1);
+    await goesBack(ben, general);
+    await expect(ben.id(layer)).toBeHidden();
+  }
+  await goesBack(ben, "#/mentions");
+});
+
 test("asks before it drops unsaved settings, and keeps their entry meanwhile", async () => {
   await ann.id("account").click();
   await ann.id("account-title").fill("Cook");

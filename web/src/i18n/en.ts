@@ -178,7 +178,7 @@ export const en = {
     files: "Files",
     search: "Search",
     noPins: "No pinned messages yet. Pin what everyone should find again.",
-    noFiles: "No files yet. Drop one on the page to send it.",
+    noFiles: "No files yet.",
     reply: "Reply…",
     jump: "View in room",
     notThere: "This message couldn't be found.",
@@ -262,14 +262,6 @@ export const en = {
     log: (size: string) => `log ${size}`,
     disk: (time: string) => `disk write ${time}`,
     timeline: "Recent events",
-    demo: {
-      title: "Break something",
-      lead: "This is a demo. These buttons really stop servers, for everyone who is trying it.",
-      of: (name: string) => `Break ${name}`,
-      faults: { kill: "Crash", pause: "Freeze", cut_off: "Disconnect" },
-      sure: "Sending will pause for everyone until it is back. Press again to confirm.",
-      refused: (why: string) => `That didn't work: ${why}`,
-    },
     allEvents: (room: string) => `See all in #${room}`,
     latency: {
       title: "How fast messages are safe",

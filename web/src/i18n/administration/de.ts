@@ -138,7 +138,7 @@ export const de: AdministrationWords = {
     failed: (date) => `Letzter Fehler: ${date}`,
     recipient: "Test-E-Mail senden an",
     send: "Test-E-Mail senden",
-    sending: "Wird gesendet …",
+    sending: "Wird gesendet…",
     sent: (email) => `Der Mailserver hat die E-Mail an ${email} angenommen.`,
     notSent: (reason) => `Die E-Mail wurde nicht gesendet: ${reason}`,
   },

@@ -4,12 +4,12 @@ import type { CommandWords } from "./en.ts";
 
 export const de: CommandWords = {
   uses: {
-    away: { arguments: "", meaning: "Als abwesend zeigen" },
-    back: { arguments: "", meaning: "Wieder als online zeigen" },
+    away: { arguments: "", meaning: "Als abwesend anzeigen" },
+    back: { arguments: "", meaning: "Wieder als online anzeigen" },
     dm: { arguments: "@Name Text", meaning: "Wie /msg" },
     help: { arguments: "", meaning: "Hilfe öffnen" },
     msg: { arguments: "@Name Text", meaning: "Direktnachricht" },
-    invite: { arguments: "@Name", meaning: "Leute hinzufügen" },
+    invite: { arguments: "@Name", meaning: "Personen hinzufügen" },
     me: { arguments: "Text", meaning: "Sag, was du tust" },
     remind: { arguments: "Text um 15:30", meaning: "Erinnert dich" },
     shrug: { arguments: "Text", meaning: "¯\\_(ツ)_/¯ anhängen" },
@@ -45,6 +45,6 @@ export const de: CommandWords = {
   written: (name) => `Deine Nachricht steht in deiner Unterhaltung mit ${name}.`,
   openConversation: "Öffnen",
   noSubject: "Woran sollen wir dich erinnern?",
-  forOthers: "Du kannst nur dich selbst erinnern, keine anderen Leute oder Räume. Schreib /remind mich …",
+  forOthers: "Du kannst nur dich selbst erinnern, keine anderen Personen oder Räume. Schreib /remind mich …",
   noRepeats: "Erinnerungen lassen sich nicht wiederholen. Wähle einen einzelnen Tag.",
 };

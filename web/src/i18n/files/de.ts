@@ -5,7 +5,7 @@ import type { en } from "./en.ts";
 export const de: typeof en = {
   openInTab: (name) => `${name} in neuem Tab öffnen`,
   notText: "Diese Datei ist kein Text. Lade sie herunter, um sie zu öffnen.",
-  notLoaded: "Die Vorschau konnte nicht geladen werden. Schließe sie und versuche es noch einmal.",
+  notLoaded: "Die Vorschau konnte nicht geladen werden. Schließ sie und versuch es noch einmal.",
   progress: (sent, size) => `${sent} von ${size}`,
   stop: (name) => `Hochladen von ${name} abbrechen`,
   stopped: "Hochladen abgebrochen",

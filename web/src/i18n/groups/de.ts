@@ -26,7 +26,7 @@ export const de: GroupWords = {
   deleteWarning:
     "Die Gruppe kann nicht mehr erwähnt werden. Ihre Mitglieder und frühere Nachrichten bleiben.",
   findPerson: "Person suchen, um sie hinzuzufügen oder zu entfernen",
-  nobodyFound: "Niemand gefunden.",
+  nobodyFound: "Niemanden gefunden.",
   add: "Hinzufügen",
   addOne: (name) => `${name} hinzufügen`,
   remove: "Entfernen",

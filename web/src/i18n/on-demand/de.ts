@@ -73,8 +73,8 @@ export const de: OnDemandWords = {
       },
     },
     signUps: {
-      open: "Leute einladen",
-      title: "Leute einladen",
+      open: "Personen einladen",
+      title: "Personen einladen",
       who: "Wer beitreten kann",
       modes: {
         invitation: "Nur mit Einladungslink",
@@ -101,9 +101,9 @@ export const de: OnDemandWords = {
       copied: "Kopiert",
       list: "Aktive Einladungen",
       none: "Keine aktiven Einladungen.",
-      revoke: "Zurückziehen",
-      revoked: "Einladung zurückgezogen",
-      revokeOne: (entry) => `Einladung zurückziehen: ${entry}`,
+      revoke: "Widerrufen",
+      revoked: "Einladung widerrufen",
+      revokeOne: (entry) => `Einladung widerrufen: ${entry}`,
     },
     accounts: {
       open: "Personen verwalten",
@@ -180,7 +180,7 @@ export const de: OnDemandWords = {
     purpose: "Wofür ist es?",
     scope: "Es darf",
     scopes: { read: "lesen", write: "lesen und schreiben", all: "alles, was du darfst" },
-    ends: "Es endet",
+    ends: "Es läuft ab",
     after: (days) => (days === 0 ? "nie" : `nach ${days} Tagen`),
     create: "Token anlegen",
     done: (name) => `Token für ${name}`,
@@ -289,6 +289,14 @@ export const de: OnDemandWords = {
     start:
       "Gib ein oder zwei Wörter ein und drück Enter. Mit den Filtern grenzt du auf Raum, Person oder Zeit ein.",
   },
+  demo: {
+    title: "Etwas kaputtmachen",
+    lead: "Das ist eine Demo. Diese Knöpfe halten wirklich Server an, für alle, die sie gerade ausprobieren.",
+    of: (name) => `${name} stören`,
+    faults: { kill: "Abstürzen lassen", pause: "Einfrieren", cut_off: "Vom Netz trennen" },
+    sure: "Das Senden pausiert dann für alle, bis er zurück ist. Drück noch einmal zur Bestätigung.",
+    refused: (why) => `Das hat nicht geklappt: ${why}`,
+  },
   clusterEvents: {
     elected: (node, ballot, gap) =>
       `${node} hat ${gap === undefined ? "" : `nach ${gap} `}die Leitung übernommen (Ballot ${ballot})`,
@@ -380,13 +388,13 @@ export const de: OnDemandWords = {
   },
   notifications: {
     title: "Benachrichtigungen",
-    what: "Erwähnungen, Direktnachrichten, Antworten in deinen Threads, und Räume, aus denen du alle Nachrichten willst.",
+    what: "Erwähnungen, Direktnachrichten, Antworten in deinen Threads und Räume, aus denen du alle Nachrichten willst.",
     question: "Möchtest du erfahren, wenn dich jemand erwähnt oder dir schreibt?",
     yes: "Benachrichtigungen einschalten",
     no: "Nicht jetzt",
     message: "Neue Nachricht",
     device: "Auf diesem Gerät benachrichtigen",
-    sound: "Einen leisen Ton spielen",
+    sound: "Einen leisen Ton abspielen",
     abilities: {
       denied:
         "Dein Browser blockiert Benachrichtigungen dieser Seite. Erlaube sie in seinen Einstellungen für die Seite.",
@@ -399,17 +407,17 @@ export const de: OnDemandWords = {
     pauses: { hour: "Für eine Stunde", morning: "Bis morgen", week: "Für eine Woche" },
     pausedUntil: (time: string) => `Pausiert bis ${time}`,
     resume: "Fortsetzen",
-    quiet: "Jeden Tag nicht stören",
+    quiet: "Tägliche Ruhezeit",
     quietFrom: "Von",
     quietUntil: "Bis",
     keywords: "Auch bei diesen Wörtern benachrichtigen, durch Kommas getrennt",
     keywordsExample: "Rechnung, Server ausgefallen",
     hide: "Nicht zeigen, wer was schreibt, zum Beispiel auf dem Sperrbildschirm",
-    email: "Mail an mich, wenn ich Nachrichten länger nicht gesehen habe",
-    emailConfirm: "Per Mail bestätigen",
-    emailSent: (address: string) => `Öffne den Link in der Mail an ${address}.`,
-    emailTo: (address: string) => `Mails über ungelesene Nachrichten gehen an ${address}.`,
-    emailRemove: "Keine Mails mehr",
+    email: "E-Mail senden, wenn ich Nachrichten länger nicht gesehen habe",
+    emailConfirm: "Per E-Mail bestätigen",
+    emailSent: (address: string) => `Öffne den Link in der E-Mail an ${address}.`,
+    emailTo: (address: string) => `E-Mails über ungelesene Nachrichten gehen an ${address}.`,
+    emailRemove: "Keine E-Mails mehr",
     emailWrong: "Das ist keine E-Mail-Adresse.",
   },
 };

@@ -282,6 +282,14 @@ export const en = {
     tooLong: "That's too long to search for. Try a few words from it.",
     start: "Type a word or two and press Enter. The filters narrow it down to a room, a person or a time.",
   },
+  demo: {
+    title: "Break something",
+    lead: "This is a demo. These buttons really stop servers, for everyone who is trying it.",
+    of: (name: string) => `Break ${name}`,
+    faults: { kill: "Crash", pause: "Freeze", cut_off: "Disconnect" },
+    sure: "Sending will pause for everyone until it is back. Press again to confirm.",
+    refused: (why: string) => `That didn't work: ${why}`,
+  },
   clusterEvents: {
     elected: (node: string, ballot: string, gap: string | undefined) =>
       `${node} took over as leader${gap === undefined ? "" : ` after ${gap}`} (ballot ${ballot})`,

@@ -39,10 +39,10 @@ export const de: SettingsWords = {
   },
   away: {
     mark: "Abwesend",
-    begin: "Als abwesend zeigen",
+    begin: "Als abwesend anzeigen",
     end: "Ich bin zurück",
-    begun: "Du wirst als abwesend gezeigt, bis du /back schreibst",
-    ended: "Du wirst wieder als online gezeigt",
+    begun: "Du wirst als abwesend angezeigt, bis du /back schreibst",
+    ended: "Du wirst wieder als online angezeigt",
   },
   unfavourite: "Aus den Favoriten entfernen",
   deactivated: "Dieses Konto ist deaktiviert",
@@ -51,6 +51,6 @@ export const de: SettingsWords = {
     forgot: "Passwort vergessen?",
     askAdmin: (team) => `Ein Admin von ${team} kann dir in der Verwaltung ein neues geben.`,
     onlyOwner:
-      "Wenn der Chat allein dir gehört, führe das auf dem Server aus. Es gibt ein neues Passwort aus.",
+      "Wenn du der einzige Hauptadmin bist, führe das auf dem Server aus. Es gibt ein neues Passwort aus.",
   },
 };

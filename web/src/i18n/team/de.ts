@@ -33,7 +33,7 @@ export const de: TeamWords = {
     dead: {
       expired: "Dieser Link ist abgelaufen. Bitte um einen neuen.",
       used_up: "Dieser Link ist aufgebraucht. Bitte um einen neuen.",
-      revoked: "Dieser Link wurde zurückgezogen. Bitte um einen neuen.",
+      revoked: "Dieser Link wurde widerrufen. Bitte um einen neuen.",
       closed: "Dieses Team nimmt gerade keine neuen Konten auf. Frag die Person, die dich eingeladen hat.",
       unknown: "Dieser Link ist ungültig. Prüfe, ob du ihn ganz kopiert hast, oder bitte um einen neuen.",
       refused: "Dieser Link geht nicht mehr. Bitte um einen neuen.",
@@ -65,7 +65,7 @@ export const de: TeamWords = {
     count: (count) => many(count, { one: "Person", other: "Personen" }),
     range: (first, last, count) =>
       `${first.toLocaleString("de")}–${last.toLocaleString("de")} von ${count.toLocaleString("de")} Personen`,
-    none: "Niemand gefunden.",
+    none: "Niemanden gefunden.",
     notLoaded: "Die Liste lässt sich nicht laden. Prüfe deine Verbindung.",
     message: (name) => `Nachricht an ${name}`,
     previous: "Zurück",

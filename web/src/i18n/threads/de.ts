@@ -10,7 +10,7 @@ export const de: ThreadWords = {
   unfollow: "Thread nicht mehr folgen",
   followed: "Du wirst über neue Antworten benachrichtigt",
   unfollowed: "Du wirst nicht mehr über neue Antworten benachrichtigt",
-  showInRoom: "In der Unterhaltung zeigen",
+  showInRoom: "In der Unterhaltung anzeigen",
   alsoSend: (room) => `Auch an ${room} senden`,
   alsoSendDirect: "Auch als Direktnachricht senden",
   alsoSendForced: (mention, room) => `Geht wegen ${mention} auch an ${room}`,
@@ -23,9 +23,9 @@ export const de: ThreadWords = {
   group: (people) => `Gruppe mit ${people} Personen`,
   markRead: "Als gelesen markieren",
   markReadOf: (title) => `Als gelesen markieren: ${title}`,
-  showMore: (count) => `${count} weitere zeigen`,
+  showMore: (count) => `${count} weitere anzeigen`,
   moreMentions: (count) =>
     `${many(count, { one: "weitere Erwähnung", other: "weitere Erwähnungen" })} in den späteren Nachrichten`,
   moreConversations: (count) =>
-    `${many(count, { one: "weitere Unterhaltung", other: "weitere Unterhaltungen" })} zeigen`,
+    `${many(count, { one: "weitere Unterhaltung", other: "weitere Unterhaltungen" })} anzeigen`,
 };

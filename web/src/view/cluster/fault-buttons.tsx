@@ -4,12 +4,12 @@ import { useSignal } from "@preact/signals";
 
 import type { Cluster, Replica } from "../../generated/api.ts";
 import { injectFault, type ReplicaFault } from "../../http/api.ts";
-import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 
 const FAULTS: ReplicaFault[] = ["kill", "pause", "cut_off"];
 
 export function FaultButtons({ cluster }: { cluster: Cluster }) {
-  const text = words.value.cluster.demo;
+  const text = allWords.value.demo;
   /** A fault that would end the quorum, so its button must be pressed twice. */
   const unconfirmed = useSignal("");
   const failure = useSignal("");

@@ -1,5 +1,6 @@
 // A picture at full size. A swipe, the arrow buttons and the arrow keys go to the other pictures of the
-// room or panel; a click or Enter switches between the whole picture and its real size.
+// room or panel; a click or Enter switches between the whole picture and its real size. A swipe down
+// closes it.
 
 import { useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
@@ -30,8 +31,14 @@ export function ImageViewer() {
   const show = (step: number) => {
     shown_image.value = images[index + step] ?? image;
   };
-  // At its real size, a finger moves the picture.
-  const swipe = useSwipe((step) => is_zoomed.value || show(step));
+  const swipe = useSwipe(
+    (direction) => {
+      if (direction === "down") close();
+      else if (direction !== "up") show(direction === "left" ? 1 : -1);
+    },
+    // At its real size, a finger moves the picture.
+    () => !is_zoomed.value,
+  );
   useLayer(close);
 
   useLayoutEffect(() => {

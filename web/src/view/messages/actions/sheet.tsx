@@ -1,9 +1,11 @@
-// A modal menu: at the bottom of a phone, near the thumb, otherwise beside its message.
+// A modal menu: at the bottom of a phone, near the thumb, otherwise beside its message. A swipe down
+// closes it.
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { useLayer } from "../../elements/use-layer.ts";
+import { useSwipe } from "../../files/use-swipe.ts";
 
 /** Free space around the menu. */
 const MARGIN_PX = 8;
@@ -21,6 +23,10 @@ export function Sheet({ label, beside, close, children }: SheetProps) {
   /** False while the finger that opened the menu by a long press has not been lifted. */
   const is_pressed = useRef(false);
   useLayer(close);
+  const swipe = useSwipe(
+    (direction) => direction === "down" && close(),
+    (target) => !isScrolled(target),
+  );
 
   useLayoutEffect(() => {
     const element = dialog.current;
@@ -52,6 +58,7 @@ export function Sheet({ label, beside, close, children }: SheetProps) {
       ref={dialog}
       class="action-sheet"
       aria-label={label}
+      {...swipe}
       onCancel={(event) => {
         event.preventDefault();
         close();
@@ -69,4 +76,9 @@ export function Sheet({ label, beside, close, children }: SheetProps) {
       <div class="action-sheet-body">{children}</div>
     </dialog>
   );
+}
+
+/** In a list that is not at its top, a swipe down scrolls back. */
+function isScrolled(element: Element | null): boolean {
+  return element !== null && (element.scrollTop > 0 || isScrolled(element.parentElement));
 }
