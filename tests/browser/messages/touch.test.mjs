@@ -182,6 +182,40 @@ test("opens a photo by a tap and the menu of its message by a long press", async
   await expect(alice.page.locator("dialog[open]")).toHaveCount(0);
 });
 
+test("closes the menu of the room by a tap beside it, which opens nothing else", async () => {
+  await alice.id("open-room-menu").tap();
+  await alice.id("menu-favourite").tap();
+  await alice.id("open-room-menu").tap();
+  await expect(alice.id("menu-favourite")).toHaveText("Remove from favourites");
+  await alice.page.touchscreen.tap(380, 200);
+  await expect(alice.id("room-menu")).toBeHidden();
+  await settle(alice.page);
+  await expect(alice.id("message-menu")).toHaveCount(0);
+});
+
+test("keeps a name on one line beside a long status, and a thread large enough for a finger", async () => {
+  await bob.send("/status :palm_tree: On holiday until the first Monday of next year");
+  const header = alice.page.locator(".message header:has(.user-status)").first();
+  assert.ok((await header.locator(".message-author").boundingBox()).height < 30);
+  await expect(header.locator(".user-status-text")).toHaveCSS("width", "1px");
+  assert.ok((await alice.id("thread-link").boundingBox()).height >= TARGET_PX_MIN);
+});
+
+test("keeps the field on a short screen with ten files, and the list of commands accessible", async (t) => {
+  await alice.page.setViewportSize({ width: 320, height: 400 });
+  t.after(() => alice.page.setViewportSize(phone.viewport));
+  await alice.id("composer").fill("/");
+  await alice.id("completion").waitFor();
+  assert.deepEqual(await findings(alice.page), []);
+  await alice.id("composer").fill("");
+  const files = numbered("file", 10).map((name) => ({ name, mimeType: "text/plain", buffer: Buffer.from(name) }));
+  await alice.id("file-picker").setInputFiles(files);
+  await expect(alice.id("attachment")).toHaveCount(10);
+  await expect(alice.id("send")).toBeInViewport({ ratio: 1 });
+  await alice.id("send").tap();
+  await expect(bob.id("file-card")).toHaveCount(10);
+});
+
 test("leaves the text free of buttons while it is written", async () => {
   const field = alice.id("composer");
   for (const text of ["", "Yes, I am here"]) {

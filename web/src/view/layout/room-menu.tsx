@@ -7,9 +7,11 @@ import type { RoomSync } from "../../sync/room-sync.ts";
 import { BellIcon, FileIcon, LinkIcon, PeopleIcon, PinIcon, SettingsIcon } from "../elements/icons.tsx";
 import { copy } from "../elements/clipboard.ts";
 import { Menu, MenuItem } from "../elements/menu.tsx";
+import { StarIcon, useFavourite } from "./favourite.tsx";
 
 export function RoomMenu({ room }: { room: RoomSync }) {
   const text = words.value;
+  const favourite = useFavourite(room);
   return (
     <Menu>
       <MenuItem
@@ -37,6 +39,9 @@ export function RoomMenu({ room }: { room: RoomSync }) {
         }}
       >
         {text.panel.pins}
+      </MenuItem>
+      <MenuItem class="only-phone" icon={StarIcon} testid="menu-favourite" run={favourite.toggle}>
+        {favourite.label}
       </MenuItem>
       <MenuItem
         icon={FileIcon}
