@@ -96,6 +96,7 @@ test("closes menus, the profile and the emoji picker on a phone that is held sid
   ]) {
     await opener.tap();
     await isAt(ben, general, 1);
+    await expect(ben.id(layer)).toBeInViewport({ ratio: 0.99 });
     await goesBack(ben, general);
     await expect(ben.id(layer)).toBeHidden();
   }
