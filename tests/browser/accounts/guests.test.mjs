@@ -60,6 +60,25 @@ test("lets a guest into one room only, and keeps the link for colleagues", async
     visible.rooms.map(({ name }) => name),
     ["supplier"],
   );
+
+  // The page offers nothing that the server would refuse.
+  await expect(guest.id("new-room")).toBeHidden();
+  await expect(guest.id("browse-rooms")).toBeHidden();
+  await guest.id("composer").fill("/");
+  await expect(guest.id("completion")).toContainText("/remind");
+  await expect(guest.id("completion")).not.toContainText(/\/invite|\/topic/);
+  await guest.id("composer").fill("");
+  for (const [opener, shown, refused] of [
+    ["open-palette", "palette", /New room|Browse rooms/],
+    ["room-members", "members", /Add people/],
+    ["room-settings", "leave-room", /Topic/],
+  ]) {
+    await guest.id(opener).click();
+    if (opener === "open-palette") await guest.id("palette-field").fill("room");
+    await guest.id(shown).waitFor();
+    await expect(guest.page.locator("dialog[open]")).not.toContainText(refused);
+    await guest.page.keyboard.press("Escape");
+  }
 });
 
 test("adds a new member to the room of the link and to the default room", async (t) => {

@@ -248,6 +248,8 @@ export function CompletionList({ completion }: { completion: Completion }) {
       id={list_id}
       class="completion"
       role="listbox"
+      // A long list scrolls, which must be possible with the keyboard alone.
+      tabIndex={0}
       data-testid="completion"
       aria-label={allWords.value.completion.label}
     >

@@ -13,7 +13,9 @@ import type { RoomSync } from "../../sync/room-sync.ts";
 import { isShortcut } from "../../text/shortcut.ts";
 import { IconButton } from "../elements/buttons.tsx";
 import { AttachIcon, SmileIcon } from "../elements/icons.tsx";
+import { useLayer } from "../elements/use-layer.ts";
 import { fieldFor } from "../files/drop.ts";
+import { panelCoversRoom } from "../layout/widths.ts";
 import { EmojiPicker } from "../messages/actions/emoji-picker.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { CompletionList, useCompletion } from "./completion.tsx";
@@ -57,7 +59,8 @@ export function Tools({ room, field, typing, place }: ToolsProps) {
   const workspace = useWorkspace();
   const open = useSignal<"formats" | "emoji" | undefined>(undefined);
   const adding = useRef<Promise<void> | undefined>(undefined);
-  const completion = useCompletion({ field, room, commands: commandsAt(place, room) });
+  const isGuest = workspace.me.value.role === "guest";
+  const completion = useCompletion({ field, room, commands: commandsAt(place, room, isGuest) });
   const text = allWords.value;
 
   const change = (by: (text: string, from: number, to: number) => Replacement | undefined) => {
@@ -114,6 +117,7 @@ export function Tools({ room, field, typing, place }: ToolsProps) {
   const toggle = (what: "formats" | "emoji") => {
     open.value = open.value === what ? undefined : what;
   };
+  useLayer(() => toggle("emoji"), open.value === "emoji" && panelCoversRoom.value);
   // Keeps the focus, and with it the keyboard of a phone.
   const keepFocus = (event: PointerEvent) => event.preventDefault();
   return (
@@ -199,12 +203,12 @@ export function Tools({ room, field, typing, place }: ToolsProps) {
 }
 
 /** Those that make sense there: an edited message has none. */
-function commandsAt(place: string | undefined, room: RoomSync): readonly CommandName[] {
+function commandsAt(place: string | undefined, room: RoomSync, isGuest: boolean): readonly CommandName[] {
   if (place === undefined) return [];
-  const is_direct = room.kind === "direct";
+  const isFixed = room.kind === "direct" || isGuest;
   const is_thread = place !== `${room.id}`;
   return COMMANDS.filter(
-    (name) => !(name === "invite" && is_direct) && !(name === "topic" && (is_direct || is_thread)),
+    (name) => !(name === "invite" && isFixed) && !(name === "topic" && (isFixed || is_thread)),
   );
 }
 

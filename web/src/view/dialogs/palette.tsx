@@ -196,9 +196,12 @@ function commands(workspace: Workspace): Entry[] {
     note,
     run,
   });
-  return [
+  const forMembers = [
     command("new-room", text.rooms.create, () => openDialog("new-room")),
     command("browse-rooms", text.rooms.browse, () => openDialog("browse-rooms")),
+  ];
+  return [
+    ...(workspace.me.value.role === "guest" ? [] : forMembers),
     command("people", text.sidebar.people, () => openDialog("people")),
     command("search", text.panel.search, () => {
       panel.value = { kind: "search" };

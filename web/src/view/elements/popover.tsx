@@ -6,7 +6,7 @@ import type { ComponentChildren } from "preact";
 import { Suspense } from "preact/compat";
 import { useEffect, useRef } from "preact/hooks";
 
-import { isPhone } from "../layout/widths.ts";
+import { panelCoversRoom } from "../layout/widths.ts";
 import { useLayer } from "./use-layer.ts";
 
 const DISTANCE_PX = 6;
@@ -25,7 +25,8 @@ interface PopoverProps {
 export function Popover({ id, label, class: kind = "menu", closed, children }: PopoverProps) {
   const is_open = useSignal(false);
   const box = useRef<HTMLElement>(null);
-  useLayer(() => box.current?.hidePopover(), is_open.value && isPhone.value);
+  // A phone that is held sideways and a tablet have a Back gesture, too.
+  useLayer(() => box.current?.hidePopover(), is_open.value && panelCoversRoom.value);
   useEffect(() => {
     if (!is_open.value) return;
     // Also when a tablet is turned.

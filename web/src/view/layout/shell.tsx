@@ -199,12 +199,13 @@ function NoRoom() {
   const workspace = useWorkspace();
   const text = words.value.rooms;
   const has_rooms = workspace.rooms.value.length > 0;
+  const offersRooms = !has_rooms && workspace.me.value.role !== "guest";
   return (
     <div class="no-room">
       <Logo />
       <h1>{has_rooms ? text.choose : text.none}</h1>
-      {!has_rooms && <p>{text.noneText}</p>}
-      {!has_rooms && (
+      {offersRooms && <p>{text.noneText}</p>}
+      {offersRooms && (
         <div class="no-room-actions">
           <button type="button" class="button button-primary" onClick={() => openDialog("new-room")}>
             {text.create}

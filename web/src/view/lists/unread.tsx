@@ -48,14 +48,14 @@ export function Unread() {
         all.size > 0 && (
           <button
             type="button"
-            class="button"
+            class="button unread-all"
             data-testid="mark-all-read"
             aria-label={text.lists.markAllRead}
             title={text.lists.markAllRead}
             onClick={markAllRead}
           >
             <CheckIcon />
-            <span class="only-wide">{text.lists.markAllRead}</span>
+            {text.lists.markAllRead}
           </button>
         )
       }

@@ -27,8 +27,8 @@ interface Pointer {
 
 export function usePointer(open: (message: HTMLElement | null) => void): Pointer {
   const press = useRef<{ x: number; y: number; timer: number } | undefined>(undefined);
-  /** The phone showed its keyboard: the tap only closes it. */
-  const had_keyboard = useRef(false);
+  /** The phone showed its keyboard, a menu or a profile: the tap only closes it. */
+  const wasCovered = useRef(false);
   const endPress = () => {
     clearTimeout(press.current?.timer);
     press.current = undefined;
@@ -39,7 +39,7 @@ export function usePointer(open: (message: HTMLElement | null) => void): Pointer
       onPointerDown: (event) => {
         const is_touch = event.pointerType !== "mouse";
         pointer.current.is_touch = is_touch;
-        had_keyboard.current = document.activeElement?.matches("input, textarea") === true;
+        wasCovered.current = document.querySelector("input:focus, textarea:focus, :popover-open") !== null;
         // history.css: a long press then selects no text. The menu has the text to select from.
         (event.currentTarget as Element).toggleAttribute("data-touch", is_touch);
         endPress();
@@ -66,7 +66,7 @@ export function usePointer(open: (message: HTMLElement | null) => void): Pointer
         if (!pointer.current.is_touch) {
           // Input methods need a text field with the focus before the first key is pressed.
           composerField(target)?.focus({ preventScroll: true });
-        } else if (!had_keyboard.current) {
+        } else if (!wasCovered.current) {
           open(target.closest("article"));
         }
       },
@@ -75,9 +75,10 @@ export function usePointer(open: (message: HTMLElement | null) => void): Pointer
   return pointer.current;
 }
 
+/** For a long press. Photos count, because they can fill their message and leave nothing else to press. */
 function messageAt(target: EventTarget | null): HTMLElement | null {
   const element = target as Element;
-  return element.closest(INTERACTIVE) === null ? element.closest("article") : null;
+  return element.closest(`:is(${INTERACTIVE}):not([data-image])`) === null ? element.closest("article") : null;
 }
 
 // Once for the whole page: the room and a thread can be open at the same time.

@@ -13,7 +13,7 @@ import { Avatar } from "../elements/avatar.tsx";
 import { timeOfDay } from "../elements/dates.ts";
 import { UserStatus } from "../elements/user-status.tsx";
 import { useLayer } from "../elements/use-layer.ts";
-import { isPhone } from "../layout/widths.ts";
+import { panelCoversRoom } from "../layout/widths.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { attempt } from "./message-requests.ts";
 
@@ -48,7 +48,7 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
   const close = () => {
     profile.value = undefined;
   };
-  useLayer(close, isPhone.value);
+  useLayer(close, panelCoversRoom.value);
   useLayoutEffect(() => {
     const element = card.current;
     if (element === null) return;

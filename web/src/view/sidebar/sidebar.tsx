@@ -39,6 +39,7 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
   const workspace = useWorkspace();
   const text = words.value;
   const me = workspace.me.value;
+  const isGuest = me.role === "guest";
   const list = useRef<HTMLDivElement>(null);
   const { favourites, rooms, direct, mentions, unreadConversations, unreadThreads, threadCalls } =
     workspace.overview.value;
@@ -97,14 +98,17 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
         </ul>
         <RoomSection open_id={open_id} title={text.sidebar.favourites} section={favourites} />
         <RoomSection open_id={open_id} title={text.rooms.title} section={rooms} fold={text.sidebar.quiet}>
-          <IconButton label={text.rooms.create} testid="new-room" onClick={() => openDialog("new-room")}>
-            <PlusIcon />
-          </IconButton>
+          {!isGuest && (
+            <IconButton label={text.rooms.create} testid="new-room" onClick={() => openDialog("new-room")}>
+              <PlusIcon />
+            </IconButton>
+          )}
         </RoomSection>
         <button
           type="button"
           class="room-section-fold"
           data-testid="browse-rooms"
+          hidden={isGuest}
           onClick={() => openDialog("browse-rooms")}
         >
           {text.rooms.browse}

@@ -45,7 +45,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
     };
   }, [members, log.last]);
 
-  const may_change = room.kind !== "direct" && !room.is_system;
+  const may_change = room.kind !== "direct" && !room.is_system && workspace.me.value.role !== "guest";
   const may_remove = may_change && workspace.mayManage(room);
   const title = workspace.titleOf(room);
   const remove = ({ id, name }: Person) =>

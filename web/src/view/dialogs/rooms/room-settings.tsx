@@ -29,7 +29,7 @@ export function RoomSettings({ room, close }: RoomDialogProps) {
       {room.archived && <p class="warning">{text.archiveHint}</p>}
       {room.kind === "direct" && <p class="hint">{text.directHint}</p>}
       {room.kind === "private" && <p class="hint">{text.privateHint}</p>}
-      {is_shared && !room.archived && <Details room={room} />}
+      {is_shared && !room.archived && workspace.me.value.role !== "guest" && <Details room={room} />}
       {is_shared && <Archive room={room} />}
       {is_shared && <Leave room={room} close={close} />}
     </Dialog>
