@@ -8,6 +8,7 @@ import { devices } from "@playwright/test";
 import { findings } from "../src/axe.mjs";
 import { expect } from "../src/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
+import { stripes } from "../src/pictures.mjs";
 import { numbered, sendAll } from "../src/requests.mjs";
 import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
@@ -131,6 +132,26 @@ test("opens no menu after scrolling, or by a tap on a reaction", async () => {
   await expect(alice.id("message-menu")).toHaveCount(0);
 });
 
+/** Moves one finger down the screen. */
+async function swipeDown(fromY) {
+  const devtools = await alice.context.newCDPSession(alice.page);
+  const touch = (type, ...touchPoints) => devtools.send("Input.dispatchTouchEvent", { type, touchPoints });
+  await touch("touchStart", { x: 200, y: fromY });
+  for (const step of [40, 80, 120]) await touch("touchMove", { x: 200, y: fromY + step });
+  await touch("touchEnd");
+}
+
+test("closes the menu by a swipe down, unless the swipe scrolls its emoji back", async () => {
+  await tapAction("line 29.", "react");
+  await alice.page.locator('[data-category="people"]').tap();
+  const grid = alice.page.locator(".emoji-grid");
+  await grid.evaluate((element) => element.scrollTo(0, 500));
+  await swipeDown((await grid.boundingBox()).y + 20);
+  await expect.poll(() => grid.evaluate((element) => element.scrollTop)).toBeLessThan(500);
+  await swipeDown((await alice.page.locator("dialog[open]").boundingBox()).y + 10);
+  await alice.id("message-menu").waitFor({ state: "detached" });
+});
+
 test("has a button for screen readers that opens the menu", async () => {
   // The double tap of a screen reader causes a click without touch events.
   await alice
@@ -140,6 +161,59 @@ test("has a button for screen readers that opens the menu", async () => {
   await alice.page.getByRole("dialog", { name: "Message actions" }).waitFor();
   await alice.page.getByRole("button", { name: "Reply in a thread" }).waitFor();
   await alice.page.keyboard.press("Escape");
+});
+
+test("opens a photo by a tap and the menu of its message by a long press", async () => {
+  await bob.id("file-picker").setInputFiles(await stripes(bob, "sky.png", ["blue"]));
+  await expect(bob.id("attachment")).toHaveAttribute("data-complete", "true");
+  await bob.send("");
+  await alice.id("file-image").tap();
+  await alice.id("image-viewer").waitFor();
+  await swipeDown(200);
+  await alice.id("image-viewer").waitFor({ state: "detached" });
+
+  const devtools = await alice.context.newCDPSession(alice.page);
+  const { x, y } = await alice.id("file-image").boundingBox();
+  const touchPoints = [{ x: x + 20, y: y + 20 }];
+  await devtools.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints });
+  await alice.id("message-menu").waitFor();
+  await devtools.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+  await alice.id("menu-link").tap();
+  await expect(alice.page.locator("dialog[open]")).toHaveCount(0);
+});
+
+test("closes the menu of the room by a tap beside it, which opens nothing else", async () => {
+  await alice.id("open-room-menu").tap();
+  await alice.id("menu-favourite").tap();
+  await alice.id("open-room-menu").tap();
+  await expect(alice.id("menu-favourite")).toHaveText("Remove from favourites");
+  await alice.page.touchscreen.tap(380, 200);
+  await expect(alice.id("room-menu")).toBeHidden();
+  await settle(alice.page);
+  await expect(alice.id("message-menu")).toHaveCount(0);
+});
+
+test("keeps a name on one line beside a long status, and a thread large enough for a finger", async () => {
+  await bob.send("/status :palm_tree: On holiday until the first Monday of next year");
+  const header = alice.page.locator(".message header:has(.user-status)").first();
+  assert.ok((await header.locator(".message-author").boundingBox()).height < 30);
+  await expect(header.locator(".user-status-text")).toHaveCSS("width", "1px");
+  assert.ok((await alice.id("thread-link").boundingBox()).height >= TARGET_PX_MIN);
+});
+
+test("keeps the field on a short screen with ten files, and the list of commands accessible", async (t) => {
+  await alice.page.setViewportSize({ width: 320, height: 400 });
+  t.after(() => alice.page.setViewportSize(phone.viewport));
+  await alice.id("composer").fill("/");
+  await alice.id("completion").waitFor();
+  assert.deepEqual(await findings(alice.page), []);
+  await alice.id("composer").fill("");
+  const files = numbered("file", 10).map((name) => ({ name, mimeType: "text/plain", buffer: Buffer.from(name) }));
+  await alice.id("file-picker").setInputFiles(files);
+  await expect(alice.id("attachment")).toHaveCount(10);
+  await expect(alice.id("send")).toBeInViewport({ ratio: 1 });
+  await alice.id("send").tap();
+  await expect(bob.id("file-card")).toHaveCount(10);
 });
 
 test("leaves the text free of buttons while it is written", async () => {
