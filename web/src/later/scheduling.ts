@@ -1,7 +1,7 @@
 // Schedules the contents of a message field at most once, however often the user tries.
 //
 // A request without an answer may have been committed. So its `cid` is stored on the device before it
-// is sent, and the next attempt with the same contents repeats it, also after a reload.
+// is sent, and the next attempt from the same field repeats or replaces it, also after a reload.
 // Tests: test/later/scheduling.test.ts
 
 import type { ChangeScheduled, ScheduleMessage } from "../generated/api.ts";
@@ -15,6 +15,7 @@ export interface SchedulingOptions {
   requests: {
     schedule(body: ScheduleMessage): Promise<void>;
     changeScheduled(id: Cid, body: ChangeScheduled): Promise<void>;
+    deleteScheduled(id: Cid): Promise<void>;
   };
   newCid(): Cid;
 }
@@ -24,6 +25,9 @@ export interface Attempt {
   /** What was in the field. */
   typed: string;
   files: readonly string[];
+  alsoInRoom: boolean;
+  /** A retry was refused, which may be final for the `cid`. */
+  isRefused?: boolean;
 }
 
 export class Scheduling {
@@ -47,21 +51,33 @@ export class Scheduling {
 
   async schedule(typed: string, message: Omit<ScheduleMessage, "cid">): Promise<Attempt> {
     const { storage, requests, newCid } = this.options;
-    const { files = [], at_ms } = message;
+    const { files = [], at_ms, body = "", also_in_room: alsoInRoom = false } = message;
     const earlier = this.undecided;
-    const isRetry = earlier?.typed === typed && earlier.files.join() === files.join();
-    const attempt = isRetry ? earlier : { cid: newCid(), typed, files };
-    storage.write(this.key, JSON.stringify(attempt));
+    // The server can change the time and the text of a scheduled message, but nothing else.
+    const isRetry =
+      earlier?.files.join() === files.join() && earlier.alsoInRoom === alsoInRoom && !earlier.isRefused;
+    if (earlier !== undefined && !isRetry)
+      await requests.deleteScheduled(earlier.cid).catch((error: unknown) => {
+        if (problemOf(error) !== "notScheduled") throw error;
+      });
+    const attempt = { cid: isRetry ? earlier.cid : newCid(), typed, files, alsoInRoom };
+    // A retry keeps the earlier text on record: if the list shows the message, the field may only be
+    // emptied of a text that the server is known to have.
+    if (!isRetry) storage.write(this.key, JSON.stringify(attempt));
     try {
       await requests.schedule({ ...message, cid: attempt.cid });
     } catch (error) {
       // A gateway of an earlier version refuses a retry without knowing what became of the attempt.
-      if (!isUndecided(error) && problemOf(error) !== "upgrade") this.forget();
+      if (isUndecided(error) || problemOf(error) === "upgrade") throw error;
+      // A retry may be refused for its new time or text, although the first request was committed.
+      if (isRetry) storage.write(this.key, JSON.stringify({ ...earlier, isRefused: true }));
+      else this.forget();
       throw error;
     }
-    // The server answers a retry with the result of the first request, which may have had another time.
+    // The server answers a retry with the result of the first request, which may have had another time
+    // or text.
     if (isRetry)
-      await requests.changeScheduled(attempt.cid, { cid: newCid(), at_ms }).catch((error: unknown) => {
+      await requests.changeScheduled(attempt.cid, { cid: newCid(), at_ms, body }).catch((error: unknown) => {
         if (problemOf(error) === "notScheduled") this.forget();
         throw error;
       });

@@ -3,6 +3,8 @@
 // Both stay in the field until the server has confirmed the request, so a failure or a reload loses
 // nothing.
 
+import type { Signal } from "@preact/signals";
+
 import type { Draft } from "../../composer/drafts.ts";
 import type { Attachment } from "../../files/attachments.ts";
 import * as requests from "../../http/later.ts";
@@ -21,6 +23,8 @@ export interface Contents {
   workspace: Workspace;
   place: string;
   draft: Draft;
+  /** The tick below the field of a thread. */
+  alsoInRoom?: Signal<boolean> | undefined;
 }
 
 export function filesOf({ workspace, place }: Contents): Attachment[] {
@@ -42,7 +46,7 @@ let lastConfirmed: string | undefined;
 export function confirmScheduled(contents: Contents, attempt: Attempt, atMs: number): void {
   if (attempt.cid === lastConfirmed) return;
   lastConfirmed = attempt.cid;
-  const { workspace, place, draft } = contents;
+  const { workspace, place, draft, alsoInRoom } = contents;
   const text = laterWords.value;
   const files = filesOf(contents).filter(({ id = "" }) => attempt.files.includes(id));
   // Not `remove`, which would delete the uploads on the server.
@@ -50,6 +54,7 @@ export function confirmScheduled(contents: Contents, attempt: Attempt, atMs: num
   if (draft.text.value === attempt.typed) {
     draft.reset();
     draft.sent();
+    if (alsoInRoom) alsoInRoom.value = false;
   }
 
   /** An earlier "Undo" had no answer, so it may be what has deleted the message. */
@@ -58,6 +63,7 @@ export function confirmScheduled(contents: Contents, attempt: Attempt, atMs: num
     ask(draft, { text: line, choices: [{ label: text.undo, run: () => void undo() }] });
   const restore = () => {
     draft.write([attempt.typed, draft.text.value].filter((part) => part !== "").join("\n"));
+    if (alsoInRoom && attempt.alsoInRoom) alsoInRoom.value = true;
     // The server deletes the uploads with their message.
     for (const { file, content, original } of files) workspace.files.add(place, file, content, original);
   };

@@ -7,6 +7,7 @@ import { plainText } from "../../markdown/plain-text.ts";
 import { showMessage } from "../../store/route.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { fullDate, shortDate } from "../elements/dates.ts";
+import { withEmojiPictures } from "../elements/pictures.tsx";
 import "../styles/on-demand/later.css";
 import { useWorkspace } from "../use-workspace.ts";
 import type { Found } from "./use-message.ts";
@@ -47,7 +48,7 @@ export function MessageLink({ found }: { found: Found }) {
         </time>
       </span>
       <span class="later-text" dir="auto">
-        {excerpt(current)}
+        {withEmojiPictures(excerpt(current))}
       </span>
     </button>
   );

@@ -8,8 +8,10 @@ import type { MessageReference, ScheduledMessage, WaitingReminder } from "../../
 import { changeScheduled, deleteScheduled, moveReminder, sendScheduled } from "../../http/later.ts";
 import { deleteReminder } from "../../http/reminders.ts";
 import { laterWords } from "../../i18n/later/words.ts";
+import { threadWords } from "../../i18n/threads/words.ts";
 import { newCid } from "../../store/session.ts";
 import { ConfirmButton } from "../dialogs/confirm.tsx";
+import { withEmojiPictures } from "../elements/pictures.tsx";
 import { choiceName, fullTime } from "../time/time-names.ts";
 import { TimeDialog } from "../time/time-picker.tsx";
 import { useWorkspace } from "../use-workspace.ts";
@@ -88,6 +90,13 @@ export function ScheduledRow({ message, edit }: { message: ScheduledMessage; edi
         <b dir="auto">{room === undefined ? text.lostRoom : to(workspace.titleOf(room))}</b>
       </When>
       <Text text={excerpt(message)} />
+      {message.also_in_room === true && room !== undefined && (
+        <p class="hint">
+          {room.kind === "direct"
+            ? threadWords.value.alsoSendDirect
+            : threadWords.value.alsoSend(workspace.titleOf(room))}
+        </p>
+      )}
       {failed !== undefined && <p class="hint hint-error">{failureText(failed)}</p>}
     </Row>
   );
@@ -131,7 +140,7 @@ function When({ atMs, children }: { atMs: number; children?: ComponentChildren }
 function Text({ text }: { text: string }) {
   return (
     <p class="later-text" dir="auto">
-      {text}
+      {withEmojiPictures(text)}
     </p>
   );
 }

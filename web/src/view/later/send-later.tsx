@@ -66,8 +66,8 @@ export function SendLaterButton({ thread, place, state: { draft }, isOpen }: Sen
 /** Stands outside of the field's form, which the form of the dialog would submit, too. */
 export function SendLater(props: SendLaterProps) {
   const workspace = useWorkspace();
-  const { place, state, isOpen } = props;
-  const contents = { workspace, place, draft: state.draft };
+  const { place, state, isOpen, alsoInRoom } = props;
+  const contents = { workspace, place, draft: state.draft, alsoInRoom };
   const lists = laterOf(workspace).lists.value;
   const hasNothing = isEmpty(contents);
   const isClosed = !isOpen.value;
@@ -121,7 +121,14 @@ function isWithReminderBot(workspace: Workspace, room: RoomSync): boolean {
   return !workspace.people.value.some(({ id, role }) => id === partner && role !== "bot");
 }
 
-function ScheduleDialog({ room, thread, state, alsoInRoom, isOpen, contents }: SendLaterProps & { contents: Contents }) {
+function ScheduleDialog({
+  room,
+  thread,
+  state,
+  alsoInRoom,
+  isOpen,
+  contents,
+}: SendLaterProps & { contents: Contents }) {
   const text = laterWords.value;
   /** The chosen time, while the files or the request are on their way. */
   const chosenMs = useSignal<number | undefined>(undefined);
@@ -152,7 +159,6 @@ function ScheduleDialog({ room, thread, state, alsoInRoom, isOpen, contents }: S
         files: files.flatMap(({ id }) => id ?? []),
         ...(thread !== undefined && { reply_to: thread, also_in_room: alsoInRoom?.peek() === true }),
       });
-      if (alsoInRoom) alsoInRoom.value = false;
       state.failure.value = undefined;
       confirmScheduled(contents, attempt, atMs);
       // The dialog keeps the focus until it is gone.

@@ -52,7 +52,8 @@ export function SidePanel({ shown, room }: PanelProps) {
       data-kind={shown.kind}
       aria-label={text[shown.kind]}
       onKeyDown={(event) => {
-        if (event.key !== "Escape") return;
+        // A dialog of the panel, such as "Send later", closes alone.
+        if (event.key !== "Escape" || (event.target as Element).closest("dialog") !== null) return;
         // Keeps room-pane.tsx from also marking the room as read.
         event.preventDefault();
         close();
