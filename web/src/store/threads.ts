@@ -59,7 +59,8 @@ export class Threads {
   }
 
   markAllRead(): void {
-    for (const { room, root } of this.unread.peek()) this.markers.markRead(room.id, root, room.head);
+    for (const room of new Set(this.unread.peek().map(({ room }) => room)))
+      this.markers.markAllRead(room.id, room.head);
   }
 
   private subscribe(): void {

@@ -253,6 +253,20 @@ test("finds the threads that the gateway left out once others are read", async (
   assert.deepEqual(roots(), [2, 1]);
 });
 
+test("marks all threads as read, also those that the gateway left out, but no later reply", async () => {
+  const page = new Page();
+  page.model.listedMax = 1;
+  const [, , last = 0] = ROOTS.map((root) => page.reply(root, { mentions: [ME.id] }));
+  await page.load(100);
+  page.markers.markAllRead(ROOM, last);
+  page.reply(1);
+  await page.watch(10);
+  assert.deepEqual(
+    page.model.unread(ROOM).map(({ thread, unread }) => [thread, unread]),
+    [[1, 1]],
+  );
+});
+
 test("follows a thread again after an own reply, for which the cluster sends no state", async () => {
   const page = await Page.connected();
   page.markers.loaded(page.model.state(ROOM, 1));

@@ -2,20 +2,27 @@
 
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { mentions } from "../../http/lists.ts";
+import { plainSnippet } from "../../markdown/snippet.ts";
 import { showMessage } from "../../store/route.ts";
+import { ROOM_MENTION } from "../../sync/unread.ts";
+import { withEmojiPictures } from "../elements/pictures.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { ListRow, roomTitle } from "./list-row.tsx";
 import { Pages } from "./pages.tsx";
+import { useListVersion } from "./use-version.ts";
 
 export function Mentions() {
   const workspace = useWorkspace();
+  const version = useListVersion(
+    ({ mentions = [] }) => mentions.includes(workspace.user.id) || mentions.includes(ROOM_MENTION),
+  );
   return (
     <Pages
       load={async (cursor) => {
         const { hits, next } = await mentions(cursor, workspace.engine.seen_slot);
         return { items: hits, next };
       }}
-      refresh={{ version: workspace.overview.value.calls, keyOf: ({ room, seq }) => `${room}/${seq}` }}
+      version={version}
       empty={allWords.value.lists.noMentions}
       row={({ room, room_name, seq, ts, author, snippet, unread }) => (
         <ListRow
@@ -27,7 +34,7 @@ export function Mentions() {
           testid="mention"
           open={() => showMessage(room, seq)}
         >
-          {snippet.map((piece) => piece.text)}
+          {withEmojiPictures(plainSnippet(snippet).map((piece) => piece.text).join(""))}
         </ListRow>
       )}
     />

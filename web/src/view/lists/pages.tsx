@@ -1,16 +1,11 @@
 // A list that is loaded page by page: rows, and what is shown while there are none.
 
-import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 
+import { browserClock } from "../../clock/clock.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
-
-interface Page<Item, Cursor> {
-  items: readonly Item[];
-  /** The cursor of the next page, if there is one. */
-  next?: Cursor | undefined;
-}
+import { type Page, PagedList } from "../../store/paged-list.ts";
 
 interface PagesProps<Item, Cursor> {
   load(cursor: Cursor | undefined): Promise<Page<Item, Cursor>>;
@@ -19,71 +14,46 @@ interface PagesProps<Item, Cursor> {
   empty: string;
   /** Shown below the last page. */
   end?: string;
-  /** Loads the first page again when `version` changes. Its items replace those with the same key. */
-  refresh?: { version: unknown; keyOf(item: Item): string };
+  /** The shown pages are loaded again when it changes. */
+  version?: string;
+  /** For a list whose items move: one that two pages have is shown once. */
+  keyOf?(item: Item): string;
 }
 
 export function Pages<Item, Cursor = number>(props: PagesProps<Item, Cursor>) {
-  const { load, row, empty, end, refresh } = props;
-  const items = useSignal<readonly Item[] | undefined>(undefined);
-  const next = useSignal<Cursor | undefined>(undefined);
-  const state = useSignal<"idle" | "loading" | "failed">("loading");
-
-  const is_open = useRef(true);
-
-  const loadMore = async () => {
-    state.value = "loading";
-    try {
-      let page: Page<Item, Cursor>;
-      // A server that examined many entries for nothing answers with an empty page.
-      do {
-        page = await load(next.value);
-        next.value = page.next;
-      } while (is_open.current && page.items.length === 0 && page.next !== undefined);
-      items.value = [...(items.value ?? []), ...page.items];
-      state.value = "idle";
-    } catch {
-      state.value = "failed";
-    }
-  };
-  useEffect(() => {
-    void loadMore();
-    return () => {
-      is_open.current = false;
-    };
-  }, []);
-  const shownVersion = useRef(refresh?.version);
-  useEffect(() => {
-    if (refresh === undefined || state.value !== "idle" || shownVersion.current === refresh.version) return;
-    const { version, keyOf } = refresh;
-    shownVersion.current = version;
-    load(undefined).then(
-      (page) => {
-        if (shownVersion.current !== version) return;
-        const keys = new Set(page.items.map(keyOf));
-        const older = page.next === undefined ? [] : (items.value ?? []).filter((item) => !keys.has(keyOf(item)));
-        items.value = [...page.items, ...older];
-        if (page.next === undefined) next.value = undefined;
-      },
-      () => {
-        // The rows stay as they are until the next change.
-      },
-    );
+  const { row, empty, end, version, keyOf } = props;
+  const latest = useRef(props);
+  latest.current = props;
+  const [list] = useState(() => {
+    const load = (cursor: Cursor | undefined) => latest.current.load(cursor);
+    return new PagedList({ clock: browserClock, random: Math.random, load });
   });
+  const loadedVersion = useRef(version);
+  useEffect(() => {
+    list.loadMore();
+    return () => list.close();
+  }, [list]);
+  useEffect(() => {
+    if (loadedVersion.current !== version) list.outdate();
+    loadedVersion.current = version;
+  }, [list, version]);
 
+  const { items: all, next } = list.shown.value ?? {};
+  const items = keyOf && all ? [...new Map(all.map((item) => [keyOf(item), item])).values()] : all;
+  const { state } = list;
   const text = allWords.value;
   return (
     <>
-      {items.value?.length === 0 && <p class="list-empty">{empty}</p>}
-      <ul>{items.value?.map((item, index, all) => row(item, all[index - 1]))}</ul>
+      {items?.length === 0 && <p class="list-empty">{empty}</p>}
+      <ul>{items?.map((item, index) => row(item, items[index - 1]))}</ul>
       {state.value === "loading" && <Loading />}
-      {state.value === "failed" && <Failed retry={() => void loadMore()} />}
-      {state.value === "idle" && next.value !== undefined && (
-        <button type="button" class="button" data-testid="list-more" onClick={() => void loadMore()}>
+      {state.value === "failed" && <Failed retry={() => list.loadMore()} />}
+      {state.value === "idle" && next !== undefined && (
+        <button type="button" class="button" data-testid="list-more" onClick={() => list.loadMore()}>
           {text.search.more}
         </button>
       )}
-      {state.value === "idle" && next.value === undefined && end !== undefined && (
+      {state.value === "idle" && next === undefined && end !== undefined && (
         <p class="hint">{end}</p>
       )}
     </>

@@ -5,27 +5,32 @@ import { threads as loadThreads } from "../../http/lists.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { isThreadOpen, panel } from "../../store/view-state.ts";
 import { UNKNOWN_THREAD } from "../../sync/thread-unread.ts";
+import { withEmojiPictures } from "../elements/pictures.tsx";
 import { gistOf } from "../messages/gist.ts";
 import { ThreadNews } from "../messages/thread-news.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { ListRow, roomTitle } from "./list-row.tsx";
 import { Pages } from "./pages.tsx";
+import { useListVersion } from "./use-version.ts";
 
 const keyOf = ({ room, message }: Thread) => `${room}/${message.seq}`;
 
 export function Threads() {
   const workspace = useWorkspace();
   const threads = workspace.threads.value;
-  const unread = threads?.unread.value.map(({ room, root, unread }) => `${room.id}/${root}/${unread}`);
+  const version = useListVersion(
+    ({ reply_to, thread_only, following, author }) =>
+      reply_to !== undefined && (following === true || !thread_only || author.id === workspace.user.id),
+  );
   return (
     <Pages
       load={async (cursor) => {
         const answer = await loadThreads(cursor, workspace.engine.seen_slot);
-        for (const { state } of answer.threads) if (state !== undefined) threads?.markers.loaded(state);
+        threads?.markers.loaded(...answer.threads.flatMap(({ state }) => state ?? []));
         return { items: answer.threads, next: answer.next };
       }}
-      // A reply has arrived, was read, or was sent.
-      refresh={{ version: `${unread} ${workspace.outbox.value.length}`, keyOf }}
+      version={version}
+      keyOf={keyOf}
       empty={allWords.value.lists.noThreads}
       row={(thread) => <ThreadRow key={keyOf(thread)} {...thread} />}
     />
@@ -36,7 +41,7 @@ function ThreadRow({ room, room_name, message, replies, last }: Thread) {
   const workspace = useWorkspace();
   const state = workspace.threads.value?.of(room, message.seq) ?? UNKNOWN_THREAD;
   const isOpen = isThreadOpen(room, message.seq);
-  if (state.following === false && !isOpen) return null;
+  if (workspace.room(room) === undefined || (state.following === false && !isOpen)) return null;
   return (
     <ListRow
       author={message.author}
@@ -49,7 +54,7 @@ function ThreadRow({ room, room_name, message, replies, last }: Thread) {
         panel.value = { kind: "thread", room, seq: message.seq };
       }}
     >
-      {gistOf(message, workspace.room(room))}
+      {withEmojiPictures(gistOf(message, workspace.room(room)))}
       <span class="list-replies">
         {allWords.value.lists.thread(replies, workspace.named(last.author).name)}
         <ThreadNews {...state} room={room} />

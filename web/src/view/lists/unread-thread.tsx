@@ -9,6 +9,7 @@ import { isThreadOpen, panel } from "../../store/view-state.ts";
 import { changesOf } from "../../sync/current-message.ts";
 import { UNREAD_MAX } from "../../sync/unread.ts";
 import { ThreadIcon } from "../elements/icons.tsx";
+import { withEmojiPictures } from "../elements/pictures.tsx";
 import { gistOf } from "../messages/gist.ts";
 import { MessageDialogs } from "../messages/message-dialogs.tsx";
 import { useReplies } from "../panels/use-replies.ts";
@@ -46,7 +47,7 @@ export function UnreadThreadCard({ thread }: { thread: UnreadThread }) {
     >
       {first?.kind === "message" && (
         <p class="unread-root" dir="auto">
-          <b>{workspace.authorOf(first).name}</b> {gistOf(first, room)}
+          <b>{workspace.authorOf(first).name}</b> {withEmojiPictures(gistOf(first, room))}
         </p>
       )}
       <MessageDialogs

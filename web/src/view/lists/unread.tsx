@@ -1,7 +1,7 @@
 // The list "Unread": a card with the new messages of each room and followed thread. Showing a card reads
 // nothing, because it may leave messages out. Tests: tests/browser/messages/threads.test.mjs
 
-import { useSignal } from "@preact/signals";
+import { batch, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
 import { allWords } from "../../i18n/on-demand/words.ts";
@@ -37,10 +37,11 @@ export function Unread() {
   const kept = shownKeys.current.filter((key) => all.has(key));
   shownKeys.current = [...new Set([...kept, ...all.keys()])].slice(0, limit.value);
   const shown = shownKeys.current.flatMap((key) => all.get(key) ?? []);
-  const markAllRead = () => {
-    for (const { room, thread } of all.values()) if (thread === undefined) workspace.markRead(room);
-    workspace.threads.value?.markAllRead();
-  };
+  const markAllRead = () =>
+    batch(() => {
+      for (const { room, thread } of all.values()) if (thread === undefined) workspace.markRead(room);
+      workspace.threads.value?.markAllRead();
+    });
   return (
     <List
       title={text.sidebar.unread}

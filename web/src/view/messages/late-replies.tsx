@@ -5,6 +5,7 @@ import type { Row } from "../../store/timeline.ts";
 import { changesOf, currentMessage } from "../../sync/current-message.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
+import { withEmojiPictures } from "../elements/pictures.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { gistOf } from "./gist.ts";
 import { ThreadStrip } from "./thread-strip.tsx";
@@ -50,7 +51,7 @@ function Quote({ room, of }: { room: RoomSync; of: Seq }) {
   return (
     <span class="message-quote" data-testid="quote" dir="auto">
       {text.repliesTo(workspace.authorOf(original).name)}{" "}
-      {gistOf(original, room)}
+      {withEmojiPictures(gistOf(original, room))}
     </span>
   );
 }

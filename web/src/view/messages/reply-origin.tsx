@@ -6,6 +6,7 @@ import { panel } from "../../store/view-state.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { ThreadIcon } from "../elements/icons.tsx";
+import { withEmojiPictures } from "../elements/pictures.tsx";
 import "../styles/on-demand/thread-news.css";
 import { useWorkspace } from "../use-workspace.ts";
 import { gistOf } from "./gist.ts";
@@ -42,7 +43,7 @@ export function ReplyOrigin({ room, root, reply, isInThread }: ReplyOriginProps)
       <span>
         {text.repliedTo}
         {gist !== "" && ": "}
-        <bdi>{gist}</bdi>
+        <bdi>{withEmojiPictures(gist)}</bdi>
       </span>
     </button>
   );

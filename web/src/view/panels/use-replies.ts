@@ -1,14 +1,19 @@
 // The replies of a thread: loaded from the gateway, and continued by the log of the room.
 
 import { useSignal } from "@preact/signals";
-import { useRef } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 
 import * as api from "../../http/api.ts";
+import { backoffMs } from "../../socket/backoff.ts";
 import { changesOf } from "../../sync/current-message.ts";
 import type { MessageEvent, RoomEvent, Seq } from "../../sync/event.ts";
+import { RequestFailed } from "../../sync/history.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { useEvents } from "../layout/use-events.ts";
 import { useWorkspace } from "../use-workspace.ts";
+
+/** The user is waiting for the replies, so the pause between two attempts stays within four seconds. */
+const BACKOFF_STEPS_MAX = 3;
 
 interface Replies {
   /** Ascending. Until they are loaded, only those of the log. */
@@ -27,16 +32,39 @@ export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
   const hasRoot = room.log.find(root) !== undefined;
   const log = useRef({ hasRoot, gaps: 0 });
   log.current = { hasRoot, gaps: log.current.gaps + Number(log.current.hasRoot && !hasRoot) };
+  /** Of the loads in a row that have failed for a reason that passes, such as a change of the leader. */
+  const failures = useSignal(0);
+  const retry = () => {
+    attempts.value += 1;
+  };
+  useEffect(() => {
+    if (failures.value === 0) return;
+    const timer = setTimeout(retry, backoffMs(Math.min(failures.value, BACKOFF_STEPS_MAX), Math.random));
+    return () => clearTimeout(timer);
+  }, [failures.value]);
   const { events, has_failed: hasFailed } = useEvents(
     async () => {
-      await room.loadAround(root);
       const found: RoomEvent[] = [];
-      for (let more = true; more; ) {
-        const page = await api.replies(room.id, root, found.at(-1)?.seq ?? after, workspace.engine.seen_slot);
-        if (page.thread !== undefined) threads?.markers.loaded(page.thread);
-        found.push(...page.events);
-        more = page.more && page.events.length > 0;
+      try {
+        await room.loadAround(root);
+        for (let more = true; more; ) {
+          const page = await api.replies(
+            room.id,
+            root,
+            found.at(-1)?.seq ?? after,
+            workspace.engine.seen_slot,
+          );
+          if (page.thread !== undefined) threads?.markers.loaded(page.thread);
+          found.push(...page.events);
+          more = page.more && page.events.length > 0;
+        }
+      } catch (error) {
+        // Without a connection, the next one loads the replies.
+        const isConnected = workspace.status.peek().kind === "ready";
+        if (error instanceof RequestFailed && error.temporary && isConnected) failures.value += 1;
+        throw error;
       }
+      failures.value = 0;
       return found;
     },
     // An address opens the thread before the page is connected and has the end of the room.
@@ -57,8 +85,6 @@ export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
     replies: [...known.values()].sort((a, b) => a.seq - b.seq),
     isLoaded: events !== undefined,
     hasFailed,
-    retry: () => {
-      attempts.value += 1;
-    },
+    retry,
   };
 }
