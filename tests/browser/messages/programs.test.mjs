@@ -5,6 +5,7 @@ import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect } from "../src/expect.mjs";
+import { PASSWORD } from "../src/page.mjs";
 import { Program } from "../src/program.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -12,7 +13,7 @@ const PAGE = "http://chat.example.org/team";
 const SECRET = "8f742231b10e8888abcd99yyyzzz85a5";
 const program = await Program.start(SECRET);
 after(() => program.stop());
-const { cluster, users } = await setUp({
+const { cluster, users, signUp } = await setUp({
   cluster: {
     env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1", CHATTERBOX_GATEWAY_PUBLIC_URL: PAGE },
   },
@@ -205,4 +206,29 @@ test("a deleted webhook gets nothing more, not even what waits", async () => {
   // Nothing marks a retry that does not come. A gateway would try again after 1, 2 and 4 seconds.
   await sleep(5000);
   assert.equal(program.count, 0);
+});
+
+test("keeps a private answer from the next user of the browser", async (t) => {
+  await create("command", {
+    command: "/vault",
+    description: "Shows a password",
+    url: program.url,
+    name: "Vault",
+    secret: SECRET,
+  });
+  const first = await signUp(t, "first");
+  program.answers = [{ body: "The password is tulip" }];
+  await first.send("/vault wifi");
+  await expect(note(first)).toContainText("tulip");
+  await first.id("sign-out").click();
+  await first.id("sign-out-confirm").click();
+  await first.id("sign-up-turn").waitFor();
+  await expect(first.page).toHaveTitle("Chatterbox");
+  if (!(await first.id("sign-up-name").isVisible())) await first.id("sign-up-turn").click();
+  await first.id("sign-up-name").fill("second");
+  await first.id("sign-up-password").fill(PASSWORD);
+  await first.id("sign-up-submit").click();
+  await first.send("Hello, I am new");
+  await first.sees("Hello, I am new");
+  await expect(note(first)).toHaveCount(0);
 });

@@ -1,5 +1,5 @@
 // Shows messages outside of the page while it is open, follows their edits, and takes them away when
-// they are read or deleted.
+// they are read or deleted, or when the user loses their room or the session.
 
 import { effect } from "@preact/signals";
 
@@ -68,6 +68,11 @@ export function showNotifications(workspace: Workspace): () => void {
     until.abort();
     stop();
     newEvents.notify = () => {};
+    // The next user of the device must not find them.
+    void shownNotifications().then((all) => {
+      for (const notification of all) notification.close();
+    });
+    void navigator.setAppBadge?.(0).catch(() => {});
   };
 }
 
@@ -127,13 +132,21 @@ function showWithoutWorker(title: string, options: NotificationOptions & { tag: 
   };
 }
 
+async function shownNotifications(): Promise<Notification[]> {
+  return (await (await worker())?.getNotifications()) ?? [...withoutWorker.values()];
+}
+
 /** Brings the notifications up to date, also those that a push service has delivered. */
 async function update(workspace: Workspace): Promise<void> {
   const registration = await worker();
-  for (const notification of (await registration?.getNotifications()) ?? [...withoutWorker.values()]) {
+  for (const notification of await shownNotifications()) {
     const data: Shown = notification.data ?? {};
     const room = workspace.rooms.peek().find((one) => one.id === data.room);
-    if (room === undefined) continue;
+    if (room === undefined) {
+      // The user has lost the room. Without a connection it may be one that the page does not know yet.
+      if (data.room !== undefined && workspace.status.peek().kind === "ready") notification.close();
+      continue;
+    }
     const event = room.log.find(data.seq ?? 0);
     const message = event?.kind === "message" ? currentMessage(event, changesOf(room.log.pieces)) : undefined;
     if (message?.deleted || isRead(workspace, room, event, data)) {

@@ -26,7 +26,13 @@ function watch(workspace: Workspace): () => void {
     workspace.unchecked.value = [];
     for (const [room, message] of messages) void check(workspace, room, message);
   });
+  // A restore from a backup empties the list of rooms. Afterwards the `seq` of a notice may be another
+  // message, to which its button would reply.
+  const stopRooms = workspace.rooms.subscribe(() =>
+    dismissNotices(({ room }) => workspace.room(room) === undefined),
+  );
   return () => {
+    stopRooms();
     stopGroups();
     stopChecks();
     dismissNotices(() => true);
