@@ -5,6 +5,7 @@ import { followEmoji } from "../../store/follow-emoji.ts";
 import { followTeam } from "../../store/team.ts";
 import { zoneOffset } from "../elements/dates.ts";
 import { watchMentions } from "../mentions/watch.ts";
+import { forgetUsers } from "./forget-user.ts";
 import { warnBeforeLoss } from "./loss-warning.ts";
 import { noticeProxySignIn } from "./proxy-sign-in.ts";
 import { followKeyboard } from "./screen-keyboard.ts";
@@ -22,6 +23,7 @@ export function afterStart(): void {
   followEmoji();
   watchTyping();
   watchMentions();
+  forgetUsers();
   // Browsers have no event for a new time zone, but a user who has travelled returns to the page.
   addEventListener("focus", () => {
     zoneOffset.value = new Date().getTimezoneOffset();

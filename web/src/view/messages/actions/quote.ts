@@ -1,7 +1,6 @@
 // Quotes a message in the field where the user would answer it.
 
 import { quoteOf, withQuote } from "../../../composer/quote.ts";
-import { indexNames } from "../../../markdown/mentions.ts";
 import { names } from "../../../store/names.ts";
 import { isThreadOpen, panel } from "../../../store/view-state.ts";
 import type { Workspace } from "../../../store/workspace.ts";
@@ -12,10 +11,8 @@ import { type MessageProps, threadOf } from "../message-requests.ts";
 const PANEL = '[data-region="panel"]';
 
 export function quotedText(workspace: Workspace, { event, current }: MessageProps): string {
-  // The directory also has those who have not written anything that the page has loaded.
-  const people = new Map([...names.value.people, ...indexNames(workspace.people.value)]);
   const body = current.body || current.files.map(({ name }) => `📎 ${name}`).join("\n");
-  return quoteOf(workspace.authorOf(event).name, body, { ...names.value, people });
+  return quoteOf(workspace.authorOf(event).name, body, names.value);
 }
 
 /** `opener`: what had the focus when the menu opened. The room and a thread may both show the message. */
