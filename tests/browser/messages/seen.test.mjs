@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { findings } from "../src/axe.mjs";
 import { expect } from "../src/expect.mjs";
 import { numbered, request, sendAll } from "../src/requests.mjs";
+import { finds } from "../src/search.mjs";
 import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -87,6 +88,18 @@ test("lands on a linked reply among hundreds, and stays there while more arrive"
   await reply(root, ["the very last"]);
   await expect(inThread(ann, "the very last")).toBeInViewport();
   await expect(ann.id("thread-latest")).toHaveCount(0);
+  await ann.id("close-panel").click();
+});
+
+test("lands on the reply that a search has found in a long thread", async () => {
+  const root = await post(cleo, "The move");
+  await reply(root, ["the key is under the zebra"]);
+  await reply(root, numbered("box", 30));
+  await finds(ann, "zebra", 1);
+  await ann.id("search-hit").click();
+  await expect(inThread(ann, "box").nth(29)).toBeAttached();
+  await expect(inThread(ann, "zebra")).toHaveClass(/message-target/);
+  await expect(inThread(ann, "zebra")).toBeInViewport();
   await ann.id("close-panel").click();
 });
 
