@@ -134,6 +134,9 @@ test("says on opening why a link does not work", async (t) => {
     await expect(visitor.id("invitation-dead")).toBeVisible({ timeout: 1_000 });
   }).toPass();
   await expectDead(visitor, "This link has expired. Ask for a new one.");
+  await visitor.id("dead-sign-in").click();
+  await expect(visitor.id("sign-up-note")).toContainText("invitation");
+  await expect(visitor.id("sign-up-turn")).toHaveCount(0);
 });
 
 test("blames the link, not the name, when it dies while the form is open", async (t) => {

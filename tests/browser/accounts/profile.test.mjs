@@ -120,6 +120,9 @@ test("says on the card and in the conversation that an account is deactivated", 
   await ada.id("field-question").getByRole("button", { name: "Open it" }).click();
   await expect(ada.id("room-about")).toHaveText("This account is deactivated");
   await expect(ada.id("nobody-reads")).toContainText("No one will read");
+  await ada.id("room-members").click();
+  await expect(ada.id("members").locator('[data-person="Bob"]')).toContainText("deactivated");
+  await ada.page.keyboard.press("Escape");
   await ada.send("/msg Bob are you there?");
   await expect(ada.id("field-question")).toContainText("deactivated");
   await expect(ada.id("composer")).toHaveValue("/msg Bob are you there?");

@@ -114,6 +114,15 @@ test("lists the people for a member on a phone, and leads to a direct message", 
   await expect(ben.id("call-card")).toHaveCount(1);
 });
 
+test("offers no call in the conversation with a bot", async () => {
+  await api(olga, "POST", "/reminders", { at_ms: Date.now() + 1_000, text: "tea" });
+  await olga.id("start-call").waitFor();
+  await olga.enter("Reminders");
+  await olga.sees("tea");
+  await expect(olga.id("start-call")).toHaveCount(0);
+  await olga.enter("general");
+});
+
 test("shows a guest only the people of the guest's rooms", async (t) => {
   const gus = await signUp(t, "Gus");
   const user = await idOf("Gus");

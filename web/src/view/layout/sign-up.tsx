@@ -55,6 +55,9 @@ export function SignUp({ has_expired }: { has_expired: boolean }) {
   const may_sign_up = maySignUp();
   const form: Form = may_sign_up ? (chosen.value ?? "sign-up") : "sign-in";
   const is_sign_up = form === "sign-up";
+  // Where a link is required, the way back to a dead one leads nowhere.
+  const isLockedOut =
+    !may_sign_up || (isDead(link.state) && settings.value?.has_accounts === true && settings.value.sign_up !== "open");
   const is_invited = is_sign_up && invitation.value !== undefined;
 
   useLayoutEffect(() => {
@@ -152,12 +155,12 @@ export function SignUp({ has_expired }: { has_expired: boolean }) {
             {busy.value ? text.busy : submitText(is_sign_up)}
           </SubmitButton>
           {!is_sign_up && <ForgotPassword />}
-          {!may_sign_up && (
+          {isLockedOut && (
             <p class="hint sign-up-note" data-testid="sign-up-note">
               {settings.value?.sign_up === "closed" ? people.signIn.closed : people.signIn.invitationOnly}
             </p>
           )}
-          {may_sign_up && (
+          {!isLockedOut && (
             <button type="button" class="button-link" data-testid="sign-up-turn" onClick={switchForm}>
               {is_sign_up ? people.signIn.to : people.signIn.toSignUp}
             </button>

@@ -3,6 +3,7 @@
 
 import { untracked, useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
+import { useEffect } from "preact/hooks";
 
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { hasInvited, type OwnInvitation, ownInvitation } from "../../store/own-invitation.ts";
@@ -35,6 +36,11 @@ function FirstSteps({ room }: { room: RoomSync }) {
   const is_shown = useSignal(
     !storage.has_hidden_welcome && Object.values(done).includes(false),
   );
+  const isFinished = !Object.values(done).includes(false);
+  // After a reload, the owner's message may not be among the loaded ones, and the card would return.
+  useEffect(() => {
+    if (isFinished) storage.has_hidden_welcome = true;
+  }, [isFinished]);
   if (!is_shown.value) return null;
   return (
     <Card
@@ -97,7 +103,7 @@ function Card({ done, hide }: CardProps) {
         >
           <button
             type="button"
-            class={`button ${done.invite ? "" : "button-primary"}`}
+            class={`button ${done.invite || has_copied.value ? "" : "button-primary"}`}
             data-testid="welcome-copy"
             aria-disabled={inviting.busy.value}
             onClick={() => void invite()}

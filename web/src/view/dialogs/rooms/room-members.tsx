@@ -6,6 +6,7 @@ import { useEffect } from "preact/hooks";
 import type { Person } from "../../../generated/api.ts";
 import * as api from "../../../http/api.ts";
 import { words } from "../../../i18n/language.ts";
+import { allWords } from "../../../i18n/on-demand/words.ts";
 import { Avatar } from "../../elements/avatar.tsx";
 import { tell } from "../../elements/toast.tsx";
 import { PresenceDot } from "../../sidebar/presence-dot.tsx";
@@ -45,6 +46,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
     };
   }, [members, log.last]);
 
+  const deactivated = new Set(workspace.people.value.filter(({ active }) => !active).map(({ id }) => id));
   const may_change = room.kind !== "direct" && !room.is_system;
   const may_remove = may_change && workspace.mayManage(room);
   const title = workspace.titleOf(room);
@@ -94,7 +96,11 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
           <li key={one.id} data-person={one.name}>
             <Avatar id={one.id} name={one.name} colour={workspace.colourOf(one.id)} />
             <span class="people-name">{one.name}</span>
-            <PresenceDot id={one.id} />
+            {deactivated.has(one.id) ? (
+              <span class="hint">{allWords.value.people.accounts.inactive}</span>
+            ) : (
+              <PresenceDot id={one.id} />
+            )}
             {may_remove && one.id !== workspace.user.id && (
               <ConfirmButton
                 action={text.remove}
