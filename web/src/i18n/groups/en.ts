@@ -13,7 +13,7 @@ export const en = {
   name: "Name",
   description: "Description (optional)",
   save: "Save",
-  saved: "Group saved.",
+  saved: "Group saved",
   nameTaken: "A person or another group has this name, or it's reserved. Choose another one.",
   invalid: (name: number, description: number) =>
     `Enter a name of up to ${name} visible characters, and a description of up to ${description}.`,

@@ -1,7 +1,7 @@
 // English texts of a message's details. This table defines the keys of all languages.
 
 export const en = {
-  way: "Its way, step by step",
+  way: "Step by step",
   steps: {
     written: "Written on this device",
     uploading: "Waiting for its files to upload",

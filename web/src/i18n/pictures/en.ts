@@ -3,8 +3,8 @@
 export const en = {
   upload: "Upload photo",
   remove: "Remove",
-  saved: "Photo saved.",
-  removed: "Photo removed.",
+  saved: "Photo saved",
+  removed: "Photo removed",
   offer: "Add a photo so that your team recognises you.",
   decline: "No photo for now",
   crop: "Crop your photo",

@@ -42,14 +42,14 @@ export const en = {
   reach: {
     local:
       "This link only works on this computer. Open the chat to your network, and copy the link at its new address:",
-    how: "With make up, Docker, Kubernetes or HTTPS",
-    make: "After make up without Docker, the program is target/bin/chatterbox.",
+    how: "Using make, Docker, Kubernetes or HTTPS?",
+    make: "After “make up” without Docker, the program is target/bin/chatterbox.",
     containers: "With Docker Compose, the chat is open already. Visit it at this computer's network address.",
     kubernetes: "On Kubernetes, it needs an Ingress: see docs/operate/kubernetes.md in the manual.",
     proxy: "For HTTPS and a domain of your own, see docs/operate/proxies.md in the manual.",
   },
   onlyOwner:
-    "You're the only owner. If you forget your password, it can only be reset on the server, so make a colleague an owner too, under Administration, People.",
+    "You're the only owner. If you forget your password, it can only be reset on the server, so make a colleague an owner too, under Administration › People.",
   calls: {
     start: "Start a call",
     started: "Call started",

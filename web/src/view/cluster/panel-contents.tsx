@@ -127,7 +127,9 @@ function ReplicaRow({ replica }: { replica: Replica }) {
       </th>
       <td class={`role role-${replica.role}`}>
         {text.roles[replica.role]}
-        {replica.suspected && <span class="suspected">{text.suspected}</span>}
+        {replica.suspected && replica.role !== "unreachable" && (
+          <span class="suspected">{text.suspected}</span>
+        )}
       </td>
       <td>{replica.ballot ?? "–"}</td>
       <td>{number(replica.decided)}</td>

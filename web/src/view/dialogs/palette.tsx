@@ -24,7 +24,7 @@ import { Dialog } from "./dialog.tsx";
 
 interface Entry {
   key: string;
-  symbol: string;
+  symbol: string | ReturnType<typeof roomSymbol>;
   name: string;
   /** The kind of the entry, or its shortcut. */
   note: string;

@@ -91,6 +91,6 @@ export function RoomItem({ room, is_open }: RoomItemProps) {
 }
 
 /** Decorative, and hidden from screen readers. */
-export function roomSymbol(room: RoomSync): string {
-  return room.kind === "direct" ? "@" : room.kind === "private" ? "◆" : "#";
+export function roomSymbol({ kind }: { kind?: RoomSync["kind"] | undefined }) {
+  return kind === "direct" ? "@" : kind === "private" ? <i class="lock" /> : "#";
 }

@@ -4,6 +4,7 @@ import type { RoomSummary } from "../../../generated/api.ts";
 import * as api from "../../../http/api.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
 import { showRoom } from "../../../store/route.ts";
+import { roomSymbol } from "../../sidebar/room-item.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
 import { Dialog } from "../dialog.tsx";
 import { Failure } from "../failure.tsx";
@@ -57,7 +58,7 @@ export function RoomList({ close }: RoomsProps) {
           <li key={room.id}>
             <span class="browse-name">
               <span class="room-symbol" aria-hidden="true">
-                #
+                {roomSymbol(room)}
               </span>
               {room.name}
               <span class="browse-members">

@@ -71,13 +71,15 @@ function Details({ room }: { room: RoomSync }) {
       <div class="field-row">
         <RoomName field={name} testid="room-new-name" value={room.name} failure={renaming.failure} />
       </div>
-      <SubmitButton
-        class="button-small"
-        testid="room-save"
-        isBusy={renaming.busy.value || describing.busy.value}
-      >
-        {text.account.save}
-      </SubmitButton>
+      <div class="dialog-actions">
+        <SubmitButton
+          class="button-primary"
+          testid="room-save"
+          isBusy={renaming.busy.value || describing.busy.value}
+        >
+          {text.account.save}
+        </SubmitButton>
+      </div>
     </form>
   );
 }
