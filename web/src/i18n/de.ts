@@ -354,6 +354,6 @@ export const de: Words = {
     sent: (count) =>
       count === 1 ? "Deine Nachricht wurde gesendet." : `Deine ${count} Nachrichten wurden gesendet.`,
   },
-  regions: { rooms: "Räume", account: "Konto", room: "Raum" },
+  regions: { rooms: "Räume", account: "Konto", room: "Raum", toasts: "Status" },
   languages: "Sprache",
 };

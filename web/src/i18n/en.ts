@@ -348,7 +348,7 @@ export const en = {
     sent: (count: number) =>
       count === 1 ? "Your message was sent." : `Your ${count} messages were sent.`,
   },
-  regions: { rooms: "Rooms", account: "Account", room: "Room" },
+  regions: { rooms: "Rooms", account: "Account", room: "Room", toasts: "Status" },
   languages: "Language",
 };
 

@@ -35,7 +35,7 @@ export const de: typeof en = {
     tooLarge: "Dieses Bild ist zu groß.",
     tooLargeOrNoSpace: "Dieses Bild ist zu groß, oder dein Speicher ist voll.",
     full: (max) => `Dein Team hat die Grenze von ${max} Emoji erreicht. Lösche zuerst eines.`,
-    added: (name) => `:${name}: hinzugefügt.`,
+    added: (name) => `:${name}: hinzugefügt`,
     notForGuests: "Gäste können diese Emoji verwenden, aber keine hinzufügen.",
     count: (count) =>
       count === 0 ? "Noch keine eigenen Emoji" : `${count} ${count === 1 ? "eigenes" : "eigene"} Emoji`,
@@ -44,6 +44,6 @@ export const de: typeof en = {
     delete: "Löschen",
     deleteOne: (name) => `:${name}: löschen`,
     deleteWarning: "Nachrichten und Reaktionen zeigen dann den Namen statt des Bildes.",
-    deleted: (name) => `:${name}: gelöscht.`,
+    deleted: (name) => `:${name}: gelöscht`,
   },
 };

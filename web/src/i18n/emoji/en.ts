@@ -34,7 +34,7 @@ export const en = {
     tooLarge: "This picture is too large.",
     tooLargeOrNoSpace: "This picture is too large, or your storage is full.",
     full: (max: number) => `Your team has reached the limit of ${max} emoji. Delete one first.`,
-    added: (name: string) => `:${name}: added.`,
+    added: (name: string) => `:${name}: added`,
     notForGuests: "Guests can use these emoji, but can't add any.",
     count: (count: number) => (count === 0 ? "No custom emoji yet" : `${count} custom emoji`),
     find: "Search by name",
@@ -42,6 +42,6 @@ export const en = {
     delete: "Delete",
     deleteOne: (name: string) => `Delete :${name}:`,
     deleteWarning: "Messages and reactions will show its name instead of the picture.",
-    deleted: (name: string) => `:${name}: deleted.`,
+    deleted: (name: string) => `:${name}: deleted`,
   },
 };

@@ -15,7 +15,7 @@ export const de: GroupWords = {
   name: "Name",
   description: "Beschreibung (optional)",
   save: "Speichern",
-  saved: "Gruppe gespeichert.",
+  saved: "Gruppe gespeichert",
   nameTaken:
     "Eine Person oder eine andere Gruppe heißt schon so, oder der Name ist reserviert. Wähle einen anderen.",
   invalid: (name, description) =>

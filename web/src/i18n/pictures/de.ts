@@ -5,8 +5,8 @@ import type { en } from "./en.ts";
 export const de: typeof en = {
   upload: "Foto hochladen",
   remove: "Entfernen",
-  saved: "Foto gespeichert.",
-  removed: "Foto entfernt.",
+  saved: "Foto gespeichert",
+  removed: "Foto entfernt",
   offer: "Mit einem Foto erkennt dich dein Team leichter.",
   decline: "Vorerst kein Foto",
   crop: "Foto zuschneiden",

@@ -14,6 +14,8 @@ export const de: SettingsWords = {
   },
   role: (role) => `Deine Rolle in diesem Team: ${role}`,
   thisDevice: "Das gilt sofort und nur für dieses Gerät.",
+  theme: "Farbschema",
+  tokensLead: "Mit einem Zugriffstoken nutzt ein Skript oder ein anderes Programm den Chat in deinem Namen.",
   tokens: "Deine Zugriffstokens",
   unsaved: "Du hast Änderungen noch nicht gespeichert.",
   keep: "Weiter bearbeiten",

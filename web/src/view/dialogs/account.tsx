@@ -128,7 +128,7 @@ function Appearance() {
   return (
     <>
       <p class="hint">{settingsWords.value.thisDevice}</p>
-      <h4>{text.sidebar.appearance}</h4>
+      <h4>{settingsWords.value.theme}</h4>
       <AppearanceSwitch />
       <h4>{text.languages}</h4>
       <LanguageSwitch />
@@ -137,5 +137,11 @@ function Appearance() {
 }
 
 function Tokens() {
-  return <Sessions title={settingsWords.value.tokens} only_tokens />;
+  const text = settingsWords.value;
+  return (
+    <>
+      <p class="hint">{text.tokensLead}</p>
+      <Sessions title={text.tokens} only_tokens />
+    </>
+  );
 }

@@ -20,21 +20,22 @@ export function Toasts() {
       places.value = places.value.filter((one) => one !== place);
     };
   }, []);
+  const shown = places.value.at(-1) === place ? toasts.value : [];
   return (
-    <div class="toasts">
+    // The name makes the section a landmark, which is of use only while it has toasts.
+    <section class="toasts" aria-label={shown.length > 0 ? words.value.regions.toasts : undefined}>
       <Announcer />
-      {places.value.at(-1) === place &&
-        toasts.value.map((toast) => (
-          <p key={toast.text} class="toast" data-testid="toast" data-result={toast.result}>
-            {toast.result === "done" ? <CheckIcon /> : <WarningIcon />}
-            <span>{toast.text}</span>
-            {toast.result === "failed" && (
-              <button type="button" aria-label={words.value.close} onClick={() => dismiss(toast)}>
-                <CloseIcon />
-              </button>
-            )}
-          </p>
-        ))}
-    </div>
+      {shown.map((toast) => (
+        <p key={toast.text} class="toast" data-testid="toast" data-result={toast.result}>
+          {toast.result === "done" ? <CheckIcon /> : <WarningIcon />}
+          <span>{toast.text}</span>
+          {toast.result === "failed" && (
+            <button type="button" aria-label={words.value.close} onClick={() => dismiss(toast)}>
+              <CloseIcon />
+            </button>
+          )}
+        </p>
+      ))}
+    </section>
   );
 }
