@@ -6,7 +6,6 @@ import { before, test } from "node:test";
 
 import { expect } from "../src/expect.mjs";
 import { Person } from "../src/page.mjs";
-import { expect } from "../src/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { browser, cluster, users } = await setUp({ users: ["alice", "bob"] });
