@@ -150,7 +150,7 @@ test("reminds of a message, again on request, and keeps nothing of a deleted one
   await alice.id("room-item").filter({ hasText: "Reminders" }).click();
   await expect(alice.id("reminder-card")).toContainText("Send the invoice");
   await alice.id("remind-again").click();
-  await alice.id("time-nextWeek").click();
+  await alice.id("time-tomorrow").click();
   await expect(alice.id("later-line")).toContainText("1 reminder is waiting");
   await isAccessible();
   await request(bob, [{ t: "delete", room, seq }]);

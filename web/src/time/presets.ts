@@ -28,3 +28,9 @@ export const PRESETS = {
 } satisfies Record<string, (now: Date) => number>;
 
 export type Preset = keyof typeof PRESETS;
+
+/** Of presets with the same time, keeps the first: on a Sunday, the next week begins tomorrow. */
+export function distinctPresets(presets: readonly Preset[], now: Date): Preset[] {
+  const times = presets.map((name) => PRESETS[name](now));
+  return presets.filter((name, index) => times.indexOf(PRESETS[name](now)) === index);
+}

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 
-import { PRESETS, tomorrowAt } from "../../src/time/presets.ts";
+import { distinctPresets, PRESETS, tomorrowAt } from "../../src/time/presets.ts";
 import { timeIn } from "../../src/time/time.ts";
 
 process.env["TZ"] = "Europe/Berlin";
@@ -47,4 +47,11 @@ test("takes the coming morning for tomorrow while it is night", () => {
 test("begins the next week on a Monday to come", () => {
   assert.equal(local(PRESETS.nextWeek(new Date("2026-12-20T14:00"))), "12-21 09:00");
   assert.equal(local(PRESETS.nextWeek(new Date("2026-12-21T08:00"))), "12-28 09:00");
+});
+
+test("offers each time once, although the next week begins tomorrow on a Sunday", () => {
+  const offered = (now: string) => distinctPresets(["hour", "tomorrow", "nextWeek"], new Date(now));
+  assert.deepEqual(offered("2026-12-20T14:00"), ["hour", "tomorrow"]);
+  assert.deepEqual(offered("2026-12-19T14:00"), ["hour", "tomorrow", "nextWeek"]);
+  assert.deepEqual(offered("2026-12-20T02:00"), ["hour", "tomorrow", "nextWeek"]);
 });

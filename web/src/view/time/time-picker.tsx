@@ -8,7 +8,7 @@ import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
 
 import { timeWords } from "../../i18n/time/words.ts";
-import { PRESETS, type Preset } from "../../time/presets.ts";
+import { distinctPresets, PRESETS, type Preset } from "../../time/presets.ts";
 import { type Reading, timeIn } from "../../time/time.ts";
 import { Dialog } from "../dialogs/dialog.tsx";
 import { announce } from "../elements/announcer.tsx";
@@ -87,7 +87,7 @@ export function TimePicker(props: TimePickerProps) {
   return (
     <form class="time-picker" data-testid="time-picker" noValidate onSubmit={submit}>
       <div class="preset-list">
-        {presets.map((name) => (
+        {distinctPresets(presets, new Date()).map((name) => (
           <button
             key={name}
             type="button"
