@@ -78,6 +78,11 @@ test("forwards once, and warns of readers who cannot see the original", async ()
     await isAccessible();
     await press("Enter");
   };
+  await alice.act("The budget is fixed", "forward");
+  const target = (name) => alice.id("forward-target").filter({ hasText: name });
+  await expect(target("board").locator(".lock")).toBeVisible();
+  await expect(target("carla").locator(".avatar")).toBeVisible();
+  await press("Escape");
   await forward("gener");
   await expect(alice.id("forward-readers")).toContainText("2 people there can't see the original");
   await alice.page.keyboard.type("For the record");
@@ -109,7 +114,7 @@ test("keeps the saved messages in step with other devices, edits and deletions",
   await alice.message("Read the plan").getByTestId("saved-mark").waitFor();
   const [room, seq] = [openRoomId(alice), await seqOf(alice, "Book a table")];
   await alice.id("list-later").click();
-  await row("Read the plan").waitFor();
+  await expect(row("Read the plan").locator("time")).toHaveText(/^(Today|Yesterday), \d\d:\d\d$/);
   await callLater(alice, "PUT", `/saved/${room}/${seq}`);
   await row("Book a table").waitFor();
   await request(bob, [{ t: "edit", room, seq, body: "Book two tables" }]);
@@ -171,6 +176,27 @@ test("lists the reminders of /remind, with a new time and Done", async () => {
   await row("feed the cat").getByTestId("later-done").press("Enter");
   await expect(alice.id("list")).toContainText("Nothing for later");
   await expect(alice.id("list")).toBeFocused();
+});
+
+test("sets a reminder of /remind again, and offers that for no user's message", async () => {
+  await bobWrites("⏰ a look-alike");
+  await alice.send("/remind water the **fern** in 2 hours");
+  await alice.id("later-count").waitFor();
+  await expect(alice.id("remind-again")).toHaveCount(0);
+  const [{ id }] = (await lists()).reminders;
+  await callLater(alice, "PATCH", `/reminders/${id}`, { at_ms: Date.now() + 1_500 });
+  await alice.enter("Reminders");
+  await alice.message("water the fern").getByTestId("remind-again").click();
+  await alice.id("time-hour").click();
+  await expect(alice.id("later-line")).toContainText("1 reminder is waiting");
+  await isAccessible();
+  assert.deepEqual(
+    (await lists()).reminders.map(({ text }) => text),
+    ["water the **fern**"],
+  );
+  await alice.id("later-line").getByRole("button").click();
+  await row("water the fern").getByTestId("later-done").click();
+  await expect(alice.id("later-row")).toHaveCount(0);
 });
 
 test("schedules a text with a file, takes both back, edits them and sends them", async () => {

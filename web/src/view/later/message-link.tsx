@@ -6,7 +6,7 @@ import { laterWords } from "../../i18n/later/words.ts";
 import { plainText } from "../../markdown/plain-text.ts";
 import { showMessage } from "../../store/route.ts";
 import { Avatar } from "../elements/avatar.tsx";
-import { fullDate, shortDate } from "../elements/dates.ts";
+import { dayName, fullDate, timeOfDay } from "../elements/dates.ts";
 import { withEmojiPictures } from "../elements/pictures.tsx";
 import "../styles/on-demand/later.css";
 import { useWorkspace } from "../use-workspace.ts";
@@ -44,7 +44,7 @@ export function MessageLink({ found }: { found: Found }) {
         <b dir="auto">{author.name}</b>
         {room !== undefined && room.kind !== "direct" && <span>{workspace.titleOf(room)}</span>}
         <time dateTime={new Date(event.ts).toISOString()} title={fullDate(event.ts)}>
-          {shortDate(event.ts)}
+          {dayName(event.ts)}, {timeOfDay(event.ts)}
         </time>
       </span>
       <span class="later-text" dir="auto">

@@ -5,6 +5,7 @@ import { useSignal } from "@preact/signals";
 
 import type { LaterNote } from "../../generated/api.ts";
 import { laterWords } from "../../i18n/later/words.ts";
+import { sentReminder } from "../../later/sent-reminder.ts";
 import { laterOf } from "../../store/later.ts";
 import { showList } from "../../store/open-list.ts";
 import type { RoomId, Seq } from "../../sync/event.ts";
@@ -13,7 +14,7 @@ import type { MessageProps } from "../messages/message-requests.ts";
 import { TimeDialog } from "../time/time-picker.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { MessageLink } from "./message-link.tsx";
-import { failureText, remind } from "./requests.ts";
+import { failureText, remind, remindOfText } from "./requests.ts";
 import { useMessage } from "./use-message.ts";
 
 export function MessageNote({ room, event, current }: MessageProps) {
@@ -23,6 +24,7 @@ export function MessageNote({ room, event, current }: MessageProps) {
     <>
       {note?.seq !== undefined && <Reminder room={note.room} seq={note.seq} />}
       {note?.failed !== undefined && <NotSent room={note.room} failed={note.failed} />}
+      {note === undefined && !current.deleted && <TextReminder room={room} event={event} />}
       {later.isSaved(room, event.seq) && (
         <p class="later-mark" data-testid="saved-mark">
           <BookmarkIcon />
@@ -36,40 +38,60 @@ export function MessageNote({ room, event, current }: MessageProps) {
 function Reminder(reference: { room: RoomId; seq: Seq }) {
   const workspace = useWorkspace();
   const found = useMessage(reference);
+  return (
+    <div class="later-card" data-testid="reminder-card">
+      <MessageLink found={found} />
+      {typeof found !== "string" && (
+        <RemindAgain set={(atMs, preset) => remind(workspace, found.room, found.event, atMs, preset)} />
+      )}
+    </div>
+  );
+}
+
+function TextReminder({ room: id, event }: Pick<MessageProps, "room" | "event">) {
+  const workspace = useWorkspace();
+  const room = workspace.room(id);
+  const text = sentReminder(event, room && workspace.partnerIn(room), workspace.people.value);
+  if (text === undefined) return null;
+  return (
+    <div class="later-again">
+      <RemindAgain set={(atMs, preset) => remindOfText(workspace, text, atMs, preset)} />
+    </div>
+  );
+}
+
+function RemindAgain({ set }: { set(atMs: number, preset?: string): Promise<void> }) {
   const isPicking = useSignal(false);
   const text = laterWords.value;
   const close = () => {
     isPicking.value = false;
   };
   return (
-    <div class="later-card" data-testid="reminder-card">
-      <MessageLink found={found} />
-      {typeof found !== "string" && (
-        <button
-          type="button"
-          class="button button-small"
-          data-testid="remind-again"
-          onClick={() => {
-            isPicking.value = true;
-          }}
-        >
-          {text.remindAgain}
-        </button>
-      )}
-      {typeof found !== "string" && isPicking.value && (
+    <>
+      <button
+        type="button"
+        class="button button-small"
+        data-testid="remind-again"
+        onClick={() => {
+          isPicking.value = true;
+        }}
+      >
+        {text.remindAgain}
+      </button>
+      {isPicking.value && (
         <div {...KEEP_FROM_ROW}>
           <TimeDialog
             title={text.remindAgain}
             confirm={text.setReminder}
             choose={(atMs, preset) => {
               close();
-              void remind(workspace, found.room, found.event, atMs, preset);
+              void set(atMs, preset);
             }}
             close={close}
           />
         </div>
       )}
-    </div>
+    </>
   );
 }
 

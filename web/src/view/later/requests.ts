@@ -2,6 +2,7 @@
 
 import type { SendFailure } from "../../generated/api.ts";
 import { remindOf, setSaved } from "../../http/later.ts";
+import { addReminder } from "../../http/reminders.ts";
 import { words } from "../../i18n/language.ts";
 import type { LaterWords } from "../../i18n/later/en.ts";
 import { laterWords } from "../../i18n/later/words.ts";
@@ -68,6 +69,16 @@ export function remind(
   return change(workspace, "reminders", async () => {
     const setMs = await remindOnce(`${room}/${seq} ${preset ?? atMs}`, atMs, (cid, at_ms) =>
       remindOf({ cid, at_ms, room, seq, text }),
+    );
+    return laterWords.value.reminderSet(fullTime(setMs));
+  });
+}
+
+/** The same for the text of a `/remind`. */
+export function remindOfText(workspace: Workspace, text: string, atMs: number, preset?: string) {
+  return change(workspace, "reminders", async () => {
+    const setMs = await remindOnce(`${preset ?? atMs} ${text}`, atMs, (cid, at_ms) =>
+      addReminder({ cid, at_ms, text }),
     );
     return laterWords.value.reminderSet(fullTime(setMs));
   });

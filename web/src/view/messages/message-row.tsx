@@ -106,7 +106,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
         </Suspense>
       )}
       <Links {...of_message} />
-      {(event.later || workspace.later.value?.isSaved(room.id, seq)) && (
+      {(event.later || event.body[0] === "⏰" || workspace.later.value?.isSaved(room.id, seq)) && (
         <Suspense fallback={null}>
           <LaterNote {...of_message} />
         </Suspense>

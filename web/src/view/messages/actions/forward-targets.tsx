@@ -8,6 +8,8 @@ import { isDeserted } from "../../../store/deserted.ts";
 import type { Workspace } from "../../../store/workspace.ts";
 import type { RoomId } from "../../../sync/event.ts";
 import { FindField, HiddenCount, useFind } from "../../dialogs/find.tsx";
+import { Avatar } from "../../elements/avatar.tsx";
+import { roomSymbol } from "../../sidebar/room-item.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
 
 /** `person`: one with whom the user has no conversation yet. */
@@ -30,16 +32,34 @@ export function ChooseTarget({ choose }: { choose(target: Target): void }) {
               class="people-button"
               data-testid="forward-target"
               data-first={target === first}
-              dir="auto"
               onClick={() => choose(target)}
             >
-              {target.title}
+              <TargetName target={target} />
             </button>
           </li>
         ))}
       </ul>
       <HiddenCount count={hidden_count} />
       {shown.length === 0 && <p class="browse-empty">{text.noResults}</p>}
+    </>
+  );
+}
+
+/** With the face or the symbol that it has in the sidebar. */
+function TargetName({ target }: { target: Target }) {
+  const workspace = useWorkspace();
+  const room = "room" in target ? workspace.room(target.room) : undefined;
+  const person = "person" in target ? target.person.id : room && workspace.partnerIn(room);
+  return (
+    <>
+      {person === undefined ? (
+        <span class="room-symbol" aria-hidden="true">
+          {roomSymbol({ kind: room?.kind })}
+        </span>
+      ) : (
+        <Avatar id={person} name={target.title} colour={workspace.colourOf(person)} small />
+      )}
+      <bdi>{room === undefined ? target.title : workspace.nameOf(room)}</bdi>
     </>
   );
 }
