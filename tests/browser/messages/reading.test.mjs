@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { before, test } from "node:test";
 
 import { expect } from "../src/expect.mjs";
-import { numbered, sendAll } from "../src/requests.mjs";
+import { numbered, request, sendAll } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { cluster, users } = await setUp({ users: ["alice", "bob"] });
@@ -186,4 +186,36 @@ test("offers to join the room of a link, and then shows the message", async () =
   await bob.id("other-room").filter({ hasText: "no longer exists" }).waitFor();
   await bob.page.goto(`${cluster.url}/${room}/9999`);
   await bob.id("toast").filter({ hasText: "couldn't be found" }).waitFor();
+});
+
+test("keeps the reader's place when a card arrives late in a row above", async () => {
+  await alice.createRoom("cards");
+  await bob.joinRoom("cards");
+  await sendAll(alice, "cards", numbered("row", 60, { end: "." }));
+  await bob.sees("row 60.");
+  const address = bob.page.url();
+  const room = Number(/rooms\/(\d+)/.exec(address)[1]);
+  const row = (number) => bob.message(`row ${number}.`);
+  const seqOf = async (number) => Number(await row(number).getAttribute("data-seq"));
+  const topOf = async (number) => (await row(number).boundingBox()).y;
+  const link = `${address}/${await seqOf(1)}`;
+  const staysWhileGrowing = async (read, above) => {
+    const before = await topOf(read);
+    await request(alice, [{ t: "edit", room, seq: await seqOf(above), body: `row ${above}. ${link}` }]);
+    await row(above).getByTestId("message-card").waitFor();
+    await expect.poll(async () => Math.abs((await topOf(read)) - before)).toBeLessThan(2);
+  };
+  await staysWhileGrowing(60, 58);
+
+  await bob.page.goto(`${address}/${await seqOf(30)}`);
+  await expect(row(30)).toBeFocused();
+  await staysWhileGrowing(30, 29);
+
+  await bob.id("composer").focus();
+  await row(20).evaluate((one) => {
+    one.scrollIntoView();
+    one.closest(".history").scrollTop -= 10;
+  });
+  await staysWhileGrowing(24, 19);
+  await staysWhileGrowing(24, 3);
 });

@@ -1,5 +1,5 @@
 // Scrolls a list whose rows are added and removed at both ends. At the end of the list it follows
-// new rows; elsewhere the first visible row keeps its position on the screen.
+// new rows; elsewhere the row that is being read keeps its position on the screen.
 
 import type { RefObject } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
@@ -8,6 +8,8 @@ import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 const END_PX = 48;
 /** Within this distance from either end more rows are added. */
 const EDGE_PX = 1_000;
+/** A row that ends within this distance from the top has been read. */
+const READ_PX = 96;
 
 export interface Anchor {
   element: HTMLElement;
@@ -18,7 +20,7 @@ export interface Anchor {
 export interface Scroll {
   /** Must be called after the page itself has scrolled the list: keeps the new position. */
   keepPosition(): void;
-  /** The first visible row. */
+  /** The row that keeps its position. */
   anchor: { readonly current: Anchor | undefined };
 }
 
@@ -124,12 +126,19 @@ function scrollToAnchor(element: HTMLElement, following: boolean, anchor: Anchor
   }
 }
 
-/** The first visible message. Gaps and day lines are no anchors, because they can disappear. */
+/**
+ * The message with the focus, such as the target of a link, while it is visible; otherwise the first one
+ * that is being read. A late card in a row above it then grows upwards. Gaps and day lines are no anchors,
+ * because they can disappear.
+ */
 function anchorOf(element: HTMLElement): Anchor | undefined {
-  const edge = element.getBoundingClientRect().top;
+  const list = element.getBoundingClientRect();
+  let anchor: Anchor | undefined;
   for (const row of element.querySelectorAll<HTMLElement>("[data-anchor]")) {
     const { top, bottom } = row.getBoundingClientRect();
-    if (bottom > edge) return { element: row, top };
+    if (anchor && top > list.bottom) break;
+    if (bottom > list.top && row.contains(document.activeElement)) return { element: row, top };
+    if (bottom > list.top + READ_PX) anchor ??= { element: row, top };
   }
-  return undefined;
+  return anchor;
 }
