@@ -106,7 +106,6 @@ test("lands on the reply that a search has found in a long thread", async () => 
 test("edits the first message of an open thread in the panel", async () => {
   await reply(await post(ben, "Lunhc?"), ["Yes"]);
   await ben.message("Lunhc?").getByTestId("thread-link").tap();
-  await ben.id("reply-field").blur();
   await inThread(ben, "Lunhc?").locator(".message-body").tap();
   await ben.id("menu-edit").tap();
   await ben.id("side-panel").getByTestId("edit-field").fill("Lunch?");

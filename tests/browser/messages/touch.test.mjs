@@ -72,6 +72,8 @@ test("reacts, pins, copies and replies", async () => {
   await tapAction("line 28.", "copy");
   await alice.page.waitForFunction(async () => (await navigator.clipboard.readText()) === "line 28.");
   await tapAction("line 29.", "reply");
+  await alice.id("reply-field").waitFor();
+  await expect(alice.id("side-panel"), "a field would raise the keyboard").toBeFocused();
   await alice.id("reply-field").fill("from the phone");
   await alice.id("reply-send").tap();
   await bob.message("line 29.").getByTestId("thread-link").filter({ hasText: "1 reply" }).waitFor();
@@ -230,4 +232,24 @@ test("leaves the text free of buttons while it is written", async () => {
     assert.ok(width > 200, `the field has ${width} px`);
   }
   await field.fill("");
+});
+
+test("gives Home a heading, and opens the settings and the administration without the keyboard", async (t) => {
+  const owner = await Person.visit(browser, cluster, cluster.url, {
+    ...phone,
+    storageState: await bob.context.storageState(),
+  });
+  t.after(() => owner.close());
+  await expect(owner.page.getByRole("heading", { level: 1 })).toHaveClass("team-name");
+  await owner.id("tab-you").tap();
+  for (const [opener, field] of [
+    ["account", "account-name"],
+    ["administration", "accounts-find"],
+  ]) {
+    await owner.id("list").getByTestId(opener).tap();
+    await owner.id(field).waitFor();
+    const close = owner.page.locator("dialog").getByRole("button", { name: "Close" });
+    await expect(close).toBeFocused();
+    await close.tap();
+  }
 });

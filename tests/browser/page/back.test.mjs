@@ -53,8 +53,6 @@ test("closes a sheet, then the thread, then the room, and opens the thread again
   await expect(ben.id("side-panel").getByRole("heading")).toHaveText("Thread in #general");
   assert.ok((await ben.id("close-panel").boundingBox()).x < 20, "the way back is at the left");
   assert.deepEqual(await findings(ben.page), []);
-  // A tap beside a focused field only closes the keyboard.
-  await ben.id("reply-field").blur();
   await ben.id("thread").getByText("Noodles").tap();
   await isAt(ben, thread(), 2);
   await goesBack(ben, thread(), 1);

@@ -15,7 +15,7 @@ import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { SendIcon } from "../elements/icons.tsx";
 import { onDemand } from "../elements/on-demand.ts";
-import { isTyping } from "../layout/typing-hand.ts";
+import { isTouch, isTyping } from "../layout/typing-hand.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { MessageField, useField } from "./message-field.tsx";
 
@@ -51,10 +51,9 @@ export function Composer({ room, thread, toLatest, alsoInRoom }: ComposerProps) 
   const undecided = useRef(0);
 
   // Focused before it is painted, so that no typed character goes elsewhere; also when the user opens
-  // the same thread again. On a phone the keyboard would cover the room.
+  // the same thread again. On a phone the keyboard would cover the messages.
   useLayoutEffect(() => {
-    if (isTyping()) return;
-    if (is_thread || matchMedia("(hover: hover)").matches) field.current?.focus();
+    if (!isTyping() && !isTouch()) field.current?.focus();
   }, [is_thread && panel.value]);
 
   /** Puts a text that was not sent back into the field. */

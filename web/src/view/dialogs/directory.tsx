@@ -13,6 +13,7 @@ import { showRoom } from "../../store/route.ts";
 import { composerField } from "../composer/composer-field.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { timeOfDay } from "../elements/dates.ts";
+import { isTouch } from "../layout/typing-hand.ts";
 import { PresenceDot } from "../sidebar/presence-dot.tsx";
 import "../styles/on-demand/directory.css";
 import { useWorkspace } from "../use-workspace.ts";
@@ -32,7 +33,6 @@ export function Directory({ close }: { close(): void }) {
   const withDeactivated = useSignal(false);
   const isLoading = useSignal(true);
   // The focus in a field would open the keyboard, which covers the list or the room.
-  const isTouch = !matchMedia("(hover: hover)").matches;
   const { failure, send } = useRequest();
   useEffect(() => {
     void workspace.loadPeople().then(() => {
@@ -57,15 +57,15 @@ export function Directory({ close }: { close(): void }) {
         showRoom(room);
         close();
         // The dialog returns the focus first.
-        if (!isTouch) setTimeout(() => composerField()?.focus());
+        if (!isTouch()) setTimeout(() => composerField()?.focus());
       },
     );
 
   const noList = isLoading.value ? allWords.value.loading : text.notLoaded;
   return (
     <Dialog title={allWords.value.sidebar.people} close={close}>
-      <div class="directory" data-testid="directory" tabIndex={-1} data-autofocus={isTouch || undefined}>
-        <FindField typed={typed} label={text.find} testid="directory-find" keeps_focus={isTouch} />
+      <div class="directory" data-testid="directory" tabIndex={-1} data-autofocus={isTouch() || undefined}>
+        <FindField typed={typed} label={text.find} testid="directory-find" keeps_focus={isTouch()} />
         {everyone.some(({ role, active }) => role !== "bot" && !active) && (
           <label class="choice">
             <input

@@ -6,6 +6,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { bestMatches } from "../../composer/rank.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
+import { isTouch } from "../layout/typing-hand.ts";
 
 const SHOWN_MAX = 100;
 
@@ -27,7 +28,7 @@ interface FindFieldProps {
   typed: Signal<string>;
   label: string;
   testid: string;
-  /** Leaves the focus where it is when the field appears in an open dialog. */
+  /** Leaves the focus where it is when the field appears in an open dialog, and on a touch screen. */
   keeps_focus?: boolean;
   /** What the Enter key does. */
   enter?: () => void;
@@ -44,7 +45,7 @@ export function FindField({ typed, label, testid, keeps_focus = false, enter }: 
       class="field"
       enterkeyhint="search"
       data-testid={testid}
-      data-autofocus
+      data-autofocus={!(keeps_focus && isTouch()) || undefined}
       aria-label={label}
       placeholder={label}
       autocomplete="off"

@@ -10,6 +10,11 @@ export function isTyping(): boolean {
   return hand.field !== undefined;
 }
 
+/** On a touch screen, a field that takes the focus raises a keyboard over half of the page. */
+export function isTouch(): boolean {
+  return !matchMedia("(hover: hover)").matches;
+}
+
 /** The user has turned to something else. */
 export function stopTyping(): void {
   hand.field = undefined;

@@ -10,7 +10,7 @@ import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { CloseButton } from "../elements/close-button.tsx";
 import { fullDate } from "../elements/dates.ts";
-import { isTyping } from "../layout/typing-hand.ts";
+import { isTouch, isTyping } from "../layout/typing-hand.ts";
 import { Body } from "../messages/message-body.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { PanelMessage } from "./panel-message.tsx";
@@ -43,9 +43,15 @@ export function SidePanel({ shown, room }: PanelProps) {
     },
     [],
   );
+  // A thread's field leaves the focus alone on a touch screen, but screen readers must get to the thread.
+  useLayoutEffect(() => {
+    if (shown.kind !== "thread" || !isTouch() || isTyping()) return;
+    if (!element.current?.contains(document.activeElement)) element.current?.focus();
+  }, [shown]);
   return (
     <aside
       ref={element}
+      tabIndex={isTouch() ? -1 : undefined}
       class="side-panel"
       data-region="panel"
       data-testid="side-panel"

@@ -27,6 +27,7 @@ import { onDemand } from "../elements/on-demand.ts";
 import { Popover } from "../elements/popover.tsx";
 import { badge } from "../layout/badge.ts";
 import { PictureOffer } from "../layout/deferred-parts.ts";
+import { isPhone } from "../layout/widths.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { RoomSection } from "./room-section.tsx";
 
@@ -40,6 +41,8 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
   const text = words.value;
   const me = workspace.me.value;
   const isGuest = me.role === "guest";
+  // On a phone the sidebar is a screen of its own.
+  const Name = isPhone.value && open_id === undefined ? "h1" : "span";
   const list = useRef<HTMLDivElement>(null);
   const { favourites, rooms, direct, mentions, unreadConversations, unreadThreads, threadCalls } =
     workspace.overview.value;
@@ -48,7 +51,7 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
       <div class="team">
         <Logo />
         <div>
-          <span class="team-name">{team.value}</span>
+          <Name class="team-name">{team.value}</Name>
           <ClusterChip cluster={workspace.cluster.value} />
         </div>
         <button

@@ -10,6 +10,7 @@ import type { RoomSync } from "../../../sync/room-sync.ts";
 import { SubmitButton } from "../../elements/buttons.tsx";
 import { Field } from "../../elements/field.tsx";
 import { tell } from "../../elements/toast.tsx";
+import { isTouch } from "../../layout/typing-hand.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { ConfirmButton } from "../confirm.tsx";
 import { Dialog } from "../dialog.tsx";
@@ -63,7 +64,7 @@ function Details({ room }: { room: RoomSync }) {
         label={text.room.topic}
         testid="room-topic"
         field={topic}
-        data-autofocus
+        data-autofocus={!isTouch() || undefined}
         maxLength={250}
         defaultValue={room.topic}
         failure={describing.failure.value}

@@ -12,6 +12,7 @@ import { Avatar, COLOURS, hueOf } from "../../elements/avatar.tsx";
 import { SubmitButton } from "../../elements/buttons.tsx";
 import { entered, Field, SelectField } from "../../elements/field.tsx";
 import { tell } from "../../elements/toast.tsx";
+import { isTouch } from "../../layout/typing-hand.ts";
 import { OwnPicture } from "../../pictures/own-picture.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
 import { useRequest } from "../use-request.ts";
@@ -80,7 +81,7 @@ function ProfileForm({ colour }: { colour: Signal<number> }) {
         label={text.name}
         testid="account-name"
         field={name}
-        data-autofocus
+        data-autofocus={!isTouch() || undefined}
         autocomplete="username"
         spellcheck={false}
         required
