@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import { expect } from "../src/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
+import { request } from "../src/requests.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 
@@ -79,6 +80,10 @@ test("lets a guest into one room only, and keeps the link for colleagues", async
     await expect(guest.page.locator("dialog[open]")).not.toContainText(refused);
     await guest.page.keyboard.press("Escape");
   }
+  await request(olga, [{ t: "leave", room: "supplier" }]);
+  await expect(guest.id("room-members")).toHaveAttribute("title", "1 member");
+  await expect(guest.page.locator(".beginning")).toBeVisible();
+  await expect(guest.id("beginning-add")).toHaveCount(0);
 });
 
 test("adds a new member to the room of the link and to the default room", async (t) => {

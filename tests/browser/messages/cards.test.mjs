@@ -99,6 +99,11 @@ test("shows equal cards, a sound once, and the end of a long name", async () => 
   await message.getByTestId("file-preview").click();
   await expect(message.getByTestId("file-text")).toHaveText("Name;Größe\nMüller;180");
   assert.deepEqual([...(await findings(alice.page)), ...(await findings(bob.page))], []);
+  await alice.act("the papers", "reply");
+  const inPanel = alice.id("side-panel").getByTestId("file");
+  await expect(inPanel).toHaveCount(4);
+  for (const card of await inPanel.all()) await expect(card).toHaveCSS("width", "240px");
+  await alice.id("close-panel").click();
 });
 
 test("keeps pictures without a size in place while they load, in two columns on a phone", async () => {

@@ -7,6 +7,7 @@ import { findings } from "../src/axe.mjs";
 import { expect } from "../src/expect.mjs";
 import { expectColours, redTiff, stripes, upright } from "../src/pictures.mjs";
 import { newCid } from "../src/scripted-user.mjs";
+import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
@@ -112,7 +113,12 @@ test("keeps a declined offer away, and shows initials when a picture does not lo
 test("lets an admin and the user remove a picture, takes a TIFF, and refuses other files", async () => {
   await alice.id("administration").click();
   await alice.page.getByRole("button", { name: "Remove photo, bob" }).click();
+  const role = alice.page.locator('[data-person="bob"]').getByTestId("account-role");
+  await settle(alice.page);
+  const withPhoto = await role.boundingBox();
   await alice.id("confirm").click();
+  await expect(alice.page.getByRole("button", { name: "Remove photo, bob" })).toHaveCount(0);
+  assert.equal((await role.boundingBox()).x, withPhoto.x, "the role has one place in all rows");
   await alice.id("open-audit").click();
   await expect(alice.id("audit-log")).toContainText("alice removed the photo of bob");
   await alice.page.keyboard.press("Escape");

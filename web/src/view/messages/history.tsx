@@ -46,7 +46,7 @@ const NEWS_TOP_PX = 96;
 /** Where the user was reading when they opened another room. */
 interface ScrollPosition {
   view: RowWindow;
-  /** The first visible row, and its distance from the top of the screen. */
+  /** The row that was being read, and its distance from the top of the screen. */
   seq: string;
   top: number;
 }
@@ -280,6 +280,7 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
     (row) => row.kind === "pending" || row.event.author.id === workspace.user.id,
   )?.key;
   const today = dayOf(Date.now());
+  const { role } = workspace.me.value;
 
   const in_menu = messageIn(room, menu.value);
   const to_delete = messageIn(room, deleting.value);
@@ -315,7 +316,7 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
                   {words.value.timeline[room.kind === "direct" ? "beginningDirect" : "beginning"](
                     workspace.titleOf(room),
                   )}
-                  {room.members === 1 && room.kind !== "direct" && !room.is_system && (
+                  {room.members === 1 && room.kind !== "direct" && !room.is_system && role !== "guest" && (
                     <button
                       type="button"
                       class="button button-small"
@@ -327,7 +328,7 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
                   )}
                 </p>
                 <Suspense fallback={null}>
-                  {workspace.me.value.role === "owner" && <Welcome room={room} />}
+                  {role === "owner" && <Welcome room={room} />}
                 </Suspense>
               </>
             )}

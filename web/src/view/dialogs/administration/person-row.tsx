@@ -12,6 +12,7 @@ import { browserRandomBytes } from "../../../outbox/cid.ts";
 import { newCid } from "../../../store/session.ts";
 import { Avatar } from "../../elements/avatar.tsx";
 import { tell } from "../../elements/toast.tsx";
+import { isPhone } from "../../layout/widths.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { Confirm, ConfirmButton } from "../confirm.tsx";
 import { Failure } from "../failure.tsx";
@@ -84,6 +85,17 @@ export function PersonRow({ person, is_only_owner, onReset }: PersonRowProps) {
   const warnings = [is_bot ? text.deactivateBotWarning : text.deactivateWarning];
   if (rank(role) <= rank("admin")) warnings.push(text.deactivateAdminWarning);
   const asked = askedRole.value;
+  const photoButton = may_manage && id !== me.id && person.picture !== undefined && (
+    <ConfirmButton
+      action={picture.removeOther}
+      testid="account-remove-picture"
+      label={`${picture.removeOther}, ${name}`}
+      title={`${picture.removeOf(name)}?`}
+      warning={picture.removeWarning}
+      isBusy={busy.value}
+      run={() => void removePhoto()}
+    />
+  );
   return (
     <li data-person={name} data-active={active}>
       <Avatar id={id} name={name} colour={person.colour} />
@@ -91,6 +103,8 @@ export function PersonRow({ person, is_only_owner, onReset }: PersonRowProps) {
         <bdi>{name}</bdi>
         {!active && <span class="hint"> {text.inactive}</span>}
       </span>
+      {/* Only some rows have it, so it stands before the columns that all rows share. */}
+      {!isPhone.value && photoButton}
       {may_manage && !is_bot && !is_only_owner ? (
         <RoleField person={person} own_role={me.role} is_busy={busy.value} choose={choose} />
       ) : (
@@ -98,17 +112,7 @@ export function PersonRow({ person, is_only_owner, onReset }: PersonRowProps) {
       )}
       {may_manage && id !== me.id && (
         <span class="accounts-actions">
-          {person.picture !== undefined && (
-            <ConfirmButton
-              action={picture.removeOther}
-              testid="account-remove-picture"
-              label={`${picture.removeOther}, ${name}`}
-              title={`${picture.removeOf(name)}?`}
-              warning={picture.removeWarning}
-              isBusy={busy.value}
-              run={() => void removePhoto()}
-            />
-          )}
+          {isPhone.value && photoButton}
           {!is_bot && (
             <ConfirmButton
               action={text.reset}
