@@ -12,6 +12,8 @@ import type { ConnectionStatus } from "../socket/connection.ts";
 export const RECONNECTING_AFTER_MS = 2_000;
 /** A page whose first connection has failed this often has a problem, and is not merely loading. */
 export const FIRST_FAILURES_MAX = 3;
+/** A gateway that hangs makes no attempt fail for a long time. */
+export const LOADING_SHOWN_MS = 8_000;
 export const RECOVERED_SHOWN_MS = 6_000;
 
 export type Banner =
@@ -95,6 +97,7 @@ export class ConnectionReport {
     if (status.kind !== "ready") {
       this.cancelInterrupted ??= this.options.clock.after(RECONNECTING_AFTER_MS, () => {
         this.is_interrupted.value = true;
+        if (!this.was_ready) this.options.clock.after(LOADING_SHOWN_MS, () => (this.first_attempts.value = 0));
       });
       return;
     }

@@ -11,6 +11,7 @@ import type { ConnectionStatus } from "../../src/socket/connection.ts";
 import {
   ConnectionReport,
   FIRST_FAILURES_MAX,
+  LOADING_SHOWN_MS,
   RECONNECTING_AFTER_MS,
   RECOVERED_SHOWN_MS,
 } from "../../src/store/connection-report.ts";
@@ -145,5 +146,11 @@ test("calls a slow first connection loading, until it has failed several times",
     connection({ kind: "waiting", is_refused: false });
     connection(WAITING);
   }
+  assert.deepEqual(banner(), { kind: "reconnecting" });
+});
+
+test("stops calling it loading when the first attempt hangs", async () => {
+  const { clock, banner } = setUp(WAITING);
+  await clock.advance(RECONNECTING_AFTER_MS + LOADING_SHOWN_MS);
   assert.deepEqual(banner(), { kind: "reconnecting" });
 });
