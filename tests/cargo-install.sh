@@ -11,7 +11,7 @@ root=$PWD/target/installed
 sources=$root/chatterbox-package-test
 # With fixed dates the same files are the same commit, which Cargo does not compile again.
 export GIT_AUTHOR_DATE=2026-01-01T00:00:00Z GIT_COMMITTER_DATE=2026-01-01T00:00:00Z
-copy_tracked "$sources" Cargo.toml Cargo.lock proto services tests web
+copy_tracked "$sources" Cargo.toml Cargo.lock docs/use proto services tests web
 
 # Cargo assumes that files from Git never change, and would reuse our crates as an earlier commit had them.
 commit=$(git -C "$sources" rev-parse HEAD)
