@@ -2033,7 +2033,7 @@ export interface components {
             following: boolean;
             /** @description The counts include the events of the room up to this one. */
             head: components["schemas"]["Seq"];
-            /** @description Those of them that mention the user by name, in a direct room all: at most 100. */
+            /** @description The unread replies that mention the user by name, in a direct room all; at most 100. */
             mentions: number;
             /** @description The user's read marker in the thread. */
             read: components["schemas"]["Seq"];

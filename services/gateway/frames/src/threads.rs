@@ -16,7 +16,7 @@ pub struct ThreadState {
     /// Replies of others with `thread_only` after the marker that are not deleted: at most 100, and
     /// 0 unless the user follows.
     pub unread: u32,
-    /// Those of them that mention the user by name, in a direct room all: at most 100.
+    /// The unread replies that mention the user by name, in a direct room all; at most 100.
     pub mentions: u32,
     /// The counts include the events of the room up to this one.
     pub head: Seq,

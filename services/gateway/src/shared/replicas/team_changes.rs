@@ -97,7 +97,7 @@ async fn read_update(reads: &Reads, slot: Slot, changes: TeamChanges) -> Update 
     }
 }
 
-/// Those of the accounts that `reader` can see, or all of them. `None`: no replica has answered.
+/// Reads the accounts that `reader` can see, or all without a reader. `None`: no replica has answered.
 pub(crate) async fn read_people(
     reads: &Reads,
     reader: Option<UserId>,

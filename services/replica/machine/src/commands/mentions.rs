@@ -7,7 +7,7 @@
 //! mentions. A name in code is a mention, too, but a keyword or a group is not: `@channel` is a
 //! variable in Ruby. Nor is the beginning of a longer word a keyword, as in `@all-hands`.
 //!
-//! Of equally long names, the first of these counts: `@room`, an account with exactly this name,
+//! Names of equal length count in this order: `@room`, an account with exactly this name,
 //! another keyword, a group, an account with other accents. So a new account `Àll` does not take
 //! `@all` away from the team. calls.rs turns `@here` and groups into accounts.
 //!

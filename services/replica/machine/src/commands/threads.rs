@@ -1,4 +1,4 @@
-//! Who follows a thread, and the read markers of threads.
+//! The followers and the read markers of threads.
 //!
 //! A thread gets its followers with its first reply under [`Rule::THREAD_MARKERS`]: the users who
 //! wrote in it or are mentioned in it by name, and in a direct room all members, unless they have

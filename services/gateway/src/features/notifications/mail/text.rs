@@ -14,7 +14,7 @@ pub(super) struct UnreadRoom {
 pub(super) struct UnreadMessage {
     pub(super) author: String,
     pub(super) body: String,
-    /// Of a reply, which opening the room does not show: its address relative to the page.
+    /// The address of a reply, relative to the page, because opening the room does not show it.
     pub(super) address: Option<String>,
 }
 
