@@ -6,6 +6,7 @@ use bucket::Bucket;
 use ops::config::{ConfigErrors, Settings};
 
 use crate::limits;
+use crate::peers::Transport;
 
 ops::settings! {
     pub struct Options {
@@ -23,6 +24,9 @@ ops::settings! {
         /// Directory of ca.crt, tls.crt and tls.key for mutual TLS with the other services; plain
         /// text when empty.
         pub tls: PathBuf = PathBuf::new(),
+        /// Sends to the other replicas by gRPC instead of the direct protocol, which needs less CPU;
+        /// for a proxy between them that holds back everything else.
+        pub grpc_peers: bool = false,
         /// Threads of the runtime; 0 means one per two cores, but 1 to 4.
         #[range(0..=64)]
         pub worker_threads: usize = 0,
@@ -45,6 +49,16 @@ ops::settings! {
         pub metrics: String = String::new(),
         /// Lets admins kill, pause and isolate this replica from the page. Not for production.
         pub demo: bool = false,
+    }
+}
+
+impl Options {
+    pub(crate) const fn peer_transport(&self) -> Transport {
+        if self.grpc_peers {
+            Transport::Grpc
+        } else {
+            Transport::Direct
+        }
     }
 }
 

@@ -59,9 +59,14 @@ pub const PEER_QUEUE_BYTES_MAX: usize = paxos::limits::WINDOW_BYTES_MAX;
 pub const PEER_FRAME_BYTES: usize = paxos::limits::PAGE_BYTES;
 /// Messages in one frame. Limits frames of small messages.
 pub const PEER_FRAME_MESSAGES_MAX: usize = 1024;
-/// Frames that are ready for the transport. Further messages wait in the queue, where they share
-/// frames.
-pub const PEER_FRAMES_READY_MAX: usize = 1;
+/// The largest frame that a direct connection takes: gRPC's default limit.
+pub const PEER_FRAME_BYTES_MAX: usize = 4 * 1024 * 1024;
+/// Replies that wait for a caller: a receipt for a probe, and a warning.
+pub const PEER_REPLIES_MAX: usize = 4;
+/// New connections whose first byte, which tells their protocol, has not arrived, …
+pub const CONNECTIONS_UNSORTED_MAX: usize = 256;
+/// … and how long it may take. Clients send it at once.
+pub const FIRST_BYTE_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a new commit index waits for other messages to share its frame. Meanwhile the leader answers
 /// its clients.
 pub const COMMIT_INDEX_DELAY: Duration = Duration::from_millis(1);
@@ -84,8 +89,14 @@ pub const CLOCK_READING_MAX_AGE: Duration = Duration::from_secs(5);
 pub const CLOCK_JUMP: Duration = Duration::from_secs(30 * 24 * 3600);
 /// How long it has to last to be believed.
 pub const CLOCK_JUMP_LASTS: Duration = Duration::from_secs(60);
-/// How often an idle connection is probed.
+/// How often an idle gRPC connection is probed.
 pub const PEER_KEEPALIVE_INTERVAL: Duration = Duration::from_secs(1);
+/// A direct connection is probed this often, along with a frame that it sends anyway, …
+pub const PEER_PROBE_INTERVAL: Duration = Duration::from_secs(2);
+/// … and this often without one.
+pub const PEER_IDLE_PROBE_INTERVAL: Duration = Duration::from_secs(10);
+/// A direct connection is closed if no frame passes it in this time.
+pub const PEER_SILENCE_TIMEOUT: Duration = Duration::from_secs(30);
 /// A connection is closed if a probe is not answered in this time.
 pub const PEER_KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a peer may take to answer the hello. It must exceed [`IDENTITY_PROBE_DURATION`], which
@@ -395,7 +406,7 @@ pub const STOP_STREAMS_TIMEOUT: Duration = Duration::from_millis(1500);
 pub const STOP_THREADS_TIMEOUT: Duration = Duration::from_millis(1000);
 
 const _: () = assert!(
-    PEER_FRAME_BYTES + paxos::limits::PAGE_BYTES < 4 * 1024 * 1024,
+    PEER_FRAME_BYTES + paxos::limits::PAGE_BYTES < PEER_FRAME_BYTES_MAX,
     "a frame fits gRPC's default limit"
 );
 const _: () = assert!(

@@ -11,6 +11,9 @@ mod outbox;
 
 mod dial;
 
+// The protocol of a connection without HTTP/2, for both of its ends.
+pub(crate) mod framing;
+
 // The other direction: streams that other nodes have opened.
 mod callers;
 
@@ -18,21 +21,23 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
+use ops::clock::now_ms;
 use ops::shutdown::Token;
 use ops::traces::Context;
 use paxos::ids::{NodeId, Slot};
 use paxos::message::Message;
-use proto::v1::PeerHello;
+use proto::v1::{PeerFrame, PeerHello, PeerMessages, peer_frame::Kind};
 use tokio::runtime::Handle;
 
 pub(crate) use callers::{CallerGuard, Callers};
-pub(crate) use dial::{VERSION, endpoint};
+pub(crate) use dial::{Transport, VERSION, endpoint};
 pub(crate) use outbox::Outbox;
 
 use crate::fault_injection::FaultInjector;
 use crate::genesis::Cluster;
 use crate::limits::{PEER_STREAM_IDLE_TIMEOUT, PEER_STREAMS_MAX};
 use crate::peers::directory::Directory;
+use crate::wire;
 
 /// How this process identifies itself to other nodes.
 #[derive(Debug)]
@@ -73,6 +78,23 @@ pub(crate) struct Peer {
     pub(crate) outbox: Outbox,
 }
 
+impl Peer {
+    /// Waits for messages. A transport calls this only when it can send, so that all messages which
+    /// come meanwhile share a frame. While the peer does not read, the outbox fills up and drops
+    /// messages, and no other stream is delayed. Cancelling it loses nothing.
+    async fn next_frame(&self) -> PeerFrame {
+        let frame = self.outbox.next_frame().await;
+        let messages = PeerMessages {
+            messages: frame.messages.iter().map(wire::encode).collect(),
+            traces: wire::traces::to_wire(&frame.traces),
+            clock_ms: now_ms(),
+        };
+        PeerFrame {
+            kind: Some(Kind::Messages(messages)),
+        }
+    }
+}
+
 /// An open stream, or one that is being opened.
 #[derive(Debug)]
 struct Stream {
@@ -91,6 +113,8 @@ pub(crate) struct Peers(Arc<Inner>);
 struct Inner {
     local_node: Arc<LocalNode>,
     directory: Arc<Directory>,
+    /// What each stream tries first.
+    transport: Transport,
     /// Cancelling it ends all streams.
     stop: Token,
     /// Runs the tasks of the streams. The log writer sends rows, too, and its thread has no runtime.
@@ -106,10 +130,16 @@ struct State {
 
 impl Peers {
     /// Opens no stream yet. Must be called inside the runtime.
-    pub(crate) fn new(local_node: Arc<LocalNode>, directory: Arc<Directory>, stop: Token) -> Self {
+    pub(crate) fn new(
+        local_node: Arc<LocalNode>,
+        directory: Arc<Directory>,
+        transport: Transport,
+        stop: Token,
+    ) -> Self {
         Self(Arc::new(Inner {
             local_node,
             directory,
+            transport,
             stop,
             runtime: Handle::current(),
             state: Mutex::default(),
@@ -158,7 +188,13 @@ impl Peers {
                 Arc::clone(&self.0.local_node),
                 Arc::clone(&self.0.directory),
             );
-            let task = dial::keep_connected(Arc::clone(&peer), local_node, directory, stop.clone());
+            let task = dial::keep_connected(
+                Arc::clone(&peer),
+                local_node,
+                directory,
+                self.0.transport,
+                stop.clone(),
+            );
             self.0.runtime.spawn(task);
             let used = Instant::now();
             state.streams.insert(to, Stream { peer, stop, used });

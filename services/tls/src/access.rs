@@ -43,15 +43,17 @@ impl Access {
         Self { table, enforced }
     }
 
-    fn check<B>(&self, request: &http::Request<B>) -> Result<(), Status> {
+    /// Checks that `peer` may call the method `path`, which is `package.Service/Method`.
+    ///
+    /// # Errors
+    /// With the status for the caller.
+    pub fn check(&self, peer: Option<&Peer>, path: &str) -> Result<(), Status> {
         if !self.enforced {
             return Ok(());
         }
-        let peer = request.extensions().get::<Peer>();
         let Some(identity) = peer.and_then(|peer| peer.identity.as_ref()) else {
             return Err(Status::unauthenticated("a client certificate is required"));
         };
-        let path = request.uri().path().trim_start_matches('/');
         if allowed(self.table, path).contains(&identity.role) {
             return Ok(());
         }
@@ -94,7 +96,8 @@ where
     }
 
     fn call(&mut self, request: http::Request<B>) -> Self::Future {
-        match self.access.check(&request) {
+        let path = request.uri().path().trim_start_matches('/');
+        match self.access.check(request.extensions().get(), path) {
             Ok(()) => Either::Right(self.inner.call(request)),
             Err(status) => Either::Left(ready(Ok(status.into_http()))),
         }

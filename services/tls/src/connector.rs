@@ -55,10 +55,18 @@ async fn open(trust: Arc<Trust>, to: &'static [Role], uri: Uri) -> Connected {
     let host = host.trim_start_matches('[').trim_end_matches(']');
     let connection = TcpStream::connect((host, port)).await?;
     connection.set_nodelay(true)?;
+    Ok(TokioIo::new(handshake(&trust, to, connection).await?))
+}
+
+pub(crate) async fn handshake(
+    trust: &Trust,
+    to: &'static [Role],
+    connection: TcpStream,
+) -> io::Result<TlsStream<TcpStream>> {
     let config = trust.current().client(to).map_err(io::Error::other)?;
     // Required by rustls but not verified: the server is identified by its role. An IP address is
     // never sent as SNI.
     let name = ServerName::IpAddress(IpAddr::V4(Ipv4Addr::LOCALHOST).into());
     let connected = TlsConnector::from(Arc::new(config)).connect(name, connection);
-    Ok(TokioIo::new(connected.await?))
+    connected.await
 }

@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll};
 
 use rustls::server::ServerConnection;
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use tokio::task::JoinSet;
@@ -48,13 +48,34 @@ impl Peer {
 pub struct Connection {
     stream: Box<dyn Transport>,
     peer: Peer,
+    /// The byte that [`Connection::peek`] has taken from the stream.
+    peeked: Option<u8>,
+}
+
+impl Connection {
+    #[must_use]
+    pub const fn peer(&self) -> &Peer {
+        &self.peer
+    }
+
+    /// Waits for the next byte and leaves it to the next read, so that one port can serve two
+    /// protocols.
+    ///
+    /// # Errors
+    /// If the connection ends first.
+    pub async fn peek(&mut self) -> io::Result<u8> {
+        let byte = self.read_u8().await?;
+        self.peeked = Some(byte);
+        Ok(byte)
+    }
 }
 
 /// Plain TCP or TLS.
-trait Transport: AsyncRead + AsyncWrite + Debug + Send + Sync + Unpin {}
+pub trait Transport: AsyncRead + AsyncWrite + Debug + Send + Sync + Unpin {}
 
 impl Transport for TcpStream {}
 impl Transport for TlsStream<TcpStream> {}
+impl Transport for tokio_rustls::client::TlsStream<TcpStream> {}
 
 impl Connected for Connection {
     type ConnectInfo = Peer;
@@ -104,7 +125,15 @@ async fn accept(listener: TcpListener, trust: Option<Arc<Trust>>, ready: mpsc::S
                 address: Some(address),
                 identity: None,
             };
-            if ready.send(Connection { stream, peer }).await.is_err() {
+            if ready
+                .send(Connection {
+                    stream,
+                    peer,
+                    peeked: None,
+                })
+                .await
+                .is_err()
+            {
                 return;
             }
             continue;
@@ -177,6 +206,7 @@ async fn handshake(
             address: Some(address),
             identity: Some(identity),
         },
+        peeked: None,
     }))
 }
 
@@ -216,6 +246,10 @@ impl AsyncRead for Connection {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
+        if let Some(byte) = self.peeked.take_if(|_| buffer.remaining() > 0) {
+            buffer.put_slice(&[byte]);
+            return Poll::Ready(Ok(()));
+        }
         Pin::new(&mut self.stream).poll_read(context, buffer)
     }
 }

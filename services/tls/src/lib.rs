@@ -31,7 +31,7 @@ pub mod authority;
 
 pub use expiry::{Expiry, certificate_days_left, expiry};
 pub use identity::{Identity, IdentityError, Role};
-pub use incoming::{Connection, Incoming, Peer};
+pub use incoming::{Connection, Incoming, Peer, Transport};
 pub use material::{CA_FILE, CERTIFICATE_FILE, Error, KEY_FILE};
 pub use mutual::{CertificateInfo, Mutual, inspect};
 pub use probe::{check_alive, uses_tls};

@@ -31,7 +31,7 @@ pub const CERTIFICATE_FILE: &str = "tls.crt";
 /// Private key of the service.
 pub const KEY_FILE: &str = "tls.key";
 
-/// The services speak only HTTP/2 with each other.
+/// What the ports of all services speak. Another protocol begins with a preface of its own.
 const H2: &[u8] = b"h2";
 
 /// The files are not usable.

@@ -1,16 +1,17 @@
 //! The handle of a process for mutual TLS, or for plain text if TLS is off.
 
+use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 use tonic::transport::{Channel, Endpoint};
 
 use crate::access::Table;
-use crate::connector::Connector;
+use crate::connector::{Connector, handshake};
 use crate::expiry::days_left;
 use crate::identity::{Identity, Role};
-use crate::incoming::Incoming;
+use crate::incoming::{Incoming, Transport};
 use crate::material::{Error, Files, Material};
 use crate::trust::Trust;
 
@@ -131,6 +132,20 @@ impl Mutual {
                 endpoint.connect_with_connector(connector).await
             }
         }
+    }
+
+    /// Like [`Mutual::connect`], for a protocol other than gRPC at `host:port`. The caller sets the
+    /// timeout.
+    ///
+    /// # Errors
+    /// If nothing listens there, or the peer has another identity.
+    pub async fn open(&self, address: &str, to: &'static [Role]) -> io::Result<Box<dyn Transport>> {
+        let connection = TcpStream::connect(address).await?;
+        connection.set_nodelay(true)?;
+        Ok(match &self.0 {
+            None => Box::new(connection),
+            Some(trust) => Box::new(handshake(trust, to, connection).await?),
+        })
     }
 
     /// Like [`Mutual::connect`], but connects at the first request.

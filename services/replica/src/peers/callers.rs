@@ -69,8 +69,8 @@ impl Callers {
             if let Some(rival) = self.lock().get(&node).filter(is_alive) {
                 // An error means that an earlier warning has not been read yet.
                 let _ = rival.replies.try_send(Ok(PeerReply {
-                    node: 0,
                     rival: address.to_owned(),
+                    ..PeerReply::default()
                 }));
                 return Err(format!(
                     "another live process speaks for node {}: one of the two data directories is \

@@ -60,7 +60,8 @@ impl Outbox {
         let space = TRACES_FRAME_MAX.saturating_sub(queue.traces.len());
         queue.traces.extend(traces.into_iter().take(space));
         drop(queue);
-        self.filled.notify_one();
+        // The body of a gRPC stream that has ended may still wait here, and must not take the turn.
+        self.filled.notify_waiters();
     }
 
     /// Waits for the first message, and returns as many as fit into a frame.
@@ -77,8 +78,12 @@ impl Outbox {
     }
 
     async fn wait_for(&self, is_wanted: fn(&Message) -> bool) {
-        while !self.lock().messages.iter().any(is_wanted) {
-            self.filled.notified().await;
+        loop {
+            let filled = self.filled.notified();
+            if self.lock().messages.iter().any(is_wanted) {
+                return;
+            }
+            filled.await;
         }
     }
 

@@ -3,34 +3,31 @@
 //!
 //! A node is authenticated once per stream. Every message is checked before the core receives it.
 
+pub(super) mod direct;
+mod exchange;
+
 use std::pin::Pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use futures_util::Stream;
-use paxos::ids::{NodeId, Slot, Timestamp};
+use paxos::ids::{NodeId, Slot};
 use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::peer_server;
 use proto::v1::{
     CompareFailureRequest, CompareFailureResponse, CompareStateRequest, CompareStateResponse,
-    PeerFrame, PeerHello, PeerMessages, PeerReply, ReportSkippedRequest, ReportSkippedResponse,
-    SnapshotPiece, SnapshotRequest, peer_frame::Kind,
+    PeerFrame, PeerHello, PeerReply, ReportSkippedRequest, ReportSkippedResponse, SnapshotPiece,
+    SnapshotRequest,
 };
-use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 use uuid::Uuid;
 
 use crate::diagnosis::failure;
-use crate::driver::Inbound;
-use crate::errors::{RpcError, status_text};
+use crate::errors::RpcError;
 use crate::genesis::Cluster;
 use crate::lifecycle::stage::{Member, Shared};
-use crate::limits::PEER_CONNECT_TIMEOUT;
-use crate::log_throttle::LogThrottle;
+use crate::peers::VERSION;
 use crate::peers::directory::Directory;
-use crate::peers::{CallerGuard, VERSION};
-use crate::wire;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Peer(pub(crate) Arc<Shared>);
@@ -46,41 +43,9 @@ impl peer_server::Peer for Peer {
         request: Request<Streaming<PeerFrame>>,
     ) -> Result<Response<Self::ExchangeStream>, Status> {
         let mut frames = request.into_inner();
-        let member = self.0.member()?;
-        if self.0.faults.is_isolated() {
-            return Err(
-                RpcError::Unavailable("this replica is isolated by an injected fault").into(),
-            );
-        }
-        let first = tokio::time::timeout(PEER_CONNECT_TIMEOUT, frames.message());
-        let first = first
-            .await
-            .map_err(|_| RpcError::InvalidArgument("no hello has arrived".to_owned()))??;
-        let Some(Kind::Hello(hello)) = first.and_then(|frame| frame.kind) else {
-            return Err(
-                RpcError::InvalidArgument("the first frame must be a hello".to_owned()).into(),
-            );
-        };
-        let from = authenticate_caller(&member, &hello)?;
-        let (replies, outgoing) = mpsc::channel(1);
-        let caller = member
-            .callers
-            .admit(from, hello.process, &hello.address, &replies)
-            .await
-            .map_err(|why| reject(&hello, why))?;
-        member.directory.note_program(from, hello.batch_version);
-        if member.directory.note_address(from, &hello.address) {
-            tracing::info!(node = %from, address = hello.address, "a node has a new address");
-            member.remember_addresses();
-        }
-        let node = member.cluster.node.0;
-        // This cannot fail: the channel is empty.
-        let _ = replies.try_send(Ok(PeerReply {
-            node,
-            rival: String::new(),
-        }));
-        tokio::spawn(receive(from, frames, member, caller, replies));
-        Ok(Response::new(Box::pin(ReceiverStream::new(outgoing))))
+        let (caller, replies) = exchange::admit(&self.0, &mut frames).await?;
+        tokio::spawn(caller.receive(frames));
+        Ok(Response::new(Box::pin(ReceiverStream::new(replies))))
     }
 
     type SnapshotStream = Answers<SnapshotPiece>;
@@ -206,81 +171,6 @@ fn authenticate(
         ));
     }
     Ok(from)
-}
-
-/// Invalid messages that this process has dropped.
-static MALFORMED: AtomicU64 = AtomicU64::new(0);
-
-/// Passes the messages of a stream to the driver until it ends. While the driver is busy the stream
-/// is not read, and the peer's outbox drops what exceeds its limit. Dropping `_replies` closes the
-/// stream.
-async fn receive(
-    from: NodeId,
-    mut frames: Streaming<PeerFrame>,
-    member: Arc<Member>,
-    caller: CallerGuard,
-    _replies: mpsc::Sender<Result<PeerReply, Status>>,
-) {
-    let mut log_throttle = LogThrottle::default();
-    loop {
-        let frame = tokio::select! {
-            frame = frames.message() => frame,
-            () = member.stop.cancelled() => return,
-            () = member.local_node.faults.wait_until_isolated() => return,
-        };
-        let messages = match frame {
-            Ok(Some(PeerFrame {
-                kind: Some(Kind::Messages(messages)),
-            })) => messages,
-            Ok(Some(_)) => continue,
-            Ok(None) => return,
-            Err(status) => {
-                let error = status_text(&status);
-                tracing::debug!(%from, error, "a stream from a peer broke");
-                return;
-            }
-        };
-        caller.note_frame();
-        let traces = wire::traces::from_wire(&messages.traces);
-        let clock = Timestamp(messages.clock_ms);
-        let messages = decode(from, messages, &mut log_throttle);
-        tracing::trace!(%from, count = messages.len(), "messages from a peer");
-        if member
-            .driver
-            .inbound
-            .send(Inbound {
-                from,
-                messages,
-                traces,
-                clock,
-            })
-            .await
-            .is_err()
-        {
-            return;
-        }
-    }
-}
-
-/// Returns the valid messages. An invalid one is dropped, as if the network had lost it.
-fn decode(
-    from: NodeId,
-    messages: PeerMessages,
-    log_throttle: &mut LogThrottle,
-) -> Vec<paxos::Message> {
-    let mut decoded = Vec::with_capacity(messages.messages.len());
-    for message in messages.messages {
-        match wire::decode(message) {
-            Ok(message) => decoded.push(message),
-            Err(error) => {
-                let count = MALFORMED.fetch_add(1, Ordering::Relaxed) + 1;
-                if log_throttle.should_log() {
-                    tracing::warn!(%from, %error, count, "dropped an invalid message from a peer");
-                }
-            }
-        }
-    }
-    decoded
 }
 
 #[cfg(test)]

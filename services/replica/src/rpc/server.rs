@@ -18,6 +18,7 @@ use crate::lifecycle::stage::Shared;
 use crate::limits::PEER_QUEUE_BYTES_MAX;
 use crate::rpc::access::ACCESS;
 use crate::rpc::health;
+use crate::rpc::peer::direct;
 use crate::rpc::{Admin, Chat, FaultInjection, Files, Peer, Relay};
 
 /// Streams and calls at the same time on one connection.
@@ -71,7 +72,7 @@ pub(crate) async fn serve(
         );
     #[cfg(feature = "failpoints")]
     let server = server.add_service(FailpointsServer::new(crate::rpc::Failpoints));
-    let incoming = shared.tls.incoming(listener);
+    let incoming = direct::take_from(shared.tls.incoming(listener), Arc::clone(&shared));
     server
         .serve_with_incoming_shutdown(incoming, shared.stopping.clone().cancelled_owned())
         .await?;

@@ -7,6 +7,7 @@ mod versions;
 mod replication {
     mod liveness;
     mod snapshots;
+    mod transports;
     pub(crate) mod under_load;
 }
 

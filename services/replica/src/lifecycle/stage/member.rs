@@ -125,6 +125,7 @@ impl Member {
         let peers = Peers::new(
             Arc::clone(&local_node),
             Arc::clone(&directory),
+            settings.peer_transport(),
             stop.clone(),
         );
         let applied = machine.applied().slot;

@@ -70,6 +70,17 @@ async fn check_permissions_of_a_gateway(local: &Local) -> Result<()> {
         "a peer's stream",
         PeerClient::new(replica).exchange(stream).await,
     )?;
+    let mut direct = gateway.open(&local.services()[1], &[Role::Replica]).await?;
+    direct.write_all(b"chatterbox-peer/1\n").await?;
+    direct.shutdown().await?;
+    let mut answer = Vec::new();
+    // The replica ends the connection without TLS's closing message, which is an error here.
+    let _ = timeout(TIMEOUT, direct.read_to_end(&mut answer)).await?;
+    let answer = String::from_utf8_lossy(&answer);
+    ensure!(
+        answer.contains("may not call chatterbox.v1.Peer/Exchange"),
+        "a direct connection: {answer}"
+    );
     let channel = gateway
         .connect(&local.membership()?, &[Role::Membership])
         .await?;

@@ -1,0 +1,109 @@
+//! The stream to a peer as a direct connection: the task that takes a frame from the outbox also
+//! writes it to the socket.
+
+use std::convert::Infallible;
+use std::io;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use futures_util::{Stream, StreamExt as _};
+use proto::v1::{PeerFrame, PeerReply};
+use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+use tonic::Status;
+
+use super::{Ended, Transport, open, take_reply};
+use crate::limits::{
+    PEER_CONNECT_TIMEOUT, PEER_HELLO_TIMEOUT, PEER_IDLE_PROBE_INTERVAL, PEER_KEEPALIVE_TIMEOUT,
+    PEER_PROBE_INTERVAL, PEER_SILENCE_TIMEOUT,
+};
+use crate::peers::{Peer, framing};
+
+type Writer = framing::Writer<Box<dyn tls::Transport>, PeerFrame>;
+
+/// Opens a connection and sends messages on it until it ends.
+pub(super) async fn stream(
+    peer: &Peer,
+    tls: &tls::Mutual,
+    address: &str,
+    hello: PeerFrame,
+) -> Result<Infallible, Ended> {
+    let connecting = timeout(
+        PEER_CONNECT_TIMEOUT,
+        tls.open(address, &[tls::Role::Replica]),
+    );
+    let mut connection = connecting
+        .await?
+        .map_err(|error| Ended::Unreachable(error.into()))?;
+    if !timeout(PEER_HELLO_TIMEOUT, framing::greet(&mut connection)).await? {
+        return Err(Ended::OnlyGrpc);
+    }
+    let (mut replies, mut writer) = framing::split(connection);
+    send(&mut writer, [hello]).await?;
+    let first = timeout(PEER_HELLO_TIMEOUT, next_reply(&mut replies)).await??;
+    open(peer, address, Transport::Direct, first)?;
+    let is_answered = AtomicBool::new(true);
+    let read = async {
+        loop {
+            take_reply(peer, next_reply(&mut replies).await?)?;
+            is_answered.store(true, Ordering::Relaxed);
+        }
+    };
+    tokio::select! {
+        // After a pause of this process, the answer to a probe may be waiting.
+        biased;
+        ended = read => ended,
+        ended = write(peer, &mut writer, &is_answered) => ended,
+    }
+}
+
+async fn next_reply(
+    replies: &mut (impl Stream<Item = io::Result<PeerReply>> + Unpin),
+) -> Result<Option<PeerReply>, Ended> {
+    match replies.next().await.transpose().map_err(broken)? {
+        Some(reply) if reply.status_code != 0 => {
+            Err(Status::new(reply.status_code.into(), reply.status_message).into())
+        }
+        reply => Ok(reply),
+    }
+}
+
+/// Sends the frames of the outbox. A probe, which is an empty frame, shows whether they arrive. It
+/// is sent and judged along with a frame, so that it wakes this replica only for the answer.
+async fn write(
+    peer: &Peer,
+    writer: &mut Writer,
+    is_answered: &AtomicBool,
+) -> Result<Infallible, Ended> {
+    let mut idle = interval(PEER_IDLE_PROBE_INTERVAL);
+    idle.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut probed = Instant::now();
+    loop {
+        let frame = tokio::select! {
+            biased;
+            frame = peer.next_frame() => Some(frame),
+            _ = idle.tick() => None,
+        };
+        let mut probe = None;
+        if !is_answered.load(Ordering::Relaxed) {
+            if probed.elapsed() > PEER_KEEPALIVE_TIMEOUT {
+                return Err(Ended::Timeout);
+            }
+        } else if probed.elapsed() >= PEER_PROBE_INTERVAL {
+            is_answered.store(false, Ordering::Relaxed);
+            (probed, probe) = (Instant::now(), Some(PeerFrame::default()));
+        }
+        // The probe goes first, because a large frame may take long on a slow network.
+        send(writer, [probe, frame].into_iter().flatten()).await?;
+    }
+}
+
+async fn send(
+    writer: &mut Writer,
+    frames: impl IntoIterator<Item = PeerFrame>,
+) -> Result<(), Ended> {
+    let sent = timeout(PEER_SILENCE_TIMEOUT, writer.send(frames));
+    sent.await?.map_err(broken)
+}
+
+fn broken(error: io::Error) -> Ended {
+    Ended::Broken(error.to_string())
+}

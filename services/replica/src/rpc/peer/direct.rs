@@ -1,0 +1,95 @@
+//! Serves direct connections of other replicas, on the port of the gRPC server
+//! (docs/adr/0026-replicas-connect-directly.md).
+
+use std::io;
+use std::pin::pin;
+use std::sync::Arc;
+
+use futures_util::{Stream, StreamExt as _};
+use proto::v1::{PeerFrame, PeerReply};
+use tls::Connection;
+use tokio::time::timeout;
+use tonic::Status;
+
+use super::exchange;
+use crate::lifecycle::stage::Shared;
+use crate::limits::{CONNECTIONS_UNSORTED_MAX, FIRST_BYTE_TIMEOUT, PEER_SILENCE_TIMEOUT};
+use crate::peers::framing::{self, PREFACE, Writer};
+use crate::rpc::access::ACCESS;
+
+/// A direct connection stands for this method, and is open to the same roles.
+const METHOD: &str = "chatterbox.v1.Peer/Exchange";
+
+/// Serves the direct connections among `incoming`, and returns the others.
+pub(in crate::rpc) fn take_from(
+    incoming: tls::Incoming,
+    shared: Arc<Shared>,
+) -> impl Stream<Item = io::Result<Connection>> {
+    incoming
+        .map(move |connection| sort(connection, Arc::clone(&shared)))
+        .buffer_unordered(CONNECTIONS_UNSORTED_MAX)
+        .filter_map(|connection| std::future::ready(connection.map(Ok)))
+}
+
+/// Returns the connection if it is one for gRPC. A client that says nothing is dropped.
+async fn sort(connection: io::Result<Connection>, shared: Arc<Shared>) -> Option<Connection> {
+    let mut connection = connection.ok()?;
+    let first = timeout(FIRST_BYTE_TIMEOUT, connection.peek()).await;
+    if !PREFACE.starts_with(&[first.ok()?.ok()?]) {
+        return Some(connection);
+    }
+    tokio::spawn(serve(connection, shared));
+    None
+}
+
+async fn serve(mut connection: Connection, shared: Arc<Shared>) {
+    if timeout(FIRST_BYTE_TIMEOUT, framing::greet(&mut connection)).await != Ok(true) {
+        return;
+    }
+    let access = shared.tls.access(ACCESS);
+    let allowed = access.check(Some(connection.peer()), METHOD);
+    let (frames, mut writer) = framing::split::<_, PeerFrame, _>(connection);
+    let frames = tokio_stream::StreamExt::timeout(frames, PEER_SILENCE_TIMEOUT);
+    let mut frames = pin!(frames.map(|frame| match frame {
+        Ok(frame) => frame.map_err(Status::from),
+        Err(_) => Err(Status::deadline_exceeded("the peer is silent")),
+    }));
+    let admitted = match allowed {
+        Ok(()) => exchange::admit(&shared, &mut frames).await,
+        Err(status) => Err(status),
+    };
+    let (caller, mut replies) = match admitted {
+        Ok(admitted) => admitted,
+        Err(status) => {
+            if reply(&mut writer, Err(status)).await.is_ok() {
+                // To close a socket with unread bytes resets it, and the refusal could be lost.
+                let drain = async { while let Some(Ok(_)) = frames.next().await {} };
+                let _ = timeout(FIRST_BYTE_TIMEOUT, drain).await;
+            }
+            return;
+        }
+    };
+    let answer = async {
+        while let Some(next) = replies.recv().await {
+            // A broken connection also ends the frames, and with them this task.
+            let _ = reply(&mut writer, next).await;
+        }
+    };
+    tokio::select! {
+        biased;
+        () = caller.receive(frames) => {}
+        () = answer => {}
+    }
+}
+
+async fn reply(
+    writer: &mut Writer<Connection, PeerReply>,
+    reply: Result<PeerReply, Status>,
+) -> io::Result<()> {
+    let reply = reply.unwrap_or_else(|status| PeerReply {
+        status_code: status.code().into(),
+        status_message: status.message().to_owned(),
+        ..PeerReply::default()
+    });
+    writer.send([reply]).await
+}
