@@ -11,12 +11,13 @@ use paxos::ids::DiskSeq;
 use rusqlite::{Connection, OpenFlags};
 use uuid::Uuid;
 
+use crate::checkpoint;
 use crate::error::Error;
 use crate::identity;
 use crate::identity::Meta;
 use crate::limits::{
-    APPLICATION_ID, CACHE_KIB, FORMAT_VERSION, PAGE_BYTES, SQLITE_VERSION_MIN, STATEMENTS_MAX,
-    WAL_FILE_BYTES_MAX,
+    APPLICATION_ID, CACHE_KIB, FORMAT_VERSION, PAGE_BYTES, SPILL_PAGES, SQLITE_VERSION_MIN,
+    STATEMENTS_MAX, WAL_FILE_BYTES_MAX,
 };
 use crate::progress;
 use crate::progress::Progress;
@@ -210,8 +211,10 @@ fn configure(connection: &Connection, path: &Path) -> Result<(), Error> {
             });
         }
     }
+    checkpoint::count_frames(connection);
     connection
         .pragma_update(None, "cache_size", CACHE_KIB)
+        .and_then(|()| connection.pragma_update(None, "cache_spill", SPILL_PAGES))
         .map_err(failed)?;
     connection
         .execute_batch(&format!("PRAGMA journal_size_limit = {WAL_FILE_BYTES_MAX}"))

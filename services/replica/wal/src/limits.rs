@@ -14,8 +14,13 @@ pub const FORMAT_VERSION: i32 = 2;
 /// small pages write less; in large groups the fsync outweighs the difference.
 pub(crate) const PAGE_BYTES: i64 = 4096;
 /// SQLite's page cache in KiB (negative means KiB to SQLite). The log is appended to and rarely
-/// read, so the upper levels of the tree and the pages of a few transactions are enough.
-pub(crate) const CACHE_KIB: i64 = -8192;
+/// read, so the upper levels of the tree and the pages of a usual transaction are enough. A larger
+/// cache only fills up with written rows, and never shrinks.
+pub(crate) const CACHE_KIB: i64 = -512;
+/// Pages that a transaction may keep in memory, beyond the cache and until its commit: about twice
+/// the largest group. A larger one writes pages early, and some of them twice. SQLite also reads
+/// the lowest byte of this number as a switch, so it must not be a multiple of 256.
+pub(crate) const SPILL_PAGES: i64 = 2000;
 /// Prepared statements that stay cached: more than this crate has.
 pub(crate) const STATEMENTS_MAX: usize = 32;
 
@@ -41,7 +46,8 @@ pub(crate) const WAL_BYTES_MAX: u64 = 4 * 1024 * 1024;
 /// have made it longer. Twice the size at which checkpoints start, so in normal operation the file
 /// is never truncated: overwriting a file commits faster than extending it.
 pub(crate) const WAL_FILE_BYTES_MAX: i64 = 2 * WAL_BYTES_MAX.cast_signed();
-/// Idle time after which the writer commits a marker: see `Wal::commit_marker`.
+/// Time after a vote at which the writer commits a marker, unless another transaction has followed:
+/// see `Wal::commit_marker`.
 pub(crate) const MARKER_AFTER: Duration = Duration::from_millis(500);
 
 /// Free space required at start, ballast included: the WAL at its largest, its checkpoint into

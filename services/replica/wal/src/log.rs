@@ -15,6 +15,7 @@ use paxos::ids::{DiskSeq, Slot};
 use paxos::output::PersistOp;
 use rusqlite::Connection;
 
+use crate::checkpoint;
 use crate::database;
 use crate::error::Error;
 use crate::identity;
@@ -53,6 +54,8 @@ pub struct Wal {
     state: State,
     /// Number of the last transaction before this process.
     disk_seq_at_open: DiskSeq,
+    /// Bytes of the WAL that no checkpoint has copied into log.db.
+    pub(crate) pending_bytes: u64,
     /// Keeps other processes out. The last field, so that it is dropped after the connection.
     _lock: DirectoryLock,
 }
@@ -94,6 +97,7 @@ impl Wal {
                 damaged,
                 witnessed,
             },
+            pending_bytes: 0,
             _lock: lock,
         };
         wal.truncate_wal()?;
@@ -257,6 +261,7 @@ impl Wal {
         match transaction::run(connection, &self.state, work) {
             Ok((state, rows)) => {
                 self.state = state;
+                self.pending_bytes = checkpoint::wal_bytes_after_commit();
                 Ok(Committed {
                     disk_seq: self.state.progress.disk_seq,
                     rows,

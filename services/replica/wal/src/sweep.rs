@@ -85,12 +85,15 @@ fn portion_end(
     up_to: Slot,
     portion: Portion,
 ) -> rusqlite::Result<Option<Slot>> {
-    let mut statement = connection.prepare_cached(
-        "SELECT slot, length(payload) FROM log WHERE slot <= ?1 ORDER BY slot LIMIT ?2",
-    )?;
-    let mut rows = statement.query([up_to.0.cast_signed(), portion.rows.cast_signed()])?;
+    // With a bound `LIMIT`, SQLite may parse the statement again for each value.
+    let mut statement = connection
+        .prepare_cached("SELECT slot, length(payload) FROM log WHERE slot <= ?1 ORDER BY slot")?;
+    let mut rows = statement.query([up_to.0.cast_signed()])?;
     let (mut end, mut bytes) = (None, 0_u64);
-    while let Some(row) = rows.next()? {
+    for _ in 0..portion.rows {
+        let Some(row) = rows.next()? else {
+            break;
+        };
         // The payload of a damaged row may have any type, and NULL has no length.
         let length = row.get::<_, Option<i64>>(1)?.unwrap_or(0).cast_unsigned();
         bytes = bytes.saturating_add(length);
