@@ -92,7 +92,10 @@ pub fn inspect(directory: &Path) -> Result<Inspection, NotInspected> {
     }
     // The log comes last, because it holds the lock of the directory.
     if let Some(wal) = wal {
-        found.log_finding = scrub(wal).unwrap_or_else(|error| Some(error.to_string()));
+        let applied = found
+            .digest
+            .map_or(Slot::GENESIS, |digest| Slot(digest.slot));
+        found.log_finding = scrub(wal, applied).unwrap_or_else(|error| Some(error.to_string()));
     }
     Ok(found)
 }
@@ -140,14 +143,16 @@ fn damaged_chunks(
 }
 
 /// The first damaged row among the decided ones.
-fn scrub(wal: Wal) -> Result<Option<String>, wal::Error> {
+fn scrub(wal: Wal, applied: Slot) -> Result<Option<String>, wal::Error> {
     let writer = wal.spawn(Box::new(|_| {}))?;
     let (reply, answer) = sync_channel(1);
     let report: wal::ScrubReply = Box::new(move |found| {
         // The receiver waits below, so this cannot fail.
         let _ = reply.send(found);
     });
-    writer.handle().scrub(Slot::FIRST, u64::MAX, report)?;
+    writer
+        .handle()
+        .scrub(Slot::FIRST, u64::MAX, applied, report)?;
     let report = answer.recv().unwrap_or(Err(wal::Error::Stopped))?;
     let first = report.damaged.first();
     Ok(first.map(|Slot(slot)| format!("the row of slot {slot} is damaged or missing")))

@@ -44,6 +44,10 @@ pub const HELD_MAX: usize = 8192;
 /// How far the stored commit index may lag behind the one in memory. A restarted replica has to
 /// learn these slots again.
 pub const DECIDED_MARK_SLOTS_MAX: u64 = 1024;
+/// Time without a write after which the commit index, the counts of other disks and the marker get
+/// a transaction of their own, while all voters keep up. Longer than most pauses in a conversation,
+/// so that they usually join the next row.
+pub const DEFERRED_MS: u64 = 10_000;
 /// Commit latencies of the disk that are remembered. Their median is reported.
 pub const LATENCY_SAMPLES: usize = 9;
 
@@ -92,11 +96,14 @@ pub const SLOW_DISK_FACTOR: u64 = 4;
 /// How many transactions another disk may advance before its count is stored again, along with
 /// other writes. A disk that was rolled back by fewer may go undetected if all nodes restart.
 pub const WITNESS_STEP: u64 = 256;
-/// The same while the local disk is idle. Must be more than 1: storing a count is a transaction
-/// that the other nodes observe and store in turn, so an idle cluster would write for ever.
-pub const WITNESS_IDLE_STEP: u64 = 16;
+/// The same if no count was stored for [`WITNESS_SMALL_STEP_MS`]. Must be more than 1: storing a
+/// count is a transaction that the other nodes observe and store in turn, so an idle cluster would
+/// write for ever.
+pub const WITNESS_SMALL_STEP: u64 = 4;
+/// Time after which the small step applies.
+pub const WITNESS_SMALL_STEP_MS: u64 = 100;
 const _: () = assert!(
-    1 < WITNESS_IDLE_STEP && WITNESS_IDLE_STEP <= WITNESS_STEP,
+    1 < WITNESS_SMALL_STEP && WITNESS_SMALL_STEP <= WITNESS_STEP,
     "an idle cluster stops writing"
 );
 /// Messages that are kept for an epoch that is not active here yet. Only the first ones matter,

@@ -111,7 +111,8 @@ pub enum PersistOp {
     /// Write these rows, replacing earlier rows of their slots. The stored promise is at least as
     /// high as their ballots when the transaction commits.
     Accept(Vec<Entry>),
-    /// Store the commit index. May be lost: it only saves work at the next start (D4).
+    /// Store the commit index, never below the one before. May be lost: it only saves work at the
+    /// next start (D4).
     Decided {
         /// The commit index.
         slot: Slot,

@@ -9,6 +9,9 @@ pub(crate) mod log;
 // Writes, and the messages that are held back until these are durable.
 pub(crate) mod persist;
 
+// Writes that no message waits for, and how long they may wait themselves.
+pub(crate) mod deferred;
+
 // The leader proposes rows and counts votes.
 pub(crate) mod lead;
 

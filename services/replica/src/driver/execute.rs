@@ -40,7 +40,11 @@ impl Driver {
                 self.traces.note_persisting(seq, &ops);
                 // An error means that the writer has stopped. It has reported the reason, and the
                 // process ends.
-                let _ = self.wal.persist(seq, ops);
+                let _ = if self.core.owes_marker() {
+                    self.wal.persist_unmarked(seq, ops)
+                } else {
+                    self.wal.persist(seq, ops)
+                };
             }
             Output::Send { to, message } => {
                 let traces = self.traces.of_message(&message);

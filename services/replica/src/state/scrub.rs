@@ -27,7 +27,8 @@ pub(crate) async fn log(member: &Member) {
             // An error means that the process ends.
             let _ = reply.send(found);
         });
-        let requested = member.wal.scrub(from, SCRUB_SLOTS, report);
+        let applied = member.signals.applied();
+        let requested = member.wal.scrub(from, SCRUB_SLOTS, applied, report);
         let Ok(Ok(found)) = answer.await.map(|found| requested.and(found)) else {
             continue;
         };

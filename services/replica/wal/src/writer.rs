@@ -65,9 +65,12 @@ enum Request {
     Persist {
         seq: PersistSeq,
         ops: Vec<PersistOp>,
+        /// Whether the caller follows the rows with a marker of its own.
+        unmarked: bool,
     },
     Read(Read),
-    Scrub(Scrub),
+    /// Boxed, because the queue takes the memory for [`REQUESTS_MAX`] of the largest request.
+    Scrub(Box<Scrub>),
     Wipe(Slot, WipeReply),
     RememberPeers(Peers),
     Stop,
@@ -100,7 +103,16 @@ impl Handle {
     /// Makes `ops` durable after all earlier requests. `seq` must be higher than theirs. Blocks
     /// only while [`REQUESTS_MAX`] requests are queued: see [`Handle::queued`].
     pub fn persist(&self, seq: PersistSeq, ops: Vec<PersistOp>) -> Result<(), Error> {
-        self.send(Request::Persist { seq, ops })
+        let unmarked = false;
+        self.send(Request::Persist { seq, ops, unmarked })
+    }
+
+    /// Like [`Handle::persist`], but the writer commits no marker for the rows. The caller must
+    /// send another request in time: until then, damage to these rows looks like a torn write. A
+    /// new promise, epoch or compaction gets its marker all the same.
+    pub fn persist_unmarked(&self, seq: PersistSeq, ops: Vec<PersistOp>) -> Result<(), Error> {
+        let unmarked = true;
+        self.send(Request::Persist { seq, ops, unmarked })
     }
 
     /// Reads decided rows: see [`Wal::read_rows`]. The reply comes after the commits of all
@@ -125,11 +137,21 @@ impl Handle {
     /// a time; the reply to a second one is [`Error::Busy`]. The reply [`Error::Corrupt`] means
     /// that the file's structure is damaged: stop the replica.
     ///
+    /// Rows count as decided up to the stored commit index or up to `applied`, the state machine's
+    /// slot, whichever is higher (rule D4).
+    ///
     /// A restart repairs a damaged row: [`Wal::restore`] checks the file's structure and returns
     /// the rows that have to be fetched again or compacted. If the structure is known to be intact,
     /// compacting up to the damaged row is enough.
-    pub fn scrub(&self, from: Slot, slots: u64, reply: ScrubReply) -> Result<(), Error> {
-        self.send(Request::Scrub(Scrub::new(from, slots, reply)))
+    pub fn scrub(
+        &self,
+        from: Slot,
+        slots: u64,
+        applied: Slot,
+        reply: ScrubReply,
+    ) -> Result<(), Error> {
+        let scrub = Scrub::new(from, slots, applied, reply);
+        self.send(Request::Scrub(Box::new(scrub)))
     }
 
     /// Removes all traces of the rows up to this slot from the files, as soon as those rows are
@@ -211,7 +233,7 @@ impl Wal {
             scrub: None,
             wipe: None,
             last_seq: PersistSeq(0),
-            marked: true,
+            marker_due: None,
             sweeping: false,
         };
         let thread = std::thread::Builder::new()
@@ -235,6 +257,8 @@ struct Group {
     ops: Vec<PersistOp>,
     /// The last persist request of the group.
     seq: Option<PersistSeq>,
+    /// Whether that request came from [`Handle::persist_unmarked`].
+    unmarked: bool,
     requests: usize,
     rows: u64,
     bytes: usize,
@@ -276,8 +300,8 @@ struct Task {
     /// The wipe that waits for its rows to be deleted.
     wipe: Option<(Slot, WipeReply)>,
     last_seq: PersistSeq,
-    /// Whether the last commit is a marker: see [`Wal::commit_marker`].
-    marked: bool,
+    /// When the last transaction needs a marker, if it does: see [`Wal::commit_marker`].
+    marker_due: Option<Instant>,
     /// Whether the last step was an idle deletion, so that the next one may follow at once.
     sweeping: bool,
 }
@@ -304,6 +328,9 @@ impl Task {
             let queue = self.collect(&mut group)?;
             if !group.is_empty() {
                 self.commit(group)?;
+            } else if self.marker_due.is_some_and(|due| due <= Instant::now()) {
+                self.wal.commit_marker()?;
+                self.marker_due = None;
             }
             // One read per turn, so that a replica that catches up delays a commit by one page
             // only.
@@ -316,13 +343,10 @@ impl Task {
                 Queue::Drained => self.wal.checkpoint_if_pending(WAL_BYTES_IDLE)?,
                 Queue::Idle if self.wal.has_garbage() => {
                     self.wal.sweep_when_idle()?;
-                    (self.sweeping, self.marked) = (true, false);
+                    (self.sweeping, self.marker_due) = (true, None);
                     self.wal.checkpoint_if_pending(WAL_BYTES_IDLE)?;
                 }
-                Queue::Idle => {
-                    self.wal.commit_marker()?;
-                    (self.sweeping, self.marked) = (false, true);
-                }
+                Queue::Idle => {}
                 Queue::Closed if self.reads.is_empty() => return Ok(()),
                 Queue::Closed => {}
             }
@@ -360,16 +384,16 @@ impl Task {
 
     /// Waits for a request, with a timeout while there are rows to delete or a marker to commit.
     fn wait(&self) -> Result<Request, RecvTimeoutError> {
-        let timeout = match (self.wal.has_garbage(), self.sweeping) {
-            (true, true) => Duration::ZERO,
-            (true, false) => SWEEP_IDLE_AFTER,
-            (false, _) if self.marked => {
+        let timeout = match (self.wal.has_garbage(), self.marker_due) {
+            (true, _) if self.sweeping => Duration::ZERO,
+            (true, _) => SWEEP_IDLE_AFTER,
+            (false, Some(due)) => due.saturating_duration_since(Instant::now()),
+            (false, None) => {
                 return self
                     .requests
                     .recv()
                     .map_err(|_| RecvTimeoutError::Disconnected);
             }
-            (false, _) => MARKER_AFTER,
         };
         self.requests.recv_timeout(timeout)
     }
@@ -394,7 +418,11 @@ impl Task {
         self.queued.fetch_sub(1, Ordering::Relaxed);
         self.sweeping = false;
         match request {
-            Request::Persist { seq, mut ops } => {
+            Request::Persist {
+                seq,
+                mut ops,
+                unmarked,
+            } => {
                 if seq <= self.last_seq {
                     let last = self.last_seq;
                     return Err(Error::Contract {
@@ -404,6 +432,7 @@ impl Task {
                 }
                 self.last_seq = seq;
                 group.seq = Some(seq);
+                group.unmarked = unmarked;
                 group.requests += 1;
                 let (rows, bytes) = size(&ops);
                 group.rows += rows;
@@ -412,7 +441,7 @@ impl Task {
             }
             Request::Read(read) if self.reads.len() < READS_MAX => self.reads.push_back(read),
             Request::Read(read) => (read.reply)(Err(Error::Busy)),
-            Request::Scrub(scrub) if self.scrub.is_none() => self.scrub = Some(scrub),
+            Request::Scrub(scrub) if self.scrub.is_none() => self.scrub = Some(*scrub),
             Request::Scrub(scrub) => (scrub.reply)(Err(Error::Busy)),
             Request::Wipe(up_to, reply) => self.wipe = Some((up_to, reply)),
             Request::RememberPeers(peers) => group.peers = Some(peers),
@@ -422,7 +451,7 @@ impl Task {
     }
 
     fn commit(&mut self, group: Group) -> Result<(), Error> {
-        self.marked = false;
+        let revision = self.wal.state().meta.revision;
         let started = Instant::now();
         let portion = Portion::for_commit(group.rows, group.bytes as u64);
         let committed = self.wal.transact("write to", |transaction| {
@@ -436,6 +465,10 @@ impl Task {
             transaction.sweep(portion)
         })?;
         let commit_us = u64::try_from(started.elapsed().as_micros()).unwrap_or(u64::MAX);
+        // The commit index, the witnesses and the addresses may be lost, so they need no marker.
+        let needs_marker =
+            self.wal.state().meta.revision != revision || (group.rows > 0 && !group.unmarked);
+        self.marker_due = needs_marker.then(|| Instant::now() + MARKER_AFTER);
         if let Some(seq) = group.seq {
             (self.report)(Completion::Persisted {
                 seq,

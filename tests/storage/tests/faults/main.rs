@@ -16,6 +16,7 @@ mod verdict;
 mod workload;
 
 mod bugs;
+mod costs;
 mod damage;
 mod errors;
 mod group;

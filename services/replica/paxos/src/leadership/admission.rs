@@ -14,7 +14,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 
 use crate::core::Core;
 use crate::ids::{DiskSeq, Millis, NodeId, Slot};
-use crate::limits::{ADMISSION_WAIT_MS, WITNESS_IDLE_STEP, WITNESS_STEP};
+use crate::limits::ADMISSION_WAIT_MS;
 use crate::message::{Hello, HelloReply, Message};
 use crate::output::{Event, HaltReason, PersistOp};
 
@@ -204,16 +204,15 @@ impl Core {
             .retain(|node, _| voters.contains(node));
     }
 
-    /// Stores the counts of other disks that have advanced far enough since the last time. While
-    /// this disk is idle, a smaller step suffices.
-    pub(crate) fn write_witnessed(&mut self, idle: bool) {
-        let step = if idle {
-            WITNESS_IDLE_STEP
-        } else {
-            WITNESS_STEP
-        };
+    /// Stores the counts of other disks if one has advanced by `step`, and returns whether it did.
+    /// They share a page, so the others cost nothing more.
+    pub(crate) fn write_witnessed(&mut self, step: u64) -> bool {
+        let is_due = |known: &Witnessed| known.seen.0.saturating_sub(known.written.0) >= step;
+        if !self.may_learn() || !self.admission.witnessed.values().any(is_due) {
+            return false;
+        }
         for (node, known) in &mut self.admission.witnessed {
-            if known.seen.0.saturating_sub(known.written.0) >= step {
+            if known.seen > known.written {
                 known.written = known.seen;
                 self.persists.write(PersistOp::Witness {
                     node: *node,
@@ -221,6 +220,7 @@ impl Core {
                 });
             }
         }
+        true
     }
 
     /// Notes that the rows of these slots were overwritten or decided, so damage to the earlier

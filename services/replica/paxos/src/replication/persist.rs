@@ -9,9 +9,10 @@ use alloc::vec::Vec;
 
 use crate::core::Core;
 use crate::ids::{Ballot, DiskSeq, Epoch, Millis, NodeId, PersistSeq, Slot};
-use crate::limits::{DECIDED_MARK_SLOTS_MAX, HELD_MAX, LATENCY_SAMPLES, PERSISTS_IN_FLIGHT_MAX};
+use crate::limits::{HELD_MAX, LATENCY_SAMPLES, PERSISTS_IN_FLIGHT_MAX};
 use crate::message::{Accepted, Message, Promise};
 use crate::output::{Output, PersistOp};
+use crate::replication::deferred::Deferred;
 
 /// An action that waits until a request is durable.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -64,8 +65,8 @@ pub(crate) struct PersistQueue {
     held: VecDeque<(PersistSeq, Held)>,
     /// The last commit latencies, in milliseconds, at most [`LATENCY_SAMPLES`].
     samples: VecDeque<u64>,
-    /// The last commit index that was written.
-    marked: Slot,
+    /// What waits for the next request.
+    pub(crate) deferred: Deferred,
     /// The disk's transaction count after the request `done`.
     disk_seq: DiskSeq,
 }
@@ -80,14 +81,14 @@ impl PersistQueue {
             in_flight: VecDeque::new(),
             held: VecDeque::new(),
             samples: VecDeque::new(),
-            marked,
+            deferred: Deferred::new(marked),
             disk_seq,
         }
     }
 
     /// Notes that a write of this step includes the commit index.
     pub(crate) fn mark(&mut self, decided: Slot) {
-        self.marked = self.marked.max(decided);
+        self.deferred.mark(decided);
     }
 
     pub(crate) const fn done(&self) -> PersistSeq {
@@ -163,6 +164,7 @@ impl PersistQueue {
         let done = self.done;
         let since = |seq: PersistSeq| PersistSeq(seq.0.saturating_sub(done.0));
         self.samples.clear();
+        self.deferred.forget_timing();
         (self.last, self.done) = (since(self.last), since(done));
         self.in_flight
             .iter_mut()
@@ -280,55 +282,19 @@ impl Core {
         ballot == self.acceptor.promised && ballot.epoch == self.configuration.epoch
     }
 
-    /// Emits the writes of this step as one request. If there is one, the commit index is included
-    /// at no extra cost.
+    /// Emits the writes of this step as one request, together with the deferred ones.
     pub(crate) fn flush(&mut self) {
-        let decided = self.log.decided();
-        let behind = decided.distance_above(self.persists.marked);
-        if behind > 0 && (!self.persists.ops.is_empty() || behind >= DECIDED_MARK_SLOTS_MAX) {
-            self.mark_decided();
-        }
-        if self.persists.ops.is_empty() {
+        if self.persists.ops.is_empty() && !self.is_mark_overdue() {
             return;
         }
-        self.write_witnessed(false);
+        let is_rows = |op: &PersistOp| matches!(op, PersistOp::Accept(_));
+        self.write_deferred(self.persists.ops.iter().any(is_rows));
         let seq = self.persists.next();
         let ops = core::mem::take(&mut self.persists.ops);
         self.persists.last = seq;
         self.persists.in_flight.push_back((seq, self.now));
         self.out.push(Output::Persist { seq, ops });
         assert!(self.persists.done < seq, "a new request is not durable");
-    }
-
-    /// If the disk has nothing else to do, stores the commit index and the transaction counts of
-    /// other disks. Called once per round.
-    pub(crate) fn mark_decided_if_idle(&mut self) {
-        if !self.persists.is_idle() {
-            return;
-        }
-        self.mark_decided_if_behind();
-        self.write_witnessed(true);
-    }
-
-    /// Stores the commit index, unless the disk holds it already.
-    pub(crate) fn mark_decided_if_behind(&mut self) {
-        if self.log.decided() > self.persists.marked {
-            self.mark_decided();
-        }
-    }
-
-    /// The rows up to the commit index are written with this request or an earlier one (D4).
-    fn mark_decided(&mut self) {
-        let slot = self.log.decided();
-        assert!(
-            slot > self.persists.marked,
-            "the stored commit index only rises"
-        );
-        self.persists.marked = slot;
-        self.persists.write(PersistOp::Decided {
-            slot,
-            chain: self.log.chain(),
-        });
     }
 }
 
@@ -342,7 +308,7 @@ mod tests {
     use crate::limits::{HELD_MAX, LATENCY_SAMPLES, PERSISTS_IN_FLIGHT_MAX};
     use crate::message::Message;
     use crate::output::{Output, PersistOp};
-    use crate::testing::{Bench, accept, ballot, entries, sent, slot, written};
+    use crate::testing::{Bench, accept, ballot, entries, sent};
 
     #[test]
     fn latency_is_the_median_or_the_age_of_the_oldest_request() {
@@ -437,30 +403,6 @@ mod tests {
             let out = bench.step(Input::Persisted { seq, disk_seq });
             assert_eq!(acknowledged(&out), [up_to]);
         }
-    }
-
-    /// It is written with the next request, or alone in a round without one.
-    #[test]
-    fn writes_each_commit_index_once() {
-        let (mut bench, b) = (Bench::new(3), ballot(1, 2));
-        let log = entries(b, 2, 0);
-        let marks = |outputs: &[Output]| {
-            let mark = |op| match op {
-                PersistOp::Decided { slot, .. } => Some(slot),
-                _ => None,
-            };
-            written(outputs)
-                .into_iter()
-                .filter_map(mark)
-                .collect::<Vec<_>>()
-        };
-        assert_eq!(marks(&bench.receive(2, accept(b, &log[..1], 0))), []);
-        assert_eq!(marks(&bench.receive(2, accept(b, &log, 1))), [slot(1)]);
-        bench.persisted();
-        assert_eq!(marks(&bench.receive(2, accept(b, &[], 2))), []);
-        assert_eq!(marks(&bench.round(&[])), [slot(2)]);
-        bench.persisted();
-        assert_eq!(marks(&bench.round(&[])), []);
     }
 
     #[test]

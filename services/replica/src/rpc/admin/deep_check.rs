@@ -65,7 +65,7 @@ async fn log(member: &Member) -> Result<Option<String>, RpcError> {
             // If this fails, the operator has disconnected.
             let _ = reply.send(found);
         });
-        let found = match member.wal.scrub(from, SCRUB_SLOTS, report) {
+        let found = match member.wal.scrub(from, SCRUB_SLOTS, last, report) {
             Ok(()) => answer.await.unwrap_or(Err(wal::Error::Stopped)),
             Err(error) => Err(error),
         };

@@ -28,9 +28,9 @@
 //!
 //! One case remains: damage in the last transaction is mistaken for a torn one. It has to be
 //! accepted, because after a power loss in the whole cluster no replica may refuse to start. Two
-//! things limit the harm. Whenever the writer pauses, it commits an empty marker, so that the last
-//! transaction has no content. And the other replicas know the `disk_seq` with which this one
-//! voted.
+//! things limit the harm. A transaction without a vote, the marker, follows the last vote before a
+//! pause ("The last transaction" in docs/consensus.md says how soon). And the other replicas know
+//! the `disk_seq` with which this one voted.
 //!
 //! Format: <https://www.sqlite.org/fileformat.html#the_write_ahead_log>
 

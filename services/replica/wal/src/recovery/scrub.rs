@@ -21,7 +21,7 @@ use crate::log::Wal;
 pub struct ScrubReport {
     /// Number of slots that were verified.
     pub checked: u64,
-    /// The slot to continue from; `None` once the stored commit index was reached.
+    /// The slot to continue from; `None` once the last decided slot was reached.
     pub next: Option<Slot>,
     /// Decided slots whose rows are damaged or missing. If two intact rows do not follow each
     /// other, both are listed, because either may be the outdated one. The scrub ends early at
@@ -38,6 +38,8 @@ pub(crate) struct Scrub {
     next: Slot,
     /// Number of slots still to be verified.
     left: u64,
+    /// The state machine's slot. It is decided, although the stored commit index may be lower.
+    applied: Slot,
     /// The chain of the row before `next`, if that row is intact.
     previous: Option<Chain>,
     report: ScrubReport,
@@ -45,10 +47,11 @@ pub(crate) struct Scrub {
 }
 
 impl Scrub {
-    pub(crate) const fn new(from: Slot, slots: u64, reply: ScrubReply) -> Self {
+    pub(crate) const fn new(from: Slot, slots: u64, applied: Slot, reply: ScrubReply) -> Self {
         Self {
             next: from,
             left: slots,
+            applied,
             previous: None,
             report: ScrubReport {
                 checked: 0,
@@ -97,7 +100,11 @@ impl Wal {
         scrub: &mut Scrub,
     ) -> Result<ControlFlow<Option<Slot>>, Error> {
         let started = Instant::now();
-        let end = self.decided();
+        // An announced snapshot may have put the state machine far ahead of the rows.
+        let end = match self.state().meta.incoming {
+            Some(_) => self.decided(),
+            None => self.decided().max(scrub.applied),
+        };
         let lowest = self.compacted_to().next();
         if scrub.next < lowest {
             scrub.next = lowest;

@@ -4,7 +4,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use crate::ids::{DiskSeq, Epoch, NodeId, Slot};
-use crate::limits::{ADMISSION_WAIT_MS, ELECTION_TIMEOUT_MS, WITNESS_IDLE_STEP, WITNESS_STEP};
+use crate::limits::{ADMISSION_WAIT_MS, ELECTION_TIMEOUT_MS, WITNESS_SMALL_STEP, WITNESS_STEP};
 use crate::message::{Accepted, Hello, HelloReply, Message, Ping, Prepare};
 use crate::output::{Event, HaltReason, Output, PersistOp};
 use crate::testing::{
@@ -179,14 +179,17 @@ fn remembers_the_highest_transaction_count_of_each_disk() {
         let (node, disk_seq) = (NodeId(2), DiskSeq(count));
         written(outputs).contains(&PersistOp::Witness { node, disk_seq })
     };
-    let out = bench.propose(2, 1);
-    assert!(!noted(&out, 9), "not after each vote: {out:?}");
-    bench.receive(2, vote(WITNESS_STEP));
-    assert!(noted(&bench.propose(3, 1), WITNESS_STEP));
-    let next = WITNESS_STEP + WITNESS_IDLE_STEP;
+    assert!(noted(&bench.propose(2, 1), 9));
+    let next = 9 + WITNESS_STEP;
+    bench.receive(2, vote(next - 1));
+    let out = bench.propose(3, 1);
+    assert!(!noted(&out, next - 1), "not after each vote: {out:?}");
+    bench.receive(2, vote(next));
+    assert!(noted(&bench.propose(4, 1), next));
+    let next = next + WITNESS_SMALL_STEP;
     bench.receive(2, vote(next));
     bench.persisted();
-    let out = bench.round(&[2, 3]);
+    let out = [bench.round(&[2]), bench.round(&[2])].concat();
     assert!(noted(&out, next), "stored while idle: {out:?}");
     bench.persisted();
     bench.receive(2, vote(next + 1));

@@ -136,6 +136,7 @@ fn leader_without_proposals_or_quorum_is_not_stuck() {
     bench.persisted();
     for _ in 0..2 * STUCK_MS / HEARTBEAT_MS {
         bench.round(&[]);
+        bench.persisted();
     }
     assert_eq!(bench.core.status().role, RoleName::Leader, "no quorum");
 }

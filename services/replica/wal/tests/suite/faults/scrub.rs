@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
-use crate::support::{ballot, decided, entries, voter};
+use crate::support::{applied_at, ballot, decided, entries, voter};
 use paxos::entry::{Chain, Entry};
 use paxos::ids::{PersistSeq, Slot};
 use paxos::output::PersistOp;
@@ -39,7 +39,9 @@ fn spawn(dir: &Path) -> (Writer, Handle, Receiver<Completion>) {
 fn scrub(handle: &Handle, from: Slot, slots: u64) -> Receiver<Result<ScrubReport, Error>> {
     let (sender, found) = channel();
     let reply = move |result| sender.send(result).unwrap();
-    handle.scrub(from, slots, Box::new(reply)).unwrap();
+    handle
+        .scrub(from, slots, Slot::GENESIS, Box::new(reply))
+        .unwrap();
     found
 }
 
@@ -112,6 +114,27 @@ fn finds_damaged_missing_and_outdated_rows() {
     assert_eq!(found.damaged, [rows[31].slot]);
     assert_eq!((found.checked, found.next), (3, Some(rows[34].slot)));
     writer.stop();
+}
+
+/// The stored commit index lags behind the state machine (D4). A snapshot's slot, though, says
+/// nothing about the rows until it is installed.
+#[test]
+fn checks_applied_rows_above_the_stored_commit_index() {
+    let dir = tempfile::tempdir().unwrap();
+    let rows = log(dir.path(), 10, 0);
+    crate::support::tamper(dir.path(), "UPDATE log SET crc = crc + 1");
+    let damaged = || {
+        let (_writer, handle, _completions) = spawn(dir.path());
+        let (sender, found) = channel();
+        let reply = Box::new(move |result| sender.send(result).unwrap());
+        handle.scrub(rows[7].slot, 10, rows[8].slot, reply).unwrap();
+        found.recv().unwrap().unwrap().damaged
+    };
+    assert_eq!(damaged(), [rows[7].slot, rows[8].slot]);
+    let mut wal = Wal::open(dir.path()).unwrap();
+    wal.announce_snapshot(&applied_at(&rows[8])).unwrap();
+    drop(wal);
+    assert_eq!(damaged(), [rows[7].slot]);
 }
 
 /// The number of damaged slots in one report is limited.
