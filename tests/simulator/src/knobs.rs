@@ -59,7 +59,7 @@ impl Knobs {
         let drawn = random.pick(&[1, 3, 3, 3, 3, 5, 5, 5, 5, 5]);
         let voters = voters.unwrap_or(drawn);
         // Large commands of many clients make promises that need several pages.
-        let large = random.per_mille(10);
+        let large = random.per_mille(30);
         let slow_links = random.per_mille(200);
         // A client that does not wait for answers fills the leader's window.
         let flood = random.per_mille(4);
