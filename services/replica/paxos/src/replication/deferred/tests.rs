@@ -1,3 +1,5 @@
+//! Which requests a voter makes for lone rows, in pauses, and while another voter lags.
+
 use alloc::vec::Vec;
 
 use crate::entry::Entry;
