@@ -5,12 +5,14 @@ use std::error::Error;
 use std::path::PathBuf;
 
 /// `SQLITE_ENABLE_MEMORY_MANAGEMENT` must stay off: it puts all page caches behind one lock.
-const OPTIONS: [(&str, &str); 12] = [
+const OPTIONS: [(&str, &str); 13] = [
     // Two more locks that all connections of a process would share.
     ("SQLITE_DEFAULT_MEMSTATUS", "0"),
     ("SQLITE_OMIT_SHARED_CACHE", "1"),
     // Unlike fsync, fdatasync does not wait until the modification time is on disk.
     ("HAVE_FDATASYNC", "1"),
+    // Plans do not depend on bound values. Otherwise a statement with `LIMIT ?` is parsed at every run.
+    ("SQLITE_ENABLE_QPSG", "1"),
     // The search index.
     ("SQLITE_ENABLE_FTS5", "1"),
     // As in the build of `libsqlite3-sys`, whose behaviour rusqlite expects.

@@ -81,12 +81,17 @@ pub const ERASED_EDITS_PER_ENTRY: usize = 256;
 /// Stored answers per author for the commands that dedupe.rs keeps for a limited time. A retry
 /// arrives within seconds, and no user changes that many settings meanwhile.
 pub const RECENT_ANSWERS_MAX: usize = 64;
-/// Events that the search index adds in one batch: some hundred milliseconds, during which nothing
-/// waits for it. Each batch becomes a segment, and many small segments cost many merges.
-pub const SEARCH_BATCH_EVENTS: i64 = 4000;
+/// Events that the search index adds in one batch: about a tenth of a second, for which a search may
+/// wait. Each batch becomes a segment, and many small segments cost many merges.
+pub const SEARCH_BATCH_EVENTS: i64 = 12_000;
 /// Bytes of events after which a batch ends. A stopping replica waits for the batch, which takes long
 /// when all cores are busy.
-pub const SEARCH_BATCH_BYTES: usize = 1024 * 1024;
+pub const SEARCH_BATCH_BYTES: usize = 2 * 1024 * 1024;
+/// Memory for the words of a batch. With less, a batch would become several segments.
+pub const SEARCH_PENDING_BYTES: i64 = 4 * SEARCH_BATCH_BYTES as i64;
+/// Segments of one size that are merged into one. With SQLite's 4, each word is rewritten half as
+/// often again; with more, searches have more segments to read.
+pub const SEARCH_MERGED_SEGMENTS: i64 = 8;
 /// 16 MiB in the WAL of the search index, after which a commit checkpoints it. Its syncs stay rare
 /// compared with those of the log.
 pub const SEARCH_CHECKPOINT_PAGES: u32 = 4096;
@@ -156,8 +161,8 @@ pub const MEMBERS_LISTED_MAX: usize = 50_000;
 /// Cached accounts, rooms, memberships and producer sessions, each: a few MiB. A cache that exceeds
 /// the limit is cleared, which costs one lookup per row.
 pub const CACHED_ROWS_MAX: usize = 32_768;
-/// Per connection; more than there are.
-pub const STATEMENTS_CACHED_MAX: usize = 64;
+/// Per connection; more than there are (queries/plans.rs). Only those that were used take memory.
+pub const STATEMENTS_CACHED_MAX: usize = 512;
 /// For rows of messages this is 15 % faster than 4 KiB.
 pub const SQLITE_PAGE_BYTES: u32 = 8 * 1024;
 /// Page cache of the writer. A larger transaction spills to the WAL early. Rows are appended to a

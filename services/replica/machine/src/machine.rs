@@ -43,6 +43,8 @@ pub struct Machine {
     steps: Steps,
     /// A transaction is open: readers do not see its entries yet.
     in_transaction: bool,
+    /// The length of the WAL after the last commit.
+    wal_pages: u32,
     /// The last call failed. SQLite may report the error of a checkpoint after the commit has
     /// succeeded, so the next call reads from the file whether the transaction was committed.
     failed: bool,
@@ -67,6 +69,7 @@ impl Machine {
             applied,
             cache: Cache::default(),
             in_transaction: false,
+            wal_pages: 0,
             failed: false,
         })
     }
@@ -153,9 +156,23 @@ impl Machine {
             Ok(())
         })?;
         self.committed = self.applied.clone();
+        self.wal_pages = open::take_wal_pages().unwrap_or(self.wal_pages);
         self.cache.trim();
         self.steps.forget_up_to(self.committed.slot);
         Ok(())
+    }
+
+    /// The length of the WAL after the last commit. From [`crate::limits::CHECKPOINT_PAGES`] on, a
+    /// [`Flusher`] has a checkpoint to run.
+    #[must_use]
+    pub const fn wal_pages(&self) -> u32 {
+        self.wal_pages
+    }
+
+    /// Frees the cached pages, except those that an open transaction has changed.
+    pub fn release_memory(&mut self) -> Result<(), Error> {
+        let released = self.connection.release_memory();
+        released.map_err(|source| Error::sqlite("release the cache of", &self.path, source))
     }
 
     /// Makes everything that is applied survive a power loss, and returns how far that is. Costs

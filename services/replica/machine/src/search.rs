@@ -2,7 +2,7 @@
 //!
 //! The index is derived data. It has its own file, so that the apply path never waits for it and
 //! commits cost the same with it. It is not part of the state, of its hash or of snapshots.
-//! [`Index::catch_up`] adds applied events in batches, in a thread of its own. An index that is
+//! [`Index::catch_up`] adds committed events in batches. An index that is
 //! missing, damaged, of another format or ahead of the state is rebuilt.
 //!
 //! Must hold: a result contains only messages of rooms that the user is in when the search runs,

@@ -150,7 +150,7 @@ impl Context<'_> {
     }
 
     fn join_unless_archived(&mut self, user: UserId, room: RoomId) -> Result<(), CommandError> {
-        let is_archived = self.cache.room_mut(self.connection, room)?.archived;
+        let is_archived = self.cache.known_room(self.connection, room)?.archived;
         if !is_archived && !self.cache.is_member(self.connection, room, user)? {
             self.add_joining_member(room, user)?;
         }
@@ -166,18 +166,6 @@ impl Context<'_> {
     /// The name in an event. The author's account has been checked.
     pub(crate) fn author_name(&mut self, user: UserId) -> Result<String, StorageError> {
         self.known_account(user).map(|account| account.name.clone())
-    }
-
-    /// Assigns the next number in the user's own stream.
-    pub(crate) fn next_user_seq(&mut self, user: UserId) -> Result<u64, StorageError> {
-        let account = self.known_account(user)?;
-        account.user_seq = next(account.user_seq)?;
-        let user_seq = account.user_seq;
-        self.connection.run(
-            "UPDATE accounts SET user_seq = ?2 WHERE id = ?1",
-            params![user, to_sql(user_seq)],
-        )?;
-        Ok(user_seq)
     }
 
     /// An account that must exist, because a check or another row says so.

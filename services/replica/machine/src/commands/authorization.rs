@@ -28,7 +28,7 @@ impl Context<'_> {
     ) -> Result<(), CommandError> {
         let role = self.known_account(author)?.role;
         let created_room = match room {
-            Some(room) => self.cache.room_mut(self.connection, room)?.created_by == author,
+            Some(room) => self.cache.known_room(self.connection, room)?.created_by == author,
             None => false,
         };
         if self.permission.allowed.includes(role, created_room) {
@@ -72,11 +72,11 @@ impl Context<'_> {
                     (!is_member, CommandRefusal::NotMember)
                 }
                 Exclusion::Direct => {
-                    let kind = self.cache.room_mut(self.connection, room)?.kind;
+                    let kind = self.cache.known_room(self.connection, room)?.kind;
                     (kind == room_kind::DIRECT, CommandRefusal::DirectRoom)
                 }
                 Exclusion::Archived => {
-                    let archived = self.cache.room_mut(self.connection, room)?.archived;
+                    let archived = self.cache.known_room(self.connection, room)?.archived;
                     (archived, CommandRefusal::RoomArchived)
                 }
             };
@@ -97,7 +97,7 @@ impl Context<'_> {
         if !self.cache.has_room(self.connection, room)? {
             return Err(CommandRefusal::NoSuchRoom.into());
         }
-        let kind = self.cache.room_mut(self.connection, room)?.kind;
+        let kind = self.cache.known_room(self.connection, room)?.kind;
         let role = self.known_account(author)?.role;
         if can_see_room(role, kind, false)
             || can_see_room(

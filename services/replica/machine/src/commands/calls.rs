@@ -45,7 +45,9 @@ impl Context<'_> {
         }
         let mut calls = None;
         let mentioned = self.called_accounts(text, may_call_several, &mut calls)?;
-        let message = Seq(next(self.cache.room_mut(self.connection, text.room)?.head)?);
+        let message = Seq(next(
+            self.cache.known_room(self.connection, text.room)?.head,
+        )?);
         self.store_calls(text.room, message, calls)?;
         Ok(mentioned)
     }

@@ -60,7 +60,7 @@ impl Context<'_> {
         kind: user_event::Kind,
     ) -> Result<(), StorageError> {
         let event = self.next_event_id()?;
-        let user_seq = self.next_user_seq(user)?;
+        let user_seq = self.cache.next_user_seq(self.connection, user)?;
         let latest_only = event_kind::latest_only(&kind);
         let emitted = UserEvent {
             user: user.0,
@@ -93,18 +93,15 @@ impl Context<'_> {
         event: EventId,
     ) -> rusqlite::Result<()> {
         let key = [to_sql(user.0), kind, to_sql(room)];
-        let before: Option<i64> = self.connection.find_value(
-            "SELECT eid FROM latest_user_events WHERE user = ?1 AND kind = ?2 AND room = ?3",
+        self.connection.run(
+            "DELETE FROM user_events WHERE eid =
+               (SELECT eid FROM latest_user_events WHERE user = ?1 AND kind = ?2 AND room = ?3)",
             key,
         )?;
-        if let Some(before) = before {
-            self.connection
-                .run("DELETE FROM user_events WHERE eid = ?1", [before])?;
-        }
         let [user, kind, room] = key;
         self.connection.run(
-            "INSERT OR REPLACE INTO latest_user_events (user, kind, room, eid)
-             VALUES (?1, ?2, ?3, ?4)",
+            "INSERT INTO latest_user_events (user, kind, room, eid) VALUES (?1, ?2, ?3, ?4)
+             ON CONFLICT (user, kind, room) DO UPDATE SET eid = excluded.eid",
             [user, kind, room, event.to_sql()],
         )
     }

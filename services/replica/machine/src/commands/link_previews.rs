@@ -146,7 +146,7 @@ impl Context<'_> {
         if is_current {
             self.delete_link_preview_job(room, seq)?;
             // The event is the author's, who can change nothing in these cases.
-            let is_archived = self.cache.room_mut(self.connection, room)?.archived;
+            let is_archived = self.cache.known_room(self.connection, room)?.archived;
             if !is_archived && self.cache.is_member(self.connection, room, author)? {
                 self.add_link_previews(Message { room, seq, author }, command)?;
             }

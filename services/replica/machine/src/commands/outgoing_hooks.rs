@@ -50,7 +50,7 @@ impl Context<'_> {
             // Members see who reads along.
             let added = AddedEvent { by: author.0 };
             self.insert_membership(room, user, Some(room_event::Kind::Added(added)))?;
-            done = self.cache.room_mut(self.connection, room)?.head;
+            done = self.cache.known_room(self.connection, room)?.head;
         }
         self.connection.run(
             "INSERT INTO outgoing_hooks (user, url, secret, command, description, room, words, created_by,
@@ -113,7 +113,7 @@ impl Context<'_> {
         )?;
         for (hook, room) in suspended {
             let room = RoomId(from_sql(room));
-            let head = self.cache.room_mut(self.connection, room)?.head;
+            let head = self.cache.known_room(self.connection, room)?.head;
             self.connection.run(
                 "UPDATE outgoing_hooks SET done = ?2 WHERE user = ?1",
                 [hook, to_sql(head)],
@@ -164,7 +164,7 @@ impl Context<'_> {
         // A later message must not be skipped, whatever a gateway reports.
         let head = self
             .cache
-            .room_mut(self.connection, RoomId(from_sql(room)))?
+            .known_room(self.connection, RoomId(from_sql(room)))?
             .head;
         self.connection.run(
             "UPDATE outgoing_hooks SET done = max(done, ?2) WHERE user = ?1",

@@ -24,19 +24,17 @@ impl Context<'_> {
         command: &MarkRead,
     ) -> Result<Answer, CommandError> {
         let room = self.permitted_room(author, command.room)?;
-        let head = self.cache.head(self.connection, room)?;
-        let before = marker(self.connection, author, room)?.0;
         // The first release does not know the field.
         let unread = command.unread && self.rules.has(Rule::MARK_UNREAD);
-        let seq = if unread {
-            command.seq.max(self.joined_seq(author, room)?).min(before)
+        let moved = if unread {
+            self.move_marker_back(author, room, command.seq)?
         } else {
-            command.seq.min(head).max(before)
+            let head = self.cache.known_room(self.connection, room)?.head;
+            self.move_marker_forward(author, room, command.seq.min(head))?
         };
-        if seq == before {
+        let Some(seq) = moved else {
             return Ok(Answer::room_changed(room));
-        }
-        self.set_read_marker(author, room, Seq(seq))?;
+        };
         let marker = ReadMarker {
             room: room.0,
             seq,
@@ -44,6 +42,41 @@ impl Context<'_> {
         };
         self.emit_user_event(author, user_event::Kind::Read(marker))?;
         Ok(Answer::room_changed(room))
+    }
+
+    /// The new marker, or `None` if it was there or further already. Every reader of every message
+    /// causes this, so one statement both compares and writes.
+    fn move_marker_forward(
+        &self,
+        user: UserId,
+        room: RoomId,
+        seq: u64,
+    ) -> rusqlite::Result<Option<u64>> {
+        // A missing row stands for 0.
+        if seq == 0 {
+            return Ok(None);
+        }
+        let mut statement = self.connection.prepare_cached(
+            "INSERT INTO read_markers (user, room, seq) VALUES (?1, ?2, ?3)
+             ON CONFLICT (user, room) DO UPDATE SET seq = excluded.seq WHERE excluded.seq > seq",
+        )?;
+        let changed = statement.execute(params![user, room, Seq(seq)])?;
+        Ok((changed > 0).then_some(seq))
+    }
+
+    /// The new marker, or `None` if it cannot move back.
+    fn move_marker_back(
+        &self,
+        user: UserId,
+        room: RoomId,
+        seq: u64,
+    ) -> rusqlite::Result<Option<u64>> {
+        let seq = seq.max(self.joined_seq(user, room)?);
+        if seq >= marker(self.connection, user, room)?.0 {
+            return Ok(None);
+        }
+        self.set_read_marker(user, room, Seq(seq))?;
+        Ok(Some(seq))
     }
 
     /// The author's latest join, who is a member.

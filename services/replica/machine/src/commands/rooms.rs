@@ -142,7 +142,7 @@ impl Context<'_> {
         state.members = next(state.members)?;
         let joined_seq = match event {
             Some(event) => self.emit_room_event(room, user, event)?,
-            None => Seq(self.cache.room_mut(self.connection, room)?.head),
+            None => Seq(self.cache.known_room(self.connection, room)?.head),
         };
         self.connection.run(
             "INSERT INTO members (room, user, joined_seq, joined_ms) VALUES (?1, ?2, ?3, ?4)",

@@ -189,7 +189,7 @@ impl Context<'_> {
                WHERE room = ?2 AND thread = ?3 AND seq > ?4 AND author <> ?1))",
             params![user, id.room, id.thread, marker.seq, marker.following],
         )?;
-        let head = Seq(self.cache.head(self.connection, id.room)?);
+        let head = Seq(self.cache.known_room(self.connection, id.room)?.head);
         let state = id.count(self.connection, user, marker, head)?;
         self.emit_user_event(user, user_event::Kind::Thread(state))?;
         Ok(Answer::room_changed(id.room))

@@ -1,19 +1,20 @@
 //! Checks the query plan of every SQL statement: none may scan a table that grows, or sort one.
+//! Also checks that each is prepared only once.
 //!
-//! The test reads the statements from the sources of this crate, so that it covers new ones, too.
+//! The tests read the statements from the sources of this crate, so that they cover new ones, too.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use rusqlite::Connection;
+use rusqlite::{Connection, StatementStatus};
 
-use crate::Machine;
 use crate::permissions::programs::{BOT_IS_ENTITLED, CREATOR_IS_ENTITLED};
 use crate::permissions::{ACCOUNTS_OF_SHARED_ROOMS, ALL_ACCOUNTS};
 use crate::queries::directory::PROFILE_COLUMNS;
 use crate::search::Index;
 use crate::storage::event_rows::{ROOM_EVENT_COLUMNS, USER_EVENT_COLUMNS};
+use crate::{Machine, limits};
 
 /// Files whose statements read whole tables on purpose, but never while a command is applied or a
 /// client waits. And event_rows.rs, whose statements are incomplete.
@@ -313,57 +314,100 @@ fn problem(statement: &str, step: &str) -> Option<String> {
     (is_scan || is_range || sorts).then(|| format!("{step} [{table}]"))
 }
 
-/// Property: every statement that a command or a read runs finds its rows by an index.
-#[test]
-fn no_statement_scans_a_growing_table() {
-    let directory = tempfile::tempdir().unwrap();
-    let state = directory.path().join("state.db");
+/// A connection to a new index, on which the tables of its state can be used without a prefix.
+fn connect(directory: &Path) -> Connection {
+    let state = directory.join("state.db");
     let _machine = Machine::open(&state).unwrap();
     let _index = Index::open(&state).unwrap();
-    // On a connection to the index, the state's tables can be used without a prefix.
-    let connection = Connection::open(directory.path().join("search.db")).unwrap();
+    let connection = Connection::open(directory.join("search.db")).unwrap();
     connection
         .execute("ATTACH DATABASE ?1 AS state", [state.to_str().unwrap()])
         .unwrap();
+    connection
+}
+
+/// The statements of commands and reads, each with the name of its file.
+fn statements() -> Vec<(String, String)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    let mut files = Vec::new();
+    let (mut files, mut statements) = (Vec::new(), Vec::new());
     collect_sources(&root, &mut files);
-    let (mut count, mut problems, mut used) = (0, Vec::new(), BTreeSet::new());
     for file in files {
-        let name = file
-            .strip_prefix(&root)
-            .unwrap()
-            .to_str()
-            .unwrap()
-            .to_owned();
+        let name = file.strip_prefix(&root).unwrap().to_str().unwrap();
         let is_skipped = SKIPPED_FILES.iter().any(|skipped| file.ends_with(skipped));
         if is_skipped || name.starts_with("snapshot") {
             continue;
         }
-        let source = fs::read_to_string(&file).unwrap();
-        for statement in string_literals(&source)
-            .into_iter()
-            .filter(|text| is_statement(text))
-        {
-            for statement in fill_placeholders(&name, statement) {
-                count += 1;
-                let plan: rusqlite::Result<Vec<String>> = connection
-                    .prepare(&format!("EXPLAIN QUERY PLAN {statement}"))
-                    .and_then(|mut plan| plan.raw_query().mapped(|row| row.get(3)).collect());
-                let plan = plan.unwrap_or_else(|error| panic!("{name}: {error}: {statement}"));
-                for problem in plan.iter().filter_map(|step| problem(&statement, step)) {
-                    let exception = EXCEPTIONS.iter().position(|(of, found, _)| {
-                        statement.contains(of) && problem.contains(found)
-                    });
-                    match exception {
-                        Some(exception) => _ = used.insert(exception),
-                        None => problems.push(format!("{name}: {problem}\n    {statement}")),
-                    }
-                }
+        let literals = string_literals(&fs::read_to_string(&file).unwrap());
+        for statement in literals.into_iter().filter(|text| is_statement(text)) {
+            let filled = fill_placeholders(name, statement).into_iter();
+            statements.extend(filled.map(|statement| (name.to_owned(), statement)));
+        }
+    }
+    assert!(
+        statements.len() > 150,
+        "{} statements found",
+        statements.len()
+    );
+    statements
+}
+
+/// Without `SQLITE_ENABLE_QPSG`, SQLite plans with bound values, such as that of `LIMIT ?`, and so
+/// parses a statement again whenever they are bound.
+#[test]
+fn prepares_no_statement_again_for_new_parameters() {
+    let directory = tempfile::tempdir().unwrap();
+    let connection = connect(directory.path());
+    let mut prepared_again = Vec::new();
+    for (name, text) in statements() {
+        let mut statement = connection.prepare(&text).unwrap();
+        for value in [1, 2] {
+            for index in 1..=statement.parameter_count() {
+                statement.raw_bind_parameter(index, value).unwrap();
+            }
+            // The values need not fit: SQLite prepares again before it runs anything.
+            let _ = statement.raw_query().next();
+        }
+        if statement.get_status(StatementStatus::RePrepare) > 0 {
+            prepared_again.push(format!("{name}: {text}"));
+        }
+    }
+    assert!(prepared_again.is_empty(), "{}", prepared_again.join("\n"));
+}
+
+#[test]
+fn caches_every_statement() {
+    // For the skipped files, which have a few statements per table.
+    const RESERVE: usize = 128;
+    let texts: BTreeSet<String> = statements().into_iter().map(|(_, text)| text).collect();
+    assert!(
+        texts.len() + RESERVE <= limits::STATEMENTS_CACHED_MAX,
+        "{} statements",
+        texts.len()
+    );
+}
+
+/// Property: every statement that a command or a read runs finds its rows by an index. No plan
+/// depends on parameters, so these are the plans that run.
+#[test]
+fn no_statement_scans_a_growing_table() {
+    let directory = tempfile::tempdir().unwrap();
+    let connection = connect(directory.path());
+    let (mut problems, mut used) = (Vec::new(), BTreeSet::new());
+    for (name, statement) in statements() {
+        let plan: rusqlite::Result<Vec<String>> = connection
+            .prepare(&format!("EXPLAIN QUERY PLAN {statement}"))
+            .and_then(|mut plan| plan.raw_query().mapped(|row| row.get(3)).collect());
+        let plan = plan.unwrap_or_else(|error| panic!("{name}: {error}: {statement}"));
+        for problem in plan.iter().filter_map(|step| problem(&statement, step)) {
+            let exception = EXCEPTIONS
+                .iter()
+                .position(|(of, found, _)| statement.contains(of) && problem.contains(found));
+            match exception {
+                Some(exception) => _ = used.insert(exception),
+                None => problems.push(format!("{name}: {problem}\n    {statement}")),
             }
         }
     }
-    assert!(count > 150, "{count} statements found");
     assert!(problems.is_empty(), "{}", problems.join("\n"));
     assert_eq!(
         used.len(),

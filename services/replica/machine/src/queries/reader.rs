@@ -81,6 +81,13 @@ impl Reader {
         self.interrupter.clone()
     }
 
+    /// Frees the cached pages, and closes the connection to the search index.
+    pub fn release_memory(&mut self) -> Result<(), Error> {
+        self.searcher = None;
+        let released = self.connection.release_memory();
+        released.map_err(|source| Error::sqlite("release the cache of", &self.path, source))
+    }
+
     /// Keeps the present state readable while the machine keeps running.
     pub fn pin(self) -> Result<PinnedState, Error> {
         PinnedState::new(self.connection, self.path)

@@ -130,6 +130,14 @@ impl Index {
                 limits::SEARCH_CHECKPOINT_PAGES,
             )?;
             connection.busy_timeout(Duration::from_millis(limits::BUSY_TIMEOUT_MS))?;
+            connection.set_prepared_statement_cache_capacity(limits::STATEMENTS_CACHED_MAX);
+            // The file stores these, and one that an earlier release has created lacks them.
+            for setting in [
+                ("hashsize", limits::SEARCH_PENDING_BYTES),
+                ("automerge", limits::SEARCH_MERGED_SEGMENTS),
+            ] {
+                connection.execute("INSERT INTO texts (texts, rank) VALUES (?1, ?2)", setting)?;
+            }
             attach(&connection, state)?;
             let last = "SELECT eid FROM progress WHERE id = 1";
             Ok(connection.query_row(last, [], |row| row.get(0))?)
@@ -181,6 +189,12 @@ impl Index {
     /// Empties the WAL, so that no deleted word stays there. Returns `false` if a search prevents that.
     pub fn truncate_wal(&mut self) -> Result<bool, Error> {
         checkpoint::truncate(&self.connection).map_err(|error| failed(error.into(), &self.path))
+    }
+
+    /// Frees the cached pages of the index and of the state.
+    pub fn release_memory(&mut self) -> Result<(), Error> {
+        let released = self.connection.release_memory();
+        released.map_err(|error| failed(error.into(), &self.path))
     }
 
     fn batch(&mut self) -> Result<Progress, StorageError> {
@@ -322,7 +336,7 @@ fn set_text(
     if !is_new {
         connection.run("DELETE FROM texts WHERE rowid = ?1", [message])?;
     }
-    let text = match files {
+    let mut text = match files {
         [] if body.is_empty() => return Ok(()),
         [] => indexed(body),
         _ => {
@@ -330,7 +344,8 @@ fn set_text(
             format!("{text} {FILE_MARK}")
         }
     };
-    let text = [text, room_mark(room)].join(" ");
+    text.push(' ');
+    text.push_str(&room_mark(room));
     connection.run(
         "INSERT INTO texts (rowid, body) VALUES (?1, ?2)",
         params![message, text],

@@ -76,6 +76,7 @@ impl Searcher {
         connection
             .busy_timeout(std::time::Duration::from_millis(limits::BUSY_TIMEOUT_MS))
             .map_err(wrong)?;
+        connection.set_prepared_statement_cache_capacity(limits::STATEMENTS_CACHED_MAX);
         attach(&connection, state).map_err(|error| failed(error, &path))?;
         interrupter.include(&connection);
         Ok(Some(Self { connection, path }))

@@ -10,7 +10,7 @@ use paxos::ids::Slot;
 use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
-use crate::ids::{ProducerSessionId, RoomId, UserId, from_sql, to_sql};
+use crate::ids::{ProducerSessionId, RoomId, UserId, from_sql, next, to_sql};
 use crate::roles::Role;
 use crate::rules::Rules;
 use crate::storage::sql::Sql as _;
@@ -19,8 +19,9 @@ use crate::{limits, rules};
 #[derive(Debug)]
 pub(crate) struct Account {
     pub(crate) name: String,
-    /// The highest `user_seq`. Changes of this and the next fields are written at once.
-    pub(crate) user_seq: u64,
+    /// The highest `user_seq`. Newer than the row until `flush`.
+    user_seq: u64,
+    /// Changes of this and the next fields are written at once.
     pub(crate) role: Role,
     pub(crate) active: bool,
     /// The slot at which the password was set; 0 for none.
@@ -62,6 +63,8 @@ pub(crate) struct Cache {
     /// The last slot whose upkeep was skipped; the inner `None`: there is no recent one.
     pub(crate) upkeep_skipped_at: Option<Option<Slot>>,
     accounts: BTreeMap<UserId, Account>,
+    /// Accounts with a `user_seq` that is newer than their rows.
+    numbered: BTreeSet<UserId>,
     rooms: BTreeMap<RoomId, Room>,
     /// Rooms with counters that are newer than their rows.
     changed: BTreeSet<RoomId>,
@@ -161,6 +164,21 @@ impl Cache {
         Ok(Some(vacant.insert(Account { role, ..account })))
     }
 
+    /// Assigns the next number in the user's own stream. It is written at the next `flush`.
+    pub(crate) fn next_user_seq(
+        &mut self,
+        connection: &Connection,
+        user: UserId,
+    ) -> Result<u64, StorageError> {
+        let account = self
+            .account(connection, user)?
+            .ok_or_else(|| missing(user))?;
+        account.user_seq = next(account.user_seq)?;
+        let user_seq = account.user_seq;
+        self.numbered.insert(user);
+        Ok(user_seq)
+    }
+
     pub(crate) fn has_room(
         &mut self,
         connection: &Connection,
@@ -200,25 +218,23 @@ impl Cache {
         Ok(found.map(|room| vacant.insert(room)))
     }
 
-    /// The highest `seq` in the room.
-    pub(crate) fn head(
+    /// A room that must exist, because a check or another row says so.
+    pub(crate) fn known_room(
         &mut self,
         connection: &Connection,
         room: RoomId,
-    ) -> Result<u64, StorageError> {
-        let found = self.room(connection, room)?.map(|room| room.head);
-        found.ok_or_else(|| StorageError::Damaged(format!("{room} has no row but is referred to")))
+    ) -> Result<&Room, StorageError> {
+        Ok(self.room(connection, room)?.ok_or_else(|| missing(room))?)
     }
 
-    /// The room, to read or change it. Its counters are written at the next `flush`.
+    /// The room, to change it. Its counters are written at the next `flush`.
     pub(crate) fn room_mut(
         &mut self,
         connection: &Connection,
         room: RoomId,
     ) -> Result<&mut Room, StorageError> {
         self.changed.insert(room);
-        self.room(connection, room)?
-            .ok_or_else(|| StorageError::Damaged(format!("{room} has no row but is referred to")))
+        self.room(connection, room)?.ok_or_else(|| missing(room))
     }
 
     pub(crate) fn is_member(
@@ -283,7 +299,20 @@ impl Cache {
     /// Writes the changed counters: once per transaction instead of once per message.
     pub(crate) fn flush(&mut self, connection: &Connection) -> Result<(), StorageError> {
         self.flush_rooms(connection)?;
+        self.flush_accounts(connection)?;
         self.flush_producer_sessions(connection)
+    }
+
+    fn flush_accounts(&mut self, connection: &Connection) -> Result<(), StorageError> {
+        let mut statement =
+            connection.prepare_cached("UPDATE accounts SET user_seq = ?2 WHERE id = ?1")?;
+        for id in std::mem::take(&mut self.numbered) {
+            let account = self.accounts.get(&id).ok_or_else(|| missing(id))?;
+            if statement.execute(params![id, to_sql(account.user_seq)])? != 1 {
+                return Err(missing(id));
+            }
+        }
+        Ok(())
     }
 
     fn flush_producer_sessions(&mut self, connection: &Connection) -> Result<(), StorageError> {
@@ -330,7 +359,7 @@ impl Cache {
     /// would be lost.
     pub(crate) fn trim(&mut self) {
         assert!(
-            self.changed.is_empty() && self.advanced.is_empty(),
+            self.changed.is_empty() && self.numbered.is_empty() && self.advanced.is_empty(),
             "flushed by the transaction before"
         );
         if self.producer_sessions.len() > limits::CACHED_ROWS_MAX {
@@ -346,4 +375,8 @@ impl Cache {
             self.rooms.clear();
         }
     }
+}
+
+fn missing(id: impl std::fmt::Display) -> StorageError {
+    StorageError::Damaged(format!("{id} has no row but is referred to"))
 }

@@ -1,5 +1,6 @@
 //! Opens `state.db` for its writer, a [`crate::Flusher`] or a reader.
 
+use std::cell::Cell;
 use std::ffi::c_int;
 use std::path::Path;
 use std::time::Duration;
@@ -69,11 +70,23 @@ pub(crate) fn open_writer(path: &Path) -> Result<Connection, Error> {
     Ok(connection)
 }
 
+thread_local! {
+    /// SQLite's hook has no argument of ours, so it reports to the thread that commits.
+    static WAL_PAGES: Cell<Option<u32>> = const { Cell::new(None) };
+}
+
+/// The length of the WAL after the commit that this thread has just made.
+pub(crate) fn take_wal_pages() -> Option<u32> {
+    WAL_PAGES.take()
+}
+
 /// Runs a checkpoint with a commit if the WAL has become too long. SQLite's own
 /// `wal_autocheckpoint` would hide a failed sync, and the next sync would succeed without writing
 /// anything.
 fn checkpoint_when_long(wal: &Wal, pages: c_int) -> rusqlite::Result<()> {
-    if u32::try_from(pages).unwrap_or(0) < limits::CHECKPOINT_PAGES_MAX {
+    let pages = u32::try_from(pages).unwrap_or(0);
+    WAL_PAGES.set(Some(pages));
+    if pages < limits::CHECKPOINT_PAGES_MAX {
         return Ok(());
     }
     match wal.checkpoint() {

@@ -248,7 +248,7 @@ fn follows_edits_and_deletions() {
 fn takes_in_long_messages_in_small_batches() {
     let mut fixture = fixture();
     let long = format!("needle {}", "hay ".repeat(4000));
-    for _ in 0..100 {
+    for _ in 0..=machine::limits::SEARCH_BATCH_BYTES / long.len() + 1 {
         fixture.fresh(|cid| post(cid, 1, 1, &long));
     }
     let mut index = Index::open(&fixture.path()).unwrap();

@@ -13,4 +13,5 @@ fn isolates_connections() {
     assert!(!has("ENABLE_MEMORY_MANAGEMENT"), "{hint}: {options:?}");
     assert!(has("DEFAULT_MEMSTATUS=0"), "{hint}: {options:?}");
     assert!(has("OMIT_SHARED_CACHE"), "{hint}: {options:?}");
+    assert!(has("ENABLE_QPSG"), "{hint}: {options:?}");
 }
