@@ -143,21 +143,25 @@ pub const TURN_INPUTS_MAX: usize = 256;
 /// Groups of entries that wait for the apply thread. It never gets full, because the core releases
 /// at most `APPLY_LAG_SLOTS_MAX` slots that are not applied.
 pub const APPLY_QUEUE_MAX: usize = 2 * paxos::limits::APPLY_LAG_SLOTS_MAX as usize;
-/// How long a transaction of the state machine stays open if no reader waits for it. At 500
-/// messages per second, 50 share a transaction (docs/adr/0012-answers-before-the-commit.md).
-pub const COMMIT_INTERVAL: Duration = Duration::from_millis(100);
+/// How long a transaction of the state machine stays open if no reader waits for it. A commit writes
+/// at least 48 KiB, so even slow messages should share one (docs/adr/0012-answers-before-the-commit.md).
+pub const COMMIT_INTERVAL: Duration = Duration::from_secs(10);
+/// After this time without entries the state is committed, and its writer releases its cached pages. A
+/// reader keeps its own for this time. It is longer than the pauses of a conversation.
+pub const QUIET_DELAY: Duration = Duration::from_secs(3);
 /// Slots in one transaction of the state machine.
 pub const APPLY_SLOTS_MAX: usize = 1024;
 /// Payload bytes in one transaction of the state machine. Limits how long a reader waits for it.
-pub const APPLY_BYTES_MAX: usize = 4 * 1024 * 1024;
+pub const APPLY_BYTES_MAX: usize = 1024 * 1024;
 /// `state.db` is synced after this many slots, …
 pub const SYNC_SLOTS_MAX: usize = 4096;
 /// … after this many bytes, which a disk writes without a noticeable delay, …
 pub const SYNC_BYTES_MAX: usize = 4 * 1024 * 1024;
-/// … after this time, …
-pub const SYNC_INTERVAL: Duration = Duration::from_secs(1);
-/// … or when nothing was applied for this time.
-pub const SYNC_IDLE_DELAY: Duration = Duration::from_millis(200);
+/// … or after this time. A start after a power loss applies that much of the log again.
+pub const SYNC_INTERVAL: Duration = Duration::from_secs(30);
+/// The same while its write-ahead log is due for a checkpoint. A long read can keep it that way, so
+/// this is not zero.
+pub const CHECKPOINT_DELAY: Duration = Duration::from_secs(1);
 /// Applied entries that are not durable in `state.db`. The log cannot drop their rows, so beyond this
 /// the state machine waits for the disk.
 pub const UNSYNCED_BYTES_MAX: usize = 3 * SYNC_BYTES_MAX;
@@ -241,15 +245,22 @@ pub const LOG_PAGE_BYTES: usize = paxos::limits::PAGE_BYTES;
 
 // The search index.
 
-/// Above this load an index that is not searched rests. People do not write so much; imports do.
-pub(crate) const SEARCH_BUSY_COMMANDS_PER_SECOND: f64 = 2000.0;
-/// The load is measured over at least this time.
+/// Without a search, the index takes in new messages when there are this many, …
+pub(crate) const SEARCH_BACKLOG_MESSAGES: u64 = 1000;
+/// … or when the first is this old. Only the age counts under load.
+pub(crate) const SEARCH_BACKLOG_AGE: Duration = Duration::from_secs(60);
+/// A replica is under load with this many commands, 500 a second, …
+pub(crate) const SEARCH_BUSY_COMMANDS: u64 = 100;
+/// … within this time. People do not write so much; imports do.
 pub(crate) const SEARCH_LOAD_INTERVAL: Duration = Duration::from_millis(200);
-/// After a search the index works for this time under any load.
+/// After a search the index keeps up for this time under any load.
 pub(crate) const SEARCH_WANTED_FOR: Duration = Duration::from_secs(60);
-/// How long new messages accumulate after the index has caught up. A message can be found this much
-/// later than it is shown; the first one after a quiet time does not wait.
-pub(crate) const SEARCH_BATCH_INTERVAL: Duration = Duration::from_millis(500);
+/// How long edits and deletions accumulate after the index has caught up. The first one after a quiet
+/// time does not wait.
+pub(crate) const SEARCH_URGENT_PAUSE: Duration = Duration::from_millis(500);
+/// After this time a search begins no further batch, and answers that the index is behind. A gateway
+/// waits 700 ms for a replica, which must also cover the last batch and the search itself.
+pub(crate) const SEARCH_CATCH_UP_TIMEOUT: Duration = Duration::from_millis(250);
 /// The pause between two batches while the index is behind. It leaves the disk to commits.
 pub(crate) const SEARCH_BATCH_PAUSE: Duration = Duration::from_millis(5);
 /// The delay before the index is opened again after a failure.
@@ -409,6 +420,11 @@ const _: () = assert!(
 const _: () = assert!(
     APPLY_QUEUE_MAX as u64 >= paxos::limits::APPLY_LAG_SLOTS_MAX,
     "all entries that the core may release fit the queue"
+);
+const _: () = assert!(
+    (APPLY_SLOTS_MAX as u64) < paxos::limits::APPLY_LAG_SLOTS_MAX
+        && APPLY_BYTES_MAX < paxos::limits::APPLY_LAG_BYTES_MAX,
+    "a commit wakes the driver before its core stops accepting rows"
 );
 const _: () = assert!(
     SYNC_SLOTS_MAX as u64 <= KEEP_SLOTS_MAX,

@@ -88,6 +88,7 @@ async fn restore_backup<G: Environment>(
         let state = data.join("r1/state.db");
         let (backup, data) = (backup.display().to_string(), data.display().to_string());
         let original_state = environment.data_dir(&original.name).await?.join("state.db");
+        checker::commit_state(&original.address).await?;
         let expected = block_in_place(|| Tables::read(&original_state))?;
         let (output, is_made) = on_cluster(&["backup", &backup], replicas).await?;
         ensure!(is_made, "backup: {output}");

@@ -32,7 +32,7 @@ mod violation;
 pub use event::{ChangeRow, Event, Line, Marker, MessageRow, Range, Row, digest};
 pub use facts::Checker;
 pub use folder::{Outage, check, check_histories};
-pub use log::{CommandId, LogRow, NodeLog, NodeState, record_node};
+pub use log::{CommandId, LogRow, NodeLog, NodeState, commit_state, record_node};
 pub use recorder::{Clock, Recorder};
 pub use report::{Figures, Report};
 pub use violation::{Kind, Violation};

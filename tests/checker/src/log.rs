@@ -10,7 +10,8 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, bail};
 use prost::Message as _;
 use proto::v1::admin_client::AdminClient;
-use proto::v1::{Batch, Entry, GetStatusRequest, ReadLogRequest};
+use proto::v1::chat_client::ChatClient;
+use proto::v1::{Batch, Entry, GetSettingsRequest, GetStatusRequest, ReadLogRequest};
 use serde::{Deserialize, Serialize};
 use tonic::transport::Endpoint;
 use uuid::Uuid;
@@ -207,6 +208,20 @@ impl LogRow {
 /// `paxos::EntryKind::Batch` in the gRPC interface.
 const KIND_BATCH: u32 = 1;
 
+/// Makes a running replica commit what it has applied, so that its `state.db` shows it.
+///
+/// # Errors
+///
+/// If the replica does not answer.
+pub async fn commit_state(address: &str) -> Result<()> {
+    let endpoint = Endpoint::from_shared(format!("http://{address}"))?;
+    let mut chat = ChatClient::new(endpoint.connect_timeout(CONNECT_TIMEOUT).connect_lazy());
+    // Every read waits for that commit.
+    let read = chat.get_settings(GetSettingsRequest::default()).await;
+    read.with_context(|| format!("read from the replica at {address}"))?;
+    Ok(())
+}
+
 /// Records the log of a running replica, and the hash of its state, in the folder of a run.
 ///
 /// # Errors
@@ -214,6 +229,7 @@ const KIND_BATCH: u32 = 1;
 /// If the replica does not answer, `state_db` cannot be read, or the folder cannot be written.
 pub async fn record_node(address: &str, state_db: PathBuf, folder: &Path) -> Result<()> {
     let log = NodeLog::fetch(address).await?;
+    commit_state(address).await?;
     log.write(folder)?;
     let node = log.node;
     let state = tokio::task::spawn_blocking(move || NodeState::read(node, &state_db));

@@ -108,11 +108,11 @@ fn judge(voters: &Voters, are_equal: &[bool], is_patient: bool) -> Option<Verdic
 
 /// A slot that no replica has passed when it is asked: the present one of an idle cluster.
 async fn slot_ahead(member: &Member) -> Slot {
-    let first = member.signals.acknowledged();
+    let first = member.signals.applied();
     sleep(COMPARE_SPEED_INTERVAL).await;
-    let second = member.signals.acknowledged();
+    let second = member.signals.applied();
     sleep(COMPARE_SPEED_INTERVAL).await;
-    let now = member.signals.acknowledged();
+    let now = member.signals.applied();
     // After a short burst, such as an election, all replicas would wait for a slot that never comes.
     let speed = second.distance_above(first).min(now.distance_above(second));
     Slot(now.0 + speed * COMPARE_AHEAD_INTERVALS)

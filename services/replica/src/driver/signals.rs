@@ -42,29 +42,20 @@ pub(crate) struct Signals {
     state_damage: watch::Sender<Option<Arc<str>>>,
     /// Until then, reports of damage are ignored.
     damage_ignored_until: Mutex<Instant>,
-    /// Up to here the state is committed, so that every connection sees it. Readers wait for it.
-    applied: watch::Sender<Slot>,
-    /// Up to here clients may have received results and events. At `applied` or above it, because
-    /// answers leave before the commit.
-    acknowledged: AtomicU64,
-    /// How many readers wait for `applied` to rise.
+    /// Up to here the state machine has applied the log, and clients may have received results and
+    /// events.
+    applied: AtomicU64,
+    /// Up to here the state is committed, so that every connection sees it. Readers wait for it. It
+    /// may be seconds behind `applied` while none does.
+    committed: watch::Sender<Slot>,
+    /// How many readers wait for `committed` to rise.
     waiting_readers: AtomicUsize,
     /// Makes the apply thread commit for them. Set by that thread when it starts.
     commit_request: OnceLock<CommitRequest>,
-    /// The counters of [`Activity`].
-    commands: AtomicU64,
-    searches: AtomicU64,
     /// How far deleted texts have to leave the files.
     pub(crate) wipes: Wipes,
     /// Wakes the driver.
     wake: Notify,
-}
-
-/// What this member has done since its start.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Activity {
-    pub(crate) commands: u64,
-    pub(crate) searches: u64,
 }
 
 impl Signals {
@@ -84,12 +75,10 @@ impl Signals {
             all_understand_newest: AtomicBool::new(false),
             damage_ignored_until: Mutex::new(Instant::now()),
             state_damage: watch::Sender::new(None),
-            applied: watch::Sender::new(applied),
-            acknowledged: AtomicU64::new(applied.0),
+            applied: AtomicU64::new(applied.0),
+            committed: watch::Sender::new(applied),
             waiting_readers: AtomicUsize::new(0),
             commit_request: OnceLock::new(),
-            commands: AtomicU64::new(0),
-            searches: AtomicU64::new(0),
             wipes: Wipes::default(),
             wake: Notify::new(),
         })
@@ -126,44 +115,40 @@ impl Signals {
         self.commit_us.load(Ordering::Relaxed)
     }
 
-    /// Call this before the first result or event of a slot is sent.
-    pub(crate) fn note_acknowledged(&self, slot: Slot) {
-        self.acknowledged.fetch_max(slot.0, Ordering::AcqRel);
+    /// Call this before the first result or event of a slot is sent. It does not wake the driver: the
+    /// core needs the slot only to limit the lag, and a commit comes long before that limit.
+    pub(crate) fn note_applied(&self, slot: Slot) {
+        self.applied.fetch_max(slot.0, Ordering::AcqRel);
     }
 
     /// A read that begins now must see the state up to at least this slot.
-    pub(crate) fn acknowledged(&self) -> Slot {
-        Slot(self.acknowledged.load(Ordering::Acquire))
+    pub(crate) fn applied(&self) -> Slot {
+        Slot(self.applied.load(Ordering::Acquire))
     }
 
-    /// The state is committed up to this slot.
-    pub(crate) fn note_applied(&self, slot: Slot) {
-        self.applied.send_replace(slot);
+    pub(crate) fn note_committed(&self, slot: Slot) {
+        self.committed.send_replace(slot);
         self.wake.notify_one();
     }
 
-    pub(crate) fn applied(&self) -> Slot {
-        *self.applied.borrow()
-    }
-
-    pub(crate) fn watch_applied(&self) -> watch::Receiver<Slot> {
-        self.applied.subscribe()
+    pub(crate) fn committed(&self) -> Slot {
+        *self.committed.borrow()
     }
 
     /// Waits until the state is committed up to this slot, and requests that commit at once.
     ///
     /// # Errors
     /// When the apply thread has ended.
-    pub(crate) async fn wait_for_applied(
+    pub(crate) async fn wait_for_commit(
         &self,
         required: Slot,
     ) -> Result<(), watch::error::RecvError> {
-        let mut applied = self.watch_applied();
-        if *applied.borrow() >= required {
+        let mut committed = self.committed.subscribe();
+        if *committed.borrow() >= required {
             return Ok(());
         }
         let _waiting = WaitingReader::register(self);
-        applied.wait_for(|applied| *applied >= required).await?;
+        committed.wait_for(|slot| *slot >= required).await?;
         Ok(())
     }
 
@@ -195,21 +180,6 @@ impl Signals {
         Slot(self.state_durable.load(Ordering::Acquire))
     }
 
-    pub(crate) fn note_commands(&self, count: usize) {
-        self.commands.fetch_add(count as u64, Ordering::Relaxed);
-    }
-
-    pub(crate) fn note_search(&self) {
-        self.searches.fetch_add(1, Ordering::Relaxed);
-    }
-
-    pub(crate) fn activity(&self) -> Activity {
-        Activity {
-            commands: self.commands.load(Ordering::Relaxed),
-            searches: self.searches.load(Ordering::Relaxed),
-        }
-    }
-
     pub(crate) fn note_rules_version(&self, version: u32) {
         self.rules_version.store(version, Ordering::Relaxed);
     }
@@ -239,6 +209,8 @@ impl Signals {
     /// The row of this decided slot is damaged on this disk.
     pub(crate) fn note_damaged_row(&self, slot: Slot) {
         self.damaged_row.fetch_max(slot.0, Ordering::AcqRel);
+        // The apply thread then syncs the state, so that the log may drop the row.
+        self.request_commit();
     }
 
     pub(crate) fn damaged_row(&self) -> Slot {
@@ -350,7 +322,7 @@ impl fmt::Debug for CommitRequest {
     }
 }
 
-/// Counts a reader while it waits for `applied` to rise.
+/// Counts a reader while it waits for `committed` to rise.
 struct WaitingReader<'a>(&'a Signals);
 
 impl<'a> WaitingReader<'a> {

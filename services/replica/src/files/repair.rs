@@ -96,8 +96,8 @@ impl<'a> Repair<'a> {
             self.backlog.retry_lost();
         }
         loop {
-            // The apply thread reports the changes of a slot before it acknowledges the slot.
-            let slot = self.member.signals.acknowledged();
+            // The apply thread reports the changes of a slot before the slot counts as applied.
+            let slot = self.member.signals.applied();
             self.follow_changes().await;
             self.publish(slot);
             if !self.backlog.has_due() {

@@ -1,14 +1,15 @@
 //! The thread that owns the state machine. It applies decided entries, and sends results and
 //! events.
 //!
-//! Results and events leave as soon as an entry is applied. The transaction is committed a little
+//! Results and events leave as soon as an entry is applied. The transaction is committed seconds
 //! later, for many slots at once, because a commit writes the same few pages however many messages
 //! it holds. A reader that needs newer slots requests a commit at once.
 //!
 //! Must hold: a read that begins after a result or an event was sent sees at least that slot
-//! ([`Signals::acknowledged`]). docs/adr/0012-answers-before-the-commit.md explains why results
+//! ([`Signals::applied`]). docs/adr/0012-answers-before-the-commit.md explains why results
 //! need not wait. Tests: apply/tests.rs
 
+mod pending;
 mod syncer;
 #[cfg(test)]
 mod tests;
@@ -17,7 +18,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread::JoinHandle;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use machine::{AppliedEntry, Failure, Flusher, Machine, Suspect};
 use ops::traces::Context;
@@ -29,6 +30,7 @@ use proto::v1::notice::Kind as ClusterEvent;
 use proto::v1::{RegisterNode, effect, room_event};
 use uuid::Uuid;
 
+use self::pending::{Pending, size_bytes};
 use self::syncer::Syncer;
 use crate::diagnosis::findings::{Closed, Findings};
 use crate::driver::pending_requests::PendingRequests;
@@ -38,13 +40,14 @@ use crate::failpoints;
 use crate::files::Files;
 use crate::lifecycle::fatal;
 use crate::limits::{
-    APPLY_BYTES_MAX, APPLY_QUEUE_MAX, APPLY_SLOTS_MAX, COMMIT_INTERVAL, SYNC_BYTES_MAX,
-    SYNC_IDLE_DELAY, SYNC_INTERVAL, SYNC_SLOTS_MAX, UNSYNCED_BYTES_MAX, WIPE_RETRY_DELAY,
+    APPLY_BYTES_MAX, APPLY_QUEUE_MAX, APPLY_SLOTS_MAX, QUIET_DELAY, UNSYNCED_BYTES_MAX,
+    WIPE_RETRY_DELAY,
 };
 use crate::metrics::{METRICS, Step};
 use crate::peers::directory::Directory;
 use crate::state::pinned_states::PinnedStates;
 use crate::state::reported_voters::ReportedVoters;
+use crate::state::search::{Changes, SearchIndex};
 use crate::state::tail::TailHub;
 
 /// What the apply thread receives.
@@ -103,6 +106,8 @@ pub(crate) struct Listeners {
     pub(crate) reported_voters: Arc<ReportedVoters>,
     /// Callers that want the state as it is at a certain slot.
     pub(crate) pinned_states: PinnedStates,
+    /// Counts the texts that it has to take in or erase.
+    pub(crate) search_index: Arc<SearchIndex>,
     /// The traced slots, of which it receives the spans.
     pub(crate) traces: Arc<Traces>,
     /// Fetches and deletes the content of files.
@@ -154,67 +159,93 @@ struct Applier {
     machine: Machine,
     listeners: Listeners,
     /// Entries whose results were sent, but which are not committed.
-    open: OpenTransaction,
-    /// Applied entries that are not known to be durable in `state.db`.
-    unsynced: Unsynced,
+    open: Pending,
+    /// The same entries, to apply them again if a later one fails.
+    open_entries: Vec<Verified>,
+    /// Applied entries that a power loss may remove from `state.db`. The log keeps their rows.
+    unsynced: Pending,
+    /// The slot of the last sync that was requested.
+    synced: Slot,
     syncer: Syncer,
+    /// When the replica counts as quiet, unless more entries arrive; `None` once it does.
+    quiet_at: Option<Instant>,
     /// The earliest time for the next attempt to empty the write-ahead log.
     next_wipe: Instant,
 }
 
-/// What the thread does next.
-enum Next {
-    Entries(Verified),
-    /// A reader waits, or the transaction has been open long enough.
-    Commit,
-    /// No entries have arrived for a while, and some are not durable yet.
-    Sync,
-    /// The queue was dropped.
-    End,
-}
-
 impl Applier {
     fn new(machine: Machine, listeners: Listeners, syncer: Syncer) -> Self {
+        let now = Instant::now();
         Self {
             machine,
             listeners,
-            open: OpenTransaction::default(),
-            unsynced: Unsynced::default(),
+            open: Pending::default(),
+            open_entries: Vec::new(),
+            unsynced: Pending::default(),
+            synced: Slot::GENESIS,
             syncer,
-            next_wipe: Instant::now(),
+            // The checks and the replay of a start have filled the caches.
+            quiet_at: Some(now + QUIET_DELAY),
+            next_wipe: now,
         }
     }
 
     fn run(mut self, queue: &mpsc::Receiver<Work>) {
         loop {
-            match self.next(queue) {
-                Next::Entries(first) => {
+            self.do_what_is_due(Instant::now());
+            let received = match self.next_due() {
+                Some(due) => queue.recv_timeout(due.saturating_duration_since(Instant::now())),
+                None => queue.recv().map_err(|_| RecvTimeoutError::Disconnected),
+            };
+            match received {
+                Ok(Work::Entries(first)) => {
                     if self.take(collect_ready(first, queue)).is_err() {
                         return;
                     }
                 }
-                Next::Commit => self.commit(),
-                Next::Sync => self.sync(),
-                Next::End => return self.commit(),
+                Ok(Work::Commit) => self.commit(),
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => return self.sync(),
             }
-            self.wipe_if_wanted();
         }
     }
 
-    fn next(&self, queue: &mpsc::Receiver<Work>) -> Next {
-        let (received, on_timeout) = if let Some(time_left) = self.open.time_left() {
-            (queue.recv_timeout(time_left), Next::Commit)
-        } else if self.unsynced.since.is_some() {
-            (queue.recv_timeout(SYNC_IDLE_DELAY), Next::Sync)
-        } else {
-            let received = queue.recv().map_err(|_| RecvTimeoutError::Disconnected);
-            (received, Next::Sync)
-        };
-        match received {
-            Ok(Work::Entries(entries)) => Next::Entries(entries),
-            Ok(Work::Commit) => Next::Commit,
-            Err(RecvTimeoutError::Timeout) => on_timeout,
-            Err(RecvTimeoutError::Disconnected) => Next::End,
+    /// `None` if only new entries or a reader can make work.
+    fn next_due(&self) -> Option<Instant> {
+        let times = [self.open.commit_at(), self.sync_at(), self.quiet_at];
+        times.into_iter().flatten().min()
+    }
+
+    fn sync_at(&self) -> Option<Instant> {
+        self.unsynced.sync_at(self.machine.wal_pages())
+    }
+
+    fn do_what_is_due(&mut self, now: Instant) {
+        let is_due = |time: Option<Instant>| time.is_some_and(|time| time <= now);
+        let signals = &self.listeners.signals;
+        // The log drops a damaged row as soon as the state has its effect durably.
+        let damaged = signals.damaged_row();
+        let frees_row = self.synced < damaged && damaged <= self.machine.applied().slot;
+        if frees_row || is_due(self.sync_at()) {
+            self.sync();
+        } else if is_due(self.open.commit_at()) || signals.has_waiting_readers() {
+            self.commit();
+        }
+        if is_due(self.quiet_at) {
+            self.settle();
+        }
+        self.wipe_if_wanted();
+    }
+
+    /// Gives back what only a busy replica needs: memory, and the rows of a large burst in the log.
+    fn settle(&mut self) {
+        self.quiet_at = None;
+        self.commit();
+        if self.unsynced.delays_compaction() || self.listeners.signals.is_space_low() {
+            self.sync();
+        }
+        if let Err(error) = self.machine.release_memory() {
+            fatal::state_failed(&error);
         }
     }
 
@@ -231,20 +262,16 @@ impl Applier {
             self.commit();
             self.advance(rest)?;
         }
-        if self.open.is_due() || self.listeners.signals.has_waiting_readers() {
-            self.commit();
-        }
-        if self.unsynced.is_due() {
-            self.sync();
-        }
+        self.quiet_at = Some(Instant::now() + QUIET_DELAY);
         Ok(())
     }
 
     /// Applies entries. At a step that fails, it waits until that step may be skipped.
     fn advance(&mut self, mut entries: Verified) -> Result<(), Closed> {
+        let mut has_skipped = false;
         while let Err(failure) = self.try_advance(&entries) {
             // The failure has rolled back entries whose results are sent.
-            for earlier in &self.open.entries {
+            for earlier in &self.open_entries {
                 if let Err(error) = self.machine.advance_verified(earlier) {
                     fatal::state_failed(&error);
                 }
@@ -263,9 +290,14 @@ impl Applier {
                 findings.note_suspect(suspect);
             }
             self.machine.skip(step);
-            entries = rest;
+            (entries, has_skipped) = (rest, true);
         }
-        self.open.note_applied(entries);
+        self.open.add(Instant::now(), &entries);
+        self.open_entries.push(entries);
+        if has_skipped {
+            // After a crash, the voters would otherwise have to agree on the step once more.
+            self.sync();
+        }
         Ok(())
     }
 
@@ -282,7 +314,7 @@ impl Applier {
             Ok(applied) => {
                 METRICS.step(Step::Apply, began);
                 let traced = self.listeners.traces.record_applied(traced, began);
-                self.unsynced.note_applied(entries);
+                self.unsynced.add(began, entries);
                 self.listeners.note_registered(entries, &applied);
                 if has_commands {
                     self.listeners.note_rules(&mut self.machine);
@@ -298,7 +330,7 @@ impl Applier {
 
     /// Commits the open transaction, so that every connection sees its entries.
     fn commit(&mut self) {
-        if self.open.since.is_none() {
+        if self.open.is_empty() {
             return;
         }
         let committed = match self.syncer.should_finish_checkpoint() {
@@ -308,10 +340,10 @@ impl Applier {
         if let Err(error) = committed {
             fatal::state_failed(&error);
         }
-        self.open = OpenTransaction::default();
+        (self.open, self.open_entries) = Default::default();
         self.listeners.pinned_states.note_committed(&self.machine);
         let applied = self.machine.applied().slot;
-        self.listeners.signals.note_applied(applied);
+        self.listeners.signals.note_committed(applied);
     }
 
     /// Empties the write-ahead log, if `wipe.rs` waits for that.
@@ -337,67 +369,13 @@ impl Applier {
 
     fn sync(&mut self) {
         self.commit();
-        let Unsynced { bytes, .. } = std::mem::take(&mut self.unsynced);
-        self.syncer.sync(self.machine.applied().slot, bytes);
+        let bytes = std::mem::take(&mut self.unsynced).bytes;
+        self.synced = self.machine.applied().slot;
+        self.syncer.sync(self.synced, bytes);
     }
 }
 
-/// The size and age of the open transaction.
-#[derive(Debug, Default)]
-struct OpenTransaction {
-    /// When it began; `None` while no transaction is open.
-    since: Option<Instant>,
-    slots: usize,
-    bytes: usize,
-    /// Kept to apply them again if a later entry fails.
-    entries: Vec<Verified>,
-}
-
-impl OpenTransaction {
-    fn note_applied(&mut self, entries: Verified) {
-        self.since.get_or_insert_with(Instant::now);
-        self.slots += entries.len();
-        self.bytes += size_bytes(&entries);
-        self.entries.push(entries);
-    }
-
-    /// How long the transaction may stay open; `None` while there is none.
-    fn time_left(&self) -> Option<Duration> {
-        self.since
-            .map(|since| COMMIT_INTERVAL.saturating_sub(since.elapsed()))
-    }
-
-    fn is_due(&self) -> bool {
-        let is_full = self.slots >= APPLY_SLOTS_MAX || self.bytes >= APPLY_BYTES_MAX;
-        is_full || self.time_left().is_some_and(|left| left.is_zero())
-    }
-}
-
-/// The size and age of the applied entries that a power loss may remove from `state.db`. The log
-/// keeps their rows until they are synced.
-#[derive(Debug, Default)]
-struct Unsynced {
-    /// When the first of them was applied; `None` if there are none.
-    since: Option<Instant>,
-    slots: usize,
-    bytes: usize,
-}
-
-impl Unsynced {
-    fn note_applied(&mut self, entries: &[Entry]) {
-        self.since.get_or_insert_with(Instant::now);
-        self.slots += entries.len();
-        self.bytes += size_bytes(entries);
-    }
-
-    /// Under load the size decides, so that syncs stay rare.
-    fn is_due(&self) -> bool {
-        let is_large = self.slots >= SYNC_SLOTS_MAX || self.bytes >= SYNC_BYTES_MAX;
-        is_large || (self.since).is_some_and(|since| since.elapsed() >= SYNC_INTERVAL)
-    }
-}
-
-/// Adds all entries that are ready, up to a limit. Commit requests are dropped here: `take` checks
+/// Adds all entries that are ready, up to a limit. Commit requests are dropped here: the thread checks
 /// for waiting readers after it has applied the entries.
 fn collect_ready(first: Verified, queue: &mpsc::Receiver<Work>) -> Verified {
     let mut bytes = size_bytes(&first);
@@ -415,10 +393,6 @@ fn collect_ready(first: Verified, queue: &mpsc::Receiver<Work>) -> Verified {
     entries
 }
 
-fn size_bytes(entries: &[Entry]) -> usize {
-    entries.iter().map(Entry::weight_bytes).sum()
-}
-
 /// The events that these entries added to the room `#cluster`.
 fn cluster_events(applied: &[AppliedEntry]) -> impl Iterator<Item = &ClusterEvent> {
     let effects = applied.iter().flat_map(|entry| &entry.effects);
@@ -432,7 +406,7 @@ fn cluster_events(applied: &[AppliedEntry]) -> impl Iterator<Item = &ClusterEven
 }
 
 impl Listeners {
-    /// Sends the results and events of applied entries. First the acknowledged slot rises: a client
+    /// Sends the results and events of applied entries. First the applied slot rises: a client
     /// that has received a result or an event may read at once, and must find its effect.
     fn publish(&self, applied: Vec<AppliedEntry>, has_commands: bool, traced: &[(Slot, Context)]) {
         let Some(slot) = applied.last().map(|entry| entry.slot) else {
@@ -440,6 +414,7 @@ impl Listeners {
         };
         let jobs_changed = applied.iter().any(|entry| entry.jobs_changed);
         let mut team_changes = proto::v1::TeamChanges::default();
+        let changes = Changes::of(&applied);
         let mut outcomes = Vec::new();
         let mut effects = Vec::with_capacity(applied.len());
         for entry in applied {
@@ -448,15 +423,15 @@ impl Listeners {
             self.files.note_changes(entry.file_changes);
             effects.push((entry.slot, entry.effects));
         }
-        self.signals.note_acknowledged(slot);
+        self.signals.note_applied(slot);
         self.tail_hub
             .publish(effects, jobs_changed, team_changes.unless_empty(), traced);
         if has_commands {
             failpoints::pass(failpoints::AFTER_APPLY_BEFORE_ACK);
         }
         METRICS.applied(&outcomes);
-        self.signals.note_commands(outcomes.len());
         self.pending_requests.resolve(outcomes);
+        self.search_index.note_applied(changes);
     }
 
     fn note_rules(&self, machine: &mut Machine) {

@@ -70,7 +70,7 @@ impl PinnedStates {
         let (reply, pinned) = oneshot::channel();
         self.0.set(Some((slot, reply)));
         let guard = RequestGuard(&self.0);
-        match timeout(HASH_SLOT_TIMEOUT, self.0.signals.wait_for_applied(slot)).await {
+        match timeout(HASH_SLOT_TIMEOUT, self.0.signals.wait_for_commit(slot)).await {
             Ok(Ok(())) => {}
             Ok(Err(_)) => return Err(RpcError::Stopping),
             Err(_) => {
@@ -82,7 +82,7 @@ impl PinnedStates {
         self.hash(slot, pinned, permit).await
     }
 
-    /// Hashes the pinned state. The apply thread sends it before it reports the slot as applied. If
+    /// Hashes the pinned state. The apply thread sends it before it reports the slot as committed. If
     /// nothing was sent, the slot had been applied before the request: then the present state may
     /// still be the right one.
     async fn hash(
@@ -208,7 +208,7 @@ mod tests {
             if let Some(last) = part.last().map(|entry| entry.slot) {
                 machine.apply(&part).expect("applied");
                 pinned_states.note_committed(machine);
-                pinned_states.0.signals.note_applied(last);
+                pinned_states.0.signals.note_committed(last);
             }
         }
     }

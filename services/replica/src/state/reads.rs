@@ -1,20 +1,27 @@
-//! Connections that read the state while another one writes it.
+//! Connections that read the state while another one writes it. Each is opened when a read first
+//! needs it, and gives back its cached pages soon after it was used.
 //!
 //! Must hold: when the client of a read gives up, or after [`READ_TIMEOUT`], the read ends and its
 //! connection is free for the next one. A slow search delays no other read. Tests: reads/tests.rs
 
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use machine::{Interrupter, Reader};
 use paxos::ids::Slot;
 use tokio::runtime::Handle;
-use tokio::sync::{Semaphore, TryAcquireError};
+use tokio::sync::{Semaphore, SemaphorePermit, TryAcquireError};
 use tokio::time::{sleep, timeout};
 
 use crate::driver::signals::Signals;
 use crate::errors::RpcError;
-use crate::limits::{READ_INTERRUPT_INTERVAL, READ_SLOT_TIMEOUT, READ_TIMEOUT, READS_WAITING_MAX};
+use crate::limits::{
+    QUIET_DELAY, READ_INTERRUPT_INTERVAL, READ_SLOT_TIMEOUT, READ_TIMEOUT, READS_WAITING_MAX,
+    SEARCH_READERS,
+};
+use crate::state::search::SearchIndex;
 
 /// Pools of connections. Cheap to clone.
 #[derive(Clone, Debug)]
@@ -23,6 +30,7 @@ pub(crate) struct Reads {
     lookups: Arc<Pool>,
     /// For searches, which may scan the whole index. They have connections of their own.
     searches: Arc<Pool>,
+    index: Arc<SearchIndex>,
 }
 
 /// Connections of one kind. Closing the pool closes them.
@@ -30,10 +38,14 @@ pub(crate) struct Reads {
 struct Pool {
     /// The plural that an error message uses when too many reads wait.
     kind: &'static str,
-    /// Connections that are not in use.
+    /// The file of the state.
+    state: PathBuf,
+    /// Open connections that are not in use.
     idle: Mutex<Vec<Reader>>,
+    /// Whether a task waits to release the memory of `idle`.
+    will_release: AtomicBool,
     size: usize,
-    /// One permit per idle connection.
+    /// One permit per connection that is idle or not open yet.
     readers: Semaphore,
     /// One permit per read that waits or runs.
     queue: Semaphore,
@@ -41,15 +53,23 @@ struct Pool {
 }
 
 impl Reads {
-    pub(crate) fn new(readers: Vec<Reader>, searchers: Vec<Reader>, signals: Arc<Signals>) -> Self {
+    /// `readers`: the connections beside those for searches.
+    pub(crate) fn new(
+        state: &Path,
+        readers: usize,
+        signals: &Arc<Signals>,
+        index: Arc<SearchIndex>,
+    ) -> Self {
+        let pool = |kind, size| Arc::new(Pool::new(kind, state, size, Arc::clone(signals)));
         Self {
-            lookups: Arc::new(Pool::new("reads", readers, Arc::clone(&signals))),
-            searches: Arc::new(Pool::new("searches", searchers, signals)),
+            lookups: pool("reads", readers),
+            searches: pool("searches", SEARCH_READERS),
+            index,
         }
     }
 
     /// Reads for a client on a thread that may block. The read sees at least `min_slot`, and
-    /// everything that this replica has acknowledged before.
+    /// everything that this replica has applied before.
     pub(crate) async fn read<T: Send + 'static>(
         &self,
         min_slot: u64,
@@ -58,17 +78,24 @@ impl Reads {
         within(READ_TIMEOUT, self.lookups.read(min_slot, work)).await
     }
 
-    /// Like [`Reads::read`], on a connection for searches.
+    /// Like [`Reads::read`], on a connection for searches, after the index has caught up.
     pub(crate) async fn search<T: Send + 'static>(
         &self,
         min_slot: u64,
         work: impl FnOnce(&mut Reader) -> Result<T, machine::Error> + Send + 'static,
     ) -> Result<T, RpcError> {
-        within(READ_TIMEOUT, self.searches.read(min_slot, work)).await
+        let search = async {
+            let _queued = self.searches.enqueue()?;
+            let round = self.index.begin_search();
+            wait_for_slot(&self.searches.signals, Slot(min_slot)).await?;
+            self.index.catch_up_for_search(round).await;
+            self.searches.run(work).await
+        };
+        within(READ_TIMEOUT, search).await
     }
 
     /// Like [`Reads::read`], without a deadline. For work in portions that has to finish however
-    /// slow the disk is: a gateway that catches up, or the check for damage.
+    /// slow the disk is: a gateway that catches up, or the repair of files.
     pub(crate) async fn read_without_deadline<T: Send + 'static>(
         &self,
         min_slot: u64,
@@ -77,10 +104,33 @@ impl Reads {
         self.lookups.read(min_slot, work).await
     }
 
+    /// Reads what happens to be committed, without a deadline. For periodic work on old data, which
+    /// must not cost a commit.
+    pub(crate) async fn read_committed<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&mut Reader) -> Result<T, machine::Error> + Send + 'static,
+    ) -> Result<T, RpcError> {
+        let _queued = self.lookups.enqueue()?;
+        self.lookups.run(work).await
+    }
+
     /// Waits until all reads have ended, and closes the connections. Later reads are rejected.
     pub(crate) async fn close(&self) {
         self.lookups.close().await;
         self.searches.close().await;
+    }
+}
+
+/// Waits until every connection sees `min_slot`, and everything that this replica has applied.
+pub(crate) async fn wait_for_slot(signals: &Signals, min_slot: Slot) -> Result<(), RpcError> {
+    let required = min_slot.max(signals.applied());
+    match timeout(READ_SLOT_TIMEOUT, signals.wait_for_commit(required)).await {
+        Ok(Ok(())) => Ok(()),
+        Ok(Err(_)) => Err(RpcError::Stopping),
+        Err(_) => {
+            let applied = signals.committed();
+            Err(RpcError::Behind { applied, required })
+        }
     }
 }
 
@@ -95,13 +145,15 @@ async fn within<T>(
 }
 
 impl Pool {
-    fn new(kind: &'static str, readers: Vec<Reader>, signals: Arc<Signals>) -> Self {
+    fn new(kind: &'static str, state: &Path, size: usize, signals: Arc<Signals>) -> Self {
         Self {
             kind,
-            size: readers.len(),
-            readers: Semaphore::new(readers.len()),
+            state: state.to_path_buf(),
+            idle: Mutex::default(),
+            will_release: AtomicBool::new(false),
+            size,
+            readers: Semaphore::new(size),
             queue: Semaphore::new(READS_WAITING_MAX),
-            idle: Mutex::new(readers),
             signals,
         }
     }
@@ -111,12 +163,22 @@ impl Pool {
         min_slot: u64,
         work: impl FnOnce(&mut Reader) -> Result<T, machine::Error> + Send + 'static,
     ) -> Result<T, RpcError> {
-        let _queued = self.queue.try_acquire().map_err(|error| match error {
+        let _queued = self.enqueue()?;
+        wait_for_slot(&self.signals, Slot(min_slot)).await?;
+        self.run(work).await
+    }
+
+    fn enqueue(&self) -> Result<SemaphorePermit<'_>, RpcError> {
+        self.queue.try_acquire().map_err(|error| match error {
             TryAcquireError::NoPermits => RpcError::TooMany(self.kind),
             TryAcquireError::Closed => RpcError::Restoring,
-        })?;
-        self.wait_for(Slot(min_slot).max(self.signals.acknowledged()))
-            .await?;
+        })
+    }
+
+    async fn run<T: Send + 'static>(
+        self: &Arc<Self>,
+        work: impl FnOnce(&mut Reader) -> Result<T, machine::Error> + Send + 'static,
+    ) -> Result<T, RpcError> {
         let Ok(permit) = self.readers.acquire().await else {
             return Err(RpcError::Stopping);
         };
@@ -126,9 +188,7 @@ impl Pool {
         let running = Running(Arc::clone(&lease.interrupter));
         let task = tokio::task::spawn_blocking(move || {
             let mut lease = lease;
-            // There is one idle connection per permit, so this cannot fail.
-            let reader = lease.reader.as_mut().ok_or(RpcError::Stopping)?;
-            let result = work(reader);
+            let result = lease.reader().and_then(work);
             let signals = &lease.pool.signals;
             Ok(result.inspect_err(|error| signals.note_state_error(error))?)
         });
@@ -146,15 +206,26 @@ impl Pool {
         self.idle().clear();
     }
 
-    async fn wait_for(&self, required: Slot) -> Result<(), RpcError> {
-        match timeout(READ_SLOT_TIMEOUT, self.signals.wait_for_applied(required)).await {
-            Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) => Err(RpcError::Stopping),
-            Err(_) => {
-                let applied = self.signals.applied();
-                Err(RpcError::Behind { applied, required })
-            }
+    /// Releases the memory of the idle connections after a while. Only a read sets this timer, so a
+    /// replica without reads has none.
+    fn release_later(self: &Arc<Self>) {
+        // Without a runtime the process is ending.
+        let Ok(runtime) = Handle::try_current() else {
+            return;
+        };
+        if self.will_release.swap(true, Ordering::AcqRel) {
+            return;
         }
+        let pool = Arc::downgrade(self);
+        runtime.spawn(async move {
+            sleep(QUIET_DELAY).await;
+            if let Some(pool) = pool.upgrade() {
+                pool.will_release.store(false, Ordering::Release);
+                // A connection that cannot release its memory is closed.
+                pool.idle()
+                    .retain_mut(|reader| reader.release_memory().is_ok());
+            }
+        });
     }
 
     fn idle(&self) -> std::sync::MutexGuard<'_, Vec<Reader>> {
@@ -162,9 +233,16 @@ impl Pool {
     }
 }
 
-/// Interrupts a running read. `None` once the read has ended: the connection then serves another
-/// one, which must not be interrupted.
-type Interrupts = Arc<Mutex<Option<Interrupter>>>;
+/// How far a read is.
+enum Progress {
+    /// It has no connection yet.
+    Opening,
+    Reading(Interrupter),
+    /// The connection may serve another read, which must not be interrupted.
+    Ended,
+}
+
+type Interrupts = Arc<Mutex<Progress>>;
 
 /// A connection in use. Dropping it returns the connection and its permit.
 struct Lease {
@@ -176,20 +254,30 @@ struct Lease {
 impl Lease {
     fn new(pool: Arc<Pool>) -> Self {
         let reader = pool.idle().pop();
-        let interrupter = reader.as_ref().map(Reader::interrupter);
         Self {
             reader,
-            interrupter: Arc::new(Mutex::new(interrupter)),
+            interrupter: Arc::new(Mutex::new(Progress::Opening)),
             pool,
         }
+    }
+
+    /// Opens a connection if none was idle. Blocks.
+    fn reader(&mut self) -> Result<&mut Reader, machine::Error> {
+        let reader = match self.reader.take() {
+            Some(reader) => reader,
+            None => Reader::open(&self.pool.state)?,
+        };
+        *lock(&self.interrupter) = Progress::Reading(reader.interrupter());
+        Ok(self.reader.insert(reader))
     }
 }
 
 impl Drop for Lease {
     fn drop(&mut self) {
-        *lock(&self.interrupter) = None;
+        *lock(&self.interrupter) = Progress::Ended;
         self.pool.idle().extend(self.reader.take());
         self.pool.readers.add_permits(1);
+        self.pool.release_later();
     }
 }
 
@@ -198,7 +286,7 @@ struct Running(Interrupts);
 
 impl Drop for Running {
     fn drop(&mut self) {
-        if lock(&self.0).is_none() {
+        if matches!(*lock(&self.0), Progress::Ended) {
             return;
         }
         let interrupts = Arc::clone(&self.0);
@@ -212,14 +300,15 @@ impl Drop for Running {
 async fn interrupt(running: Interrupts) {
     loop {
         match &*lock(&running) {
-            Some(interrupter) => interrupter.interrupt(),
-            None => return,
+            Progress::Opening => {}
+            Progress::Reading(interrupter) => interrupter.interrupt(),
+            Progress::Ended => return,
         }
         sleep(READ_INTERRUPT_INTERVAL).await;
     }
 }
 
-fn lock(interrupts: &Interrupts) -> std::sync::MutexGuard<'_, Option<Interrupter>> {
+fn lock(interrupts: &Interrupts) -> std::sync::MutexGuard<'_, Progress> {
     interrupts.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

@@ -59,7 +59,7 @@ async fn check_all_events(member: &Member) {
     let mut from = CheckCursor::default();
     loop {
         let check = move |reader: &mut machine::Reader| reader.check_events(from, SCRUB_EVENTS);
-        match member.reads.read_without_deadline(0, check).await {
+        match member.reads.read_committed(check).await {
             Ok(next) if next == CheckCursor::default() => return,
             Ok(next) => from = next,
             // The comparison with the other voters, which this starts, covers the remaining rows.

@@ -1,15 +1,16 @@
-//! The thread that updates the full-text index after entries are applied.
+//! Brings the full-text index up to date: for a search, and otherwise when `schedule.rs` says so.
 //!
-//! In: the applied slot. Out: the index, in a file beside the state. Must hold: nothing waits for
-//! this thread; but it must not starve, because while it reads, the write-ahead log of `state.db` cannot
-//! start over. Under load it takes in many messages at once, because the cost of a batch hardly
-//! depends on its size (docs/adr/0013-the-index-works-in-large-batches.md). A damaged index is
-//! deleted and rebuilt. Tests: queries/search.rs of `machine`, tests/browser/search.test.mjs.
+//! A search does that work itself, at the priority of a client. The rest is left to a thread of low
+//! priority. Must hold: a search finds everything that was applied before it began, or its answer
+//! says that the index is behind; applying entries never waits for the index. A damaged index is
+//! deleted and rebuilt. docs/adr/0013-the-index-works-in-large-batches.md has the reasons. Tests:
+//! apply/tests.rs, and search.rs of `machine`.
 
 mod schedule;
 
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 use std::time::Instant;
 
@@ -18,73 +19,216 @@ use ops::background::lower_priority;
 use ops::shutdown::Token;
 use paxos::ids::Slot;
 use tokio::runtime::Builder;
-use tokio::time::sleep;
+use tokio::sync::Notify;
+use tokio::time::{sleep, sleep_until, timeout_at};
 
-use self::schedule::Schedule;
+pub(crate) use self::schedule::Changes;
+use self::schedule::{Round, Schedule};
 use crate::driver::signals::Signals;
 use crate::limits::{
-    SEARCH_BATCH_INTERVAL, SEARCH_BATCH_PAUSE, SEARCH_LOAD_INTERVAL, SEARCH_RETRY_DELAY,
+    SEARCH_BATCH_PAUSE, SEARCH_CATCH_UP_TIMEOUT, SEARCH_RETRY_DELAY, WIPE_RETRY_DELAY,
 };
 
-/// Starts the thread. When `stop` is cancelled, it ends after its present batch.
-pub(crate) fn start(
+/// The index of a member, shared by its thread, the searches and the apply thread.
+#[derive(Debug)]
+pub(crate) struct SearchIndex {
+    /// The file of the state.
     state: PathBuf,
     signals: Arc<Signals>,
-    stop: Token,
-) -> std::io::Result<JoinHandle<()>> {
-    // A runtime for this one task, which may therefore block.
-    let runtime = Builder::new_current_thread().enable_time().build()?;
-    std::thread::Builder::new()
-        .name("search".to_owned())
-        .spawn(move || {
-            lower_priority();
-            let following = async {
-                while let Err(error) = follow(&state, &signals).await {
-                    tracing::warn!(%error, "updating the search index failed; trying again");
-                    sleep(SEARCH_RETRY_DELAY).await;
-                }
-            };
-            runtime.block_on(async {
-                tokio::select! {
-                    biased;
-                    () = stop.cancelled() => {}
-                    () = following => {}
-                }
-            });
-        })
+    /// Held for one batch. The lock is fair, so a search gets it after the present one.
+    writer: Arc<tokio::sync::Mutex<Writer>>,
+    /// The index has all events up to this slot. Written under the lock of `writer`.
+    indexed: AtomicU64,
+    schedule: Mutex<Schedule>,
+    /// Wakes the thread when its next round is due earlier than it was.
+    rescheduled: Notify,
 }
 
-async fn follow(state: &Path, signals: &Signals) -> Result<(), machine::Error> {
-    let mut index = Index::open(state)?;
-    let mut schedule = Schedule::new(Instant::now(), signals.activity());
-    let mut applied = signals.watch_applied();
-    let mut indexed = Slot::GENESIS;
-    let (wipes, mut wanted) = (&signals.wipes, signals.wipes.wanted.subscribe());
-    loop {
-        let wiped = *wipes.search.borrow();
-        // Neither can fail, because `signals` holds the senders.
-        tokio::select! {
-            _ = applied.wait_for(|applied| *applied > indexed) => {}
-            _ = wanted.wait_for(|wanted| *wanted > wiped) => {}
+#[derive(Debug, Default)]
+struct Writer {
+    /// `None` before the first batch, and after a failure.
+    index: Option<Index>,
+    /// The member has ended, and a snapshot may replace the state.
+    is_closed: bool,
+}
+
+impl SearchIndex {
+    pub(crate) fn new(state: PathBuf, signals: Arc<Signals>) -> Arc<Self> {
+        Arc::new(Self {
+            state,
+            signals,
+            writer: Arc::default(),
+            indexed: AtomicU64::new(0),
+            schedule: Mutex::new(Schedule::new(Instant::now())),
+            rescheduled: Notify::new(),
+        })
+    }
+
+    /// Starts the thread. When `stop` is cancelled, it closes the index after the present batch.
+    pub(crate) fn start(self: Arc<Self>, stop: Token) -> std::io::Result<JoinHandle<()>> {
+        // A runtime for this one task, which may therefore block.
+        let runtime = Builder::new_current_thread().enable_time().build()?;
+        std::thread::Builder::new()
+            .name("search".to_owned())
+            .spawn(move || {
+                lower_priority();
+                runtime.block_on(stop.run_until_cancelled(self.follow()));
+                *self.writer.blocking_lock() = Writer {
+                    index: None,
+                    is_closed: true,
+                };
+            })
+    }
+
+    /// Call after [`Signals::applied`] has reached these changes.
+    pub(crate) fn note_applied(&self, changes: Changes) {
+        self.reschedule(|schedule| schedule.note_applied(Instant::now(), changes));
+    }
+
+    /// Call before a search waits for its commit, which then covers the returned round.
+    pub(super) fn begin_search(&self) -> Round {
+        let now = Instant::now();
+        self.reschedule(|schedule| schedule.note_search(now));
+        self.schedule().begin(now)
+    }
+
+    /// Takes in what is committed. Begins no batch after [`SEARCH_CATCH_UP_TIMEOUT`], and leaves the
+    /// rest to the thread.
+    pub(super) async fn catch_up_for_search(self: &Arc<Self>, round: Round) {
+        let target = self.signals.committed();
+        let deadline = tokio::time::Instant::now() + SEARCH_CATCH_UP_TIMEOUT;
+        while self.indexed() < target && tokio::time::Instant::now() < deadline {
+            let Ok(mut writer) = timeout_at(deadline, Arc::clone(&self.writer).lock_owned()).await
+            else {
+                break;
+            };
+            let this = Arc::clone(self);
+            let batch = tokio::task::spawn_blocking(move || this.batch(&mut writer, target));
+            if !batch.await.unwrap_or(false) {
+                break;
+            }
         }
-        while !schedule.may_work(Instant::now(), signals.activity()) {
-            sleep(SEARCH_LOAD_INTERVAL).await;
+        match self.indexed() >= target {
+            true => self.schedule().complete(Instant::now(), round),
+            false => self.reschedule(Schedule::note_behind),
         }
-        let caught_up = index.catch_up().inspect_err(|_| {
-            // Opening the index does not find all damage. It will be rebuilt.
-            let _ = Index::discard(state);
+    }
+
+    async fn follow(&self) {
+        let wipes = &self.signals.wipes;
+        loop {
+            self.wait_until_due().await;
+            // In this order, the target covers both the round and the wipe.
+            let (round, wipe) = (self.schedule().begin(Instant::now()), wipes.wanted());
+            let target = self.signals.applied();
+            if self.signals.wait_for_commit(target).await.is_err() {
+                return;
+            }
+            while self.indexed() < target {
+                let has_worked = self.batch(&mut *self.writer.lock().await, target);
+                if !has_worked {
+                    sleep(SEARCH_RETRY_DELAY).await;
+                } else if self.indexed() < target {
+                    sleep(SEARCH_BATCH_PAUSE).await;
+                }
+            }
+            self.schedule().complete(Instant::now(), round);
+            if wipe > *wipes.search.borrow() {
+                self.wipe(wipe).await;
+            }
+        }
+    }
+
+    async fn wait_until_due(&self) {
+        let wipes = &self.signals.wipes;
+        let (wiped, mut wanted) = (*wipes.search.borrow(), wipes.wanted.subscribe());
+        loop {
+            let due = self.schedule().due();
+            let now = Instant::now();
+            if due.is_some_and(|due| due <= now) {
+                return;
+            }
+            // The load may have postponed the round when the timer fires.
+            tokio::select! {
+                () = sleep_until(due.unwrap_or(now).into()), if due.is_some() => {}
+                () = self.rescheduled.notified() => {}
+                // This cannot fail, because `signals` holds the sender.
+                _ = wanted.wait_for(|wanted| *wanted > wiped) => return,
+            }
+        }
+    }
+
+    /// Empties the write-ahead log of an index that has the deletions up to `slot`.
+    async fn wipe(&self, slot: Slot) {
+        let is_wiped = self.with_index(&mut *self.writer.lock().await, Index::truncate_wal);
+        match is_wiped {
+            Some(true) => _ = self.signals.wipes.search.send_replace(slot),
+            Some(false) => sleep(WIPE_RETRY_DELAY).await,
+            None => sleep(SEARCH_RETRY_DELAY).await,
+        }
+    }
+
+    /// Adds one batch, unless the index has reached `target`. Blocks. Returns `false` after a failure.
+    fn batch(&self, writer: &mut Writer, target: Slot) -> bool {
+        if self.indexed() >= target {
+            return true;
+        }
+        let added = self.with_index(writer, |index| {
+            let indexed = index.catch_up()?.indexed;
+            self.indexed.store(indexed.0, Ordering::Release);
+            if indexed >= target {
+                index.release_memory()?;
+            }
+            Ok(())
         });
-        let progress = caught_up?;
-        indexed = progress.indexed;
-        let due = wipes.wanted();
-        if due > wiped && indexed >= due && index.truncate_wal()? {
-            wipes.search.send_replace(due);
+        added.is_some()
+    }
+
+    /// Opens the index if necessary. `None` if it is closed, or has failed.
+    fn with_index<T>(
+        &self,
+        writer: &mut Writer,
+        work: impl FnOnce(&mut Index) -> Result<T, machine::Error>,
+    ) -> Option<T> {
+        if writer.is_closed {
+            return None;
         }
-        if progress.is_complete() {
-            // Lets new messages accumulate.
-            sleep(SEARCH_BATCH_INTERVAL).await;
-        } else {
-            sleep(SEARCH_BATCH_PAUSE).await;
+        let attempt = || -> Result<T, machine::Error> {
+            let mut index = match writer.index.take() {
+                Some(index) => index,
+                None => Index::open(&self.state)?,
+            };
+            let value = work(&mut index).inspect_err(|_| {
+                // Opening the index does not find all damage. It will be rebuilt.
+                let _ = Index::discard(&self.state);
+            })?;
+            writer.index = Some(index);
+            Ok(value)
+        };
+        let failed = |error: &machine::Error| {
+            tracing::warn!(%error, "cannot update the search index, will retry");
+            self.indexed.store(0, Ordering::Release);
+            self.reschedule(Schedule::note_behind);
+        };
+        attempt().inspect_err(failed).ok()
+    }
+
+    fn indexed(&self) -> Slot {
+        Slot(self.indexed.load(Ordering::Acquire))
+    }
+
+    fn reschedule(&self, change: impl FnOnce(&mut Schedule)) {
+        let mut schedule = self.schedule();
+        let before = schedule.due();
+        change(&mut schedule);
+        let is_earlier = |due| before.is_none_or(|before| due < before);
+        if schedule.due().is_some_and(is_earlier) {
+            self.rescheduled.notify_one();
         }
+    }
+
+    fn schedule(&self) -> MutexGuard<'_, Schedule> {
+        // A poisoned lock is usable: every change is complete before its guard is dropped.
+        self.schedule.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -23,6 +23,7 @@ use tonic::Status;
 use crate::driver::signals::Signals;
 use crate::errors::RpcError;
 use crate::limits::{SNAPSHOT_BYTES_PER_SECOND, SNAPSHOT_CHUNKS_READY_MAX, SNAPSHOT_TRANSFERS_MAX};
+use crate::state::reads::wait_for_slot;
 
 /// Holds the snapshots that this replica makes, and those that it receives.
 const DIRECTORY: &str = "snapshot";
@@ -117,6 +118,8 @@ impl Snapshots {
         {
             return Ok(Arc::clone(snapshot));
         }
+        // The copy is made by a connection of its own, which sees only what is committed.
+        wait_for_slot(&self.0.signals, Slot::GENESIS).await?;
         let inner = Arc::clone(&self.0);
         let (search, shared) = (!latest.searched, latest.shared);
         let task = tokio::task::spawn_blocking(move || {

@@ -7,7 +7,9 @@ use proto::v1::submit_response::Kind;
 use tokio_stream::StreamExt as _;
 use tonic::Code;
 
-use crate::support::{Cluster, bodies, history, leave, person, post, sign_up, token_hash};
+use crate::support::{
+    Cluster, bodies, eventually, history, leave, person, post, sign_up, token_hash,
+};
 
 /// First a follower is killed and restarted on its directory, then the leader. After each step all
 /// logs are equal, and no message is lost or duplicated.
@@ -452,4 +454,51 @@ async fn ends_open_streams_with_a_reason_on_shutdown() {
     cluster.restart(leader).await;
     cluster.equal_logs().await;
     assert_eq!(bodies(&cluster, leader, 0).await, ["before", "without it"]);
+}
+
+/// A power loss takes from `state.db` everything since its last sync, while the index may have it.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn applies_again_what_the_state_has_lost_since_its_last_sync() {
+    let mut cluster = Cluster::running(1).await;
+    let alice = person(&cluster, "alice").await;
+    let stop = async |cluster: &mut Cluster| {
+        let process = cluster.processes[0].take().expect("it runs");
+        process.stop().await.expect("a clean end");
+    };
+    let data = cluster.data[0].path().to_path_buf();
+    let files = ["state.db", "state.db-wal"].map(|name| data.join(name));
+    stop(&mut cluster).await;
+    let synced = files
+        .each_ref()
+        .map(|file| std::fs::read(file).unwrap_or_default());
+    cluster.restart(0).await;
+    let sent: Vec<String> = (0..40).map(|number| format!("apple {number}")).collect();
+    let mut slot = 0;
+    for body in &sent {
+        slot = cluster.commit(post(alice, body)).await.slot;
+    }
+    let found = async |cluster: &Cluster| {
+        let request = pb::SearchRequest {
+            user: alice,
+            words: vec!["apple".to_owned()],
+            limit: 50,
+            min_slot: slot,
+            ..pb::SearchRequest::default()
+        };
+        eventually("the index is complete", async || {
+            let page = cluster.chat(0).await.search(request.clone()).await;
+            let page = page.ok()?.into_inner();
+            (page.indexed >= slot).then_some(page.hits.len())
+        })
+        .await
+    };
+    assert_eq!(found(&cluster).await, sent.len());
+    stop(&mut cluster).await;
+    for (file, bytes) in files.iter().zip(synced) {
+        std::fs::write(file, bytes).expect("written");
+    }
+    cluster.restart(0).await;
+    assert_eq!(found(&cluster).await, sent.len());
+    assert_eq!(bodies(&cluster, 0, slot).await, sent);
+    assert!(!data.join("state.db.damaged").exists());
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::Instant;
 
-use machine::{Machine, Reader};
+use machine::Machine;
 use ops::background::Background;
 use ops::shutdown::Token;
 use paxos::Core;
@@ -26,7 +26,7 @@ use crate::files::Files;
 use crate::files::storage::Storage;
 use crate::genesis::Cluster;
 use crate::lifecycle::fatal;
-use crate::limits::{SEARCH_READERS, STOP_THREADS_TIMEOUT};
+use crate::limits::STOP_THREADS_TIMEOUT;
 use crate::metrics::METRICS;
 use crate::peers::directory::Directory;
 use crate::peers::{Callers, LocalNode, Peers};
@@ -35,7 +35,7 @@ use crate::state::apply::Listeners;
 use crate::state::pinned_states::PinnedStates;
 use crate::state::reads::Reads;
 use crate::state::reported_voters::ReportedVoters;
-use crate::state::search;
+use crate::state::search::SearchIndex;
 use crate::state::snapshots::Snapshots;
 use crate::state::tail::TailHub;
 
@@ -132,7 +132,7 @@ impl Member {
         signals.note_rules_version(machine.rules_version()?);
         let core = core(&cluster, &wal, recovery.restored);
         let (snapshots, pinned_states) = snapshots_and_pinned_states(shared, &signals);
-        let reads = open_reads(&machine, settings.readers, &signals)?;
+        let (reads, search_index) = reads_and_index(shared, settings.readers, &signals);
         let traces = Arc::new(Traces::new(cluster.node, applied));
         let writer = wal.spawn(completion_handler(
             Arc::clone(&signals),
@@ -151,6 +151,7 @@ impl Member {
             directory: Arc::clone(&directory),
             reported_voters: Arc::new(ReportedVoters::new(machine.watched()?)),
             pinned_states: pinned_states.clone(),
+            search_index: Arc::clone(&search_index),
             traces: Arc::clone(&traces),
             files: Arc::new(Files::new(shared.data(), storage)),
             findings: Arc::default(),
@@ -179,7 +180,7 @@ impl Member {
         let running = Running {
             driver: Some(tokio::spawn(driver.run(stop.clone()))),
             apply: Some(apply),
-            search: Some(start_search(shared, &signals, &stop)?),
+            search: Some(search_index.start(stop.clone()).map_err(no_thread)?),
             reads: reads.clone(),
             pinned_states: pinned_states.clone(),
             findings: Arc::clone(&listeners.findings),
@@ -242,14 +243,15 @@ fn directory_of(cluster: &Cluster, machine: &Machine, wal: &wal::Wal) -> Result<
     Ok(Directory::new(cluster, &registered, &wal.peers()?))
 }
 
-fn open_reads(
-    machine: &Machine,
-    count: usize,
+fn reads_and_index(
+    shared: &Shared,
+    readers: usize,
     signals: &Arc<Signals>,
-) -> Result<Reads, machine::Error> {
-    let open = |count| -> Result<Vec<Reader>, _> { (0..count).map(|_| machine.reader()).collect() };
-    let (readers, searchers) = (open(count)?, open(SEARCH_READERS)?);
-    Ok(Reads::new(readers, searchers, Arc::clone(signals)))
+) -> (Reads, Arc<SearchIndex>) {
+    let state = recover::state_file(shared.data());
+    let index = SearchIndex::new(state.clone(), Arc::clone(signals));
+    let reads = Reads::new(&state, readers, signals, Arc::clone(&index));
+    (reads, index)
 }
 
 fn snapshots_and_pinned_states(
@@ -321,15 +323,6 @@ fn completion_handler(
         }
         Completion::Fatal(error) => fatal::log_failed(&error),
     })
-}
-
-fn start_search(
-    shared: &Shared,
-    signals: &Arc<Signals>,
-    stop: &Token,
-) -> Result<JoinHandle<()>, Error> {
-    let state = recover::state_file(shared.data());
-    search::start(state, Arc::clone(signals), stop.clone()).map_err(no_thread)
 }
 
 fn start_apply(

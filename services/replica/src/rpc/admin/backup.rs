@@ -7,26 +7,18 @@ use futures_util::{Stream, StreamExt as _};
 use paxos::ids::Slot;
 use proto::v1 as pb;
 use proto::v1::{backup_piece, snapshot_piece};
-use tokio::time::timeout;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 
 use crate::errors::RpcError;
 use crate::lifecycle::stage::Member;
-use crate::limits::READ_SLOT_TIMEOUT;
+use crate::state::reads::wait_for_slot;
 
 pub(super) type Pieces = Pin<Box<dyn Stream<Item = Result<pb::BackupPiece, Status>> + Send>>;
 
 /// A snapshot that contains at least this slot, with the identity of its cluster.
 pub(super) async fn backup(member: &Arc<Member>, at_least: Slot) -> Result<Pieces, RpcError> {
-    match timeout(READ_SLOT_TIMEOUT, member.signals.wait_for_applied(at_least)).await {
-        Ok(Ok(())) => {}
-        Ok(Err(_)) => return Err(RpcError::Stopping),
-        Err(_) => {
-            let (applied, required) = (member.signals.applied(), at_least);
-            return Err(RpcError::Behind { applied, required });
-        }
-    }
+    wait_for_slot(&member.signals, at_least).await?;
     let pieces = member
         .snapshots
         .serve("a backup", at_least, None, 0)

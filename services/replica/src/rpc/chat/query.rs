@@ -30,7 +30,6 @@ pub(super) async fn answer(
         response => Ok(response),
     };
     let response = if is_search {
-        member.signals.note_search();
         member.reads.search(min_slot, work).await?
     } else {
         member.reads.read(min_slot, work).await?

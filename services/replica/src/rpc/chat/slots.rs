@@ -22,7 +22,7 @@ pub(super) async fn slot(
     let compacted_to = status.compacted_to;
     // Clients ask for the details of a message as soon as they have it. Its transaction may still
     // be open.
-    let applied = member.signals.acknowledged().0;
+    let applied = member.signals.applied().0;
     // An undecided slot may still get another entry.
     if slot < Slot::FIRST || slot <= compacted_to || slot > status.decided {
         return Ok(pb::GetSlotResponse {

@@ -59,7 +59,7 @@ impl Syncer {
     }
 
     /// Requests a sync of everything up to `committed`. The caller limits how often: see
-    /// [`crate::limits::SYNC_INTERVAL`] and the two limits beside it. Requests that accumulate
+    /// pending.rs. Requests that accumulate
     /// while the disk is slow are served together.
     pub(super) fn sync(&mut self, committed: Slot, bytes: usize) {
         self.pending_bytes += bytes;

@@ -7,18 +7,21 @@ use machine::Machine;
 use super::*;
 
 struct Environment {
+    _machine: Machine,
     _directory: tempfile::TempDir,
     reads: Reads,
 }
 
 impl Environment {
-    /// With one connection for each kind of read.
+    /// With one connection beside those for searches.
     fn new() -> Self {
         let directory = tempfile::tempdir().expect("directory");
-        let machine = Machine::open(directory.path().join("state.db")).expect("opens");
-        let reader = || vec![machine.reader().expect("opens")];
+        let state = directory.path().join("state.db");
+        let signals = Signals::new(Slot::GENESIS);
+        let index = SearchIndex::new(state.clone(), Arc::clone(&signals));
         Self {
-            reads: Reads::new(reader(), reader(), Signals::new(Slot::GENESIS)),
+            _machine: Machine::open(&state).expect("opens"),
+            reads: Reads::new(&state, 1, &signals, index),
             _directory: directory,
         }
     }
@@ -70,18 +73,46 @@ async fn ends_a_read_at_its_deadline() {
 async fn reads_while_all_search_connections_are_busy() {
     let environment = Environment::new();
     let (begun, begins) = mpsc::channel();
-    let reads = environment.reads.clone();
-    let search = tokio::spawn(async move {
-        let search = reads.search(0, move |reader| {
-            begun.send(()).expect("awaited");
-            endless(reader)
+    let mut searches = tokio::task::JoinSet::new();
+    for _ in 0..SEARCH_READERS {
+        let (reads, begun) = (environment.reads.clone(), begun.clone());
+        searches.spawn(async move {
+            let search = reads.search(0, move |reader| {
+                begun.send(()).expect("awaited");
+                endless(reader)
+            });
+            search.await
         });
-        search.await
-    });
-    let has_begun = tokio::task::spawn_blocking(move || begins.recv());
-    has_begun.await.expect("no panic").expect("begins");
+    }
+    let begun = tokio::task::spawn_blocking(move || begins.iter().take(SEARCH_READERS).count());
+    assert_eq!(begun.await.expect("no panic"), SEARCH_READERS);
     environment.assert_read_succeeds().await;
-    search.abort();
-    // This also shows that the search has ended.
+    searches.abort_all();
+    // This also shows that the searches have ended.
     environment.reads.close().await;
+}
+
+#[tokio::test]
+async fn opens_only_the_connections_that_reads_need_and_leaves_no_timer() {
+    let environment = Environment::new();
+    let Reads {
+        lookups, searches, ..
+    } = &environment.reads;
+    let open = || (lookups.idle().len(), searches.idle().len());
+    assert_eq!(open(), (0, 0));
+    for _ in 0..3 {
+        let search = environment.reads.search(0, Reader::applied);
+        search.await.expect("read");
+    }
+    assert_eq!(open(), (0, 1));
+    let tasks = || Handle::current().metrics().num_alive_tasks();
+    assert!(tasks() <= 1, "the reads share a timer");
+    let released = async {
+        while tasks() > 0 {
+            sleep(Duration::from_millis(20)).await;
+        }
+    };
+    let released = timeout(Duration::from_secs(60), released).await;
+    released.expect("the timer fires once");
+    assert_eq!(open(), (0, 1));
 }
