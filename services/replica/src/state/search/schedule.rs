@@ -226,6 +226,7 @@ mod tests {
     #[test]
     fn erases_at_once_and_then_twice_a_second_under_any_load() {
         let mut timeline = Timeline::new();
+        assert_eq!(timeline.rounds(1, 500, Changes::default()), 0);
         assert_eq!(timeline.rounds(1, 0, changes(1, 0, 1)), 1);
         assert_eq!(timeline.rounds(100, 10, changes(100, 99, 1)), 2);
     }
