@@ -160,9 +160,9 @@ chaos: ## Break a cluster of its own under load and check it: MODE=local|compose
 		PROFILE='$(PROFILE)' tests/chaos.sh
 
 .PHONY: bench
-bench: ## Compare with etcd, RabbitMQ, NATS and mosquitto: QUICK=1, SERIES=commit,web, PUBLISH=1
+bench: ## Compare with ejabberd, etcd and others: SERIES=goals, QUICK=1, PROGRAM=FILE, PUBLISH=1
 	@QUICK='$(QUICK)' SERIES='$(SERIES)' SYSTEMS='$(SYSTEMS)' ROUNDS='$(ROUNDS)' OUT='$(OUT)' \
-		KEEP='$(KEEP)' PUBLISH='$(PUBLISH)' tests/bench.sh
+		LOADS='$(LOADS)' WINDOW='$(WINDOW)' PROGRAM='$(PROGRAM)' KEEP='$(KEEP)' PUBLISH='$(PUBLISH)' tests/bench.sh
 
 .PHONY: verify
 verify: ## Run every check that only reads: format, lints, docs, dependencies, types

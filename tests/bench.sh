@@ -1,13 +1,17 @@
 #!/bin/sh
-# `make bench`: measures the cluster beside etcd, RabbitMQ, NATS and mosquitto.
+# `make bench`: measures the cluster beside other chat servers, replicated logs and brokers.
 #
-# QUICK=1              takes a few minutes instead of an hour or two
-# SERIES=commit,web    runs only these series (see `load run --help`)
+# SERIES=goals         fills the table of goals
+# SERIES=chat,commit   runs only these series (see `load run --help`)
 # SYSTEMS=etcd,nats    runs only these systems
+# LOADS=alone,idle     runs only these loads of the chat
+# WINDOW=20            seconds of the load `slow`
+# QUICK=1              short measurements, three rounds
 # ROUNDS=5             number of rounds in which each system is measured
+# PROGRAM=file         measures this build of Chatterbox instead of building one
 # OUT=folder           where the results go
-# KEEP=1               keeps the results of other series in OUT
-# PUBLISH=1            writes the tables into docs/benchmarks.md
+# KEEP=1               keeps those results in OUT that are not measured again
+# PUBLISH=1            writes the figures into docs/benchmarks.md and README.md
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -25,7 +29,10 @@ OUT=${OUT:-target/bench}
 # Ten thousand connections need ten thousand open files, here and in the server.
 ulimit -n "$(ulimit -H -n)" || print "the limit of open files stays at $(ulimit -n)"
 
-${MAKE:-make} --no-print-directory programs
+if [ -z "${PROGRAM:-}" ]; then
+    ${MAKE:-make} --no-print-directory programs
+    PROGRAM=target/release/chatterbox
+fi
 # The tests of the tool run here, where its release build is needed anyway. A build for them alone
 # would be the slowest step of `make test`.
 # shellcheck disable=SC2086
@@ -33,10 +40,12 @@ cargo test --release --quiet $LOAD
 # shellcheck disable=SC2086
 cargo build --release $LOAD
 
-set -- run --out "$OUT"
+set -- run --out "$OUT" --program "$PROGRAM"
 [ -z "${QUICK:-}" ] || set -- "$@" --quick
 [ -z "${SERIES:-}" ] || set -- "$@" --series "$SERIES"
 [ -z "${SYSTEMS:-}" ] || set -- "$@" --systems "$SYSTEMS"
+[ -z "${LOADS:-}" ] || set -- "$@" --loads "$LOADS"
+[ -z "${WINDOW:-}" ] || set -- "$@" --window "$WINDOW"
 [ -z "${KEEP:-}" ] || set -- "$@" --keep
 [ -z "${ROUNDS:-}" ] || set -- "$@" --rounds "$ROUNDS"
 target/release/load "$@"

@@ -5,7 +5,7 @@
 #   setup.sh [TIER…]     test, lint, browser, cluster, install, kubernetes, verify, bench or all (the default)
 #
 # Packages come from Debian, by sudo unless this user is root. Programs that Debian lacks come from
-# conda-forge into target/tools, if micromamba is installed.
+# conda-forge into target/tools, if micromamba is installed. Synapse comes from PyPI into target/synapse-venv.
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -15,8 +15,11 @@ cd "$(dirname "$0")/.."
 POLICY=/usr/sbin/policy-rc.d
 # Packages that enable a server on a port of the machine.
 SERVERS="nginx haproxy caddy apache2 prometheus prometheus-alertmanager nats-server mosquitto rabbitmq-server etcd-server"
+SERVERS="$SERVERS erlang-base ejabberd postgresql prosody"
+# The versions that the benchmark's settings are known to fit.
+SYNAPSE="matrix-synapse==1.163.2 psycopg2-binary==2.9.13"
 
-debian='' conda=''
+debian='' conda='' wants_synapse=''
 
 # from_debian PROGRAM PACKAGE…: notes the packages if the program is missing.
 from_debian() {
@@ -90,12 +93,23 @@ needs_kubernetes() {
 
 protoc_with_imports() { has_protoc || debian="$debian protobuf-compiler libprotobuf-dev"; }
 
+is_installed() { dpkg-query --show --showformat '${Status}' "$1" 2>/dev/null | grep -q 'ok installed'; }
+
 needs_bench() {
     protoc_with_imports
     from_debian etcd etcd-server
     from_debian nats-server nats-server
     from_debian mosquitto mosquitto
+    # RabbitMQ and ejabberd would bring it along, with its port mapper enabled.
+    from_debian epmd erlang-base
     from_debian rabbitmqctl rabbitmq-server
+    from_debian ejabberdctl ejabberd
+    is_installed erlang-p1-pgsql || debian="$debian erlang-p1-pgsql"
+    from_debian pg_ctlcluster postgresql
+    from_debian prosody prosody
+    from_debian perf linux-perf
+    /usr/bin/python3 -c 'import ensurepip' 2>/dev/null || debian="$debian python3 python3-venv"
+    wants_synapse=yes
 }
 
 needs_verify() {
@@ -127,9 +141,13 @@ install_from_debian() {
     as_root env DEBIAN_FRONTEND=noninteractive apt-get install --yes --quiet=2 --no-install-recommends "$@"
     have systemctl || return 0
     for package in "$@"; do
-        # Each service has the name of its package, except etcd.
-        if [ "$package" = etcd-server ]; then service=etcd; else service=$package; fi
-        case " $SERVERS " in *" $package "*) as_root systemctl --quiet disable "$service" ;; esac
+        case $package in
+        etcd-server) units=etcd ;;
+        erlang-base) units="epmd.socket epmd" ;;
+        *) units=$package ;;
+        esac
+        # shellcheck disable=SC2086
+        case " $SERVERS " in *" $package "*) as_root systemctl --quiet disable $units ;; esac
     done
 }
 
@@ -138,6 +156,14 @@ install_from_conda() {
     if [ -d target/tools/conda-meta ]; then action=install; else action=create; fi
     micromamba "$action" --quiet --yes --prefix "$PWD/target/tools" --channel conda-forge "$@"
 }
+
+# Debian's Python is built with profile-guided optimisation; another one could make Synapse look slower.
+# A failure ends only this subshell, because the benchmark can leave Synapse out.
+install_synapse() (
+    PATH=/usr/bin:$PATH
+    # shellcheck disable=SC2086
+    WHERE_POSSIBLE=1 python_venv target/synapse-venv $SYNAPSE
+)
 
 [ $# -gt 0 ] || set -- all
 for tier in "$@"; do
@@ -150,6 +176,7 @@ done
     [ -z "$debian" ] || install_from_debian $debian
     [ -z "$conda" ] || ! have micromamba || install_from_conda $conda
 }
+[ -z "$wants_synapse" ] || install_synapse
 if [ -n "$conda" ] && ! have micromamba; then
     print "Not installed, because micromamba is missing (https://mamba.readthedocs.io):$conda"
 fi

@@ -9,7 +9,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Instant;
 
 use anyhow::{Result, ensure};
-use tokio::sync::Semaphore;
+use tokio::sync::{Notify, Semaphore};
 
 use crate::record::{Latencies, latencies};
 
@@ -20,6 +20,7 @@ const SLOTS: usize = 1 << 16;
 struct Slot {
     sent_us: AtomicU64,
     left: AtomicU32,
+    arrived: Notify,
 }
 
 #[derive(Debug)]
@@ -78,13 +79,29 @@ impl Board {
     fn deliver(&self, number: u64) {
         self.deliveries.fetch_add(1, Ordering::Relaxed);
         let slot = self.slot(number);
-        if slot.left.fetch_sub(1, Ordering::AcqRel) == 1 {
+        // A server may replay a complete message to a client that connects later.
+        let one_less = |left: u32| left.checked_sub(1);
+        if slot
+            .left
+            .fetch_update(Ordering::AcqRel, Ordering::Acquire, one_less)
+            == Ok(1)
+        {
             let took = self.now_us() - slot.sent_us.load(Ordering::Relaxed);
             let mut last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
             last.saturating_record(took.max(1));
             drop(last);
             self.complete.fetch_add(1, Ordering::Relaxed);
             self.window.add_permits(1);
+            slot.arrived.notify_one();
+        }
+    }
+
+    /// Waits until all receivers have this message.
+    pub async fn arrival(&self, number: u64) {
+        let slot = self.slot(number);
+        // The notification may be one for an earlier message in the same slot.
+        while slot.left.load(Ordering::Acquire) > 0 {
+            slot.arrived.notified().await;
         }
     }
 
@@ -92,6 +109,10 @@ impl Board {
     pub fn under_way(&self) -> u64 {
         let complete = self.complete.load(Ordering::Relaxed);
         self.next.load(Ordering::Relaxed).saturating_sub(complete)
+    }
+
+    pub fn sent(&self) -> u64 {
+        self.next.load(Ordering::Relaxed)
     }
 
     pub fn deliveries(&self) -> u64 {
@@ -152,6 +173,18 @@ mod tests {
         let frame = format!(r#"{{"t":"ev","ev":{{"body":"{}"}}}}"#, body(42, 64));
         assert_eq!(number(frame.as_bytes()), Some(42));
         assert_eq!(number(b"nothing"), None);
+    }
+
+    #[test]
+    fn a_message_arrives_with_its_last_receiver_and_stays_so() {
+        use futures_util::FutureExt as _;
+        let board = Board::new(0).unwrap();
+        let n = board.send(2);
+        for has_arrived in [false, true, true] {
+            board.receive(body(n, 32).as_bytes());
+            assert_eq!(board.arrival(n).now_or_never().is_some(), has_arrived);
+        }
+        assert_eq!(board.take_last().len(), 1);
     }
 
     /// The last receiver counts, not the first, and only then the window has space again.

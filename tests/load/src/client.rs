@@ -1,7 +1,10 @@
 //! Sends one message to any of the systems and waits until it is committed.
 
 mod grpc;
+mod matrix;
+mod member;
 mod web;
+mod xmpp;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,7 +13,9 @@ use anyhow::{Context, Result, ensure};
 use tokio::time::timeout;
 
 pub use grpc::{Grpc, Stream};
-pub use web::{Connection, Web};
+pub use member::{EVERYONE, Login, Member, Protocol};
+pub use web::{Connection, PAGE_SOCKET, Web};
+pub use xmpp::{XMPP_HOST, XMPP_ROOMS};
 
 use crate::bare;
 use crate::board::body;

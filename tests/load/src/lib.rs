@@ -1,5 +1,5 @@
-//! Compares Chatterbox with etcd, RabbitMQ, NATS and mosquitto: in one run, with one generator, and
-//! with all data on one disk.
+//! Compares Chatterbox with other chat servers (ejabberd, Prosody, Synapse), and with etcd, RabbitMQ,
+//! NATS and mosquitto: in one run, with one generator, and with all data on one disk.
 //!
 //! In: the series to run, and their size. Out: all measurements as JSON, and tables with ratios.
 //! docs/benchmarks.md contains the last published run and explains the method.
@@ -19,11 +19,13 @@ pub mod board;
 pub mod parts;
 pub mod proc;
 pub mod series;
+pub mod syncs;
 
 // The run and its report.
 pub mod limits;
 pub mod machine;
 pub mod plan;
+pub mod publish;
 pub mod record;
 pub mod report;
 pub mod run;

@@ -34,6 +34,10 @@ pub const SMALL_FILE_BYTES: usize = 1000;
 
 /// For one commit, including an election and a reconnect.
 pub const COMMIT_TIMEOUT: Duration = Duration::from_secs(20);
+/// For a request to a chat server, or a delivery by it. With 50 senders, Synapse needs many seconds.
+pub const CHAT_TIMEOUT: Duration = Duration::from_secs(90);
+/// For a server to end after its signal, before it is killed.
+pub const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 /// From the start of a system to its first commit; RabbitMQ alone needs 20 s.
 pub const START_TIMEOUT: Duration = Duration::from_secs(120);
 /// Between two checks of a condition that a measurement waits for.
@@ -46,5 +50,10 @@ pub const RETRY: Duration = Duration::from_millis(20);
 pub const RECONNECT_DELAY: Duration = Duration::from_secs(1);
 /// The interval that the client protocol requires on idle sockets.
 pub const PING_EVERY: Duration = Duration::from_secs(15);
+/// The page sends at most one read marker per room in this time.
+pub const READ_INTERVAL: Duration = Duration::from_secs(1);
+/// The shortest window of the slow pace that contains work which a server puts off for a minute,
+/// counted from the next message.
+pub const SLOW_WINDOW: Duration = Duration::from_secs(64);
 /// Higher latencies are recorded as this value.
 pub const LATENCY_MAX_US: u64 = 120_000_000;

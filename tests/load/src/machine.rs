@@ -31,12 +31,14 @@ pub fn describe() -> Vec<String> {
                 ]
             )
         ),
-        format!(
-            "began {} UTC",
-            output_of("date", &["-u", "+%Y-%m-%d %H:%M"])
-        ),
         format!("load average before the run: {load}"),
     ]
+}
+
+/// The date and the time in UTC.
+#[must_use]
+pub fn now() -> String {
+    output_of("date", &["-u", "+%Y-%m-%d %H:%M:%S"])
 }
 
 fn field<'a>(text: &'a str, key: &str) -> &'a str {

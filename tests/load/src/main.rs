@@ -1,19 +1,22 @@
-//! `load run` measures, and `load report` writes the results into a document.
+//! `load run` measures, and `load report` writes the results into the documents.
 
 #![allow(clippy::print_stdout, reason = "the output of a command")]
 
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use clap::{Parser, Subcommand, ValueEnum as _};
+use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
 use load::plan::Plan;
-use load::record::{Record, Results};
-use load::report;
+use load::publish::{README, TABLES, publish};
+use load::record::{Origin, Record, Results};
 use load::run::{Run, Series};
-use load::system::System;
-use tokio::runtime::{Builder, Runtime};
+use load::series::chat::Load;
+use load::system::{Programs, System};
+use load::{machine, report};
+use tokio::runtime::Builder;
 
-/// Compares Chatterbox with etcd, RabbitMQ, NATS and mosquitto.
+/// Compares Chatterbox with other chat servers, replicated logs and brokers.
 #[derive(Parser)]
 struct Cli {
     #[command(subcommand)]
@@ -23,34 +26,15 @@ struct Cli {
 #[derive(Subcommand)]
 enum Command {
     /// Measure, and write results.json and tables.md into a folder.
-    Run {
-        /// Take a few minutes instead of an hour or two.
-        #[arg(long)]
-        quick: bool,
-        /// Folder for the results.
-        #[arg(long, default_value = "target/bench")]
-        out: PathBuf,
-        /// Series to run; all by default.
-        #[arg(long, value_delimiter = ',')]
-        series: Vec<Series>,
-        /// Systems to measure; all installed ones by default.
-        #[arg(long, value_delimiter = ',')]
-        systems: Vec<System>,
-        /// Keep the earlier results of other series in `out`.
-        #[arg(long)]
-        keep: bool,
-        /// Number of rounds of the interleaved series.
-        #[arg(long)]
-        rounds: Option<usize>,
-    },
-    /// Write a summary between the markers of a document, and the results beside it.
+    Run(RunArgs),
+    /// Add a run to the published results, and write them into docs/benchmarks.md and README.md.
     Report {
         /// Folder of a run.
         #[arg(long, default_value = "target/bench")]
         from: PathBuf,
-        /// Document to update.
-        #[arg(long, default_value = "docs/benchmarks.md")]
-        document: PathBuf,
+        /// Root of the repository.
+        #[arg(long, default_value = ".")]
+        root: PathBuf,
     },
     /// Run a node of the bare log.
     #[command(hide = true)]
@@ -61,32 +45,55 @@ enum Command {
     },
 }
 
+#[derive(Args)]
+struct RunArgs {
+    /// Short measurements and three rounds.
+    #[arg(long)]
+    quick: bool,
+    /// Folder for the results.
+    #[arg(long, default_value = "target/bench")]
+    out: PathBuf,
+    /// Series to run; by default all but `goals`, which repeats parts of the others.
+    #[arg(long, value_delimiter = ',')]
+    series: Vec<Series>,
+    /// Systems to measure; all installed ones by default.
+    #[arg(long, value_delimiter = ',')]
+    systems: Vec<System>,
+    /// Loads of the chat; all by default.
+    #[arg(long, value_delimiter = ',')]
+    loads: Vec<Load>,
+    /// Seconds of the load `slow`. Below the default of 64, deferred work is missed.
+    #[arg(long, value_parser = value_parser!(u64).range(2..=86_400))]
+    window: Option<u64>,
+    /// Keep those earlier results in `out` that this run does not measure again.
+    #[arg(long)]
+    keep: bool,
+    /// Number of rounds of the interleaved series.
+    #[arg(long)]
+    rounds: Option<usize>,
+    /// The build of Chatterbox to measure; by default the one beside this program.
+    #[arg(long)]
+    program: Option<PathBuf>,
+    /// The Python environment with Synapse.
+    #[arg(long, default_value = "target/synapse-venv")]
+    synapse: PathBuf,
+}
+
 fn main() -> Result<()> {
     match Cli::parse().command {
-        Command::Run {
-            quick,
-            out,
-            series,
-            systems,
-            keep,
-            rounds,
-        } => {
-            let mut plan = if quick { Plan::quick() } else { Plan::full() };
-            plan.rounds = rounds.unwrap_or(plan.rounds);
-            let series = if series.is_empty() {
-                Series::value_variants().to_vec()
-            } else {
-                series
-            };
-            let before = if keep {
-                Results::read(&out.join("results.json"))?
+        Command::Run(args) => {
+            let before = if args.keep {
+                Results::read(&args.out.join("results.json"))?
             } else {
                 Results::default()
             };
-            let now = Runtime::new()?.block_on(run(plan, &series, &systems))?;
-            write_out(&before.replaced_by(now), &out)
+            write_out(&before.replaced_by(run(&args)?), &args.out)
         }
-        Command::Report { from, document } => write_into(&from, &document),
+        Command::Report { from, root } => {
+            publish(Results::read(&from.join("results.json"))?, &root)?;
+            println!("written: {TABLES}, {README}");
+            Ok(())
+        }
         Command::BareNode { file, index, ports } => {
             let runtime = Builder::new_current_thread().enable_all().build()?;
             runtime.block_on(load::bare::run(&file, index, &ports))
@@ -94,41 +101,106 @@ fn main() -> Result<()> {
     }
 }
 
-async fn run(plan: Plan, series: &[Series], wanted: &[System]) -> Result<Results> {
-    let mut results = Results {
-        machine: load::machine::describe(),
-        ..Results::default()
+impl RunArgs {
+    fn plan(&self) -> Plan {
+        let mut plan = if self.quick {
+            Plan::quick()
+        } else {
+            Plan::full()
+        };
+        plan.rounds = self.rounds.unwrap_or(plan.rounds);
+        plan.slow_window = self.window.map_or(plan.slow_window, Duration::from_secs);
+        if !self.loads.is_empty() {
+            plan.loads.clone_from(&self.loads);
+        }
+        plan
+    }
+
+    fn programs(&self) -> Result<Programs> {
+        let chatterbox = match &self.program {
+            Some(path) => path
+                .canonicalize()
+                .with_context(|| format!("find {}", path.display()))?,
+            None => std::env::current_exe()?.with_file_name("chatterbox"),
+        };
+        let synapse = std::path::absolute(&self.synapse)?;
+        Ok(Programs {
+            chatterbox,
+            synapse,
+        })
+    }
+
+    /// The same run as a call of `make`.
+    fn command(&self) -> String {
+        let variables = [
+            ("QUICK", self.quick.then(|| "1".to_owned())),
+            ("SERIES", names(&self.series)),
+            ("SYSTEMS", names(&self.systems)),
+            ("LOADS", names(&self.loads)),
+            ("WINDOW", self.window.map(|seconds| seconds.to_string())),
+            ("ROUNDS", self.rounds.map(|rounds| rounds.to_string())),
+        ];
+        let given = variables
+            .into_iter()
+            .filter_map(|(name, value)| Some(format!(" {name}={}", value?)));
+        format!("make bench{}", String::from_iter(given))
+    }
+}
+
+fn names(values: &[impl ValueEnum]) -> Option<String> {
+    let values = values.iter().filter_map(ValueEnum::to_possible_value);
+    let names: Vec<String> = values.map(|value| value.get_name().to_owned()).collect();
+    (!names.is_empty()).then(|| names.join(","))
+}
+
+fn run(args: &RunArgs) -> Result<Results> {
+    let mut series = args.series.clone();
+    if series.is_empty() {
+        series.extend(
+            Series::value_variants()
+                .iter()
+                .filter(|one| **one != Series::Goals),
+        );
+    }
+    let mut run = Run {
+        plan: args.plan(),
+        programs: args.programs()?,
+        systems: Vec::new(),
+        origin: Origin {
+            began: machine::now(),
+            command: args.command(),
+            machine: machine::describe(),
+            ..Origin::default()
+        },
+        records: Vec::new(),
+        on_record: print_record,
     };
-    let mut systems = Vec::new();
-    for &system in System::value_variants() {
-        if !wanted.is_empty() && !wanted.contains(&system) {
+    for system in System::value_variants() {
+        let is_wanted = args.systems.is_empty() || args.systems.contains(system);
+        if !is_wanted || !series.iter().any(|one| one.systems().contains(system)) {
             continue;
         }
-        match system.subject() {
+        match system.subject(&run.programs) {
             Ok(subject) => {
                 println!("{}: {}", subject.version, subject.durability);
-                results.subjects.push(subject);
-                systems.push(system);
+                run.origin.subjects.push(subject);
+                run.systems.push(*system);
             }
             Err(error) => {
                 println!("skipped: {error:#}");
-                results.skipped.push(format!("{error:#}"));
+                run.origin.skipped.push(format!("{error:#}"));
             }
         }
     }
-    let mut run = Run {
-        plan,
-        systems,
-        results,
-        on_record: print_record,
-    };
-    run.all(series).await;
-    let results = run.results;
-    for text in &results.skipped {
+    run.all(&series)?;
+    for text in &run.origin.skipped {
         println!("skipped: {text}");
     }
-    ensure!(!results.records.is_empty(), "nothing was measured");
-    Ok(results)
+    ensure!(!run.records.is_empty(), "nothing was measured");
+    Ok(Results {
+        runs: vec![run.origin],
+        records: run.records,
+    })
 }
 
 fn write_out(results: &Results, out: &Path) -> Result<()> {
@@ -142,25 +214,11 @@ fn write_out(results: &Results, out: &Path) -> Result<()> {
 fn print_record(record: &Record) {
     let cell = &record.cell;
     let mut line = format!(
-        "{:<10} {:<11} {} voters {:>5} bytes at {:>8}, round {}:",
+        "{:<12} {:<11} {} voters {:>5} bytes at {:>8}, round {}:",
         cell.series, cell.system, cell.replicas, cell.bytes, cell.level, record.round
     );
     for (name, value) in &record.figures {
         line.push_str(&format!(" {name} {}", report::rounded(*value)));
     }
     println!("{line}");
-}
-
-fn write_into(from: &Path, document: &Path) -> Result<()> {
-    let results = Results::read(&from.join("results.json"))?;
-    let text = std::fs::read_to_string(document)
-        .with_context(|| format!("read {}", document.display()))?;
-    let folder = document.parent().unwrap_or_else(|| Path::new("."));
-    let images = folder.join("images/benchmarks");
-    std::fs::create_dir_all(&images)?;
-    let summary = report::summary(&results);
-    std::fs::write(document, report::replace(&text, &summary)?)?;
-    results.write(&images.join("results.json"))?;
-    println!("written: {}", document.display());
-    Ok(())
 }

@@ -2,6 +2,11 @@
 
 use std::time::Duration;
 
+use clap::ValueEnum as _;
+
+use crate::limits::SLOW_WINDOW;
+use crate::series::chat::Load;
+
 #[derive(Clone, Debug)]
 pub struct Plan {
     /// Rounds of the interleaved series.
@@ -33,10 +38,14 @@ pub struct Plan {
     pub kills: u64,
     /// Duration of the measurement of an idle cluster.
     pub idle_lasting: Duration,
+    /// The loads of the chat.
+    pub loads: Vec<Load>,
+    /// Duration of the measurement of the slow pace.
+    pub slow_window: Duration,
 }
 
 impl Plan {
-    /// Takes a few minutes.
+    /// Short measurements. Those of the chat have one size.
     #[must_use]
     pub fn quick() -> Self {
         Self {
@@ -55,10 +64,12 @@ impl Plan {
             sign_ins: 100,
             kills: 3,
             idle_lasting: Duration::from_secs(8),
+            loads: Load::value_variants().to_vec(),
+            slow_window: SLOW_WINDOW,
         }
     }
 
-    /// Takes an hour or two.
+    /// Takes hours.
     #[must_use]
     pub fn full() -> Self {
         Self {

@@ -1,6 +1,6 @@
 //! The measurements, as they are stored in results.json.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::Duration;
 
@@ -59,6 +59,8 @@ pub fn median(values: &mut [f64]) -> Option<f64> {
 pub struct Record {
     #[serde(flatten)]
     pub cell: Cell,
+    /// The [`Origin::began`] of its run.
+    pub run: String,
     /// Starts at 1.
     pub round: usize,
     /// By name, which ends with the unit.
@@ -70,6 +72,7 @@ impl Record {
     pub fn new(cell: Cell, round: usize) -> Self {
         Self {
             cell,
+            run: String::new(),
             round,
             figures: BTreeMap::new(),
         }
@@ -113,13 +116,23 @@ pub struct Subject {
     pub durability: String,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Results {
-    /// One line per property of the machine and the run.
+/// Describes a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Origin {
+    /// Date and time in UTC. It identifies the run, and sorts as the runs began.
+    pub began: String,
+    /// What repeats the run.
+    pub command: String,
+    /// One line per property of the machine, the hardware first.
     pub machine: Vec<String>,
     pub subjects: Vec<Subject>,
     /// Systems and measurements that were skipped, with the reason.
     pub skipped: Vec<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Results {
+    pub runs: Vec<Origin>,
     pub records: Vec<Record>,
 }
 
@@ -136,33 +149,35 @@ impl Results {
         std::fs::write(path, text).with_context(|| format!("write {}", path.display()))
     }
 
-    /// Replaces the results of all series that `now` contains.
+    /// Replaces a system's records of a series if `now` has such records, and keeps all others.
     #[must_use]
     pub fn replaced_by(mut self, now: Self) -> Self {
-        let again = |series: &str| now.records.iter().any(|new| new.cell.series == series);
-        self.records.retain(|old| !again(&old.cell.series));
-        let of_series = |text: &String| text.split(' ').next().is_some_and(again);
-        self.skipped.retain(|text| !of_series(text));
-        if !self.records.is_empty() {
-            let mut series: Vec<&str> =
-                now.records.iter().map(|r| r.cell.series.as_str()).collect();
-            series.dedup();
-            let of_run = format!("measured separately: {}", series.join(", "));
-            self.machine.push(of_run);
+        fn key(Record { cell, .. }: &Record) -> (&str, &str, usize) {
+            (&cell.series, &cell.system, cell.replicas)
         }
-        for text in now.machine {
-            if !self.machine.contains(&text) {
-                self.machine.push(text);
-            }
-        }
-        for subject in now.subjects {
-            if !self.subjects.contains(&subject) {
-                self.subjects.push(subject);
-            }
-        }
-        self.skipped.extend(now.skipped);
+        let again: BTreeSet<_> = now.records.iter().map(key).collect();
+        self.records.retain(|old| !again.contains(&key(old)));
         self.records.extend(now.records);
+        self.runs
+            .retain(|old| now.runs.iter().all(|new| new.began != old.began));
+        self.runs.extend(now.runs);
+        self.runs
+            .retain(|run| self.records.iter().any(|record| record.run == run.began));
         self
+    }
+
+    /// The run that has measured this cell.
+    #[must_use]
+    pub fn origin(&self, cell: &Cell) -> Option<&Origin> {
+        let record = self.records.iter().find(|record| record.cell == *cell)?;
+        self.runs.iter().find(|run| run.began == record.run)
+    }
+
+    /// Whether figures of these cells may be divided by each other: the machine's speed differs from
+    /// run to run.
+    #[must_use]
+    pub fn are_of_one_run(&self, one: &Cell, other: &Cell) -> bool {
+        self.origin(one) == self.origin(other)
     }
 
     /// The values of a figure by round.
@@ -222,28 +237,38 @@ mod tests {
     }
 
     #[test]
-    fn a_new_run_replaces_only_its_own_series() {
-        let of = |series: &str, value: f64, skipped: &str| {
-            let mut record = Record::new(cell(), 1);
-            series.clone_into(&mut record.cell.series);
-            record.set("per_s", value);
-            Results {
-                records: vec![record],
-                skipped: vec![skipped.to_owned()],
-                ..Results::default()
-            }
+    fn a_new_run_replaces_only_what_it_has_measured() {
+        let run = |began: &str, cells: &[(&str, &str)]| Results {
+            runs: vec![Origin {
+                began: began.to_owned(),
+                ..Origin::default()
+            }],
+            records: Vec::from_iter(cells.iter().map(|(series, system)| Record {
+                run: began.to_owned(),
+                ..Record::new(Cell::new(series, system, 3, 128, 1), 1)
+            })),
         };
-        let before = of("commit", 1.0, "commit of etcd: broke");
-        let before = before.replaced_by(of("fanout", 2.0, "fanout of NATS: broke"));
-        let both = before.replaced_by(of("fanout", 3.0, "fanout of NATS: broke again"));
-        let values: Vec<f64> = both.records.iter().map(|r| r.figures["per_s"]).collect();
-        assert_eq!(values, [1.0, 3.0]);
+        let results = run(
+            "a",
+            &[("commit", "etcd"), ("commit", "NATS"), ("open", "etcd")],
+        )
+        .replaced_by(run("b", &[("commit", "etcd")]))
+        .replaced_by(run("c", &[("commit", "etcd")]))
+        .replaced_by(run("c", &[("commit", "etcd")]));
+        let records = results.records.iter();
+        let records = Vec::from_iter(records.map(|r| [&r.cell.series, &r.cell.system, &r.run]));
         assert_eq!(
-            both.skipped,
-            ["commit of etcd: broke", "fanout of NATS: broke again"]
+            records,
+            [
+                ["commit", "NATS", "a"],
+                ["open", "etcd", "a"],
+                ["commit", "etcd", "c"]
+            ]
         );
-        let text = "measured separately: fanout".to_owned();
-        assert!(both.machine.contains(&text), "{:?}", both.machine);
+        assert_eq!(
+            Vec::from_iter(results.runs.iter().map(|run| &run.began)),
+            ["a", "c"]
+        );
     }
 
     #[test]

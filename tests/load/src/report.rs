@@ -2,14 +2,18 @@
 
 use std::fmt::Write as _;
 
-use crate::record::Results;
+use crate::record::{Origin, Results};
 use crate::series::memory::STAGES;
 
+mod chat;
 mod costs;
 mod goals;
+mod headlines;
 mod sizes;
+mod sources;
 mod table;
 
+pub use headlines::headlines;
 pub use table::rounded;
 use table::{CHATTERBOX, Table, count, grouped, ms};
 
@@ -18,16 +22,13 @@ pub const BEGIN: &str = "<!-- begin: written by `load report`, do not edit -->";
 /// The marker after the generated part.
 pub const END: &str = "<!-- end -->";
 
-/// The summary for a document: the comparison, the deliveries and the costs.
+/// The summary for a document: the goals, the comparisons, the deliveries and the costs. Each table is
+/// followed by the runs that it comes from.
 #[must_use]
 pub fn summary(results: &Results) -> String {
-    let systems = results.subjects.iter().map(|subject| {
-        let number = subject.version.rsplit(' ').next().unwrap_or_default();
-        format!("{} {}", subject.system, number.trim_start_matches('v'))
-    });
-    let systems: Vec<String> = systems.collect();
-    let machine = results.machine.first().map_or("?", String::as_str);
-    let mut out = format!("On {machine}: {}.\n\n", systems.join(", "));
+    let mut out = String::new();
+    goals::table(&mut out, results);
+    chat::table(&mut out, results);
     comparison(&mut out, results);
     let fanout = Table {
         results,
@@ -35,10 +36,11 @@ pub fn summary(results: &Results) -> String {
         replicas: 1,
         bytes: 128,
     };
-    out.push_str("\nDeliveries per second in one room:\n\n");
+    out.push_str("Deliveries per second in one room:\n\n");
     out.push_str(&fanout.rows("readers", |system, level| {
         fanout.figure(system, level, "deliveries_per_s").map(count)
     }));
+    sources::write(&mut out, results, fanout.cells());
     costs::table(&mut out, results);
     out
 }
@@ -54,15 +56,26 @@ fn comparison(out: &mut String, results: &Results) {
     let (failover, idle) = (table("failover", 128), table("idle", 0));
     let kills = failover.levels().last().copied().unwrap_or_default();
     let systems = commit.systems();
+    if systems.is_empty() {
+        return;
+    }
+    let mut cells = Vec::new();
     let _ = writeln!(
         out,
-        "| Three voters, 128 bytes | {} |\n|---|{}",
+        "## Replicated logs and brokers\n\n| Three voters, 128 bytes | {} |\n|---|{}",
         systems.join(" | "),
         "--:|".repeat(systems.len())
     );
     let mut row = |label: &str, table: &Table<'_>, level: u64, figure: &str, unit: f64| {
+        if systems
+            .iter()
+            .all(|system| table.figure(system, level, figure).is_none())
+        {
+            return;
+        }
         let _ = write!(out, "| {label} |");
         for system in &systems {
+            cells.push(table.cell(system, level));
             let value = table.figure(system, level, figure);
             let field = value.map_or_else(|| "–".to_owned(), |value| rounded(value * unit));
             let _ = write!(out, " {field} |");
@@ -83,15 +96,26 @@ fn comparison(out: &mut String, results: &Results) {
     row(cpu, &commit, 256, "server_us_per_message", 1.0);
     let pause = "pause after `kill -9` of the leader, median, ms";
     row(pause, &failover, kills, "gap_p50_us", 1e-3);
-    row("memory of an idle cluster, MiB", &idle, 0, "rss_mib", 1.0);
+    row(
+        "memory of an idle cluster (PSS), MiB",
+        &idle,
+        0,
+        "pss_mib",
+        1.0,
+    );
+    out.push('\n');
+    sources::write(out, results, &cells);
 }
 
 /// All tables.
 #[must_use]
 pub fn markdown(results: &Results) -> String {
     let mut out = String::new();
-    machine(&mut out, results);
+    for run in &results.runs {
+        origin(&mut out, run);
+    }
     goals::table(&mut out, results);
+    chat::table(&mut out, results);
     costs::table(&mut out, results);
     commits(&mut out, results);
     open(&mut out, results);
@@ -104,13 +128,17 @@ pub fn markdown(results: &Results) -> String {
     out
 }
 
-fn machine(out: &mut String, results: &Results) {
-    out.push_str("## The run\n\n");
-    for label in &results.machine {
+fn origin(out: &mut String, run: &Origin) {
+    let _ = writeln!(
+        out,
+        "## The run of {} UTC\n\n- `{}`",
+        run.began, run.command
+    );
+    for label in &run.machine {
         let _ = writeln!(out, "- {label}");
     }
     out.push_str("\n| System | Version | On disk at the acknowledgement |\n|---|---|---|\n");
-    for subject in &results.subjects {
+    for subject in &run.subjects {
         let _ = writeln!(
             out,
             "| {} | {} | {} |",
@@ -118,9 +146,9 @@ fn machine(out: &mut String, results: &Results) {
         );
     }
     out.push('\n');
-    if !results.skipped.is_empty() {
+    if !run.skipped.is_empty() {
         out.push_str("Skipped:\n\n");
-        for label in &results.skipped {
+        for label in &run.skipped {
             let _ = writeln!(out, "- {}", label.replace('\n', " "));
         }
         out.push('\n');
@@ -294,18 +322,18 @@ fn idle(out: &mut String, results: &Results) {
         replicas: 3,
         bytes: 0,
     };
-    out.push_str("| System | MiB resident | Percent of a core |\n|---|---|---|\n");
+    out.push_str("| System | MiB (PSS) | Percent of a core |\n|---|---|---|\n");
     for system in table.systems() {
-        let rss = table.figure(&system, 0, "rss_mib").unwrap_or_default();
+        let pss = table.figure(&system, 0, "pss_mib").unwrap_or_default();
         let cpu = table.figure(&system, 0, "cpu_percent").unwrap_or_default();
-        let _ = writeln!(out, "| {system} | {rss:.0} | {cpu:.1} |");
+        let _ = writeln!(out, "| {system} | {pss:.0} | {cpu:.1} |");
     }
     out.push('\n');
 }
 
 fn memory(out: &mut String, results: &Results) {
     out.push_str(
-        "## Memory after an hour of requests\n\nResident memory of Chatterbox in MiB after each stage, \
+        "## Memory after an hour of requests\n\nMemory (PSS) of Chatterbox in MiB after each stage, \
          one after the other in the same cluster; the sum of all replicas:\n\n\
          | After | Requests | Gateway | Replicas | Membership |\n|---|---|---|---|---|\n",
     );

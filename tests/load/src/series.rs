@@ -1,5 +1,6 @@
 //! The measurements.
 
+pub mod chat;
 pub mod closed;
 pub mod failover;
 pub mod fanout;

@@ -2,26 +2,52 @@
 //! same temporary directory.
 
 mod bare;
+mod chat;
 mod chatterbox;
+mod ejabberd;
 mod etcd;
 mod mosquitto;
 mod nats;
 mod peer;
+mod postgres;
+mod prosody;
 mod rabbitmq;
+mod synapse;
+
+use std::path::PathBuf;
 
 use anyhow::{Context, Result, bail};
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
+pub use chat::ChatServer;
 pub use chatterbox::Chatterbox;
 
 use crate::client::{Client, Kind};
 use crate::limits::{POLL_INTERVAL, START_TIMEOUT};
+use crate::proc::with_descendants;
 use crate::record::Subject;
+
+/// The programs that are not searched on the machine.
+#[derive(Clone, Debug)]
+pub struct Programs {
+    /// An absolute path.
+    pub chatterbox: PathBuf,
+    /// The absolute path of the Python environment with Synapse.
+    pub synapse: PathBuf,
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, clap::ValueEnum)]
 pub enum System {
     Chatterbox,
+    /// With one replica, as the other chat servers have one copy; for the series `chat` only.
+    ChatterboxOne,
+    /// With its archive in PostgreSQL.
+    Ejabberd,
+    /// With its archive in files.
+    Prosody,
+    /// One process, with PostgreSQL.
+    Synapse,
     /// A cluster.
     Etcd,
     /// A cluster with a quorum queue.
@@ -42,14 +68,27 @@ pub const REPLICATED: [System; 5] = [
     System::Nats,
     System::Bare,
 ];
+/// The chat servers.
+pub const CHAT: [System; 5] = [
+    System::Chatterbox,
+    System::ChatterboxOne,
+    System::Ejabberd,
+    System::Prosody,
+    System::Synapse,
+];
 /// The systems that deliver each message to many clients.
 pub const FANOUT: [System; 3] = [System::Chatterbox, System::Nats, System::Mosquitto];
 
 impl System {
     /// Describes the system. Fails if it is not installed.
-    pub fn subject(self) -> Result<Subject> {
+    pub fn subject(self, programs: &Programs) -> Result<Subject> {
         match self {
-            Self::Chatterbox => Ok(chatterbox::subject()),
+            Self::Chatterbox | Self::ChatterboxOne => {
+                chatterbox::subject(&programs.chatterbox, self)
+            }
+            Self::Ejabberd => ejabberd::subject(),
+            Self::Prosody => prosody::subject(),
+            Self::Synapse => synapse::subject(&programs.synapse),
             Self::Etcd => etcd::subject(),
             Self::Rabbitmq => rabbitmq::subject(),
             Self::Nats => nats::subject(),
@@ -63,6 +102,10 @@ impl System {
     pub fn name(self) -> &'static str {
         match self {
             Self::Chatterbox => "Chatterbox",
+            Self::ChatterboxOne => "Chatterbox, one replica",
+            Self::Ejabberd => "ejabberd",
+            Self::Prosody => "Prosody",
+            Self::Synapse => "Synapse",
             Self::Etcd => "etcd",
             Self::Rabbitmq => "RabbitMQ",
             Self::Nats => "NATS",
@@ -90,11 +133,11 @@ pub struct Running {
 
 impl Running {
     /// Starts a system. [`Running::client`] waits until it is ready.
-    pub async fn start(system: System, replicas: usize) -> Result<Self> {
+    pub async fn start(programs: &Programs, system: System, replicas: usize) -> Result<Self> {
         let root = tempfile::Builder::new().prefix("load-").tempdir()?;
         let path = root.path();
         let started = match system {
-            System::Chatterbox => Chatterbox::start(replicas)
+            System::Chatterbox => Chatterbox::start(&programs.chatterbox, replicas, path)
                 .await
                 .map(Box::new)
                 .map(Inner::Chatterbox),
@@ -107,6 +150,9 @@ impl Running {
                 .await
                 .map(Inner::Mosquitto),
             System::Bare => bare::Bare::start(replicas, path).map(Inner::Bare),
+            System::ChatterboxOne | System::Ejabberd | System::Prosody | System::Synapse => {
+                bail!("{} takes part only in the series `chat`", system.name())
+            }
         };
         let inner = started.with_context(|| format!("start {}", system.name()))?;
         Ok(Self { inner, _root: root })
@@ -114,7 +160,8 @@ impl Running {
 
     #[must_use]
     pub fn pids(&self) -> Vec<u32> {
-        let ids = |nodes: &[peer::Peer]| nodes.iter().map(peer::Peer::id).collect();
+        let ids =
+            |nodes: &[peer::Peer]| with_descendants(nodes.iter().map(peer::Peer::id).collect());
         match &self.inner {
             Inner::Chatterbox(chatterbox) => chatterbox.pids(),
             Inner::Etcd(etcd) => ids(&etcd.nodes),

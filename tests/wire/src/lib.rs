@@ -172,7 +172,16 @@ impl Socket {
     ///
     /// If the gateway refuses or cannot be reached.
     pub async fn open(base: &str, account: &Account) -> Result<Self> {
-        let url = format!("{}/ws", base.replacen("http", "ws", 1));
+        Self::open_at(base, "/ws", account).await
+    }
+
+    /// As [`Socket::open`], with a path that may have a query.
+    ///
+    /// # Errors
+    ///
+    /// As [`Socket::open`].
+    pub async fn open_at(base: &str, path: &str, account: &Account) -> Result<Self> {
+        let url = format!("{}{path}", base.replacen("http", "ws", 1));
         let mut request = url.into_client_request()?;
         let headers = request.headers_mut();
         let bearer = format!("Bearer {}", account.token);

@@ -1,27 +1,43 @@
 //! WebSocket connections of users, as browsers open them.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use serde::Deserialize;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
-use tokio_tungstenite::tungstenite::Message;
+use tokio_tungstenite::tungstenite::{Message, Utf8Bytes};
 use uuid::Uuid;
 use wire::{Account, Socket};
 
 use crate::board::Board;
 use crate::limits::{COMMIT_TIMEOUT, PING_EVERY, RETRY, SOCKET_QUEUE_MAX};
 
-type Waiting = Arc<Mutex<BTreeMap<Uuid, oneshot::Sender<bool>>>>;
+/// Where the page connects while its cluster panel is closed.
+pub const PAGE_SOCKET: &str = "/ws?cluster=changes";
 
 /// An open socket, served by a task of its own.
 #[derive(Debug)]
 pub struct Connection {
     frames: mpsc::Sender<String>,
-    waiting: Waiting,
-    room: u64,
+    inbox: Arc<Inbox>,
+    /// The room into which [`Connection::send`] writes.
+    pub(super) room: u64,
+}
+
+/// What the task of a socket passes to its owner.
+#[derive(Debug, Default)]
+struct Inbox {
+    /// A request gets the room of its answer, or `None` after a temporary error.
+    waiting: Mutex<BTreeMap<Uuid, oneshot::Sender<Option<u64>>>>,
+    /// Frames other than the answers to pings.
+    received: AtomicU64,
+    /// The latest `ev` frame, while the owner follows the events.
+    latest: watch::Sender<Utf8Bytes>,
+    /// Why the socket was closed.
+    failure: OnceLock<String>,
 }
 
 /// The fields that associate an answer with its request.
@@ -30,6 +46,8 @@ struct Answer {
     cid: Option<Uuid>,
     #[serde(rename = "ref")]
     reference: Option<Uuid>,
+    #[serde(default)]
+    room: u64,
     #[serde(default)]
     temporary: bool,
     #[serde(default)]
@@ -45,8 +63,8 @@ impl Connection {
         room: u64,
         board: Option<Arc<Board>>,
     ) -> Result<Self> {
-        let mut socket = Socket::open(base, account).await?;
-        let start = r#"{"t":"start","useq":0,"min_slot":0,"rooms":{}}"#;
+        let mut socket = Socket::open_at(base, PAGE_SOCKET, account).await?;
+        let start = r#"{"t":"start","useq":0,"min_slot":0,"rooms":{},"changes":true}"#;
         socket.write(Message::text(start)).await?;
         // Waits for `live` instead of `ready`: messages sent before it may be replayed or left out
         // as a gap.
@@ -59,56 +77,89 @@ impl Connection {
             .await
             .context("the room was not live in time")??;
         let (frames, outgoing) = mpsc::channel(SOCKET_QUEUE_MAX);
-        let waiting = Waiting::default();
-        let answers = Arc::clone(&waiting);
+        let inbox = Arc::new(Inbox::default());
+        let filled = Arc::clone(&inbox);
         tokio::spawn(async move {
-            let ended = serve(socket, outgoing, &answers, board).await;
+            if let Err(error) = serve(socket, outgoing, &filled, board).await {
+                drop(filled.failure.set(format!("{error:#}")));
+            }
             // Closes the channels, which wakes the waiting requests with an error.
-            lock(&answers).clear();
-            ended
+            filled.waiting().clear();
         });
         Ok(Self {
             frames,
-            waiting,
+            inbox,
             room,
         })
     }
 
     /// Sends a message repeatedly until it is acknowledged.
     pub async fn send(&self, body: &str) -> Result<()> {
-        let cid = Uuid::now_v7();
         // The text contains no characters that JSON would escape.
         let room = self.room;
-        let frame = format!(r#"{{"t":"send","cid":"{cid}","room":{room},"body":"{body}"}}"#);
+        let fields = format!(r#""t":"send","room":{room},"body":"{body}""#);
+        self.request(&fields).await.map(drop)
+    }
+
+    /// Sends a frame with these fields and a `cid` until it succeeds. Returns the room of the answer.
+    pub(super) async fn request(&self, fields: &str) -> Result<u64> {
+        let cid = Uuid::now_v7();
+        let frame = format!(r#"{{{fields},"cid":"{cid}"}}"#);
         loop {
             let (answer, answered) = oneshot::channel();
-            lock(&self.waiting).insert(cid, answer);
+            self.inbox.waiting().insert(cid, answer);
             let sent = self.frames.send(frame.clone()).await;
-            sent.ok().context("the socket is closed")?;
-            if answered.await.context("the socket is closed")? {
-                return Ok(());
+            sent.map_err(|_| self.closed())?;
+            if let Some(room) = answered.await.map_err(|_| self.closed())? {
+                return Ok(room);
             }
             sleep(RETRY).await;
         }
     }
+
+    /// Follows the `ev` frames from now on.
+    pub(super) fn latest(&self) -> watch::Receiver<Utf8Bytes> {
+        self.inbox.latest.subscribe()
+    }
+
+    /// Moves the read marker to the event in this frame.
+    pub(super) async fn mark_read(&self, frame: &str) -> Result<()> {
+        let frame: serde_json::Value = serde_json::from_str(frame)?;
+        let (room, seq) = (&frame["room"], &frame["ev"]["seq"]);
+        let fields = format!(r#""t":"read","room":{room},"seq":{seq}"#);
+        self.request(&fields).await.map(drop)
+    }
+
+    /// The frames so far, without the answers to pings. Fails if the socket is closed.
+    pub(super) fn received(&self) -> Result<u64> {
+        ensure!(!self.frames.is_closed(), self.closed());
+        Ok(self.inbox.received.load(Ordering::Relaxed))
+    }
+
+    fn closed(&self) -> anyhow::Error {
+        let reason = self.inbox.failure.get().map_or("", String::as_str);
+        anyhow!("the socket is closed: {reason}")
+    }
 }
 
-fn lock(waiting: &Waiting) -> MutexGuard<'_, BTreeMap<Uuid, oneshot::Sender<bool>>> {
-    waiting.lock().unwrap_or_else(PoisonError::into_inner)
+impl Inbox {
+    fn waiting(&self) -> MutexGuard<'_, BTreeMap<Uuid, oneshot::Sender<Option<u64>>>> {
+        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
 /// Serves a socket until its owner is dropped or an error occurs.
 async fn serve(
     mut socket: Socket,
     mut outgoing: mpsc::Receiver<String>,
-    waiting: &Waiting,
+    inbox: &Inbox,
     board: Option<Arc<Board>>,
 ) -> Result<()> {
     let mut pings = interval(PING_EVERY);
     pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         tokio::select! {
-            text = socket.next_shared() => handle(&text?, waiting, board.as_deref())?,
+            text = socket.next_shared() => handle(text?, inbox, board.as_deref())?,
             frame = outgoing.recv() => match frame {
                 Some(frame) => socket.write(Message::text(frame)).await?,
                 None => return Ok(()),
@@ -118,27 +169,33 @@ async fn serve(
     }
 }
 
-fn handle(text: &str, waiting: &Waiting, board: Option<&Board>) -> Result<()> {
+fn handle(text: Utf8Bytes, inbox: &Inbox, board: Option<&Board>) -> Result<()> {
+    if text.starts_with(r#"{"t":"pong""#) {
+        return Ok(());
+    }
+    inbox.received.fetch_add(1, Ordering::Relaxed);
     if text.starts_with(r#"{"t":"ev""#) {
         if let Some(board) = board {
             board.receive(text.as_bytes());
         }
+        // An error means that nobody follows the events.
+        drop(inbox.latest.send(text));
         return Ok(());
     }
     if text.starts_with(r#"{"t":"lag""#) {
         bail!("the gateway reported that this socket is too slow");
     }
-    let acknowledged = text.starts_with(r#"{"t":"ack""#);
-    if acknowledged || text.starts_with(r#"{"t":"err""#) {
-        let answer: Answer = serde_json::from_str(text)?;
-        ensure!(acknowledged || answer.temporary, "{}", answer.message);
+    let succeeded = text.starts_with(r#"{"t":"ack""#) || text.starts_with(r#"{"t":"done""#);
+    if succeeded || text.starts_with(r#"{"t":"err""#) {
+        let answer: Answer = serde_json::from_str(&text)?;
+        ensure!(succeeded || answer.temporary, "{}", answer.message);
         let cid = answer
             .cid
             .or(answer.reference)
             .context("an answer without a reference")?;
-        if let Some(waiter) = lock(waiting).remove(&cid) {
+        if let Some(waiter) = inbox.waiting().remove(&cid) {
             // The measurement may have ended before the answer.
-            let _ = waiter.send(acknowledged);
+            let _ = waiter.send(succeeded.then_some(answer.room));
         }
     }
     Ok(())
@@ -162,5 +219,23 @@ impl Web {
         self.connections[lane % self.connections.len()]
             .send(&body)
             .await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn counts_every_frame_but_heartbeats() {
+        let inbox = Inbox::default();
+        for frame in [
+            r#"{"t":"pong","n":1,"head_slot":7}"#,
+            r#"{"t":"cluster","quorum":true}"#,
+            r#"{"t":"of a later version"}"#,
+        ] {
+            handle(frame.into(), &inbox, None).unwrap();
+        }
+        assert_eq!(inbox.received.into_inner(), 2);
     }
 }

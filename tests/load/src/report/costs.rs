@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use super::sources;
 use super::table::{CHATTERBOX, rounded};
 use crate::parts::PARTS;
 use crate::record::{Cell, Results};
@@ -19,14 +20,16 @@ pub(super) fn table(out: &mut String, results: &Results) {
         ("commit", 1024, 256),
         ("web", 128, 256),
     ];
+    let columns =
+        columns.map(|(series, bytes, level)| Cell::new(series, CHATTERBOX, 3, bytes, level));
     let generator = ("generator_us_per_message", "load generator");
     for (figure, label) in PARTS.into_iter().chain([generator]) {
-        let fields = columns.map(|(series, bytes, level)| {
-            let cell = Cell::new(series, CHATTERBOX, 3, bytes, level);
-            let median = results.median(&cell, figure);
+        let fields = columns.each_ref().map(|cell| {
+            let median = results.median(cell, figure);
             median.map_or_else(|| "–".to_owned(), rounded)
         });
         let _ = writeln!(out, "| {label} | {} |", fields.join(" | "));
     }
     out.push('\n');
+    sources::write(out, results, &columns);
 }

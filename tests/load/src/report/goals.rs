@@ -1,152 +1,228 @@
-//! The goals for speed beside what a run has measured.
+//! The goals for speed and cost beside what a run has measured.
 
 use std::fmt::Write as _;
 
-use super::table::{CHATTERBOX, grouped, rounded};
-use crate::limits::{IDLE_MESSAGES, TEAM_SIZES};
+use super::sources;
+use super::table::{CHATTERBOX, rounded};
 use crate::record::{Cell, Results, median};
+use crate::run::GOAL_COMMIT;
+use crate::series::chat::Load;
 use crate::system::System;
+
+const CPU: &str = "server_us_per_message";
+/// The factor from microseconds to milliseconds, and from bytes to kB.
+const THOUSANDTH: f64 = 1e-3;
 
 #[derive(Clone, Copy)]
 enum Bound {
-    AtLeast(f64),
+    /// Chatterbox's figure is at least this many times the other one.
+    TimesMore(f64),
+    /// The other figure is at least this many times Chatterbox's.
+    TimesLess(f64),
+    /// For the figure itself, or for its ratio to the other one if there is one.
     AtMost(f64),
 }
 
 struct Goal {
-    label: String,
-    figure: &'static str,
-    cell: Cell,
-    /// The measurement by which that of `cell` is divided, round by round.
-    over: Option<Cell>,
+    label: &'static str,
+    /// A cell and the name of its figure.
+    ours: (Cell, &'static str),
+    other: Option<(Cell, &'static str)>,
+    /// The factor from the unit of the figures to that of the label.
+    unit: f64,
     bound: Bound,
 }
 
-/// Peer, bytes, messages in flight, and the factor by which Chatterbox should commit more.
-const COMMITS: [(&str, usize, u64, f64); 12] = [
-    ("etcd", 128, 1, 1.5),
-    ("etcd", 128, 16, 3.0),
-    ("etcd", 128, 64, 4.0),
-    ("etcd", 128, 256, 4.0),
-    ("etcd", 128, 1000, 4.0),
-    ("RabbitMQ", 128, 1, 1.2),
-    ("RabbitMQ", 128, 16, 2.0),
-    ("RabbitMQ", 128, 64, 2.0),
-    ("RabbitMQ", 128, 256, 2.0),
-    ("RabbitMQ", 128, 1000, 2.0),
-    ("RabbitMQ", 1024, 1, 1.2),
-    ("RabbitMQ", 1024, 256, 1.5),
-];
+/// The closed loop of a system, from the series that has compared Chatterbox with etcd last.
+pub(super) fn commits(results: &Results, system: &str, in_flight: u64) -> Cell {
+    let cell = |series, system| Cell::new(series, system, 3, 128, in_flight);
+    let began = |series| {
+        let (ours, etcd) = (cell(series, CHATTERBOX), cell(series, System::Etcd.name()));
+        let run = results.origin(&ours)?;
+        results.are_of_one_run(&ours, &etcd).then_some(&run.began)
+    };
+    let is_newer = began(GOAL_COMMIT) > began("commit");
+    cell(if is_newer { GOAL_COMMIT } else { "commit" }, system)
+}
 
-fn goals() -> Vec<Goal> {
-    let ours = |series, bytes, level| Cell::new(series, CHATTERBOX, 3, bytes, level);
-    let mut goals = Vec::new();
-    goals.extend(COMMITS.map(|(peer, bytes, level, factor)| Goal {
-        label: format!(
-            "commits over {peer}, {bytes} bytes, {} in flight",
-            grouped(level)
+fn goals(results: &Results) -> Vec<Goal> {
+    use Bound::{AtMost, TimesLess, TimesMore};
+    let own = |label, load: Load, figure, unit, bound| Goal {
+        label,
+        ours: (load.cell(System::Chatterbox), figure),
+        other: None,
+        unit,
+        bound,
+    };
+    let over_ejabberd = |label, load: Load, figure, unit, bound| Goal {
+        other: Some((load.cell(System::Ejabberd), figure)),
+        ..own(label, load, figure, unit, bound)
+    };
+    let markers = |label, marked, unmarked| Goal {
+        other: Some((Load::Slow.cell(System::Chatterbox), unmarked)),
+        ..own(label, Load::Slow, marked, THOUSANDTH, AtMost(1.2))
+    };
+    let over_etcd = |label, in_flight, factor| Goal {
+        label,
+        ours: (commits(results, CHATTERBOX, in_flight), "per_s"),
+        other: Some((commits(results, System::Etcd.name(), in_flight), "per_s")),
+        unit: 1.0,
+        bound: TimesMore(factor),
+    };
+    vec![
+        over_ejabberd(
+            "one message alone over ejabberd: CPU, ms",
+            Load::Alone,
+            CPU,
+            THOUSANDTH,
+            TimesLess(1.0),
         ),
-        figure: "per_s",
-        cell: ours("commit", bytes, level),
-        over: Some(Cell::new("commit", peer, 3, bytes, level)),
-        bound: Bound::AtLeast(factor),
-    }));
-    // A third of what the first release needed on the fastest machine that measured it.
-    goals.extend([(1, 257.0), (256, 10.0)].map(|(level, us)| Goal {
-        label: format!("CPU of all servers per message, {level} in flight, µs"),
-        figure: "server_us_per_message",
-        cell: ours("commit", 128, level),
-        over: None,
-        bound: Bound::AtMost(us),
-    }));
-    goals.push(Goal {
-        label: "messages per second between browsers, 256 in flight".to_owned(),
-        figure: "per_s",
-        cell: ours("web", 128, 256),
-        over: None,
-        bound: Bound::AtLeast(45_000.0),
-    });
-    goals.extend(
-        [(100, 1.0), (1000, 1.3), (5000, 1.3)].map(|(readers, factor)| Goal {
-            label: format!("deliveries over NATS, {} readers", grouped(readers)),
-            figure: "deliveries_per_s",
-            cell: Cell::new("fanout", CHATTERBOX, 1, 128, readers),
-            over: Some(Cell::new("fanout", "NATS", 1, 128, readers)),
-            bound: Bound::AtLeast(factor),
-        }),
-    );
-    goals.push(Goal {
-        label: format!(
-            "idle with {} messages, percent of a core",
-            grouped(IDLE_MESSAGES)
+        over_ejabberd(
+            "the same: median, ms",
+            Load::Alone,
+            "p50_us",
+            THOUSANDTH,
+            TimesLess(1.3),
         ),
-        figure: "cpu_percent",
-        cell: ours("idle", 0, 0),
-        over: None,
-        bound: Bound::AtMost(1.0),
-    });
-    let [small, large] = TEAM_SIZES;
-    let operations = [
-        ("sign-in", "sign_in_p50_us"),
-        ("sidebar", "sidebar_p50_us"),
-        ("search for a rare word", "search_p50_us"),
-        ("search for a word of all rooms", "common_search_p50_us"),
-        ("start", "restart_ms"),
-    ];
-    goals.extend(operations.map(|(operation, figure)| Goal {
-        label: format!("{operation}, {} accounts over {small}", grouped(large)),
-        figure,
-        cell: ours("team", 0, large),
-        over: Some(ours("team", 0, small)),
-        bound: Bound::AtMost(1.5),
-    }));
-    goals
+        over_ejabberd(
+            "the same: p99, ms",
+            Load::Alone,
+            "p99_us",
+            THOUSANDTH,
+            TimesLess(1.0),
+        ),
+        over_ejabberd(
+            "50 senders over ejabberd, messages per second",
+            Load::Senders,
+            "per_s",
+            1.0,
+            TimesMore(5.0),
+        ),
+        over_ejabberd(
+            "500 readers over ejabberd, ms until the last",
+            Load::Readers,
+            "p50_us",
+            THOUSANDTH,
+            TimesLess(2.5),
+        ),
+        over_ejabberd(
+            "idle memory (PSS) over ejabberd, MiB",
+            Load::Idle,
+            "pss_mib",
+            1.0,
+            TimesLess(1.5),
+        ),
+        own(
+            "idle, % of a core",
+            Load::Idle,
+            "cpu_percent",
+            1.0,
+            AtMost(1.0),
+        ),
+        own(
+            "a message every 2 s: syncs",
+            Load::Slow,
+            "syncs_per_message",
+            1.0,
+            AtMost(6.0),
+        ),
+        own(
+            "the same: kB written",
+            Load::Slow,
+            "written_bytes_per_message",
+            THOUSANDTH,
+            AtMost(100.0),
+        ),
+        markers(
+            "nine read markers against none: CPU above idle, ms",
+            "marked_above_idle_us_per_message",
+            "above_idle_us_per_message",
+        ),
+        markers(
+            "the same with the idle work in both",
+            "marked_server_us_per_message",
+            CPU,
+        ),
+        own(
+            "frames per minute to a page with quiet rooms, without heartbeats",
+            Load::Slow,
+            "quiet_frames_per_min",
+            1.0,
+            AtMost(0.0),
+        ),
+        over_etcd("1 in flight over etcd, per second", 1, 1.5),
+        over_etcd("256 in flight over etcd, per second", 256, 3.5),
+    ]
 }
 
 impl Goal {
-    /// One value per round, with this system in the place of Chatterbox.
-    fn values(&self, results: &Results, system: &str) -> Vec<f64> {
-        let cell = Cell {
-            system: system.to_owned(),
-            ..self.cell.clone()
+    /// What the bound applies to, for each round.
+    fn values(&self, results: &Results) -> Vec<f64> {
+        let ours = results.rounds(&self.ours.0, self.ours.1).into_iter();
+        let Some((cell, figure)) = &self.other else {
+            return ours.map(|(_, value)| value * self.unit).collect();
         };
-        let own = results.rounds(&cell, self.figure);
-        let Some(over) = &self.over else {
-            return own.into_values().collect();
+        if !results.are_of_one_run(&self.ours.0, cell) {
+            return Vec::new();
+        }
+        let others = results.rounds(cell, figure);
+        let ratio = |(round, ours): (usize, f64)| {
+            let other = others.get(&round)?;
+            Some(match self.bound {
+                Bound::TimesLess(_) => other / ours,
+                Bound::TimesMore(_) | Bound::AtMost(_) => ours / other,
+            })
         };
-        let other = results.rounds(over, self.figure);
-        let ratio = |(round, value)| Some(value / other.get(&round)?);
-        own.into_iter().filter_map(ratio).collect()
+        ours.filter_map(ratio).collect()
     }
 }
 
 pub(super) fn table(out: &mut String, results: &Results) {
     out.push_str(
-        "## Goals\n\n| | Median | Lowest and highest round | Goal | Met | Bare log |\n|---|--:|--:|--:|---|--:|\n",
+        "## Goals\n\n\
+         Over another system, the result says how many times better Chatterbox is. A ratio is formed in each\n\
+         round, so its median can differ from the ratio of the two medians beside it.\n\n\
+         | | Chatterbox | Other | Result | Lowest – highest | Rounds | Goal | |\n\
+         |---|--:|--:|--:|--:|--:|--:|---|\n",
     );
-    for goal in goals() {
-        let bare = median(&mut goal.values(results, System::Bare.name()));
-        let bare = bare.map_or_else(|| "–".to_owned(), rounded);
-        let mut values = goal.values(results, CHATTERBOX);
-        let Some(median) = median(&mut values) else {
+    let goals = goals(results);
+    let mut cells = Vec::new();
+    for goal in &goals {
+        let label = goal.label;
+        let (sign, bound) = match goal.bound {
+            Bound::TimesMore(bound) | Bound::TimesLess(bound) => ('≥', bound),
+            Bound::AtMost(bound) => ('≤', bound),
+        };
+        let mut values = goal.values(results);
+        let Some(result) = median(&mut values) else {
             let _ = writeln!(
                 out,
-                "| {} | – | – | – | not measured | {bare} |",
-                goal.label
+                "| {label} | – | – | – | – | 0 | {sign} {bound} | not measured |"
             );
             continue;
         };
-        let (bound, is_met) = match goal.bound {
-            Bound::AtLeast(bound) => (format!("≥ {}", rounded(bound)), median >= bound),
-            Bound::AtMost(bound) => (format!("≤ {}", rounded(bound)), median <= bound),
+        let _ = write!(out, "| {label} |");
+        for side in [Some(&goal.ours), goal.other.as_ref()] {
+            if let Some((cell, figure)) = side
+                && let Some(median) = results.median(cell, figure)
+            {
+                cells.push(cell);
+                let _ = write!(out, " {}", rounded(median * goal.unit));
+            }
+            out.push_str(" |");
+        }
+        let is_met = match goal.bound {
+            Bound::TimesMore(_) | Bound::TimesLess(_) => result >= bound,
+            Bound::AtMost(_) => result <= bound,
         };
-        let [median, low, high] = [median, values[0], values[values.len() - 1]].map(rounded);
-        let met = if is_met { "yes" } else { "no" };
+        let verdict = if is_met { "met" } else { "**missed**" };
+        let rounds = values.len();
+        let [result, low, high] = [result, values[0], values[rounds - 1]].map(rounded);
         let _ = writeln!(
             out,
-            "| {} | {median} | {low} – {high} | {bound} | {met} | {bare} |",
-            goal.label
+            " {result} | {low} – {high} | {rounds} | {sign} {bound} | {verdict} |"
         );
     }
     out.push('\n');
+    sources::write(out, results, cells);
 }

@@ -15,7 +15,7 @@ pub(super) struct Table<'a> {
 }
 
 impl Table<'_> {
-    fn cells(&self) -> impl Iterator<Item = &Cell> {
+    pub(super) fn cells(&self) -> impl Iterator<Item = &Cell> {
         let records = self.results.records.iter().map(|record| &record.cell);
         records.filter(|cell| {
             cell.series == self.series && cell.replicas == self.replicas && cell.bytes == self.bytes
@@ -78,7 +78,9 @@ impl Table<'_> {
         let ratio = |system: &str, level: u64| {
             let chatterbox = self.figure(CHATTERBOX, level, figure)?;
             let other = self.figure(system, level, figure)?;
-            Some(format!("{:.2}", chatterbox / other))
+            let cells = (self.cell(CHATTERBOX, level), self.cell(system, level));
+            let of_one_run = self.results.are_of_one_run(&cells.0, &cells.1);
+            of_one_run.then(|| format!("{:.2}", chatterbox / other))
         };
         let all = self.rows(head, ratio);
         let others = all
@@ -125,7 +127,7 @@ pub(super) fn count(value: f64) -> String {
 pub fn rounded(value: f64) -> String {
     match value {
         _ if value >= 100.0 => count(value),
-        _ if value >= 10.0 => format!("{value:.0}"),
+        _ if value >= 10.0 || value.fract() == 0.0 => format!("{value:.0}"),
         _ => format!("{value:.2}"),
     }
 }

@@ -1,7 +1,57 @@
 //! The rendered reports contain the measured figures.
 
 use super::*;
-use crate::record::{Cell, Record};
+use crate::record::{Cell, Record, Subject};
+use crate::run::GOAL_COMMIT;
+use crate::series::chat::Load;
+use crate::system::System;
+
+const FIRST: &str = "2030-01-01 10:00:00";
+const SECOND: &str = "2030-02-02 10:00:00";
+
+/// The results of one run.
+fn run(began: &str, mut records: Vec<Record>) -> Results {
+    for record in &mut records {
+        began.clone_into(&mut record.run);
+    }
+    let subjects = ["Chatterbox", "ejabberd", "etcd"].map(|system| Subject {
+        system: system.to_owned(),
+        version: format!("{system} v1.2"),
+        durability: String::new(),
+    });
+    let origin = Origin {
+        began: began.to_owned(),
+        command: "make bench".to_owned(),
+        machine: vec!["2 cores".to_owned()],
+        subjects: subjects.into(),
+        skipped: vec!["NATS is not\ninstalled".to_owned()],
+    };
+    Results {
+        runs: vec![origin],
+        records,
+    }
+}
+
+/// A record for each value, in successive rounds.
+fn rounds(cell: &Cell, figure: &str, values: &[f64]) -> Vec<Record> {
+    let record = |(round, value): (usize, &f64)| {
+        let mut record = Record::new(cell.clone(), round);
+        record.set(figure, *value);
+        record
+    };
+    (1..).zip(values).map(record).collect()
+}
+
+fn alone(system: System, medians_us: &[f64]) -> Vec<Record> {
+    rounds(&Load::Alone.cell(system), "p50_us", medians_us)
+}
+
+#[track_caller]
+fn assert_contains(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "`{part}` is not in:\n{text}");
+    }
+}
 
 fn record(series: &str, system: &str, level: u64, figures: &[(&str, f64)]) -> Record {
     let cell = Cell {
@@ -19,9 +69,9 @@ fn record(series: &str, system: &str, level: u64, figures: &[(&str, f64)]) -> Re
 }
 
 fn results() -> Results {
-    Results {
-        skipped: vec!["etcd is not\ninstalled".to_owned()],
-        records: vec![
+    run(
+        FIRST,
+        vec![
             record("commit", "Chatterbox", 1000, &[("per_s", 30_000.0)]),
             record("commit", "etcd", 1000, &[("per_s", 10_000.0)]),
             record("commit", "etcd", 1, &[("per_s", 840.0)]),
@@ -37,8 +87,7 @@ fn results() -> Results {
                 ],
             ),
         ],
-        ..Results::default()
-    }
+    )
 }
 
 /// A missing measurement must not look like a zero.
@@ -52,31 +101,100 @@ fn tables_contain_figures_and_ratios() {
         text.contains("1.50 / 15.0 / 150 (cannot keep up)"),
         "{text}"
     );
-    assert!(text.contains("- etcd is not installed"), "{text}");
+    assert!(text.contains("- NATS is not installed"), "{text}");
     assert!(text.contains("Not measured in this run."), "{text}");
 }
 
 /// A round in which the machine was slow for both systems must not widen the spread.
 #[test]
 fn compares_ratios_of_the_same_round_with_their_goals() {
-    let mut results = results();
-    for (round, ours, theirs) in [(2, 5_000.0, 1_000.0), (3, 45_000.0, 10_000.0)] {
-        for (system, per_s) in [
-            ("Chatterbox", ours),
-            ("etcd", theirs),
-            ("bare log", theirs * 9.0),
-        ] {
-            let record = record("commit", system, 1000, &[("per_s", per_s)]);
-            results.records.push(Record { round, ..record });
-        }
-    }
-    let text = markdown(&results);
-    for row in [
-        "etcd, 128 bytes, 1,000 in flight | 4.50 | 3.00 – 5.00 | ≥ 4.00 | yes | 9.00 |",
-        "etcd, 128 bytes, 1 in flight | – | – | – | not measured |",
-    ] {
-        assert!(text.contains(row), "{text}");
-    }
+    let per_s = |system, values| rounds(&Load::Senders.cell(system), "per_s", values);
+    let idle = Load::Idle.cell(System::Chatterbox);
+    let records = [
+        alone(System::Chatterbox, &[2000.0, 8000.0, 2500.0]),
+        alone(System::Ejabberd, &[3000.0, 10_000.0, 5000.0]),
+        per_s(System::Chatterbox, &[3000.0]),
+        per_s(System::Ejabberd, &[1000.0]),
+        rounds(&idle, "cpu_percent", &[0.5, 1.5, 0.75]),
+    ];
+    assert_contains(
+        &summary(&run(FIRST, records.concat())),
+        &[
+            "median, ms | 2.50 | 5 | 1.50 | 1.25 – 2 | 3 | ≥ 1.3 | met |",
+            "per second | 3,000 | 1,000 | 3 | 3 – 3 | 1 | ≥ 5 | **missed** |",
+            "% of a core | 0.75 | | 0.75 | 0.50 – 1.50 | 3 | ≤ 1 | met |",
+            "syncs | – | – | – | – | 0 | ≤ 6 | not measured |",
+            "| median, ms | 2.50 | 5 |",
+            "Left out: NATS is not.",
+        ],
+    );
+}
+
+#[test]
+fn divides_no_figures_of_different_runs_and_names_both() {
+    let first = run(
+        FIRST,
+        [
+            alone(System::Chatterbox, &[4000.0]),
+            alone(System::Ejabberd, &[3000.0]),
+        ]
+        .concat(),
+    );
+    let results = first.replaced_by(run(SECOND, alone(System::Chatterbox, &[2000.0])));
+    assert_contains(
+        &summary(&results),
+        &[
+            "median, ms | – | – | – | – | 0 | ≥ 1.3 | not measured |",
+            "| median, ms | 2 | 3 |",
+            "come from 2 runs",
+            "2030-01-01 10:00 UTC on 2 cores: ejabberd 1.2.",
+            "2030-02-02 10:00 UTC on 2 cores: Chatterbox 1.2.",
+        ],
+    );
+    assert!(!headlines(&results).contains("ejabberd"));
+}
+
+#[test]
+fn the_goals_take_the_latest_commits_and_keep_the_table_of_all_systems() {
+    let commits = |series, ours| {
+        vec![
+            record(series, "Chatterbox", 256, &[("per_s", ours)]),
+            record(series, "etcd", 256, &[("per_s", 1000.0)]),
+        ]
+    };
+    let results = run(FIRST, commits("commit", 2000.0))
+        .replaced_by(run(SECOND, commits(GOAL_COMMIT, 4000.0)));
+    assert_contains(
+        &summary(&results),
+        &[
+            "256 in flight over etcd, per second | 4,000 | 1,000 | 4 |",
+            "| messages per second, 256 in flight | 2,000 | 1,000 |",
+        ],
+    );
+    let results = run(FIRST, commits(GOAL_COMMIT, 4000.0))
+        .replaced_by(run(SECOND, commits("commit", 2000.0)));
+    assert_contains(
+        &summary(&results),
+        &["over etcd, per second | 2,000 | 1,000 | 2 |"],
+    );
+}
+
+#[test]
+fn a_headline_of_an_earlier_run_says_so() {
+    let pause = record("failover", "Chatterbox", 3, &[("gap_p50_us", 407_000.0)]);
+    let latest = [
+        alone(System::Chatterbox, &[2500.0]),
+        alone(System::Ejabberd, &[3400.0]),
+    ];
+    let text = headlines(&run(FIRST, vec![pause]).replaced_by(run(SECOND, latest.concat())));
+    assert_contains(
+        &text,
+        &[
+            "on 2 cores, measured on 2030-02-02",
+            "- 2.50 ms until a room of 10 has a message (median); ejabberd: 3.40\n",
+            "- 407 ms from `kill -9` of the leader to the next acknowledgement (from a run of 2030-01-01)\n",
+        ],
+    );
 }
 
 #[test]

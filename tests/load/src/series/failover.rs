@@ -10,7 +10,7 @@ use tokio::time::{Instant, sleep, timeout};
 use crate::client::{Client, Kind};
 use crate::limits::RETRY;
 use crate::record::{Cell, Latencies, Record, latencies};
-use crate::system::{Running, System};
+use crate::system::{Programs, Running, System};
 
 /// Each waits for an acknowledgement before it sends the next message.
 const WRITERS: usize = 16;
@@ -23,11 +23,16 @@ const AFTER: Duration = Duration::from_secs(5);
 const TRY: Duration = Duration::from_millis(300);
 
 /// Kills the leader `kills` times, each time in a new cluster, and records the gaps.
-pub async fn measure(system: System, kills: u64, mut cell: Cell) -> Result<Record> {
+pub async fn measure(
+    programs: &Programs,
+    system: System,
+    kills: u64,
+    mut cell: Cell,
+) -> Result<Record> {
     cell.level = kills;
     let mut gaps = latencies()?;
     for _ in 0..kills {
-        let gap = measure_gap(system, cell.replicas).await?;
+        let gap = measure_gap(programs, system, cell.replicas).await?;
         gaps.saturating_record(u64::try_from(gap.as_micros())?);
     }
     let mut record = Record::new(cell, 1);
@@ -40,8 +45,8 @@ fn min(gaps: &Latencies) -> f64 {
     gaps.min() as f64
 }
 
-async fn measure_gap(system: System, replicas: usize) -> Result<Duration> {
-    let mut running = Running::start(system, replicas).await?;
+async fn measure_gap(programs: &Programs, system: System, replicas: usize) -> Result<Duration> {
+    let mut running = Running::start(programs, system, replicas).await?;
     let clients = match system {
         System::Chatterbox => vec![running.web_client(WRITERS, "failing").await?],
         _ => etcd_clients(&running).await?,

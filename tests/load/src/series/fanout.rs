@@ -12,10 +12,10 @@ use tokio::time::{Instant, interval, sleep, timeout};
 use crate::board::{Board, body};
 use crate::client::{Grpc, Stream};
 use crate::limits::{COMMIT_TIMEOUT, FANOUT_WINDOW, POLL_INTERVAL};
-use crate::proc::{own, usage};
+use crate::proc::{memory_kib, own, usage};
 use crate::record::{Cell, Record};
 use crate::subscriber::{Server, TOPIC, mqtt};
-use crate::system::{Running, System};
+use crate::system::{Programs, Running, System};
 
 /// The accounts that all subscribers of Chatterbox share.
 const ACCOUNTS: usize = 50;
@@ -60,9 +60,9 @@ pub struct Stage {
 }
 
 impl Stage {
-    pub async fn start(system: System) -> Result<Self> {
+    pub async fn start(programs: &Programs, system: System) -> Result<Self> {
         let replicas = if system == System::Chatterbox { 3 } else { 1 };
-        let running = Running::start(system, replicas).await?;
+        let running = Running::start(programs, system, replicas).await?;
         let (server, sender, deliverers) = match system {
             System::Chatterbox => {
                 let chatterbox = running.chatterbox()?;
@@ -219,7 +219,7 @@ impl Stage {
     pub async fn idle(&self, cell: Cell, round: usize, lasting: Duration) -> Result<Record> {
         let count = usize::try_from(cell.level)?;
         let mut record = Record::new(cell, round);
-        let before = usage(&self.deliverers);
+        let before_kib = memory_kib(&self.deliverers);
         let began = Instant::now();
         let board = Arc::new(Board::new(1)?);
         let open = self.server.open(count, &board).await?;
@@ -227,11 +227,10 @@ impl Stage {
         sleep(Duration::from_secs(2)).await;
         let opened = usage(&self.deliverers);
         sleep(lasting).await;
-        let after = usage(&self.deliverers);
-        let grown = after.rss_kib.saturating_sub(before.rss_kib) as f64;
+        let used = usage(&self.deliverers).since(opened);
+        let grown = memory_kib(&self.deliverers).saturating_sub(before_kib) as f64;
         record.set("kib_per_connection", grown / count as f64);
-        let share = after.since(opened).cpu_us as f64 / lasting.as_micros() as f64;
-        record.set("cpu_percent", share * 100.0);
+        record.set("cpu_percent", used.percent_of(lasting));
         drop(open);
         Ok(record)
     }

@@ -13,7 +13,7 @@ use wire::Account;
 
 use crate::client::{Client, Stream};
 use crate::limits::SETUP_AT_ONCE;
-use crate::proc::usage;
+use crate::proc::memory_kib;
 use crate::record::{Cell, Record};
 use crate::series::probes::{self, Disk, RoomSeqs};
 use crate::system::{Chatterbox, Running};
@@ -79,9 +79,9 @@ async fn chat_during(
         while !has_ended.get() {
             chat.commit(0, 128).await?;
             sleep(MESSAGE_PAUSE).await;
-            gateway_kib = usage(&chatterbox.gateway_pids()).rss_kib.max(gateway_kib);
+            gateway_kib = memory_kib(&chatterbox.gateway_pids()).max(gateway_kib);
             for pid in chatterbox.replica_pids() {
-                replica_kib = usage(&[pid]).rss_kib.max(replica_kib);
+                replica_kib = memory_kib(&[pid]).max(replica_kib);
             }
         }
         Ok(())
@@ -115,8 +115,8 @@ pub async fn measure_many(chatterbox: &mut Chatterbox, cell: Cell) -> Result<Rec
     record.set_latencies("sidebar_", &probes::repeated(sidebar).await?);
     let url = format!("{gateway}/api/v1/rooms/{room}/files");
     record.set_latencies("list_", &probes::reads(account, &url, "events").await?);
+    record.set_ms("backup_ms", probes::backup(chatterbox).await?);
     let cluster = &mut chatterbox.cluster;
-    record.set_ms("backup_ms", probes::backup(cluster).await?);
     record.set_ms("restart_ms", probes::usual_restart(cluster).await?);
     record.set_ms("catch_up_ms", probes::restart(cluster, Disk::Empty).await?);
     Ok(record)

@@ -7,7 +7,7 @@ use scenarios::Client;
 use wire::Account;
 
 use crate::limits::{SETUP_AT_ONCE, START_TIMEOUT};
-use crate::proc::usage;
+use crate::proc::memory_kib;
 use crate::record::{Cell, Record};
 use crate::series::probes;
 use crate::system::{Chatterbox, Running};
@@ -29,7 +29,7 @@ pub const STAGES: [(&str, &str); 5] = [
 ];
 
 /// Performs `cell.level` sign-ins and a proportional number of other requests, and records the
-/// resident memory after each stage.
+/// memory after each stage.
 pub async fn measure(running: &Running, cell: Cell) -> Result<Record> {
     let chatterbox = running.chatterbox()?;
     let sign_ins = cell.level;
@@ -71,7 +71,7 @@ pub async fn measure(running: &Running, cell: Cell) -> Result<Record> {
     record_memory(&mut record, chatterbox, "searches", reads);
 
     for _ in 0..BACKUPS {
-        probes::backup(&chatterbox.cluster).await?;
+        probes::backup(chatterbox).await?;
     }
     record_memory(&mut record, chatterbox, "backups", BACKUPS);
     Ok(record)
@@ -94,7 +94,7 @@ fn record_memory(record: &mut Record, chatterbox: &Chatterbox, stage: &str, coun
         ("replicas", chatterbox.replica_pids()),
         ("membership", membership),
     ] {
-        let mib = usage(&pids).rss_kib as f64 / 1024.0;
+        let mib = memory_kib(&pids) as f64 / 1024.0;
         record.set(&format!("{stage}_{service}_mib"), mib);
     }
 }

@@ -11,8 +11,10 @@ use tokio::time::{Instant, sleep, timeout};
 use tokio_tungstenite::tungstenite::Message;
 use wire::{Account, Socket};
 
+use crate::client::PAGE_SOCKET;
 use crate::limits::{POLL_INTERVAL, START_TIMEOUT};
 use crate::record::{Latencies, latencies};
+use crate::system::Chatterbox;
 
 /// The number of requests of each kind.
 const REQUESTS: usize = 100;
@@ -64,7 +66,7 @@ pub async fn connect(
     known: &RoomSeqs,
 ) -> Result<(Socket, RoomSeqs)> {
     let connecting = async {
-        let mut socket = Socket::open(gateway, account).await?;
+        let mut socket = Socket::open_at(gateway, PAGE_SOCKET, account).await?;
         let start = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": known});
         socket.write(Message::text(start.to_string())).await?;
         let ready: Value = serde_json::from_str(&next_frame(&mut socket, "ready").await?)?;
@@ -126,10 +128,11 @@ pub async fn usual_restart(cluster: &mut Cluster) -> Result<Duration> {
 }
 
 /// Makes a backup into a new folder.
-pub async fn backup(cluster: &Cluster) -> Result<Duration> {
+pub async fn backup(chatterbox: &Chatterbox) -> Result<Duration> {
     let (folder, began) = (TempDir::new()?, Instant::now());
     let target = folder.path().join("backup");
-    let (output, succeeded) = cluster.ctl(&["backup", &target.to_string_lossy()]).await?;
-    ensure!(succeeded, "backup: {output}");
+    chatterbox
+        .ctl(&["backup", &target.to_string_lossy()])
+        .await?;
     Ok(began.elapsed())
 }

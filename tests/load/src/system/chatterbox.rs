@@ -1,15 +1,19 @@
 //! Chatterbox: a message is a message in a room.
 
+use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use proto::v1::{CreateRoom, JoinRoom, command, outcome};
-use scenarios::Cluster;
 use scenarios::client::GENERAL;
+use scenarios::{Cluster, ports};
 use wire::Account;
 
+use super::System;
+use super::peer::{Peer, output_of, version_line};
 use crate::board::Board;
 use crate::client::{Connection, Grpc, Kind, Stream, Web};
 use crate::limits::{SETUP_AT_ONCE, START_TIMEOUT, USERS_PER_ROOM};
@@ -18,42 +22,84 @@ use crate::record::Subject;
 /// Each writes into a room of its own.
 const AUTHORS: usize = 16;
 
+/// The settings that protect a gateway, and would only slow down the generator. All clients share the
+/// address of this machine.
+const LIMITS: [&str; 10] = [
+    "CHATTERBOX_GATEWAY_SENDS_PER_SECOND",
+    "CHATTERBOX_GATEWAY_SENDS_BURST",
+    "CHATTERBOX_GATEWAY_SIGN_UPS_PER_SECOND",
+    "CHATTERBOX_GATEWAY_SIGN_INS_PER_MINUTE",
+    "CHATTERBOX_GATEWAY_SIGN_INS_PER_MINUTE_ADDRESS",
+    "CHATTERBOX_GATEWAY_SOCKETS_PER_USER",
+    "CHATTERBOX_GATEWAY_SOCKETS",
+    "CHATTERBOX_GATEWAY_CONNECTIONS",
+    "CHATTERBOX_GATEWAY_CONNECTIONS_PER_ADDRESS",
+    "CHATTERBOX_GATEWAY_REQUESTS_PER_SECOND_ADDRESS",
+];
+
 #[derive(Debug)]
 pub struct Chatterbox {
     pub cluster: Cluster,
+    program: PathBuf,
 }
 
-pub(super) fn subject() -> Subject {
-    Subject {
-        system: "Chatterbox".to_owned(),
-        version: format!("Chatterbox {}", env!("CARGO_PKG_VERSION")),
-        durability: "default: fsync on a quorum, and applied, before the acknowledgement"
-            .to_owned(),
+pub(super) fn subject(program: &Path, system: System) -> Result<Subject> {
+    let durability = match system {
+        System::ChatterboxOne => "default: fsync, and applied, before the acknowledgement",
+        _ => "default: fsync on a quorum, and applied, before the acknowledgement",
+    };
+    Ok(Subject {
+        system: system.name().to_owned(),
+        version: version_line(program, &["--version"], ".")?,
+        durability: durability.to_owned(),
+    })
+}
+
+fn raised_limits() -> [(&'static str, String); LIMITS.len()] {
+    LIMITS.map(|name| (name, "1000000".to_owned()))
+}
+
+/// Starts a cluster as an operator does: with a supervisor, and with TLS between the services. Returns
+/// the supervisor and the port of the gateway.
+pub(super) async fn up(program: &Path, replicas: u16, root: &Path) -> Result<(Peer, u16)> {
+    // The gateway and membership come first, and then the replicas.
+    let port = ports::block(2 + replicas);
+    let mut command = Command::new(program);
+    command
+        .args(["up", "--foreground", "--data"])
+        .arg(root.join("data"));
+    for (flag, value) in [
+        ("--port", port),
+        ("--base-port", port + 2),
+        ("--replicas", replicas),
+    ] {
+        command.arg(flag).arg(value.to_string());
     }
+    command.envs(raised_limits());
+    let supervisor = Peer::start(command, &root.join("up.log"))?;
+    Ok((supervisor.ready(port, "Ready in").await?, port))
 }
 
 impl Chatterbox {
-    pub(super) async fn start(replicas: usize) -> Result<Self> {
-        // Raises the limits that protect a gateway, because they would only slow down the
-        // generator.
-        let many = |key| (key, "1000000".to_owned());
-        let gateway = [
-            many("CHATTERBOX_GATEWAY_SENDS_PER_SECOND"),
-            many("CHATTERBOX_GATEWAY_SENDS_BURST"),
-            many("CHATTERBOX_GATEWAY_SIGN_UPS_PER_SECOND"),
-            many("CHATTERBOX_GATEWAY_SIGN_INS_PER_MINUTE"),
-            many("CHATTERBOX_GATEWAY_SIGN_INS_PER_MINUTE_ADDRESS"),
-            many("CHATTERBOX_GATEWAY_SOCKETS_PER_USER"),
-            many("CHATTERBOX_GATEWAY_SOCKETS"),
-            many("CHATTERBOX_GATEWAY_CONNECTIONS"),
-            // All clients share the address of this machine.
-            many("CHATTERBOX_GATEWAY_CONNECTIONS_PER_ADDRESS"),
-            many("CHATTERBOX_GATEWAY_REQUESTS_PER_SECOND_ADDRESS"),
-        ];
-        let mut cluster = Cluster::start_tuned(replicas, &[], &gateway).await?;
+    /// Starts the services one by one and without TLS, so that a series can reach and kill each.
+    pub(super) async fn start(program: &Path, replicas: usize, root: &Path) -> Result<Self> {
+        for service in ["replica", "gateway", "membership"] {
+            std::os::unix::fs::symlink(program, root.join(service))?;
+        }
+        let mut cluster = Cluster::start_of(Some(root), replicas, &[], &raised_limits()).await?;
         // The check would read millions of messages between two measurements.
         cluster.skip_deep_check();
-        Ok(Self { cluster })
+        let program = program.to_owned();
+        Ok(Self { cluster, program })
+    }
+
+    /// Runs an operator's command for this cluster.
+    pub async fn ctl(&self, args: &[&str]) -> Result<String> {
+        let mut command = Command::new(&self.program);
+        command
+            .args(args)
+            .args(["--membership", &self.cluster.membership_url]);
+        output_of(command).await
     }
 
     /// host:port of the current leader.

@@ -50,7 +50,7 @@ impl RabbitMq {
         let names = ports::free();
         let epmd = find("epmd", &[]).context("epmd is not installed (erlang-base)")?;
         let mut command = Command::new(epmd);
-        command.arg("-port").arg(names.to_string());
+        command.args(["-address", "127.0.0.1", "-port", &names.to_string()]);
         let mut nodes = vec![Peer::start(command, &root.join("epmd.log"))?];
         let members: Vec<(u16, u16)> = (0..replicas)
             .map(|_| (ports::free(), ports::free()))
@@ -76,6 +76,7 @@ impl RabbitMq {
                 .env("HOME", &home)
                 // Runs the server directly instead of in a shell that waits for it.
                 .env("RUNNING_UNDER_SYSTEMD", "true")
+                .env("ERL_EPMD_ADDRESS", "127.0.0.1")
                 .env("ERL_EPMD_PORT", names.to_string())
                 .env("RABBITMQ_NODENAME", format!("{name}@localhost"))
                 .env("RABBITMQ_DIST_PORT", dist.to_string())
@@ -84,7 +85,10 @@ impl RabbitMq {
                 .env("RABBITMQ_CONFIG_FILE", home.join("rabbitmq.conf"))
                 .env("RABBITMQ_ENABLED_PLUGINS_FILE", home.join("plugins"))
                 .env("RABBITMQ_PID_FILE", home.join("pid"))
-                .env("RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", "-setcookie bench");
+                .env(
+                    "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS",
+                    "-setcookie bench -kernel inet_dist_use_interface {127,0,0,1}",
+                );
             nodes.push(Peer::start(command, &root.join(format!("{name}.log")))?);
         }
         Ok(Self {

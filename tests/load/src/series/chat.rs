@@ -1,0 +1,210 @@
+//! The same chat on each chat server, through the protocol of its users' clients. A message counts when
+//! every member of its room has it, the sender too.
+
+pub mod slow;
+mod team;
+mod text;
+
+use std::time::Duration;
+
+use anyhow::Result;
+use futures_util::future::try_join_all;
+use tokio::time::{Instant, sleep};
+
+use crate::client::{EVERYONE, Member};
+use crate::limits::IDLE_MESSAGES;
+use crate::proc::{WakeUps, memory_kib, own};
+use crate::record::{Cell, Record};
+use crate::system::{Programs, System};
+use team::Team;
+
+const ROOM_SIZE: usize = 10;
+const SENDERS: usize = 50;
+const READERS: usize = 500;
+/// Synapse needs minutes to fill a room of 500, and seconds for each message in it.
+const SYNAPSE_READERS: usize = 100;
+/// Between the last client's leaving and the measurement of an idle server.
+const REST: Duration = Duration::from_secs(3);
+const IDLE: Duration = Duration::from_secs(10);
+
+/// The loads, in their order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum Load {
+    /// One sender in a room of 500.
+    Readers,
+    /// One message at a time in a room of 10.
+    Alone,
+    /// 50 senders in five rooms.
+    Senders,
+    /// No client, after `senders`.
+    Idle,
+    /// A message every 2 s, with and without read markers.
+    Slow,
+}
+
+impl Load {
+    /// The name of its series in the results.
+    #[must_use]
+    pub const fn series(self) -> &'static str {
+        match self {
+            Self::Readers => "chat-readers",
+            Self::Alone => "chat-alone",
+            Self::Senders => "chat-senders",
+            Self::Idle => "chat-idle",
+            Self::Slow => "chat-slow",
+        }
+    }
+
+    #[must_use]
+    pub fn cell(self, system: System) -> Cell {
+        let replicas = if system == System::Chatterbox { 3 } else { 1 };
+        Cell::new(self.series(), system.name(), replicas, text::BYTES, 0)
+    }
+}
+
+/// How much the senders of a load send. The time limit is for slow servers.
+struct Amount {
+    messages: u64,
+    within: Duration,
+    /// Between a delivery and the sender's next message.
+    pause: Duration,
+}
+
+const ALONE: Amount = Amount {
+    messages: 300,
+    within: Duration::from_secs(8),
+    pause: Duration::from_millis(20),
+};
+const TO_READERS: Amount = Amount {
+    messages: 100,
+    within: Duration::from_secs(5),
+    ..ALONE
+};
+const WITHOUT_PAUSE: Amount = Amount {
+    messages: IDLE_MESSAGES,
+    within: Duration::from_secs(45),
+    pause: Duration::ZERO,
+};
+
+/// Runs the loads other than [`Load::Slow`] on one server, and passes on a record for each.
+pub async fn measure(
+    programs: &Programs,
+    system: System,
+    loads: &[Load],
+    round: usize,
+    mut keep: impl FnMut(Record),
+) -> Result<()> {
+    let [readers, alone, senders, idle] =
+        [Load::Readers, Load::Alone, Load::Senders, Load::Idle].map(|load| loads.contains(&load));
+    let users = match system {
+        _ if !(readers || alone || senders || idle) => return Ok(()),
+        _ if !(readers || idle) => SENDERS,
+        System::Synapse => SYNAPSE_READERS,
+        _ => READERS,
+    };
+    let team = Team::start(programs, system, users).await?;
+    let record = |load: Load| Record::new(load.cell(system), round);
+    if readers {
+        let mut members = team.room(EVERYONE, &team.logins).await?;
+        keep(
+            send(
+                &team,
+                &mut members[..1],
+                users,
+                &TO_READERS,
+                record(Load::Readers),
+            )
+            .await?,
+        );
+    }
+    if alone || senders || idle {
+        let mut members = Vec::new();
+        for (number, logins) in team.logins[..SENDERS].chunks(ROOM_SIZE).enumerate() {
+            members.extend(team.room(&format!("room{number}"), logins).await?);
+        }
+        if alone {
+            keep(
+                send(
+                    &team,
+                    &mut members[..1],
+                    ROOM_SIZE,
+                    &ALONE,
+                    record(Load::Alone),
+                )
+                .await?,
+            );
+        }
+        if senders || idle {
+            keep(
+                send(
+                    &team,
+                    &mut members,
+                    ROOM_SIZE,
+                    &WITHOUT_PAUSE,
+                    record(Load::Senders),
+                )
+                .await?,
+            );
+        }
+    }
+    if idle {
+        keep(rest(&team, record(Load::Idle)).await);
+    }
+    team.check_archive().await
+}
+
+/// Each sender has one message on its way, in a room of this size.
+async fn send(
+    team: &Team,
+    senders: &mut [Member],
+    room_size: usize,
+    amount: &Amount,
+    mut record: Record,
+) -> Result<Record> {
+    team.settle().await?;
+    drop(team.board.take_last());
+    let last = team.board.sent() + amount.messages;
+    let (servers, generator, began) = (team.usage(), own()?, Instant::now());
+    let sending = senders.iter_mut().map(async |sender| {
+        while team.board.sent() < last && began.elapsed() < amount.within {
+            team.deliver(sender, room_size).await?;
+            if !amount.pause.is_zero() {
+                sleep(amount.pause).await;
+            }
+        }
+        anyhow::Ok(())
+    });
+    try_join_all(sending).await?;
+    let (took, generator) = (began.elapsed(), own()?.since(generator));
+    team.settle().await?;
+    let latencies = team.board.take_last();
+    record.set_usage(team.usage().since(servers), generator, latencies.len());
+    record.set_latencies("", &latencies);
+    record.set("messages", latencies.len() as f64);
+    record.set("members", room_size as f64);
+    record.set("per_s", latencies.len() as f64 / took.as_secs_f64());
+    record.set("generator_percent", generator.percent_of(took));
+    Ok(record)
+}
+
+async fn rest(team: &Team, mut record: Record) -> Record {
+    sleep(REST).await;
+    let (wake_ups, before, began) = (
+        WakeUps::of(&team.server.pids()),
+        team.usage(),
+        Instant::now(),
+    );
+    sleep(IDLE).await;
+    let (used, took, pids) = (
+        team.usage().since(before),
+        began.elapsed(),
+        team.server.pids(),
+    );
+    let wake_ups = WakeUps::of(&pids).since(&wake_ups);
+    record.set("cpu_percent", used.percent_of(took));
+    record.set("wake_ups_per_s", wake_ups as f64 / took.as_secs_f64());
+    record.set("pss_mib", memory_kib(&pids) as f64 / 1024.0);
+    record.set("processes", pids.len() as f64);
+    record.set("messages", team.board.sent() as f64);
+    record
+}
