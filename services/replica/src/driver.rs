@@ -6,7 +6,7 @@
 //! inputs that are ready, up to a limit, and then executes the outputs in order.
 //!
 //! It never waits for a disk, a peer or the state machine: their results come back through
-//! [`Signals`] and bounded channels.
+//! [`Signals`] and bounded channels. Without an input it sleeps until the next thing that is due.
 
 // The path of a client's command, from its arrival to its answer.
 pub(crate) mod pending_requests;
@@ -22,6 +22,10 @@ pub(crate) mod signals;
 
 // Requests of operators and readers.
 mod control;
+
+// When the driver wakes up, and when other tasks see its status.
+mod publish;
+mod timer;
 
 // What the driver watches beside the protocol.
 mod clock;
@@ -42,9 +46,8 @@ use paxos::input::Input;
 use paxos::limits::TICK_MS;
 use paxos::message::Message;
 use paxos::output::{HaltReason, Output};
-use paxos::status::{RoleName, Status};
+use paxos::status::Status;
 use tokio::sync::{mpsc, watch};
-use tokio::time::{Sleep, sleep_until};
 
 use crate::driver::pending_requests::{PendingRequests, Submission};
 use crate::driver::signals::Signals;
@@ -52,8 +55,7 @@ use crate::driver::traces::Traces;
 use crate::fault_injection::FaultInjector;
 use crate::lifecycle::fatal;
 use crate::limits::{
-    CONTROL_REQUESTS_MAX, PEER_FRAMES_IN_MAX, STATUS_INTERVAL, SUBMISSIONS_QUEUE_MAX,
-    TURN_INPUTS_MAX,
+    CONTROL_REQUESTS_MAX, PEER_FRAMES_IN_MAX, SUBMISSIONS_QUEUE_MAX, TURN_INPUTS_MAX,
 };
 use crate::peers::Peers;
 use crate::peers::directory::Directory;
@@ -63,8 +65,10 @@ use compaction::CompactionPolicy;
 use control::{ControlRequest, PendingCoreRequests};
 pub(crate) use control::{CoreRequest, CoreRequestError};
 use proposals::Proposals;
-use quorum::{QuorumChange, QuorumMonitor};
+use publish::Publisher;
+use quorum::QuorumMonitor;
 pub(crate) use space::monitor_disk_space;
+use timer::Timer;
 
 /// The checked contents of one frame from a peer.
 #[derive(Debug)]
@@ -88,7 +92,7 @@ pub(crate) struct Handle {
     pub(crate) submissions: mpsc::Sender<Vec<Submission>>,
     /// From operators and readers.
     control_requests: mpsc::Sender<ControlRequest>,
-    /// Updated every [`STATUS_INTERVAL`].
+    /// Updated by the [`Publisher`].
     status: watch::Receiver<Status>,
     /// Set when this replica cannot continue with its present state.
     stop_reason: watch::Receiver<Option<StopReason>>,
@@ -109,14 +113,15 @@ pub(crate) enum StopReason {
 }
 
 impl Handle {
-    /// The status as of the last [`STATUS_INTERVAL`]. [`Handle::status_now`] is exact, but waits
-    /// for the driver.
+    /// The status, at most [`STATUS_INTERVAL`](crate::limits::STATUS_INTERVAL) late.
+    /// [`Handle::status_now`] is exact, but waits for the driver.
     pub(crate) fn status(&self) -> Status {
         self.status.borrow().clone()
     }
 
-    /// Waits until the driver publishes its status again, or for ever if it has ended. Unlike a timer,
-    /// this wakes no thread that is not awake anyway.
+    /// Waits until the status changes or a heartbeat round begins, which is about once a second in a
+    /// sleeping cluster; or for ever if the driver has ended. Unlike a timer, this wakes no thread that
+    /// is not awake anyway.
     pub(crate) async fn next_status(&self) -> Status {
         let mut status = self.status.clone();
         status.mark_unchanged();
@@ -164,6 +169,8 @@ pub(crate) struct Driver {
     inputs: Inputs,
     /// Publishes the core's status to all clones of the [`Handle`].
     status: watch::Sender<Status>,
+    /// Decides when that happens.
+    publisher: Publisher,
     /// Ends the member that this driver belongs to, see [`StopReason`].
     stop_reason: watch::Sender<Option<StopReason>>,
     /// Outputs that are not executed yet. Empty between two turns.
@@ -192,9 +199,8 @@ pub(crate) struct Driver {
     /// The last persist request and the last applied slot that the core has been notified of.
     persisted: PersistSeq,
     applied: Slot,
-    next_status: Instant,
-    last_tick: Instant,
-    next_tick: Instant,
+    /// [`TICK_MS`] after the last tick.
+    earliest_tick: Millis,
     /// Logs when the majority is lost or back.
     quorum: QuorumMonitor,
     /// Replies to operators and readers that the core still owes.
@@ -248,7 +254,6 @@ impl Driver {
             status: status.subscribe(),
             stop_reason: stop_reason.subscribe(),
         };
-        let now = Instant::now();
         let driver = Self {
             inputs: Inputs {
                 inbound: inbound_receiver,
@@ -271,9 +276,8 @@ impl Driver {
             started,
             clock: ClusterClock::default(),
             persisted: PersistSeq(0),
-            next_status: now,
-            last_tick: now,
-            next_tick: now,
+            publisher: Publisher::new(started),
+            earliest_tick: Millis(0),
             quorum: QuorumMonitor::default(),
             pending_core_requests: PendingCoreRequests::default(),
             compaction: CompactionPolicy::new(keep_log_bytes),
@@ -286,38 +290,36 @@ impl Driver {
 
     /// Runs until `stop` is cancelled, then rejects all pending requests.
     pub(crate) async fn run(mut self, stop: Token) {
-        let mut timer = pin!(sleep_until(self.next_tick.into()));
+        let mut timer = Timer::new(Instant::now());
+        let mut stopped = pin!(stop.cancelled());
         loop {
-            self.faults.wait_while_paused().await;
-            let wakeup = self.wait(&stop, timer.as_mut()).await;
+            let wakeup = self.wait(stopped.as_mut(), &mut timer).await;
             if matches!(wakeup, Wakeup::Stop) {
                 break;
             }
+            self.faults.wait_while_paused().await;
             let _abort = fatal::AbortOnPanic("driver");
-            self.turn(wakeup);
+            let clock = Instant::now();
+            self.turn(clock, wakeup);
+            timer.set(self.next_turn(), clock);
         }
         self.pending_requests.close();
     }
 
-    async fn wait(&mut self, stop: &Token, mut timer: Pin<&mut Sleep>) -> Wakeup {
-        // To set a timer may cost a system call, so one that is early stays: that costs an empty turn.
-        let due = self
-            .proposals
-            .delayed_until()
-            .map_or(self.next_tick, |due| due.min(self.next_tick))
-            .into();
-        if timer.is_elapsed() || due < timer.deadline() {
-            timer.as_mut().reset(due);
-        }
+    async fn wait(
+        &mut self,
+        stopped: Pin<&mut impl Future<Output = ()>>,
+        timer: &mut Timer,
+    ) -> Wakeup {
         tokio::select! {
             biased;
-            () = stop.cancelled() => Wakeup::Stop,
+            () = stopped => Wakeup::Stop,
             () = self.signals.changed() => Wakeup::Signal,
             inbound = self.inputs.inbound.recv() => inbound.map_or(Wakeup::Stop, Wakeup::Inbound),
             group = self.inputs.submissions.recv() => {
                 group.map_or(Wakeup::Stop, Wakeup::Submissions)
             }
-            () = timer => Wakeup::Tick,
+            () = timer.elapsed() => Wakeup::Tick,
             request = self.inputs.control_requests.recv() => {
                 request.map_or(Wakeup::Stop, Wakeup::ControlRequest)
             }
@@ -325,8 +327,8 @@ impl Driver {
     }
 
     /// Passes all ready inputs to the core, then executes its outputs.
-    fn turn(&mut self, wakeup: Wakeup) {
-        let now = self.now();
+    fn turn(&mut self, clock: Instant, wakeup: Wakeup) {
+        let now = self.time_of_core(clock);
         self.take_signals(now);
         match wakeup {
             Wakeup::Inbound(inbound) => self.take_inbound(now, inbound),
@@ -346,6 +348,7 @@ impl Driver {
             };
             self.take_submissions(group);
         }
+        self.take_doubts(now);
         self.tick_if_due(now);
         self.execute();
         // Slots that were decided in this turn may have made space for waiting commands.
@@ -358,8 +361,7 @@ impl Driver {
             self.take_control_request(now, request);
         }
         self.execute();
-        self.publish(now);
-        self.next_tick = self.time_of_next_tick();
+        self.publish_if_due(now, clock);
     }
 
     fn take_signals(&mut self, now: Millis) {
@@ -394,63 +396,48 @@ impl Driver {
         }
     }
 
-    fn tick_if_due(&mut self, now: Millis) {
-        let clock = Instant::now();
-        if clock >= self.next_tick {
-            self.last_tick = clock;
-            self.step(now, Input::Tick);
+    /// Runs after the frames of the turn, which left the peer before its connection broke.
+    fn take_doubts(&mut self, now: Millis) {
+        let Some(doubts) = self.signals.take_doubts() else {
+            return;
+        };
+        for peer in doubts.lost_connections {
+            self.step(now, Input::ConnectionLost { peer });
+        }
+        if doubts.wants_probe {
+            self.step(now, Input::Probe);
         }
     }
 
-    /// An idle replica wakes up for its heartbeats only.
-    fn time_of_next_tick(&self) -> Instant {
-        match self.core.quiet_until() {
-            Some(until) => self.started + Duration::from_millis(until.0),
-            None => self.last_tick + Duration::from_millis(TICK_MS),
+    fn tick_if_due(&mut self, now: Millis) {
+        if now < self.next_tick() {
+            return;
         }
+        self.earliest_tick = now.plus(TICK_MS);
+        // The core uses its contacts when a heartbeat round begins.
+        let nodes = self.directory.contacts(&self.core.configuration().voters);
+        self.step(now, Input::Contacts { nodes });
+        self.step(now, Input::Tick);
+        self.publisher.note_news();
+    }
+
+    fn next_tick(&self) -> Millis {
+        self.core.quiet_until().max(self.earliest_tick)
+    }
+
+    /// When the next turn is due if no input arrives.
+    fn next_turn(&self) -> Instant {
+        let tick = self.started + Duration::from_millis(self.next_tick().0);
+        let others = [self.proposals.delayed_until(), self.publisher.due_at()];
+        others.into_iter().flatten().fold(tick, Instant::min)
     }
 
     fn step(&mut self, now: Millis, input: Input) {
         self.core.step(now, input, &mut self.out);
     }
 
-    fn publish(&mut self, now: Millis) {
-        let clock = Instant::now();
-        if clock < self.next_status {
-            return;
-        }
-        self.next_status = clock + STATUS_INTERVAL;
-        let status = self.core.status();
-        let stranded = !status.quorum_connected && !status.accepts_proposals && !status.unsettled;
-        if status.role == RoleName::Leader && stranded {
-            self.on_no_quorum();
-        }
-        match self.quorum.update(status.quorum_connected, clock) {
-            Some(QuorumChange::Connected) => {
-                tracing::info!("connected to a majority of the voters")
-            }
-            Some(QuorumChange::Lost) => {
-                tracing::warn!("no majority of the voters is reachable: nothing can be committed");
-            }
-            None => {}
-        }
-        let voters = &status.configuration.voters;
-        let newest = machine::limits::BATCH_VERSION;
-        self.all_understand_newest = self.directory.all_understand(voters, newest);
-        self.signals
-            .note_all_understand_newest(self.all_understand_newest);
-        let contacts = self.directory.contacts(voters);
-        self.step(now, Input::Contacts { nodes: contacts });
-        self.signals.note_log_begins_after(status.compacted_to);
-        if let Some(up_to) = self.compaction.next_target(&status, &self.signals) {
-            self.step(now, Input::Compact { up_to });
-        }
-        self.status.send_replace(status);
-        self.execute();
-    }
-
-    fn now(&self) -> Millis {
-        let elapsed = self.started.elapsed().as_millis();
+    fn time_of_core(&self, clock: Instant) -> Millis {
+        let elapsed = clock.duration_since(self.started).as_millis();
         Millis(u64::try_from(elapsed).unwrap_or(u64::MAX))
     }
 }

@@ -77,7 +77,7 @@ pub const PEER_RECONNECT_DELAY_MAX: Duration = Duration::from_secs(1);
 /// The clocks of two replicas may differ by this much: time services keep them within milliseconds,
 /// and frames arrive late under load.
 pub const CLOCKS_DIFFER: Duration = Duration::from_secs(2);
-/// How long the last time of another replica counts. A live one sends every 100 ms.
+/// How long the last time of another replica counts. A live one sends about every second.
 pub const CLOCK_READING_MAX_AGE: Duration = Duration::from_secs(5);
 /// A larger jump of the clock ahead is not believed at once. Shorter ones are usual: a machine that
 /// slept over the holidays wakes up with one.
@@ -92,7 +92,7 @@ pub const PEER_KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(2);
 /// the peer may need first.
 pub const PEER_HELLO_TIMEOUT: Duration = Duration::from_millis(1500);
 /// How long a new process of a known node waits while the stream of an older process is open. Each
-/// half must be several heartbeats long.
+/// half must be as long as several heartbeat rounds without sleep.
 pub const IDENTITY_PROBE_DURATION: Duration = Duration::from_millis(800);
 /// Streams to other nodes: voters, learners that request rows, and contacts.
 pub const PEER_STREAMS_MAX: usize =
@@ -257,8 +257,11 @@ pub(crate) const SEARCH_RETRY_DELAY: Duration = Duration::from_secs(5);
 
 // Status, health and traces.
 
-/// How often a busy driver publishes its status. An idle one does it with each heartbeat.
+/// How often a busy driver publishes its status, and so how late the status may be.
 pub const STATUS_INTERVAL: Duration = Duration::from_millis(20);
+/// Statuses that a driver publishes without that delay after a quiet time: enough for the turns of a
+/// lone command and of a heartbeat round.
+pub const STATUS_BURST: u32 = 8;
 /// How often the health service is updated while no driver reports its status.
 pub const HEALTH_INTERVAL: Duration = Duration::from_millis(100);
 /// A replica that is more slots behind is not ready.
@@ -382,8 +385,8 @@ pub const REBUILDS_FORGOTTEN_AFTER: Duration = Duration::from_hours(24);
 
 // The graceful stop.
 
-/// How often a voter that waits for its turn to stop asks the others. Longer than an idle replica takes
-/// to update its health service.
+/// How often a voter that waits for its turn to stop asks the others. Longer than a replica takes to
+/// update its health service.
 pub const TURN_POLL_INTERVAL: Duration = Duration::from_millis(300);
 /// How long a leader tries to transfer its leadership. An election would take about as long.
 pub const TRANSFER_TIMEOUT: Duration = Duration::from_millis(700);
@@ -394,6 +397,10 @@ pub const STOP_STREAMS_TIMEOUT: Duration = Duration::from_millis(1500);
 /// How long the process waits for its threads to end.
 pub const STOP_THREADS_TIMEOUT: Duration = Duration::from_millis(1000);
 
+const _: () = assert!(
+    CLOCK_READING_MAX_AGE.as_millis() >= 4 * paxos::limits::SLEEP_MS as u128,
+    "the clocks of sleeping replicas count"
+);
 const _: () = assert!(
     PEER_FRAME_BYTES + paxos::limits::PAGE_BYTES < 4 * 1024 * 1024,
     "a frame fits gRPC's default limit"

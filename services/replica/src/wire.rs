@@ -44,6 +44,7 @@ pub fn encode(message: &Message) -> pb::PeerMessage {
             round: m.round,
             decided: m.decided.0,
             disk_seq: m.disk_seq.0,
+            calm: m.calm,
         }),
         Message::Pong(m) => Kind::Pong(encode_pong(m)),
         Message::Prepare(m) => Kind::Prepare(pb::Prepare {
@@ -135,6 +136,7 @@ pub fn decode(message: pb::PeerMessage) -> Result<Message, Malformed> {
                 round: m.round,
                 decided: slot(m.decided)?,
                 disk_seq: DiskSeq(m.disk_seq),
+                calm: m.calm,
             }),
             Kind::Pong(m) => Message::Pong(decode_pong(m)?),
             Kind::Prepare(m) => Message::Prepare(Prepare {
@@ -256,6 +258,7 @@ fn encode_pong(m: &Pong) -> pb::Pong {
         chain: m.chain.0.to_vec(),
         commit_latency_ms: m.commit_latency_ms,
         no_space: m.no_space,
+        calm: m.calm,
     }
 }
 
@@ -279,6 +282,7 @@ fn decode_pong(m: pb::Pong) -> Result<Pong, Malformed> {
         chain: chain(&m.chain)?,
         commit_latency_ms: m.commit_latency_ms,
         no_space: m.no_space,
+        calm: m.calm,
     })
 }
 

@@ -75,6 +75,10 @@ pub enum Step {
     /// Time passes for this node only: longer than a transfer of leadership may take, but shorter
     /// than an election timeout.
     Wait,
+    /// The driver reports that the connection from this node broke.
+    ConnectionLost(NodeId),
+    /// The driver requests a heartbeat round.
+    Probe,
     /// The disk is backed up.
     BackUp,
     /// The disk is replaced by its backup.
@@ -144,6 +148,10 @@ impl Node {
                 run.finish()
             }
             Step::Transfer(to) => self.run_input(id, Input::TransferLeadership { to: *to }, world),
+            Step::ConnectionLost(peer) => {
+                self.run_input(id, Input::ConnectionLost { peer: *peer }, world)
+            }
+            Step::Probe => self.run_input(id, Input::Probe, world),
             Step::Propose => self.run_input(id, self.proposal(id, world), world),
             Step::Reconfigure => self.reconfigure(id, world),
             Step::Persisted => self.persisted(id, world),

@@ -109,6 +109,8 @@ pub struct World {
     pub nacks: bool,
     /// Whether the network delivers requests for earlier rows. If not, they are lost.
     pub gaps: bool,
+    /// Whether a node may be told at any time, truly or not, that a connection broke, or be probed.
+    pub doubts: bool,
     /// Whether the core keeps messages of an epoch that it has not entered yet.
     pub early: bool,
     /// Whether decided rows and the end of an epoch are announced by messages. If not, a node may
@@ -163,6 +165,7 @@ impl World {
             hello: false,
             nacks: false,
             gaps: false,
+            doubts: false,
             early: false,
             catch_up_messages: false,
             fetching: false,

@@ -11,6 +11,7 @@
 //! settle                                delivers, persists and applies everything; no time passes
 //! deliver | drop | duplicate r1->r2 Accept first    pending messages; all parts optional, * is any node
 //! cut r1->r2 | heal r1->r2              loses all messages from here on; <> cuts both directions
+//! disconnected r2 from r1               tells r2 that the connection from r1 broke
 //! wire                                  lists pending messages
 //! persist r1 [p3] | apply r1            the disk [up to write 3], the state machine
 //! stuck r1 | unstuck r1                 a disk that does not answer
@@ -64,6 +65,8 @@ pub(crate) enum Command {
     Duplicate(Route),
     Cut(Route),
     Heal(Route),
+    /// The first node is told that the connection from the second one broke.
+    Disconnected(NodeId, NodeId),
     /// Delivers all messages, completes all writes and applies all rows.
     Settle,
     /// Completes all writes, or those up to a number.
@@ -182,6 +185,7 @@ fn parse_client(name: &str, rest: &[&str]) -> Result<Option<Command>> {
             let voters: Result<BTreeSet<NodeId>> = voters.split(',').map(node).collect();
             Command::Reconfigure(node(one)?, Epoch(epoch.parse()?), voters?)
         }
+        ("disconnected", [one, "from", other]) => Command::Disconnected(node(one)?, node(other)?),
         ("transfer", [one, "to", other]) => Command::Transfer(node(one)?, node(other)?),
         ("contacts", [one, others @ ..]) => {
             let others: Result<BTreeSet<NodeId>> = others.iter().map(|n| node(n)).collect();

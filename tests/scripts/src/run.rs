@@ -151,6 +151,7 @@ fn execute_network(world: &mut World, command: Command) -> Result<()> {
             );
             Ok(())
         }
+        Command::Disconnected(id, peer) => world.step(id, Input::ConnectionLost { peer }),
         Command::Wire => {
             let envelopes = world.wire.envelopes.iter();
             let line = |l: &crate::wire::Envelope| {

@@ -99,7 +99,9 @@ pub(crate) fn message(message: &Message, round: &str) -> String {
 }
 
 fn ping(ping: &Ping, round: &str) -> String {
-    format!("Ping {} round={round} decided={}", ping.epoch, ping.decided)
+    let (epoch, decided) = (ping.epoch, ping.decided);
+    let calm = if ping.calm { " calm" } else { "" };
+    format!("Ping {epoch} round={round}{calm} decided={decided}")
 }
 
 fn pong(pong: &Pong, round: &str) -> String {
@@ -117,6 +119,7 @@ fn pong(pong: &Pong, round: &str) -> String {
         (pong.happy, " happy"),
         (pong.quorum_connected, " quorum"),
         (pong.no_space, " no-space"),
+        (pong.calm, " calm"),
     ] {
         text.push_str(if flag { name } else { "" });
     }

@@ -109,6 +109,7 @@ mod tests {
             round,
             decided: Slot::GENESIS,
             disk_seq: paxos::DiskSeq(0),
+            calm: false,
         });
         let (from, to) = (NodeId(from), NodeId(to));
         Envelope { from, to, message }

@@ -50,6 +50,12 @@ pub struct Knobs {
     pub voters_max: usize,
     /// The shortest and longest delay of a message.
     pub delay_us: (Micros, Micros),
+    /// Attempts of a writer, per 1,000, that go to a random replica. They keep a cluster awake.
+    pub strays: u64,
+    /// Broken connections, per 1,000, that the other end does not notice.
+    pub unnoticed: u64,
+    /// Starts, per 1,000, of a program that never sleeps, as in a rolling upgrade.
+    pub sleepless: u64,
 }
 
 impl Knobs {
@@ -104,6 +110,9 @@ impl Knobs {
             } else {
                 crate::environment::network::DELAY_US
             },
+            strays: random.pick(&[0, 50, 50]),
+            unnoticed: random.pick(&[0, 0, 300, 1_000]),
+            sleepless: random.pick(&[0, 0, 0, 300]),
         }
     }
 
@@ -147,6 +156,9 @@ impl Knobs {
             changes: 0,
             voters_max: 5,
             delay_us: crate::environment::network::DELAY_US,
+            strays: 50,
+            unnoticed: 0,
+            sleepless: 0,
         }
     }
 

@@ -4,7 +4,7 @@
 //! strike its network, processes, power, clocks and disks, and while voters are added, removed and
 //! replaced. Every event is checked against the invariants I1 to I20 of `docs/consensus.md`. In the
 //! second half, a quorum is healed and all other nodes stay down: the cluster has to become live
-//! again within the bounds L1 to L6.
+//! again within the bounds L1 to L7.
 //!
 //! The core is the real one, and it is driven by the rules of the real driver. Disks, network,
 //! clocks and the state machine are models. Nothing here reads a real clock or starts a second

@@ -1,5 +1,5 @@
 //! The second half of a run: a quorum is healed, all other nodes stay down, and the cluster has to
-//! become live again within the bounds L1 to L6 of `docs/consensus.md`.
+//! become live again within the bounds L1 to L7 of `docs/consensus.md`.
 //!
 //! Chandra, Griesemer, Redstone, *Paxos Made Live* (2007), section 6.3, also run their tests in
 //! "safety mode" first and in "liveness mode" afterwards.
@@ -26,8 +26,10 @@ const LOAD_US: Micros = 200_000;
 const PROGRESS_US_MAX: Micros = 8_000_000;
 /// The bound of L2 and L3, after the load has ended.
 const QUIET_US_MAX: Micros = 8_000_000;
+/// The bound of L7. Rounds that slow links have stretched must shrink first.
+const ASLEEP_US_MAX: Micros = 8_000_000;
 
-/// Heals a quorum and checks L1 to L6.
+/// Heals a quorum and checks L1 to L7.
 pub fn recover(world: &mut World) -> Verdict {
     heal(world);
     let fresh = world.random.per_mille(500);
@@ -37,6 +39,7 @@ pub fn recover(world: &mut World) -> Verdict {
     wait_for_leader(world, fresh)?;
     check_progress(world)?;
     wait_until_quiet(world)?;
+    wait_until_asleep(world)?;
     check_end(world)
 }
 
@@ -210,6 +213,21 @@ fn wait_until_quiet(world: &mut World) -> Verdict {
         "the healed nodes have not reached the same chain after {s} s"
     );
     world.counters.quiet_us_max = world.now - stopped;
+    Ok(())
+}
+
+/// L7: without requests all nodes fall asleep, unless one of them runs a program that never does.
+fn wait_until_asleep(world: &mut World) -> Verdict {
+    if (0..world.replicas.len()).any(|node| world.is_sleepless(node)) {
+        return Ok(());
+    }
+    let asleep = world.run_until(ASLEEP_US_MAX, 50_000, World::is_asleep);
+    ensure!(
+        "L7",
+        asleep || world.has_violation(),
+        "the healed nodes are awake after {} s without requests",
+        ASLEEP_US_MAX / 1_000_000
+    );
     Ok(())
 }
 

@@ -9,6 +9,7 @@ mod process;
 mod tolerance;
 
 use crate::environment::network::Micros;
+use crate::report::Mark;
 use crate::world::World;
 
 macro_rules! faults {
@@ -42,6 +43,7 @@ faults! {
     Clog weighs 2: "Some links hold all messages for a while.",
     Swizzle weighs 1: "Hosts are disconnected one by one, and reconnected in another order.",
     Mute weighs 1: "The rows that one host sends are lost, but not its heartbeats.",
+    Reset weighs 2: "The connections of a running node break, and are soon open again.",
     Heal weighs 6: "All hosts are reconnected.",
     Crash weighs 3: "A process is killed.",
     PowerLoss weighs 2: "Some nodes lose power at once.",
@@ -57,18 +59,46 @@ faults! {
     Wipe weighs 1: "A disk is replaced by an empty one.",
     RollBack weighs 2: "A node loses power, and its disk is rolled back.",
     Transfer weighs 2: "The leader is asked to transfer leadership.",
+    Probe weighs 1: "A gateway asks all replicas for their status.",
+    Lull weighs 2: "Clients pause for some seconds, so that the next fault may strike in sleep.",
 }
 
 /// Runs the first half: the cluster works while faults strike it.
 pub fn inject_faults(world: &mut World) {
-    let end = world.now + world.knobs.faults_us;
+    let mut end = world.now + world.knobs.faults_us;
     while world.now < end && !world.has_violation() {
         let pause = world.random.between(1, 2 * world.knobs.pause_us);
         world.run((world.now + pause).min(end));
         if !world.has_violation() {
+            // A lull does not shorten the time under load.
+            let before = world.now;
             inject_fault(world);
+            end += world.now - before;
         }
     }
+}
+
+/// Lets the cluster fall asleep, strikes it, and resumes the load at once or some time later. Half of
+/// the time the network keeps its faults.
+fn lull(world: &mut World) {
+    if !world.clients.active {
+        return;
+    }
+    world.counters.hit(Mark::Lulls);
+    world.clients.active = false;
+    let changes = std::mem::take(&mut world.knobs.changes);
+    if world.random.per_mille(500) {
+        world.network.heal();
+    }
+    let asleep_at = random_time(world, 1_500_000, 5_000_000);
+    world.run(asleep_at);
+    if !world.has_violation() {
+        inject_fault(world);
+    }
+    let pause = world.random.pick(&[0, 100_000, 2_000_000]);
+    world.run(world.now + pause);
+    world.knobs.changes = changes;
+    world.clients.active = true;
 }
 
 /// Injects one random fault.
@@ -76,6 +106,9 @@ fn inject_fault(world: &mut World) {
     let fault = world.knobs.fault(&mut world.random);
     let victim = victim(world);
     world.log_cluster(|| format!("{fault:?}"));
+    if world.is_asleep() {
+        world.counters.hit(Mark::FaultsInSleep);
+    }
     match fault {
         Fault::BadLinks => network::bad_links(world),
         Fault::Partition => network::partition(world, victim),
@@ -86,6 +119,7 @@ fn inject_fault(world: &mut World) {
         Fault::Clog => network::clog(world),
         Fault::Swizzle => network::swizzle(world),
         Fault::Mute => network::mute(world, victim),
+        Fault::Reset => network::reset(world, victim),
         Fault::Heal => world.network.heal(),
         Fault::Crash => process::crash(world, victim),
         Fault::PowerLoss => process::power_loss(world),
@@ -101,6 +135,8 @@ fn inject_fault(world: &mut World) {
         Fault::Wipe => disk::wipe(world, victim),
         Fault::RollBack => disk::roll_back(world, victim),
         Fault::Transfer => process::transfer(world),
+        Fault::Probe => world.probe(),
+        Fault::Lull => lull(world),
     }
 }
 

@@ -65,6 +65,9 @@ pub struct Process {
     pub reported_low_space: bool,
     /// The slot up to which the core was last asked to compact the log.
     pub compacted: Slot,
+    /// Models the program of an earlier release. It neither sends nor reads the flag `calm`, and
+    /// tells its core of no broken connection, so it never sleeps.
+    pub is_sleepless: bool,
 }
 
 /// One disk that ever existed, and the process that runs from it.

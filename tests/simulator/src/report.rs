@@ -45,6 +45,9 @@ marks! {
     Clogs "clogged links" within 100,
     Swizzles "swizzles" within 100,
     Mutes "hosts whose rows were lost, but not their heartbeats" within 100,
+    Resets "resets of the connections of a running node" within 100,
+    ConnectionsLost "broken connections that were noticed" within 100,
+    Unnoticed "broken connections that were not noticed" within 100,
     // Faults of processes and clocks.
     Crashes "crashed processes" within 100,
     PowerLosses "power losses of some nodes at once" within 100,
@@ -80,6 +83,13 @@ marks! {
     HandOvers "transfers of leadership" within 100,
     DiskFullHandOvers "transfers of leadership because of a full disk" within 1000,
     Admitted "disks confirmed by peers after a start" within 100,
+    // Sleep.
+    Messages "messages between cores" within 100,
+    Ticks "ticks that a driver did not skip" within 100,
+    Lulls "times without requests" within 100,
+    FaultsInSleep "faults that struck a sleeping cluster" within 100,
+    Probes "probes of all replicas" within 100,
+    Sleepless "starts of a program that never sleeps" within 100,
     // Epochs.
     Reconfigurations "requested changes of voters" within 100,
     StaleReconfigurations "changes of voters refused because the epoch had changed" within 100,

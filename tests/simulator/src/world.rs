@@ -8,6 +8,7 @@ mod execute;
 mod lifecycle;
 mod operator;
 mod queue;
+mod sleep;
 mod snapshots;
 mod traffic;
 mod view;
@@ -35,6 +36,8 @@ use queue::Queue;
 pub(crate) enum Packet {
     /// A message between two cores.
     Core(Message),
+    /// The sender's operating system has closed its connection.
+    Closed,
     /// A driver requests a chunk of a snapshot. `slot` names the snapshot if some of its chunks
     /// have already arrived.
     SnapshotRequest { slot: Option<Slot>, chunk: u32 },
@@ -315,6 +318,7 @@ impl World {
         self.schedule(self.now + pause, Event::Tick { node, incarnation });
         self.check_space(node);
         if !self.skips_tick(node) {
+            self.counters.hit(Mark::Ticks);
             self.step(node, Input::Tick);
         }
         self.retry_snapshot(node);
@@ -327,7 +331,7 @@ impl World {
         let Some(process) = &replica.process else {
             return false;
         };
-        let is_quiet = process.core.quiet_until().is_some_and(|until| time < until);
+        let is_quiet = time < process.core.quiet_until();
         if is_quiet && self.now.is_multiple_of(16) {
             let mut outputs = Vec::new();
             process.core.clone().step(time, Input::Tick, &mut outputs);
@@ -338,7 +342,11 @@ impl World {
 
     fn on_packet(&mut self, from: NodeId, to: usize, packet: Packet) {
         match packet {
-            Packet::Core(message) => self.step(to, Input::Message { from, message }),
+            Packet::Core(message) => {
+                let message = self.as_known_to(to, message);
+                self.step(to, Input::Message { from, message });
+            }
+            Packet::Closed => self.notice_closed(to, from),
             Packet::SnapshotRequest { slot, chunk } => self.serve_snapshot(to, from, slot, chunk),
             Packet::SnapshotChunk {
                 chunk,

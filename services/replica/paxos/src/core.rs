@@ -151,6 +151,8 @@ impl Core {
         match input {
             Input::Tick => self.on_tick(),
             Input::Message { from, message } => self.on_message(from, message),
+            Input::ConnectionLost { peer } => self.on_connection_lost(peer),
+            Input::Probe => self.on_probe(),
             Input::Propose {
                 token,
                 kind,
@@ -189,6 +191,9 @@ impl Core {
         self.replicate();
         if self.log.decided() > decided {
             self.trace(Event::Decided(self.log.decided()));
+            if self.leading().is_some() {
+                self.wake_learners();
+            }
             let ready = self.configuration.ready();
             if decided < ready && ready <= self.log.decided() {
                 self.trace(Event::EpochReady(self.configuration.epoch));
@@ -351,6 +356,7 @@ mod tests {
             round: 1,
             decided: Slot::GENESIS,
             disk_seq: crate::ids::DiskSeq(0),
+            calm: false,
         };
         assert!(
             bench.receive(2, Message::Ping(ping)).is_empty(),

@@ -34,6 +34,7 @@ impl Core {
         }
         self.trace(Event::PeerDiverged { slot, peer });
         self.election.forget_peer(peer);
+        self.election.sleep.alert();
         if self.leader_hint() == Some(peer) {
             self.set_known_leader(None);
         }

@@ -304,6 +304,7 @@ impl Core {
     /// rows from a node of the later one. At least the `Seal` is missing.
     pub(crate) fn on_later_epoch(&mut self, from: NodeId, decided: Slot) {
         self.step_down();
+        self.election.sleep.alert();
         self.transition.later_epoch_seen = Some(self.now);
         let target = decided.max(self.log.decided().next());
         self.fetch(from, target);

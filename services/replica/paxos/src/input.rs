@@ -11,7 +11,7 @@ use crate::message::Message;
 /// An event that the driver reports, or a request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Input {
-    /// Time has passed. Due at least every [`crate::limits::TICK_MS`].
+    /// Time has passed. Due at [`crate::Core::quiet_until`].
     Tick,
     /// A message has arrived. The driver has authenticated its sender and verified the CRC of each
     /// row.
@@ -21,6 +21,15 @@ pub enum Input {
         /// Not trusted: the core validates it.
         message: Message,
     },
+    /// The connection from a node has broken. Only a hint that wakes failure detection: it may be
+    /// missing, late or wrong.
+    ConnectionLost {
+        /// The node at the other end.
+        peer: NodeId,
+    },
+    /// Requests a heartbeat round although the cluster sleeps, because the caller doubts that a node
+    /// is alive.
+    Probe,
     /// Requests a slot for a batch of commands.
     Propose {
         /// Returned in `Proposed` or `Rejected`.

@@ -10,6 +10,9 @@ pub(crate) mod admission;
 // Heartbeat rounds, and what they show about the leader.
 pub(crate) mod election;
 
+// When the rounds slow down, and what wakes them.
+pub(crate) mod sleep;
+
 // When a node campaigns, gives up, or steps down.
 pub(crate) mod campaign;
 

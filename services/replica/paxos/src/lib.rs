@@ -13,7 +13,8 @@
 //! 3. `Apply` carries entries that are decided and durable here, each once, in slot order. When
 //!    the state machine has applied them, the driver reports the last one with `Applied`. It may
 //!    skip numbers.
-//! 4. A `Tick` is due at least every [`limits::TICK_MS`].
+//! 4. A `Tick` is due at [`Core::quiet_until`], which every input may change, but no sooner than
+//!    [`limits::TICK_MS`] after the last one. Further ticks do no harm.
 //! 5. After a storage error or a `Halt` the process must end, and its files must be kept.
 //! 6. At a start, the driver applies everything up to the commit index and then passes the durable
 //!    state to [`Core::new`] as [`Restored`]. `PersistSeq` begins at 1 again.

@@ -2,12 +2,22 @@
 
 use crate::ids::{Round, Timestamp};
 
-/// Interval of the driver's timer. Fine enough for the random waits before elections.
+/// Shortest interval between two ticks. Fine enough for the random waits before elections.
 pub const TICK_MS: u64 = 10;
 /// Shortest heartbeat round, the unit of all election timeouts. Both grow while peers answer slowly.
 pub const HEARTBEAT_MS: u64 = 100;
-/// Longest heartbeat round. Bounds how long a dead leader can go unnoticed.
+/// Longest time that a heartbeat round waits for slow answers.
 pub const HEARTBEAT_MAX_MS: u64 = 10 * HEARTBEAT_MS;
+/// Length of a heartbeat round while a cluster sleeps. Bounds how long the silent death of a leader
+/// can go unnoticed.
+pub const SLEEP_MS: u64 = 1_000;
+/// Rounds without a sign of trouble before a node sleeps. They outlast an election, and let a round
+/// that one slow answer has stretched shrink again.
+pub const ALERT_ROUNDS: u32 = 10;
+/// Time that the driver gets to open a broken connection again, before a round tests it.
+pub const RECONNECT_MS: u64 = HEARTBEAT_MS / 2;
+/// Rows that arrive for this long without a pause are steady load, whose end is worth a round.
+pub const STEADY_LOAD_MS: u64 = 2 * HEARTBEAT_MS;
 /// Undecided slots of a leader. Pipelining this many hides the latency of a slow disk.
 pub const WINDOW_SLOTS_MAX: u64 = 1024;
 /// Undecided bytes of a leader. Bounds what a new leader fetches and proposes again.
@@ -143,6 +153,10 @@ const _: () = assert!(
     "random waits spread candidates apart"
 );
 const _: () = assert!(HEARTBEAT_MS >= 4 * TICK_MS, "a round lasts several ticks");
+const _: () = assert!(
+    4 * SLEEP_MS <= LEARNER_SILENCE_MS,
+    "a sleeping learner is not forgotten"
+);
 
 #[cfg(test)]
 mod tests {
@@ -161,6 +175,7 @@ mod tests {
             (2048, 32 * MIB)
         );
         assert_eq!((HEARTBEAT_MS, HEARTBEAT_MAX_MS), (100, 1000));
+        assert_eq!((SLEEP_MS, ALERT_ROUNDS, RECONNECT_MS), (1000, 10, 50));
         assert_eq!(ELECTION_TIMEOUT_MS, 400);
         assert_eq!((CAMPAIGN_WAIT_MIN_MS, CAMPAIGN_WAIT_MS), (20, 200));
         assert_eq!((STUCK_MS, TRANSFER_TIMEOUT_MS), (800, 400));

@@ -12,7 +12,8 @@ use crate::ids::{Ballot, DiskSeq, Epoch, NodeId, Slot};
 /// A message between two replicas of one shard.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// From every node to all voters, at the start of each heartbeat round.
+    /// From every node to all voters, at the start of each heartbeat round. Also from a voter to a
+    /// sleeping learner, which then begins a round.
     Ping(Ping),
     /// The answer to a `Ping`. Elections are based on these answers.
     Pong(Pong),
@@ -61,6 +62,8 @@ pub struct Ping {
     /// The transaction count of the sender's disk. A leader sends its own votes to no other node,
     /// so only this field shows the state of its disk.
     pub disk_seq: DiskSeq,
+    /// The sender has seen no sign of trouble lately. If a voter has, the receiver begins a round.
+    pub calm: bool,
 }
 
 /// The sender's view of itself and its leader, in answer to a `Ping`.
@@ -92,6 +95,9 @@ pub struct Pong {
     pub commit_latency_ms: u64,
     /// The sender's disk is nearly full, so it accepts no new rows.
     pub no_space: bool,
+    /// The sender has seen no sign of trouble lately. The receiver sleeps only if all answers are
+    /// calm. Those of a program that never sleeps never are.
+    pub calm: bool,
 }
 
 /// Phase 1a: asks acceptors to accept nothing below this ballot any more, and to report what they

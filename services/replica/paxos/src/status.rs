@@ -46,6 +46,9 @@ pub struct Status {
     pub promised: Ballot,
     /// The leader, as far as this node knows. May be this node.
     pub leader: Option<NodeId>,
+    /// When a leader that this node followed last sent rows, handed over, or closed its connection.
+    /// In a sleeping cluster that may be much later than its [`PeerStatus::last_contact`].
+    pub leader_seen_at: Millis,
     /// The commit index.
     pub decided: Slot,
     /// The chain at `decided`.
@@ -92,7 +95,7 @@ pub struct LearnerStatus {
 pub struct PeerStatus {
     /// Whether it answered in the last complete heartbeat round.
     pub reachable: bool,
-    /// When its last answer arrived.
+    /// When its last answer arrived, or its connection broke after that.
     pub last_contact: Option<Millis>,
     /// Its last reported commit index.
     pub decided: Slot,
@@ -136,6 +139,7 @@ impl Core {
             role,
             promised: self.acceptor.promised,
             leader: self.leader_hint(),
+            leader_seen_at: self.election.leader_seen_at,
             decided: self.log.decided(),
             chain: self.log.chain(),
             durable: self.log.durable(),

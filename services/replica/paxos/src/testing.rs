@@ -76,6 +76,7 @@ pub(crate) fn pong(round: u64, ballot: Ballot) -> Pong {
         chain: Chain::GENESIS,
         commit_latency_ms: 1,
         no_space: false,
+        calm: false,
     }
 }
 

@@ -143,6 +143,7 @@ fn pong(random: &mut Random, round: u64) -> Pong {
         chain,
         commit_latency_ms: random.number(100),
         no_space: random.below(8) == 0,
+        calm: random.below(8) > 0,
     }
 }
 
@@ -167,6 +168,7 @@ fn message(random: &mut Random, from: NodeId, round: u64, promised: Ballot) -> M
             round,
             decided: slot,
             disk_seq: DiskSeq(random.number(5)),
+            calm: random.below(8) > 0,
         }),
         1 | 10 | 11 => Message::Pong(pong(random, round)),
         2 => Message::Prepare(Prepare { ballot, from: slot }),
@@ -301,7 +303,7 @@ struct Reached {
 
 /// A random input that the driver may give at any time.
 fn own_input(random: &mut Random, step: u64, last_applicable: Slot) -> Input {
-    match random.below(6) {
+    match random.below(8) {
         0 => Input::Read {
             token: ReadToken(step),
         },
@@ -320,6 +322,10 @@ fn own_input(random: &mut Random, step: u64, last_applicable: Slot) -> Input {
         4 => Input::Space {
             low: random.below(4) == 0,
         },
+        5 => Input::ConnectionLost {
+            peer: NodeId(1 + random.below(5)),
+        },
+        6 => Input::Probe,
         _ => Input::Contacts {
             nodes: voters(random),
         },

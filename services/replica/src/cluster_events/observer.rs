@@ -68,7 +68,8 @@ impl Observer {
             .as_ref()
             .is_none_or(|leadership| leadership.ballot != ballot)
         {
-            let previous = self.leader;
+            let seen_at = status.leader_seen_at;
+            let previous = self.leader.map(|(node, at)| (node, at.max(seen_at)));
             self.leadership = Some(Leadership {
                 ballot,
                 since: now,

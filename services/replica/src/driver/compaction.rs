@@ -119,17 +119,19 @@ impl CompactionPolicy {
 
     /// The size of the entries up to about this slot.
     fn bytes_up_to(&self, slot: Slot) -> u64 {
-        let before = self.marks.iter().rev().find(|(mark, _)| *mark <= slot);
+        let count = self.marks.partition_point(|(mark, _)| *mark <= slot);
+        let before = count.checked_sub(1).and_then(|last| self.marks.get(last));
         before.map_or(0, |(_, bytes)| *bytes)
     }
 
     /// The lowest slot above which the entries are known to have at most `limit` bytes.
     fn first_slot_within(&self, limit: u64) -> Slot {
-        let fits = |(_, bytes): &&(Slot, u64)| self.total_bytes - bytes <= limit;
+        let exceeds = |(_, bytes): &(Slot, u64)| self.total_bytes - bytes > limit;
+        let first = self.marks.partition_point(exceeds);
         // If all known entries fit, those from before the start of this process count as fitting,
         // too.
-        match self.marks.iter().find(fits) {
-            Some(first) if self.marks.front() != Some(first) => first.0,
+        match self.marks.get(first) {
+            Some((slot, _)) if first > 0 => *slot,
             _ => Slot::GENESIS,
         }
     }

@@ -15,6 +15,10 @@ use crate::peers::Peers;
 
 impl Driver {
     pub(super) fn execute(&mut self) {
+        self.apply.flush();
+        if self.out.is_empty() {
+            return;
+        }
         let mut outputs = std::mem::take(&mut self.out);
         let sends_rows = outputs.iter().any(sends_rows);
         if sends_rows {
@@ -25,7 +29,6 @@ impl Driver {
         }
         // Reuses the vector. Executing an output adds no output.
         self.out = outputs;
-        self.apply.flush();
         if sends_rows {
             self.pass_after_send();
         }
@@ -102,6 +105,9 @@ impl Driver {
     }
 
     fn on_event(&mut self, event: Event) {
+        if !matches!(event, Event::Decided(_)) {
+            self.publisher.note_news();
+        }
         match event {
             Event::Decided(slot) => self.on_decided(slot),
             Event::SteppedDown(ballot) => {

@@ -264,8 +264,9 @@ impl Driver {
 
     /// Without a leader and without a majority, a retry at another replica would be useless, too.
     fn not_leader(&self, leader: Option<NodeId>) -> (Reason, Option<NodeId>) {
-        let leader = leader.filter(|node| *node != self.core.status().node);
-        if leader.is_none() && !self.core.status().quorum_connected {
+        let status = self.core.status();
+        let leader = leader.filter(|node| *node != status.node);
+        if leader.is_none() && !status.quorum_connected {
             (Reason::NoQuorum, None)
         } else {
             (Reason::NotLeader, leader)

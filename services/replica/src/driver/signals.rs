@@ -3,12 +3,13 @@
 //! Every slot and number here only rises. So a thread that misses an intermediate value loses
 //! nothing, and no queue can overflow.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
-use paxos::ids::{DiskSeq, PersistSeq, Slot};
+use paxos::ids::{DiskSeq, NodeId, PersistSeq, Slot};
 use tokio::sync::{Notify, watch};
 
 use crate::limits::SNAPSHOT_ROWS_KEPT_FOR;
@@ -56,8 +57,18 @@ pub(crate) struct Signals {
     searches: AtomicU64,
     /// How far deleted texts have to leave the files.
     pub(crate) wipes: Wipes,
+    /// What the driver has not passed to the core yet.
+    doubts: Mutex<Option<Doubts>>,
     /// Wakes the driver.
     wake: Notify,
+}
+
+/// Reasons to doubt that other nodes are alive. They wake a sleeping cluster.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Doubts {
+    /// Bounded by the directory, because only known nodes can connect.
+    pub(crate) lost_connections: BTreeSet<NodeId>,
+    pub(crate) wants_probe: bool,
 }
 
 /// What this member has done since its start.
@@ -91,6 +102,7 @@ impl Signals {
             commands: AtomicU64::new(0),
             searches: AtomicU64::new(0),
             wipes: Wipes::default(),
+            doubts: Mutex::new(None),
             wake: Notify::new(),
         })
     }
@@ -98,6 +110,27 @@ impl Signals {
     /// Returns when a value has changed since the last call. For the driver only.
     pub(crate) async fn changed(&self) {
         self.wake.notified().await;
+    }
+
+    /// The stream from this node has ended.
+    pub(crate) fn note_connection_lost(&self, node: NodeId) {
+        let mut doubts = self.doubts();
+        doubts.get_or_insert_default().lost_connections.insert(node);
+        self.wake.notify_one();
+    }
+
+    /// Requests a heartbeat round, in which every node that is alive sends a frame.
+    pub(crate) fn request_probe(&self) {
+        self.doubts().get_or_insert_default().wants_probe = true;
+        self.wake.notify_one();
+    }
+
+    pub(crate) fn take_doubts(&self) -> Option<Doubts> {
+        self.doubts().take()
+    }
+
+    fn doubts(&self) -> MutexGuard<'_, Option<Doubts>> {
+        self.doubts.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// All persist requests up to `seq` are durable, in transactions up to `disk_seq`.

@@ -1,13 +1,14 @@
-//! Detects two processes that run with copies of one data directory.
+//! The processes that have a stream to this replica. The end of a stream is reported to the driver,
+//! and a second process that runs with a copy of a data directory is rejected.
 //!
-//! They would vote as one node, and could break agreement: suppose that r2 promises ballot 1.5 to
+//! Two such processes would vote as one node, and could break agreement: suppose that r2 promises ballot 1.5 to
 //! one leader, and its copy accepts a row at ballot 1.4 from another.
 //!
 //! Each process draws a random number when it starts. When a process with another number connects
 //! as the same node, the older one has usually crashed, and its stream is a leftover. So the new
 //! process waits for [`IDENTITY_PROBE_DURATION`]. If a frame of the older one arrives in the second
-//! half of that time, both are alive, and the new one is rejected. A live replica sends a heartbeat
-//! every 100 ms. A wrong rejection costs only a reconnection. Tests: below.
+//! half of that time, both are alive, and the new one is rejected. A sleeping replica may be
+//! silent for longer, so that half begins with a heartbeat round. A wrong rejection costs only a reconnection. Tests: below.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -19,14 +20,18 @@ use proto::v1::PeerReply;
 use tokio::sync::mpsc;
 use tonic::Status;
 
+use crate::driver::signals::Signals;
 use crate::limits::IDENTITY_PROBE_DURATION;
 
 /// Sends replies on the stream of a caller.
 pub(crate) type Replies = mpsc::Sender<Result<PeerReply, Status>>;
 
 /// The processes that have a stream to this replica. Cheap to clone.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Callers(Arc<Mutex<BTreeMap<NodeId, Caller>>>);
+#[derive(Clone, Debug)]
+pub(crate) struct Callers {
+    by_node: Arc<Mutex<BTreeMap<NodeId, Caller>>>,
+    signals: Arc<Signals>,
+}
 
 #[derive(Debug)]
 struct Caller {
@@ -38,8 +43,8 @@ struct Caller {
     replies: Replies,
 }
 
-/// Keeps the registration of a process. Dropping it removes the process, unless a later stream has
-/// replaced it.
+/// Keeps the registration of a process. It must be dropped as soon as the stream ends: that removes
+/// the process and wakes failure detection, unless a later stream has replaced it.
 #[derive(Debug)]
 pub(crate) struct CallerGuard {
     callers: Callers,
@@ -51,6 +56,11 @@ pub(crate) struct CallerGuard {
 static NEXT_STREAM: AtomicU64 = AtomicU64::new(1);
 
 impl Callers {
+    pub(crate) fn new(signals: Arc<Signals>) -> Self {
+        let by_node = Arc::default();
+        Self { by_node, signals }
+    }
+
     /// Registers a process. If another live process acts as the same node, that one is warned, and
     /// this one is rejected with a message for its operator.
     pub(crate) async fn admit(
@@ -64,6 +74,7 @@ impl Callers {
         if self.lock().get(&node).is_some_and(is_other_process) {
             tokio::time::sleep(IDENTITY_PROBE_DURATION / 2).await;
             let half = Instant::now();
+            self.signals.request_probe();
             tokio::time::sleep(IDENTITY_PROBE_DURATION / 2).await;
             let is_alive = |caller: &&Caller| is_other_process(caller) && caller.last_frame > half;
             if let Some(rival) = self.lock().get(&node).filter(is_alive) {
@@ -98,7 +109,7 @@ impl Callers {
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<NodeId, Caller>> {
         // A poisoned lock is usable: every change is complete before its guard is dropped.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.by_node.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -120,19 +131,35 @@ impl Drop for CallerGuard {
         let is_latest = |caller: &Caller| caller.stream == self.stream;
         if callers.get(&self.node).is_some_and(is_latest) {
             callers.remove(&self.node);
+            self.callers.signals.note_connection_lost(self.node);
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Callers, IDENTITY_PROBE_DURATION, NodeId, mpsc};
+    use paxos::ids::Slot;
+
+    use super::{Callers, IDENTITY_PROBE_DURATION, NodeId, Signals, mpsc};
 
     const NODE: NodeId = NodeId(2);
 
     #[tokio::test]
+    async fn reports_the_end_of_the_latest_stream_only() {
+        let callers = Callers::new(Signals::new(Slot::GENESIS));
+        let (replies, _kept) = mpsc::channel(1);
+        let leftover = callers.admit(NODE, 1, "h:1", &replies).await;
+        let latest = callers.admit(NODE, 1, "h:1", &replies).await;
+        drop(leftover);
+        assert_eq!(callers.signals.take_doubts(), None);
+        drop(latest);
+        let doubts = callers.signals.take_doubts().expect("a report");
+        assert_eq!(doubts.lost_connections, [NODE].into());
+    }
+
+    #[tokio::test]
     async fn accepts_a_new_process_after_a_crash() {
-        let callers = Callers::default();
+        let callers = Callers::new(Signals::new(Slot::GENESIS));
         let (replies, _kept) = mpsc::channel(1);
         let first = callers.admit(NODE, 1, "h:1", &replies).await;
         let _first = first.expect("no other process");
@@ -143,13 +170,17 @@ mod tests {
 
     #[tokio::test]
     async fn rejects_a_copy_while_the_original_is_alive() {
-        let callers = Callers::default();
+        let callers = Callers::new(Signals::new(Slot::GENESIS));
         let (replies, mut received) = mpsc::channel(1);
         let first = callers.admit(NODE, 1, "h:1", &replies).await;
         let first = first.expect("no other process");
+        // The original sleeps, so it sends a frame only when a heartbeat round asks for one.
         let heartbeats = async {
             loop {
-                first.note_frame();
+                let doubts = callers.signals.take_doubts();
+                if doubts.is_some_and(|doubts| doubts.wants_probe) {
+                    first.note_frame();
+                }
                 tokio::time::sleep(IDENTITY_PROBE_DURATION / 8).await;
             }
         };

@@ -147,6 +147,7 @@ mod tests {
             round,
             decided: Slot::GENESIS,
             disk_seq: paxos::DiskSeq(0),
+            calm: false,
         })
     }
 

@@ -40,7 +40,11 @@ impl admin_server::Admin for Admin {
         // A paused replica must look unreachable.
         self.0.faults.wait_while_paused().await;
         let status = match self.0.member() {
-            Ok(member) => status::member(&self.0, &member).await,
+            Ok(member) => {
+                // A gateway asks all replicas when the leader does not answer its commands.
+                member.signals.request_probe();
+                status::member(&self.0, &member).await
+            }
             Err(_) => status::non_member(&self.0),
         };
         Ok(Response::new(status))

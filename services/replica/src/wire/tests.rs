@@ -66,11 +66,11 @@ fn pongs() -> impl Strategy<Value = Message> {
         prop::option::of(ballots()),
     );
     let numbers = (any::<u64>(), any::<u64>(), slots(), chains(), any::<u64>());
-    (ballot, names, any::<(bool, bool, bool)>(), numbers).prop_map(
+    (ballot, names, any::<(bool, bool, bool, bool)>(), numbers).prop_map(
         |(ballot, names, flags, numbers)| {
             let (following, leading, candidate) = names;
             let (epoch, round, decided, chain, commit_latency_ms) = numbers;
-            let (happy, quorum_connected, no_space) = flags;
+            let (happy, quorum_connected, no_space, calm) = flags;
             let epoch = Epoch(epoch);
             Message::Pong(Pong {
                 epoch,
@@ -85,6 +85,7 @@ fn pongs() -> impl Strategy<Value = Message> {
                 chain,
                 commit_latency_ms,
                 no_space,
+                calm,
             })
         },
     )
@@ -92,12 +93,13 @@ fn pongs() -> impl Strategy<Value = Message> {
 
 fn small() -> impl Strategy<Value = Message> {
     prop_oneof![
-        (any::<u64>(), any::<u64>(), slots(), any::<u64>()).prop_map(
-            |(epoch, round, decided, disk_seq)| Message::Ping(Ping {
+        (any::<(u64, u64, u64, bool)>(), slots()).prop_map(
+            |((epoch, round, disk_seq, calm), decided)| Message::Ping(Ping {
                 epoch: Epoch(epoch),
                 round,
                 decided,
                 disk_seq: DiskSeq(disk_seq),
+                calm,
             })
         ),
         (ballots(), slots()).prop_map(|(ballot, from)| Message::Prepare(Prepare { ballot, from })),

@@ -1,4 +1,5 @@
-//! Kills the leader under load and measures how long no client receives an acknowledgement.
+//! Kills the leader, under load or after an idle time, and measures how long no client receives an
+//! acknowledgement.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -23,11 +24,22 @@ const AFTER: Duration = Duration::from_secs(5);
 const TRY: Duration = Duration::from_millis(300);
 
 /// Kills the leader `kills` times, each time in a new cluster, and records the gaps.
-pub async fn measure(system: System, kills: u64, mut cell: Cell) -> Result<Record> {
+pub async fn measure(system: System, kills: u64, cell: Cell) -> Result<Record> {
+    measure_after(Duration::ZERO, system, kills, cell).await
+}
+
+/// The same in clusters that have had no request for `idle`, unless that is zero. The writers begin
+/// right after the kill, and the gap lasts from the kill to the first acknowledgement.
+pub async fn measure_after(
+    idle: Duration,
+    system: System,
+    kills: u64,
+    mut cell: Cell,
+) -> Result<Record> {
     cell.level = kills;
     let mut gaps = latencies()?;
     for _ in 0..kills {
-        let gap = measure_gap(system, cell.replicas).await?;
+        let gap = measure_gap(system, cell.replicas, idle).await?;
         gaps.saturating_record(u64::try_from(gap.as_micros())?);
     }
     let mut record = Record::new(cell, 1);
@@ -40,13 +52,19 @@ fn min(gaps: &Latencies) -> f64 {
     gaps.min() as f64
 }
 
-async fn measure_gap(system: System, replicas: usize) -> Result<Duration> {
+async fn measure_gap(system: System, replicas: usize, idle: Duration) -> Result<Duration> {
     let mut running = Running::start(system, replicas).await?;
     let clients = match system {
         System::Chatterbox => vec![running.web_client(WRITERS, "failing").await?],
         _ => etcd_clients(&running).await?,
     };
-    let acknowledged = Arc::new(Mutex::new(Vec::new()));
+    let killed_while_idle = if idle.is_zero() {
+        None
+    } else {
+        Some(kill_leader(&mut running, system, idle).await?)
+    };
+    // After an idle time, the kill takes the place of the last acknowledgement.
+    let acknowledged = Arc::new(Mutex::new(Vec::from_iter(killed_while_idle)));
     let until = Instant::now() + BEFORE + AFTER;
     let mut writers = JoinSet::new();
     for lane in 0..WRITERS {
@@ -69,21 +87,35 @@ async fn measure_gap(system: System, replicas: usize) -> Result<Duration> {
             }
         });
     }
-    sleep(BEFORE).await;
-    let killed = Instant::now();
-    match system {
-        System::Chatterbox => {
-            let cluster = &mut running.chatterbox_mut()?.cluster;
-            let leader = cluster.leader(BEFORE).await?;
-            cluster.replicas[leader].process.kill();
+    let killed = match killed_while_idle {
+        Some(killed) => killed,
+        None => {
+            sleep(BEFORE).await;
+            kill_leader(&mut running, system, Duration::ZERO).await?
         }
-        _ => running.kill_etcd_leader().await?,
-    }
+    };
     while let Some(writer) = writers.join_next().await {
         writer?;
     }
     let times = acknowledged.lock().unwrap_or_else(PoisonError::into_inner);
     longest_gap(&times, killed)
+}
+
+/// Kills the leader after `idle`, and returns when that was.
+async fn kill_leader(running: &mut Running, system: System, idle: Duration) -> Result<Instant> {
+    if !matches!(system, System::Chatterbox) {
+        sleep(idle).await;
+        let killed = Instant::now();
+        running.kill_etcd_leader().await?;
+        return Ok(killed);
+    }
+    // The leader is looked up first, because a request for its status wakes a replica.
+    let cluster = &mut running.chatterbox_mut()?.cluster;
+    let leader = cluster.leader(BEFORE).await?;
+    sleep(idle).await;
+    let killed = Instant::now();
+    cluster.replicas[leader].process.kill();
+    Ok(killed)
 }
 
 /// The longest time without an acknowledgement that ended after the kill.

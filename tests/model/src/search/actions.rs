@@ -24,6 +24,7 @@ impl System {
             self.disk_actions(state, at, summary, &mut kinds);
             self.leader_actions(state, summary, &mut kinds);
             self.rare_actions(state, at, summary, &mut kinds);
+            self.doubts(summary, &mut kinds);
             actions.extend(kinds.drain(..).map(|kind| Action { at, kind }));
         }
     }
@@ -61,6 +62,16 @@ impl System {
         let may = summary.may_campaign && self.among(at, world.proposers);
         if may && spent.campaigns < world.campaigns {
             kinds.push(ActionKind::Campaign);
+        }
+    }
+
+    /// The hints that wake failure detection. They need no limit: as long as they change only when a
+    /// node campaigns, which it may do at any time here, they lead to no new state.
+    fn doubts(&self, summary: &NodeSummary, kinds: &mut Vec<ActionKind>) {
+        if self.world.doubts {
+            let indices = summary.peers.iter().filter_map(|peer| self.index_of(*peer));
+            kinds.extend(indices.map(ActionKind::ConnectionLost));
+            kinds.push(ActionKind::Probe);
         }
     }
 

@@ -37,7 +37,11 @@ impl System {
             return None;
         }
         self.spend(&mut after, next.kind);
-        if matches!(kind, ActionKind::Deliver(_)) && self.changes_nothing(state, number, result) {
+        let may_be_void = matches!(
+            kind,
+            ActionKind::Deliver(_) | ActionKind::ConnectionLost(_) | ActionKind::Probe
+        );
+        if may_be_void && self.changes_nothing(state, number, result) {
             return None;
         }
         self.merge(&mut after, next, result);
@@ -105,6 +109,8 @@ impl System {
             ActionKind::RollBack => Step::RollBack,
             ActionKind::Wipe => Step::Wipe,
             ActionKind::Wait => Step::Wait,
+            ActionKind::ConnectionLost(index) => Step::ConnectionLost(self.id(index)),
+            ActionKind::Probe => Step::Probe,
             ActionKind::Learn(..) | ActionKind::LoseDisk => return None,
         })
     }
@@ -146,7 +152,7 @@ impl System {
         result.proposed.is_none_or(|slot| within.contains(&slot))
     }
 
-    /// Whether a delivered message has no effect: the node is unchanged, and its answers are in
+    /// Whether a message or a hint has no effect: the node is unchanged, and its answers are in
     /// flight already or will be ignored.
     fn changes_nothing(&self, state: &State, before: u32, result: &StepResult) -> bool {
         result.node == before
@@ -374,6 +380,8 @@ impl System {
             | ActionKind::Persisted
             | ActionKind::Propose
             | ActionKind::Reconfigure
+            | ActionKind::ConnectionLost(_)
+            | ActionKind::Probe
             | ActionKind::Learn(..) => {
                 return;
             }

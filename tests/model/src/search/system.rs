@@ -82,6 +82,9 @@ pub enum ActionKind {
     RollBack,
     Wipe,
     Wait,
+    /// The connection from this node seems broken.
+    ConnectionLost(u8),
+    Probe,
     /// The disk is lost for good.
     LoseDisk,
 }

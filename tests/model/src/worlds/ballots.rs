@@ -11,6 +11,7 @@ pub(super) fn small() -> Vec<World> {
             catch_up_messages: true,
             nacks: true,
             gaps: true,
+            doubts: true,
             goals: &[Goal::Everywhere(1)],
             ..World::base(
                 "one-slot",
@@ -46,6 +47,7 @@ pub(super) fn small() -> Vec<World> {
             campaigns: 1,
             transfers: 1,
             waits: 1,
+            doubts: true,
             slots: 1,
             proposers: &[1],
             goals: &[Goal::Everywhere(1)],
@@ -57,6 +59,7 @@ pub(super) fn small() -> Vec<World> {
         World {
             slots: 1,
             reads: 1,
+            doubts: true,
             goals: &[Goal::Read, Goal::Everywhere(1)],
             ..World::base("read", "two candidates, one slot, one linearizable read")
         },

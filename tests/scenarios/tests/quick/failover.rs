@@ -1,4 +1,4 @@
-//! The leader is killed repeatedly under load.
+//! The leader is killed repeatedly under load, and killed or paused in a sleeping cluster.
 
 use std::io::Write as _;
 use std::time::Duration;
@@ -7,13 +7,15 @@ use anyhow::{Context, Result, ensure};
 use scenarios::client::GENERAL;
 use scenarios::{Client, Cluster};
 use tokio::sync::watch;
-use tokio::time::{Instant, interval, timeout};
+use tokio::time::{Instant, interval, sleep, timeout};
 
 const TIMEOUT: Duration = Duration::from_secs(30);
 const KILLS: usize = 10;
 const WRITERS: usize = 5;
 /// The number of messages that are acknowledged before each kill, and again before the restart.
 const ACKS_PER_STEP: usize = 40;
+/// A cluster falls asleep after one second without trouble.
+const IDLE: Duration = Duration::from_secs(3);
 
 /// After ten kills of the leader, no acknowledged message may be lost, duplicated or reordered, and
 /// all logs must be equal. The pauses that clients experienced are only printed, because they
@@ -56,6 +58,95 @@ async fn keeps_all_messages_over_ten_leader_kills() -> Result<()> {
     check_history(&reader, &acks).await?;
     cluster.equal_logs(&cluster.all(), TIMEOUT).await?;
     print_gaps(&kills, &acks);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn replaces_a_leader_that_is_killed_in_its_sleep() -> Result<()> {
+    let (mut cluster, mut user, leader) = sleeping_cluster().await?;
+    let before = leaders_logged(&cluster, leader);
+    cluster.replicas[leader].process.kill();
+    wait_for_election(&cluster, leader, before).await?;
+    user.send_until_acked(GENERAL, "after", TIMEOUT).await?;
+    cluster.replicas[leader].process.restart()?;
+    check_both_messages(&cluster, &user).await
+}
+
+/// No connection breaks and no client asks, so only a missed heartbeat round can show the failure.
+#[tokio::test(flavor = "multi_thread")]
+async fn replaces_a_leader_that_is_paused_in_its_sleep() -> Result<()> {
+    let (mut cluster, mut user, _) = sleeping_cluster().await?;
+    cluster.gateways[0].kill();
+    let leader = sleeping_leader(&cluster).await?;
+    let before = leaders_logged(&cluster, leader);
+    cluster.replicas[leader].process.pause()?;
+    wait_for_election(&cluster, leader, before).await?;
+    cluster.replicas[leader].process.resume()?;
+    cluster.gateways[0].restart()?;
+    cluster.ready(TIMEOUT).await?;
+    user.send_until_acked(GENERAL, "after", TIMEOUT).await?;
+    check_both_messages(&cluster, &user).await
+}
+
+/// The paused leader finds the command in its socket when it resumes, and must not apply it again.
+#[tokio::test(flavor = "multi_thread")]
+async fn commits_a_message_once_that_waits_for_a_leader_paused_in_its_sleep() -> Result<()> {
+    let (cluster, mut user, leader) = sleeping_cluster().await?;
+    cluster.replicas[leader].process.pause()?;
+    user.send_until_acked(GENERAL, "after", TIMEOUT).await?;
+    cluster.replicas[leader].process.resume()?;
+    check_both_messages(&cluster, &user).await
+}
+
+/// A cluster with one message, its author, and the leader.
+async fn sleeping_cluster() -> Result<(Cluster, Client, usize)> {
+    let cluster = Cluster::start(3).await?;
+    let mut user = Client::sign_up(&cluster.gateway_urls[0], "user").await?;
+    user.send_until_acked(GENERAL, "before", TIMEOUT).await?;
+    let leader = sleeping_leader(&cluster).await?;
+    Ok((cluster, user, leader))
+}
+
+/// Waits until one replica has led for [`IDLE`].
+async fn sleeping_leader(cluster: &Cluster) -> Result<usize> {
+    let deadline = Instant::now() + TIMEOUT;
+    loop {
+        // A request for the status wakes a replica, so the logs show whether the leader has stayed.
+        ensure!(Instant::now() < deadline, "{}", cluster.tails());
+        let leader = cluster.leader(TIMEOUT).await?;
+        let before = leaders_logged(cluster, leader);
+        sleep(IDLE).await;
+        if leaders_logged(cluster, leader) == before {
+            return Ok(leader);
+        }
+    }
+}
+
+/// How often the replicas besides `old` have logged that they lead.
+fn leaders_logged(cluster: &Cluster, old: usize) -> usize {
+    let logs = cluster.others(old).into_iter();
+    let logs = logs.map(|index| cluster.replicas[index].process.output());
+    let leads = |line: &&str| line.contains("leading") && !line.contains("stopped");
+    logs.map(|log| log.lines().filter(leads).count()).sum()
+}
+
+/// Waits for another leader without sending any request.
+async fn wait_for_election(cluster: &Cluster, old: usize, before: usize) -> Result<()> {
+    let deadline = Instant::now() + TIMEOUT;
+    while leaders_logged(cluster, old) == before {
+        ensure!(Instant::now() < deadline, "{}", cluster.tails());
+        sleep(Duration::from_millis(20)).await;
+    }
+    Ok(())
+}
+
+async fn check_both_messages(cluster: &Cluster, user: &Client) -> Result<()> {
+    cluster.ready(TIMEOUT).await?;
+    cluster.equal_logs(&cluster.all(), TIMEOUT).await?;
+    let history = user.whole_history(GENERAL).await?;
+    let bodies = history.iter().filter_map(|event| event["body"].as_str());
+    let bodies: Vec<&str> = bodies.collect();
+    ensure!(bodies == ["before", "after"], "{bodies:?}");
     Ok(())
 }
 

@@ -123,3 +123,18 @@ pub(super) fn mute(world: &mut World, victim: usize) {
     );
     world.network.muted = Some((host, until));
 }
+
+/// Breaks all connections of a node, which runs on. Half of the time no message is lost.
+pub(super) fn reset(world: &mut World, victim: usize) {
+    world.counters.hit(Mark::Resets);
+    world.close_connections(victim);
+    for host in 0..world.hosts.len() {
+        world.close_connection(world.hosts[host], victim);
+    }
+    if world.random.per_mille(500) {
+        let (host, isolated) = (world.replicas[victim].host, false);
+        world.network.isolate(host, true);
+        let at = random_time(world, 10_000, 300_000);
+        world.schedule(at, Event::Isolate { host, isolated });
+    }
+}

@@ -90,10 +90,12 @@ impl World {
             Err(violation) => self.invariants.record(Err(violation)),
         }
         self.count_message(&message);
+        let message = self.as_known_to(node, message);
         self.transmit(node, to, Packet::Core(message));
     }
 
     fn count_message(&mut self, message: &Message) {
+        self.counters.hit(Mark::Messages);
         let mark = match message {
             Message::Nack(_) => Mark::Nacks,
             Message::Gap(_) => Mark::Gaps,

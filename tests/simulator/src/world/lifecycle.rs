@@ -14,8 +14,18 @@ use crate::violation::Violation;
 
 impl World {
     /// Kills a process, or interrupts the installation of a snapshot. The operating system keeps
-    /// what was written. The node restarts after `pause`, if there is one.
+    /// what was written, and closes the connections. The node restarts after `pause`, if there is
+    /// one.
     pub fn crash(&mut self, node: usize, pause: Option<Micros>) {
+        let was_running = self.replicas[node].process.is_some();
+        self.crash_silently(node, pause);
+        if was_running && self.replicas[node].process.is_none() {
+            self.close_connections(node);
+        }
+    }
+
+    /// The same without a sign to the other nodes.
+    fn crash_silently(&mut self, node: usize, pause: Option<Micros>) {
         let replica = &self.replicas[node];
         let ends = replica.process.is_some() || replica.installing;
         // A node with a rolled-back disk stays up until its core has halted. Otherwise it could
@@ -39,7 +49,7 @@ impl World {
 
     /// Cuts the power of a node. Its state may fall back to the last durable one.
     pub fn lose_power(&mut self, node: usize, pause: Option<Micros>) {
-        self.crash(node, pause);
+        self.crash_silently(node, pause);
         let replica = &mut self.replicas[node];
         if replica.process.is_some() {
             return;
@@ -140,6 +150,10 @@ impl World {
 
     fn run_process(&mut self, node: usize) {
         let seed = self.random.next();
+        let is_sleepless = self.random.per_mille(self.knobs.sleepless);
+        if is_sleepless {
+            self.counters.hit(Mark::Sleepless);
+        }
         let replica = &mut self.replicas[node];
         let image = &replica.disk.image;
         let configuration = image.configuration.clone();
@@ -167,6 +181,7 @@ impl World {
             served_snapshot: None,
             reported_low_space: false,
             compacted,
+            is_sleepless,
         });
         let verdict = self
             .invariants

@@ -51,7 +51,7 @@ impl World {
     /// The replica that last answered the client, and sometimes a random one.
     fn choose_target(&mut self, client: usize) -> usize {
         let mut target = self.clients.writers[client].target;
-        if !self.replicas[target].is_up(self.now) || self.random.per_mille(50) {
+        if !self.replicas[target].is_up(self.now) || self.random.per_mille(self.knobs.strays) {
             target = self.random_node();
             self.clients.writers[client].target = target;
         }

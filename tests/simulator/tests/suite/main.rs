@@ -9,3 +9,4 @@
 
 mod scenarios;
 mod seeds;
+mod sleep;

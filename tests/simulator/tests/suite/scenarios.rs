@@ -27,18 +27,18 @@ fn settled(seed: u64, count: usize) -> (World, usize, Ballot) {
 }
 
 /// Runs for a time, and fails on any violation.
-fn run_for(world: &mut World, time: Micros) {
+pub(crate) fn run_for(world: &mut World, time: Micros) {
     world.run(world.now + time);
     assert_eq!(world.invariants.violation, None);
 }
 
 /// Kills a node for good.
-fn kill(world: &mut World, node: usize) {
+pub(crate) fn kill(world: &mut World, node: usize) {
     world.crash(node, None);
     world.replicas[node].permanently_down = true;
 }
 
-fn elections(world: &World) -> u64 {
+pub(crate) fn elections(world: &World) -> u64 {
     world.counters.of(simulator::report::Mark::Elections)
 }
 
@@ -114,6 +114,10 @@ fn replaces_a_crashed_leader() {
     for count in [3, 5] {
         let name = format!("leader of {count} crashes");
         measure(&name, count, 450_000, 2, kill);
+        let name = format!("leader of {count} loses power");
+        measure(&name, count, 450_000, 2, |world, leader| {
+            world.lose_power(leader, None);
+        });
     }
 }
 

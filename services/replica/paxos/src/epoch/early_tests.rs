@@ -80,6 +80,7 @@ fn keeps_neither_heartbeats_nor_messages_of_the_ended_epoch() {
         round: 1,
         decided: Slot::GENESIS,
         disk_seq: DiskSeq(0),
+        calm: false,
     });
     bench.receive(2, ping);
     bench.receive(2, accept(ballot(1, 2), &[], 2));

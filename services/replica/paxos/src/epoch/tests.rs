@@ -24,6 +24,7 @@ fn ping(epoch: u64) -> Message {
         round: 1,
         decided: Slot::GENESIS,
         disk_seq: crate::ids::DiskSeq(0),
+        calm: false,
     })
 }
 

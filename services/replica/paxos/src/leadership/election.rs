@@ -1,6 +1,7 @@
 //! Heartbeat rounds, and what they show about the leader.
 //!
-//! Reads: `Tick`, `Ping`, `Pong`. Emits: `Ping`, `Pong`. Campaigns are in `campaign`.
+//! Reads: `Tick`, `Ping`, `Pong`. Emits: `Ping`, `Pong`. Campaigns are in `campaign`, and the
+//! time between two rounds is in `sleep`.
 //! Invariants: only answers to the current round's `Ping` are evidence, one per sender; a follower
 //! is happy only because of its own leader.
 //! Tests: tests/simulator
@@ -10,6 +11,7 @@ use alloc::vec::Vec;
 
 use crate::core::{Core, Role};
 use crate::ids::{Ballot, Millis, NodeId, Round, Slot};
+use crate::leadership::sleep::Sleep;
 use crate::limits::{
     DISCONNECTED_ROUNDS, HEARTBEAT_MAX_MS, HEARTBEAT_MS, LATE_ROUNDS_MAX, LEARNER_SILENCE_MS,
     LEARNERS_MAX, UNHAPPY_ROUNDS,
@@ -25,7 +27,7 @@ pub(crate) struct Election {
     pub(crate) round: u64,
     /// When the current round began.
     pub(crate) round_started: Millis,
-    /// When the previous round began.
+    /// When the previous round began, not counting a sleep.
     last_round_started: Millis,
     /// The longest time that an answer took recently. It shrinks by a quarter with each round.
     answer_ms: u64,
@@ -61,6 +63,10 @@ pub(crate) struct Election {
     /// When the last `Accept` at the promised ballot arrived. It shows that the leader works, even
     /// if its answers to this node's `Ping`s are lost.
     pub(crate) last_accept_at: Millis,
+    /// When the leader that this node followed last showed that it worked, besides by a `Pong`.
+    pub(crate) leader_seen_at: Millis,
+    /// Whether the rounds may slow down.
+    pub(crate) sleep: Sleep,
     /// Learners that have sent a `Ping` recently, at most [`LEARNERS_MAX`].
     pub(crate) learners: BTreeMap<NodeId, Learner>,
     /// The ballot of the current leader. For a voter this is always its own promise.
@@ -72,12 +78,15 @@ pub(crate) struct Election {
 pub(crate) struct Learner {
     pub(crate) decided: Slot,
     pub(crate) last_contact: Millis,
+    /// Its last `Ping` was calm, and this node has not woken it since.
+    pub(crate) may_sleep: bool,
 }
 
 /// The latest answer of a peer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct PeerView {
     pub(crate) pong: Pong,
+    /// When the answer arrived, or when the connection of the reachable peer broke after it.
     pub(crate) received_at: Millis,
     /// Since when the peer has been a candidate at its current ballot.
     pub(crate) candidate_since: Millis,
@@ -105,6 +114,8 @@ impl Election {
             leading_since: now,
             highest_round,
             last_accept_at: Millis(0),
+            leader_seen_at: Millis(0),
+            sleep: Sleep::ALERT,
             learners: BTreeMap::new(),
             known_leader: None,
         }
@@ -114,6 +125,7 @@ impl Election {
     pub(crate) fn begin_epoch(&mut self, now: Millis) {
         *self = Self {
             no_campaign_before: self.no_campaign_before,
+            leader_seen_at: self.leader_seen_at,
             ..Self::new(self.round, Round(0), now)
         };
     }
@@ -129,11 +141,13 @@ impl Election {
         self.learners.clear();
         self.failed_campaigns = 0;
         self.last_accept_at = Millis(0);
+        self.leader_seen_at = Millis(0);
+        self.sleep = Sleep::ALERT;
         self.known_leader = None;
     }
 
-    /// Length of a round: long enough for the answers of peers that are far away, or whose machine is
-    /// busy. Otherwise a working leader would be replaced again and again.
+    /// Length of a round without sleep: long enough for the answers of peers that are far away, or
+    /// whose machine is busy. Otherwise a working leader would be replaced again and again.
     pub(crate) fn round_ms(&self) -> u64 {
         let enough = self.answer_ms.saturating_mul(2);
         enough.clamp(HEARTBEAT_MS, HEARTBEAT_MAX_MS)
@@ -142,6 +156,11 @@ impl Election {
     /// Measures how long an answer took. One to an older round took at least as long as the previous
     /// round.
     fn measure_answer(&mut self, round: u64, now: Millis) {
+        // A paused peer may answer at any time of a sleep. If that counted, the next rounds would be
+        // as long as the sleep, and so would an election.
+        if self.is_complete_and_calm() && now.since(self.round_started) > self.round_ms() {
+            return;
+        }
         let asked_at = match self.round.wrapping_sub(round) {
             0 => self.round_started,
             1..=LATE_ROUNDS_MAX => self.last_round_started,
@@ -149,6 +168,16 @@ impl Election {
         };
         let took = now.since(asked_at).min(HEARTBEAT_MAX_MS / 2);
         self.answer_ms = self.answer_ms.max(took);
+    }
+
+    /// Whether exactly the peers of the previous round have answered in this one.
+    pub(crate) fn have_same_peers_answered(&self) -> bool {
+        self.current_pongs.keys().eq(self.last_pongs.keys())
+    }
+
+    /// Whether nothing but a sleep keeps this round going.
+    fn is_complete_and_calm(&self) -> bool {
+        self.sleep.is_calm() && self.have_same_peers_answered()
     }
 
     /// Remembers the commit index of a learner.
@@ -161,6 +190,7 @@ impl Election {
                 Learner {
                     decided,
                     last_contact: now,
+                    may_sleep: false,
                 },
             );
         }
@@ -180,7 +210,7 @@ impl Election {
         self.peer_views.get(&peer).map(|view| &view.pong)
     }
 
-    /// When the latest answer of a peer arrived.
+    /// When a peer was last known to be reachable.
     pub(crate) fn last_contact(&self, peer: NodeId) -> Option<Millis> {
         self.peer_views.get(&peer).map(|view| view.received_at)
     }
@@ -217,30 +247,6 @@ impl Election {
 }
 
 impl Core {
-    /// Until when a [`Tick`](crate::input::Input::Tick) has no effect, unless another input arrives before.
-    /// `None` while a timer may be due at any time. So an idle replica need not wake up for each tick.
-    #[must_use]
-    pub fn quiet_until(&self) -> Option<Millis> {
-        let is_settled = match &self.role {
-            Role::Follower => true,
-            Role::Candidate(_) => false,
-            Role::Leader(leader) => {
-                leader.transfer.is_none()
-                    && leader.peers.values().all(|peer| peer.up_to == leader.last)
-            }
-        };
-        let is_quiet = is_settled
-            && !self.is_activating()
-            && !self.admission.is_hello_due()
-            && self.election.campaign_at.is_none()
-            && self.fetching.is_idle()
-            && self.log.undecided(Slot::FIRST).next().is_none();
-        is_quiet.then(|| {
-            let election = &self.election;
-            election.round_started.plus(election.round_ms())
-        })
-    }
-
     /// A timeout that is given for rounds of [`HEARTBEAT_MS`], for rounds of the current length.
     pub(crate) fn stretched(&self, timeout_ms: u64) -> u64 {
         timeout_ms.saturating_mul(self.election.round_ms()) / HEARTBEAT_MS
@@ -257,7 +263,7 @@ impl Core {
         self.give_up_if_overdue();
         self.advance_transfer();
         self.step_down_if_stuck();
-        if self.now.since(self.election.round_started) >= self.election.round_ms() {
+        if self.now >= self.round_ends_at() {
             self.end_round();
             self.begin_round();
         }
@@ -272,18 +278,16 @@ impl Core {
     pub(crate) fn begin_round(&mut self) {
         let election = &mut self.election;
         election.round = election.round.wrapping_add(1);
-        (election.last_round_started, election.round_started) = (election.round_started, self.now);
+        let longest_ms = election.round_ms().saturating_mul(2);
+        let without_sleep = Millis(self.now.0.saturating_sub(longest_ms));
+        election.last_round_started = election.round_started.max(without_sleep);
+        election.round_started = self.now;
         election.answer_ms = election.answer_ms.saturating_sub(election.answer_ms / 4);
         assert!(
             election.current_pongs.is_empty(),
             "a round begins without answers"
         );
-        let ping = Ping {
-            epoch: self.configuration.epoch,
-            round: election.round,
-            decided: self.log.decided(),
-            disk_seq: self.reported_disk_seq(),
-        };
+        let ping = self.ping();
         for peer in self.peers() {
             self.send(peer, Message::Ping(ping));
         }
@@ -301,11 +305,25 @@ impl Core {
         self.send_confirm();
     }
 
+    pub(crate) fn ping(&self) -> Ping {
+        Ping {
+            epoch: self.configuration.epoch,
+            round: self.election.round,
+            decided: self.log.decided(),
+            disk_seq: self.reported_disk_seq(),
+            calm: self.election.sleep.is_calm(),
+        }
+    }
+
     pub(crate) fn on_ping(&mut self, from: NodeId, ping: Ping) {
         if self.configuration.voters.contains(&from) {
             self.witness(from, ping.disk_seq);
+            self.wake_for_ping(from, ping.calm);
         } else {
             self.election.record_learner(from, ping.decided, self.now);
+            if let Some(learner) = self.election.learners.get_mut(&from) {
+                learner.may_sleep = ping.calm;
+            }
         }
         if !self.is_voter() {
             return;
@@ -336,6 +354,7 @@ impl Core {
             chain: self.log.chain(),
             commit_latency_ms: self.persists.latency_ms(self.now),
             no_space: self.acceptor.no_space,
+            calm: self.election.sleep.is_calm(),
         };
         assert!(
             candidate.is_none() || pong.leading.is_none(),
@@ -384,6 +403,7 @@ impl Core {
 
     /// Evaluates the answers of the round.
     fn end_round(&mut self) {
+        let shows_trouble = self.round_shows_trouble();
         let election = &mut self.election;
         election.last_pongs = core::mem::take(&mut election.current_pongs);
         let own = usize::from(self.configuration.voters.contains(&self.me));
@@ -403,6 +423,8 @@ impl Core {
             self.trace(Event::QuorumConnected(connected));
         }
         self.election.happy = self.is_happy();
+        let had_trouble = shows_trouble || !self.election.happy;
+        self.election.sleep.end_round(had_trouble);
         if self.election.happy {
             self.election.unhappy_rounds = 0;
             self.election.campaign_at = None;
@@ -457,6 +479,11 @@ impl Core {
         if pong.leading.is_some() && pong.leading >= self.election.known_leader {
             self.set_known_leader(pong.leading);
         }
+        // The voters know the commit index of a learner only from its `Ping`. After a burst, one more
+        // round keeps them from taking it for a laggard while it sleeps.
+        if pong.decided > self.log.decided().next() {
+            self.election.sleep.request_round();
+        }
         if pong.decided > self.log.decided() {
             self.fetch(from, pong.decided);
         }
@@ -464,6 +491,7 @@ impl Core {
 
     /// Stops following the old leader, and gives the owner of the higher ballot time to take over.
     pub(crate) fn on_new_promise(&mut self) {
+        self.election.sleep.alert();
         self.election.happy = false;
         self.election.unhappy_rounds = 0;
         self.election.campaign_at = None;
@@ -499,6 +527,7 @@ impl Core {
             return;
         }
         self.election.known_leader = ballot;
+        self.election.sleep.alert();
         match ballot {
             Some(ballot) if ballot.node != self.me => self.trace(Event::Following(ballot)),
             Some(_) => {}

@@ -40,6 +40,7 @@ impl Core {
             deadline,
             notified_at: None,
         });
+        self.election.sleep.alert();
         self.advance_transfer();
     }
 
@@ -83,6 +84,7 @@ impl Core {
         let from_leader = request.ballot == ballot && ballot.node == from;
         if from_leader && matches!(self.role, Role::Follower) && self.may_promise() {
             self.election.campaign_at = None;
+            self.election.leader_seen_at = self.now;
             self.campaign();
         }
     }
@@ -90,6 +92,7 @@ impl Core {
     /// Reacts to a change of the free disk space.
     pub(crate) fn on_space(&mut self, low: bool) {
         self.acceptor.no_space = low;
+        self.election.sleep.alert();
         if low {
             self.transfer_if_unfit();
         } else {

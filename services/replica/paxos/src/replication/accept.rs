@@ -111,6 +111,10 @@ impl Core {
         self.enter_stream(&accept);
         self.record_leader(ballot);
         self.election.last_accept_at = self.now;
+        self.election.leader_seen_at = self.now;
+        if !accept.entries.is_empty() {
+            self.election.sleep.record_rows(self.now);
+        }
         self.accept_in_order(from, accept);
         self.learn_from_stream();
         self.fetch_below_base(from);

@@ -137,6 +137,7 @@ impl Core {
             "only the core ends and begins epochs"
         );
         if let Some(reason) = self.rejection(payload.len()) {
+            self.wake_if_not_leading();
             self.out.push(Output::Rejected { token, reason });
             return;
         }

@@ -21,7 +21,7 @@ pub(crate) struct Progress {
     /// The last slot that the acceptor has acknowledged; `base - 1` at first.
     pub(crate) up_to: Slot,
     /// When `up_to` last rose, when sending began after a pause, or when rows were last sent again.
-    last_progress: Millis,
+    pub(crate) last_progress: Millis,
     /// The last commit index that was sent to the acceptor.
     notified_decided: Slot,
     /// Whether the acceptor has shown that it knows this ballot.

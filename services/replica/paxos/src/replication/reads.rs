@@ -13,7 +13,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use crate::core::{Core, Role};
-use crate::ids::{NodeId, ReadToken, Slot};
+use crate::ids::{Millis, NodeId, ReadToken, Slot};
 use crate::limits::READS_MAX;
 use crate::message::{Confirm, Confirmed, Message, Nack};
 use crate::output::{Output, Rejection};
@@ -37,11 +37,17 @@ struct ConfirmRound {
     tokens: Vec<ReadToken>,
     /// The commit index at the beginning of the round.
     slot: Slot,
+    asked_at: Millis,
     /// The voters that have promised no higher ballot, without this node.
     confirmed: BTreeSet<NodeId>,
 }
 
 impl Reads {
+    /// When the current round began, if there is one.
+    pub(crate) fn asked_at(&self) -> Option<Millis> {
+        self.in_flight.as_ref().map(|round| round.asked_at)
+    }
+
     fn len(&self) -> usize {
         let round = self
             .in_flight
@@ -66,6 +72,7 @@ impl Core {
     /// Queues a linearizable read, or rejects it.
     pub(crate) fn on_read(&mut self, token: ReadToken) {
         if let Some(reason) = self.read_rejection() {
+            self.wake_if_not_leading();
             self.out.push(Output::ReadRejected { token, reason });
             return;
         }
@@ -102,6 +109,7 @@ impl Core {
         self.reads.in_flight = Some(ConfirmRound {
             tokens: core::mem::take(&mut self.reads.waiting),
             slot: decided,
+            asked_at: self.now,
             confirmed: BTreeSet::new(),
         });
         self.send_confirm();

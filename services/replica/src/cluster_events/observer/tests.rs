@@ -169,6 +169,20 @@ fn posts_an_election_until_it_is_applied() {
     assert_eq!(environment.wait(1_000), None);
 }
 
+/// The last heartbeat of a sleeping cluster may be a second older than the death of its leader.
+#[test]
+fn counts_the_gap_from_the_last_sign_of_the_previous_leader() {
+    let mut environment = Environment::following();
+    assert_eq!(environment.wait(0), None);
+    environment.status.leader_seen_at = Millis(900);
+    environment.now = Millis(1_100);
+    environment.lead(2);
+    let Some(ClusterEvent::Elected(elected)) = environment.wait(0) else {
+        panic!("the election is reported");
+    };
+    assert_eq!(elected.gap_ms, 200);
+}
+
 #[test]
 fn waits_until_the_leader_accepts_commands() {
     let mut environment = Environment::following();

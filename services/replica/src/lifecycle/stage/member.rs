@@ -191,7 +191,7 @@ impl Member {
             directory,
             driver: handle,
             peers,
-            callers: Callers::default(),
+            callers: Callers::new(Arc::clone(&signals)),
             reads,
             tail_hub: listeners.tail_hub,
             pending_requests: listeners.pending_requests,

@@ -205,6 +205,7 @@ fn learns_the_state_of_a_leaders_disk_from_its_pings() {
         round: 1,
         decided: Slot::GENESIS,
         disk_seq: DiskSeq(41),
+        calm: false,
     });
     bench.receive(2, ping);
     assert_eq!(sent(&bench.receive(2, hello(40))), [(2, reply(40, 41))]);
@@ -424,6 +425,7 @@ fn does_not_vote_in_an_ended_epoch() {
         round: 1,
         decided: slot(5),
         disk_seq: DiskSeq(9),
+        calm: false,
     });
     bench.receive(2, later);
     bench.receive(2, reply(0, 0));

@@ -15,6 +15,7 @@ fn ping(round: u64) -> Message {
         round,
         decided: Slot::GENESIS,
         disk_seq: DiskSeq(0),
+        calm: false,
     })
 }
 

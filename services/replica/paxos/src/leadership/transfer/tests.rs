@@ -156,6 +156,7 @@ fn full_disk_accepts_no_new_rows() {
         round: 1,
         decided: slot(1),
         disk_seq: crate::ids::DiskSeq(0),
+        calm: false,
     });
     let full = |o: &Output| {
         matches!(

@@ -354,6 +354,7 @@ fn voters_report_the_progress_of_learners() {
             round: 5,
             decided: slot(decided),
             disk_seq: crate::ids::DiskSeq(0),
+            calm: false,
         })
     };
     for node in 0..LEARNERS_MAX as u64 + 4 {

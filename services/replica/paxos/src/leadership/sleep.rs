@@ -1,0 +1,262 @@
+//! When heartbeats slow down to one round a second, and what wakes them.
+//!
+//! Reads: `ConnectionLost`, `Probe`, the flag `calm` in `Ping` and `Pong`, the state of `election`.
+//! Emits: `Ping` to sleeping learners.
+//! Invariants: a node sleeps only through a round that has confirmed the round before it; only a
+//! node's own observations make it alert, so two nodes never keep each other awake.
+//! Tests: below and tests/simulator
+//!
+//! To sleep is to postpone the end of a round whose answers have all arrived. A missing answer is
+//! therefore noticed as quickly as ever, and elections know nothing of sleep.
+
+use alloc::vec::Vec;
+
+use crate::core::{Core, Role};
+use crate::ids::{Millis, NodeId};
+use crate::limits::{
+    ALERT_ROUNDS, HEARTBEAT_MS, RECONNECT_MS, RETRANSMIT_MS, SLEEP_MS, STEADY_LOAD_MS, STUCK_MS,
+};
+use crate::message::{Message, Pong};
+
+/// The reasons not to sleep that the rest of the state does not show.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Sleep {
+    /// Rounds that must pass without a sign of trouble before this node is calm.
+    alert_rounds: u32,
+    /// Whether the next round was requested. Unlike an alert, this keeps no peer awake.
+    round_requested: bool,
+    /// When the first connection that broke in this round should be open again.
+    reconnected_at: Option<Millis>,
+    /// When the leader's rows began to arrive without a pause.
+    rows_since: Millis,
+    /// When its last rows arrived.
+    last_rows_at: Millis,
+}
+
+impl Sleep {
+    /// A process, and each epoch, begins alert.
+    pub(crate) const ALERT: Self = Self {
+        alert_rounds: ALERT_ROUNDS,
+        round_requested: false,
+        reconnected_at: None,
+        rows_since: Millis(0),
+        last_rows_at: Millis(0),
+    };
+
+    pub(crate) const fn is_calm(&self) -> bool {
+        self.alert_rounds == 0
+    }
+
+    /// Records a sign of trouble. It keeps this node awake, and every node that it reaches.
+    pub(crate) const fn alert(&mut self) {
+        self.alert_rounds = ALERT_ROUNDS;
+    }
+
+    /// Ends the sleep for one round.
+    pub(crate) const fn request_round(&mut self) {
+        self.round_requested = true;
+    }
+
+    pub(crate) const fn end_round(&mut self, had_trouble: bool) {
+        self.alert_rounds = self.alert_rounds.saturating_sub(1);
+        self.round_requested = false;
+        self.reconnected_at = None;
+        if had_trouble {
+            self.alert();
+        }
+    }
+
+    /// Records that rows of the leader have arrived.
+    pub(crate) const fn record_rows(&mut self, now: Millis) {
+        if now.since(self.last_rows_at) >= HEARTBEAT_MS {
+            self.rows_since = now;
+        }
+        self.last_rows_at = now;
+    }
+}
+
+impl Core {
+    /// Until when a [`Tick`](crate::input::Input::Tick) has no effect, unless another input arrives
+    /// before. The time may have passed already.
+    #[must_use]
+    pub fn quiet_until(&self) -> Millis {
+        let has_other_timers = match &self.role {
+            Role::Follower => false,
+            Role::Candidate(_) => true,
+            Role::Leader(leader) => leader.transfer.is_some(),
+        };
+        if has_other_timers || self.is_activating() || self.admission.is_hello_due() {
+            return self.now;
+        }
+        let stuck_at = self
+            .leading()
+            .and_then(|_| self.slots_waiting_since())
+            .map(|since| since.plus(self.stretched(STUCK_MS)));
+        let timers = [self.election.campaign_at, stuck_at].into_iter().flatten();
+        timers.fold(self.round_ends_at(), Millis::min)
+    }
+
+    /// Whether a write, a slot or a read is in progress, so that more inputs will follow shortly.
+    #[must_use]
+    pub fn is_busy(&self) -> bool {
+        !self.persists.is_idle() || self.waiting_since().is_some()
+    }
+
+    /// When the current round ends and the next one begins.
+    pub(crate) fn round_ends_at(&self) -> Millis {
+        let election = &self.election;
+        let round_ms = election.round_ms();
+        let earliest = election.round_started.plus(round_ms);
+        if !self.is_asleep() {
+            let reconnected_at = election.sleep.reconnected_at;
+            return reconnected_at.map_or(earliest, |at| at.max(earliest));
+        }
+        // A follower begins its round when the leader's `Ping` arrives, so its own timer is later.
+        let grace_ms = self.leading().map_or(HEARTBEAT_MS, |_| 0);
+        let latest = election.round_started.plus(SLEEP_MS).plus(grace_ms);
+        let alarms = [
+            self.waiting_since().map(|since| since.plus(round_ms)),
+            self.retransmission_due_at(),
+            self.steady_load_overdue_at(),
+        ];
+        let alarms = alarms.into_iter().flatten();
+        alarms.fold(latest, Millis::min).max(earliest)
+    }
+
+    /// Whether the answers of this round change nothing, and no work depends on the next round.
+    #[must_use]
+    pub fn is_asleep(&self) -> bool {
+        let election = &self.election;
+        let report = |pong: &Pong| (pong.leading, pong.happy, pong.no_space);
+        let mut answers = election
+            .current_pongs
+            .values()
+            .zip(election.last_pongs.values());
+        election.sleep.is_calm()
+            && !election.sleep.round_requested
+            && (self.admission.is_admitted() || !self.is_voter())
+            && !self.acceptor.paused
+            && self.fetching.is_idle()
+            && election.have_same_peers_answered()
+            && answers.all(|(pong, before)| {
+                pong.calm && pong.decided <= self.log.decided() && report(pong) == report(before)
+            })
+    }
+
+    /// Whether a peer was lost or found in the round that ends, a client has waited for as long as
+    /// a round, or a voter does not accept its rows.
+    pub(crate) fn round_shows_trouble(&self) -> bool {
+        let is_overdue = |since| self.now.since(since) >= self.election.round_ms();
+        !self.election.have_same_peers_answered()
+            || self.waiting_since().is_some_and(is_overdue)
+            || self
+                .retransmission_due_at()
+                .is_some_and(|at| self.now >= at)
+    }
+
+    /// Since when a slot or a linearizable read has waited without progress.
+    fn waiting_since(&self) -> Option<Millis> {
+        let waits = [self.slots_waiting_since(), self.reads.asked_at()];
+        waits.into_iter().flatten().min()
+    }
+
+    /// Since when a leader has waited for votes or for its disk, or a follower for a decision.
+    fn slots_waiting_since(&self) -> Option<Millis> {
+        let decided = self.log.decided();
+        let Role::Leader(leader) = &self.role else {
+            let undecided = self.acceptor.stream.filter(|stream| stream.up_to > decided);
+            return undecided.map(|_| self.election.last_accept_at);
+        };
+        let votes = (leader.last > decided).then_some(leader.last_progress);
+        let written_at = Millis(self.now.0.saturating_sub(self.persists.oldest_ms(self.now)));
+        let disk = (!self.persists.is_idle()).then_some(written_at);
+        votes.into_iter().chain(disk).min()
+    }
+
+    /// When this leader must send rows again to a peer that answers heartbeats.
+    fn retransmission_due_at(&self) -> Option<Millis> {
+        let Role::Leader(leader) = &self.role else {
+            return None;
+        };
+        let lagging = leader.peers.iter().filter(|(peer, progress)| {
+            progress.up_to < leader.last && self.election.is_reachable(**peer)
+        });
+        let since = lagging.map(|(_, progress)| progress.last_progress).min()?;
+        Some(since.plus(self.stretched(RETRANSMIT_MS)))
+    }
+
+    /// When a follower checks on a leader whose rows arrived steadily and then stopped. Under load
+    /// the rows take the place of heartbeats. A lone command causes no such round.
+    fn steady_load_overdue_at(&self) -> Option<Millis> {
+        let election = &self.election;
+        let sleep = &election.sleep;
+        let was_steady = sleep.last_rows_at.since(sleep.rows_since) >= STEADY_LOAD_MS;
+        let overdue_at = sleep.last_rows_at.plus(election.round_ms());
+        (was_steady && overdue_at > election.round_started).then_some(overdue_at)
+    }
+
+    /// Begins a round if the voter `from` is alert, or if it leads and begins its own. Rounds that
+    /// begin together share frames and wake-ups. A voter pings a learner only to wake it.
+    pub(crate) fn wake_for_ping(&mut self, from: NodeId, calm: bool) {
+        let joins_leader = self.leader_hint() == Some(from)
+            && self.now.since(self.election.round_started) >= SLEEP_MS / 2;
+        if !calm || joins_leader || !self.is_voter() {
+            self.election.sleep.request_round();
+        }
+    }
+
+    /// Reacts to a refused request. A client turns to a follower when the leader does not answer.
+    pub(crate) fn wake_if_not_leading(&mut self) {
+        if self.leading().is_none() {
+            self.election.sleep.alert();
+        }
+    }
+
+    /// Wakes failure detection. If the peer is the leader, the current round counts as missed.
+    ///
+    /// The next round waits [`RECONNECT_MS`]. Otherwise a firewall that resets the connections of a
+    /// working leader would make all nodes send their `Ping`s into the gap, and cause an election.
+    pub(crate) fn on_connection_lost(&mut self, peer: NodeId) {
+        if !self.configuration.voters.contains(&peer) {
+            return;
+        }
+        let (now, is_leader) = (self.now, self.leader_hint() == Some(peer));
+        let election = &mut self.election;
+        election.sleep.alert();
+        let reconnected_at = &mut election.sleep.reconnected_at;
+        reconnected_at.get_or_insert_with(|| now.plus(RECONNECT_MS));
+        if !election.is_reachable(peer) {
+            return;
+        }
+        if let Some(view) = election.peer_views.get_mut(&peer) {
+            view.received_at = now;
+        }
+        if is_leader {
+            election.leader_seen_at = now;
+            election.current_pongs.remove(&peer);
+        }
+    }
+
+    /// Makes every node that works send a message within a round.
+    pub(crate) fn on_probe(&mut self) {
+        self.election.sleep.request_round();
+        if self.is_voter() {
+            self.wake_learners();
+        }
+    }
+
+    /// Pings the learners that may be asleep, each at most once per round of its own. They receive
+    /// no `Accept`, so nothing else would tell them of a decision.
+    pub(crate) fn wake_learners(&mut self) {
+        let learners = self.election.learners.iter_mut();
+        let sleeping: Vec<NodeId> = learners
+            .filter_map(|(node, learner)| core::mem::take(&mut learner.may_sleep).then_some(*node))
+            .collect();
+        for node in sleeping {
+            self.send(node, Message::Ping(self.ping()));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,151 @@
+//! Publishes the core's status to the other tasks, and does the chores that depend on it.
+//!
+//! Must hold: the published status is at most [`STATUS_INTERVAL`] late. A lone command and a
+//! heartbeat round are published in their own turns, so they need no further wake-up. Under load
+//! there is one status per interval. Tests: below.
+
+use std::time::Instant;
+
+use paxos::ids::Millis;
+use paxos::input::Input;
+use paxos::status::{RoleName, Status};
+
+use super::Driver;
+use super::quorum::QuorumChange;
+use crate::limits::{STATUS_BURST, STATUS_INTERVAL};
+
+/// Decides after each turn whether to publish.
+#[derive(Debug)]
+pub(super) struct Publisher {
+    /// The first turn that is not published.
+    outdated_since: Option<Instant>,
+    /// When all publications so far would have happened, at one per interval.
+    paid_until: Instant,
+    /// Whether a tick or an event of the core is not published. Its watchers are notified even of an
+    /// unchanged status, because some of them have no timer of their own.
+    has_news: bool,
+}
+
+impl Publisher {
+    pub(super) const fn new(now: Instant) -> Self {
+        Self {
+            outdated_since: None,
+            paid_until: now,
+            has_news: false,
+        }
+    }
+
+    pub(super) const fn note_news(&mut self) {
+        self.has_news = true;
+    }
+
+    /// When a turn is needed, because an earlier one is not published.
+    pub(super) fn due_at(&self) -> Option<Instant> {
+        self.outdated_since.map(|since| since + STATUS_INTERVAL)
+    }
+
+    /// Whether to publish the turn that ends. A busy core has another turn soon, and clients wait for
+    /// what it has just sent.
+    fn end_turn(&mut self, now: Instant, is_busy: bool) -> bool {
+        let since = *self.outdated_since.get_or_insert(now);
+        let credit_until = now + STATUS_INTERVAL * STATUS_BURST;
+        let paid_until = self.paid_until.max(now) + STATUS_INTERVAL;
+        let is_wanted = self.has_news || !is_busy;
+        let is_due = now >= since + STATUS_INTERVAL || (is_wanted && paid_until <= credit_until);
+        if is_due {
+            self.outdated_since = None;
+            self.paid_until = paid_until.min(credit_until);
+        }
+        is_due
+    }
+}
+
+impl Driver {
+    pub(super) fn publish_if_due(&mut self, now: Millis, clock: Instant) {
+        if !self.publisher.end_turn(clock, self.core.is_busy()) {
+            return;
+        }
+        let status = self.core.status();
+        self.watch_quorum(&status, clock);
+        let voters = &status.configuration.voters;
+        let newest = machine::limits::BATCH_VERSION;
+        self.all_understand_newest = self.directory.all_understand(voters, newest);
+        self.signals
+            .note_all_understand_newest(self.all_understand_newest);
+        self.signals.note_log_begins_after(status.compacted_to);
+        if let Some(up_to) = self.compaction.next_target(&status, &self.signals) {
+            self.step(now, Input::Compact { up_to });
+        }
+        let has_news = std::mem::take(&mut self.publisher.has_news);
+        self.status.send_if_modified(|published| {
+            let has_changed = *published != status;
+            *published = status;
+            has_changed || has_news
+        });
+        self.execute();
+    }
+
+    fn watch_quorum(&mut self, status: &Status, clock: Instant) {
+        let stranded = !status.quorum_connected && !status.accepts_proposals && !status.unsettled;
+        if status.role == RoleName::Leader && stranded {
+            self.on_no_quorum();
+        }
+        match self.quorum.update(status.quorum_connected, clock) {
+            Some(QuorumChange::Connected) => {
+                tracing::info!("connected to a majority of the voters")
+            }
+            Some(QuorumChange::Lost) => {
+                tracing::warn!("no majority of the voters is reachable: nothing can be committed");
+            }
+            None => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::{Instant, Publisher, STATUS_BURST, STATUS_INTERVAL};
+
+    #[test]
+    fn publishes_a_lone_command_without_a_further_turn() {
+        let start = Instant::now();
+        let mut publisher = Publisher::new(start);
+        for second in 0..3 {
+            let now = start + Duration::from_secs(second);
+            assert!(!publisher.end_turn(now, true), "it is proposed");
+            assert_eq!(publisher.due_at(), Some(now + STATUS_INTERVAL));
+            for turn in ["decided", "accepted by all", "applied"] {
+                assert!(publisher.end_turn(now, false), "{turn}");
+                assert_eq!(publisher.due_at(), None, "{turn}");
+            }
+        }
+    }
+
+    #[test]
+    fn publishes_news_of_a_busy_core_at_once() {
+        let now = Instant::now();
+        let mut publisher = Publisher::new(now);
+        publisher.note_news();
+        assert!(publisher.end_turn(now, true));
+    }
+
+    #[test]
+    fn publishes_once_per_interval_under_load_and_then_the_last_turn() {
+        const INTERVALS: u32 = 50;
+        for is_busy in [false, true] {
+            let mut now = Instant::now();
+            let mut publisher = Publisher::new(now);
+            let mut published = 0;
+            for _ in 0..INTERVALS * 100 + 50 {
+                now += STATUS_INTERVAL / 100;
+                published += u32::from(publisher.end_turn(now, is_busy));
+            }
+            assert!((INTERVALS - 1..=INTERVALS + STATUS_BURST).contains(&published));
+            let due = publisher.due_at().expect("the last turn is not published");
+            assert!(due <= now + STATUS_INTERVAL);
+            assert!(publisher.end_turn(due, is_busy));
+        }
+    }
+}
