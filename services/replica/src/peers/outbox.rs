@@ -152,6 +152,7 @@ mod tests {
             round,
             decided: Slot::GENESIS,
             disk_seq: paxos::DiskSeq(0),
+            calm: false,
         })
     }
 
