@@ -21,7 +21,10 @@ where
     S: AsyncFnOnce(T, Token) -> Result<(), Box<dyn Error>>,
 {
     let config = config::load_or_exit::<T>(args);
-    keep_freed_memory();
+    if let Err(error) = allocator::start() {
+        print_error(&format!("start the thread that returns memory: {error}"));
+        return ExitCode::FAILURE;
+    }
     let ended = runtime(config.settings().worker_threads()).and_then(|runtime| {
         let ended = runtime.block_on(serve_with_telemetry(config, serve));
         shutdown::close_runtime(runtime);
@@ -31,14 +34,6 @@ where
         Ok(()) => ExitCode::SUCCESS,
         Err(_) => ExitCode::FAILURE,
     }
-}
-
-/// glibc returns freed memory to the kernel once it exceeds twice the largest block freed so far
-/// (mallopt(3), "dynamic mmap threshold"). With that at 1 MiB, each chunk of a file would get new pages,
-/// which takes a sixth of the time of an upload.
-fn keep_freed_memory() {
-    const BLOCK_BYTES: usize = 8 * 1024 * 1024;
-    drop(std::hint::black_box(Vec::<u8>::with_capacity(BLOCK_BYTES)));
 }
 
 fn runtime(threads: Option<usize>) -> Result<Runtime, Box<dyn Error>> {

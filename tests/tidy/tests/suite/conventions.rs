@@ -116,7 +116,8 @@ fn dependencies_point_one_way() -> Result<()> {
     let allowed: BTreeMap<&str, &[&str]> = BTreeMap::from([
         ("paxos", &[][..]),
         ("proto", &[]),
-        ("ops", &[]),
+        ("allocator", &[]),
+        ("ops", &["allocator"]),
         ("tls", &[]),
         ("bucket", &[]),
         ("sqlite", &[]),
