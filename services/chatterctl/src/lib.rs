@@ -26,6 +26,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use clap::{CommandFactory as _, FromArgMatches as _};
+use tokio::runtime::Builder;
 
 use crate::cli::{Cli, Command};
 use crate::output::Output;
@@ -51,7 +52,12 @@ pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
     let command = help::with_groups(cli::with_services(Cli::command().name(name), services));
     let cli =
         Cli::from_arg_matches(&command.get_matches_from(args)).unwrap_or_else(|error| error.exit());
-    let runtime = match tokio::runtime::Runtime::new() {
+    let mut builder = match cli.command {
+        // It runs as long as the cluster, and only waits.
+        Command::Supervise(_) => Builder::new_current_thread(),
+        _ => Builder::new_multi_thread(),
+    };
+    let runtime = match builder.enable_all().build() {
         Ok(runtime) => runtime,
         Err(error) => {
             Output::stderr_line(&format!("error: start the runtime: {error}"));

@@ -25,6 +25,7 @@ mod persistent_error;
 mod probe;
 mod public;
 mod server_verifier;
+mod stamps;
 mod trust;
 
 pub mod authority;

@@ -9,7 +9,7 @@ pub(crate) const HANDSHAKES_MAX: usize = 256;
 pub(crate) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Connections that wait for the server after their handshake.
 pub(crate) const READY_MAX: usize = 16;
-/// Interval at which certificate files are read. Orchestrators take a minute to write a new one,
+/// Interval at which certificate files are checked. Orchestrators take a minute to write a new one,
 /// but an operator who waits for it should not have to.
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// Size of a certificate or key file; a bundle of a dozen authorities has 20 KiB.

@@ -24,6 +24,7 @@ use crate::material::{
     CERTIFICATE_FILE, Error, KEY_FILE, certified, expiry_and_serial, key_mismatch, read,
 };
 use crate::persistent_error::PersistentError;
+use crate::stamps::Stamps;
 
 /// WebSockets start as an HTTP/1.1 request, for which browsers open a separate connection.
 const HTTP1: &[u8] = b"http/1.1";
@@ -64,7 +65,8 @@ impl Public {
             directory: directory.to_owned(),
             current: RwLock::new(Arc::new(pair.serve(directory)?)),
         });
-        tokio::spawn(follow(Arc::downgrade(&public), pair));
+        let stamps = Stamps::new(directory, &[CERTIFICATE_FILE, KEY_FILE]);
+        tokio::spawn(follow(Arc::downgrade(&public), pair, stamps));
         Ok(public)
     }
 
@@ -128,7 +130,8 @@ impl Pair {
 }
 
 /// Polls the files until the port is dropped.
-async fn follow(public: Weak<Public>, mut known: Pair) {
+async fn follow(public: Weak<Public>, mut known: Pair, mut stamps: Stamps) {
+    let mut error = String::new();
     let mut persistent_error = PersistentError::default();
     let mut warning = ExpiryWarning::default();
     loop {
@@ -146,6 +149,10 @@ async fn follow(public: Weak<Public>, mut known: Pair) {
         let Some(public) = public.upgrade() else {
             return;
         };
+        // Files that were refused may become valid by the passing of time.
+        if !stamps.may_have_changed() && error.is_empty() {
+            continue;
+        }
         let (directory, before) = (public.directory.clone(), known.clone());
         let reloaded = tokio::task::spawn_blocking(move || {
             let pair = Pair::read(&directory)?;
@@ -159,7 +166,7 @@ async fn follow(public: Weak<Public>, mut known: Pair) {
         let Ok(reloaded) = reloaded.await else {
             return;
         };
-        let error = match reloaded {
+        error = match reloaded {
             Ok(None) => String::new(),
             Ok(Some((pair, served))) => {
                 *public

@@ -12,8 +12,9 @@ use tokio::time::sleep;
 use crate::expiry::{ExpiryWarning, days_left};
 use crate::identity::{Identity, Role};
 use crate::limits::POLL_INTERVAL;
-use crate::material::{Error, Files, Material};
+use crate::material::{CA_FILE, CERTIFICATE_FILE, Error, Files, KEY_FILE, Material};
 use crate::persistent_error::PersistentError;
+use crate::stamps::Stamps;
 
 /// Certificate and trusted authorities of this process.
 #[derive(Debug)]
@@ -54,12 +55,18 @@ impl Trust {
     pub(crate) async fn follow(self: Arc<Self>, mut current_files: Files) {
         let mut warning = ExpiryWarning::default();
         let mut persistent_error = PersistentError::default();
+        let mut stamps = Stamps::new(&self.directory, &[CA_FILE, CERTIFICATE_FILE, KEY_FILE]);
+        let mut error = String::new();
         while Arc::strong_count(&self) > 1 {
             let current = self.current();
             let expiry_and_serial = (current.expires, current.serial.as_str());
             warning.check("service", expiry_and_serial, &self.directory);
             sleep(POLL_INTERVAL).await;
-            let error = match self.reload(&mut current_files).await {
+            // Files that were refused may become valid by the passing of time.
+            if !stamps.may_have_changed() && error.is_empty() {
+                continue;
+            }
+            error = match self.reload(&mut current_files).await {
                 Ok(()) => String::new(),
                 Err(error) => error.to_string(),
             };

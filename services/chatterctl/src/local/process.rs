@@ -103,8 +103,25 @@ enum Running {
     },
 }
 
-/// How often an adopted process is checked.
+/// How often an adopted process is checked, where the system does not report its end.
 const ADOPTED_POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// Waits for the end of a process that is not a child. `None`: the kernel is too old for that.
+#[cfg(target_os = "linux")]
+async fn wait_for_exit(pid: u32, log: &std::path::Path) -> Option<()> {
+    use rustix::process::{PidfdFlags, pidfd_open};
+    use tokio::net::unix::pipe::Receiver;
+
+    let id = Pid::from_raw(i32::try_from(pid).ok()?)?;
+    let process = pidfd_open(id, PidfdFlags::empty()).ok()?;
+    // It is no pipe, but is never read: it only becomes readable. `AsyncFd` would need unsafe code.
+    let process = Receiver::from_owned_fd_unchecked(process).ok()?;
+    // Checked after the descriptor is open, because the id may have gone to another process.
+    if is_service(pid, log) {
+        process.readable().await.ok()?;
+    }
+    Some(())
+}
 
 impl Running {
     fn pid(&self) -> Option<u32> {
@@ -122,6 +139,8 @@ impl Running {
                 status.unwrap_or_default()
             }
             Self::Adopted { pid, log } => {
+                #[cfg(target_os = "linux")]
+                wait_for_exit(*pid, log).await;
                 while is_service(*pid, log) {
                     sleep(ADOPTED_POLL_INTERVAL).await;
                 }
