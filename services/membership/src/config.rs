@@ -23,7 +23,8 @@ ops::settings! {
         /// Number of replicas in the first configuration, 1 to 7.
         #[range(1..=REPLICAS_MAX)]
         pub replicas: usize = 3,
-        /// Interval at which replicas and gateways send heartbeats, in milliseconds.
+        /// Interval of heartbeats, in milliseconds. A voter that reaches all others sends every second
+        /// one, which counts for two; a gateway sends every tenth.
         #[range(50..=10_000)]
         pub heartbeat_ms: u32 = 500,
         /// Time without heartbeats after which a replica is suspected, in milliseconds.
@@ -46,6 +47,11 @@ impl Settings for Options {
     const PREFIX: &'static str = "CHATTERBOX_MEMBERSHIP_";
     const ABOUT: &'static str =
         "Registers replicas, bootstraps the cluster and replaces dead voters.";
+
+    /// The service handles a few small messages per second.
+    fn worker_threads(&self) -> Option<usize> {
+        Some(1)
+    }
 
     fn validate(&self, errors: &mut ConfigErrors) {
         errors.check(

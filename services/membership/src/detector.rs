@@ -25,6 +25,12 @@ impl Detector {
         self.silence(last_heartbeat, now).is_some()
     }
 
+    /// When a node will be suspected, unless it sends a heartbeat before.
+    #[must_use]
+    pub fn deadline(&self, last_heartbeat: Option<Uptime>) -> Uptime {
+        last_heartbeat.unwrap_or_default() + self.timeout
+    }
+
     /// How long a suspected node has been silent; `None` if it is not suspected.
     #[must_use]
     pub fn silence(&self, last_heartbeat: Option<Uptime>, now: Uptime) -> Option<Duration> {

@@ -32,8 +32,12 @@ pub const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause between bootstrap rounds that made no progress.
 pub const ROUND_PAUSE: Duration = Duration::from_millis(250);
 
-/// Interval of failure detection.
-pub const SWEEP_INTERVAL: Duration = Duration::from_millis(250);
+/// Longest pause of failure detection and planning. Both also run after each heartbeat of a replica,
+/// and when a suspicion is due.
+pub const SWEEP_INTERVAL_MAX: Duration = Duration::from_secs(2);
+
+/// Responses that wait for the transport of one stream. Each replaces the one before.
+pub const RESPONSES_READY_MAX: usize = 1;
 
 /// Pause after a failed change; doubles with each further failure …
 pub const FAILURE_BACKOFF: Duration = Duration::from_secs(1);

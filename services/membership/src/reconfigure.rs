@@ -9,7 +9,7 @@ use ops::shutdown::Token;
 use proto::v1::{ReconfigureRequest, TransferLeadRequest};
 
 use crate::admin::{self, CallError};
-use crate::limits::{CHANGE_TIMEOUT, SWEEP_INTERVAL};
+use crate::limits::CHANGE_TIMEOUT;
 use crate::plan::Step;
 use crate::service::{PlannedChange, Service};
 
@@ -27,9 +27,8 @@ impl Reconfigurer {
 
     /// Executes due changes until `shutdown`.
     pub async fn run(self, shutdown: Token) {
-        let mut pause = tokio::time::interval(SWEEP_INTERVAL);
-        pause.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        while shutdown.run_until_cancelled(pause.tick()).await.is_some() {
+        let swept = || shutdown.run_until_cancelled(self.service.wait_for_sweep());
+        while swept().await.is_some() {
             // The leader may have received a call that is cancelled here. Heartbeats show its
             // effect.
             let _ = shutdown.run_until_cancelled(self.execute_due()).await;

@@ -21,7 +21,7 @@ pub struct Server {
     pub address: String,
     /// Version of the replica; empty if it has only sent heartbeats since this process started.
     pub version: String,
-    /// `None`: this process has not received any.
+    /// `None`: this process has not received any. In the future if the replica skips its next one.
     pub last_heartbeat: Option<Uptime>,
     /// 0: it has none yet.
     pub node: u64,
@@ -216,6 +216,20 @@ impl Registry {
             Some(genesis_voter) => self.servers.get(&genesis_voter.disk_id),
             None => self.servers.values().find(|server| server.node == node),
         }
+    }
+
+    /// The entry of a disk, if this process of a replica has sent its last heartbeat.
+    pub fn of_process(&mut self, disk: &str, process: u64) -> Option<&mut Server> {
+        let server = self.servers.get_mut(disk);
+        server.filter(|server| server.process == process)
+    }
+
+    /// When the next node will be suspected, unless it sends a heartbeat before.
+    #[must_use]
+    pub fn next_suspicion(&self, detector: Detector) -> Option<Uptime> {
+        let trusted = self.servers.values().filter(|server| !server.suspected);
+        let deadlines = trusted.map(|server| detector.deadline(server.last_heartbeat));
+        deadlines.min()
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &Server> {

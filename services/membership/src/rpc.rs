@@ -1,5 +1,7 @@
 //! The gRPC server: validates requests and passes them to [`Service`].
 
+mod stream;
+
 use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -11,8 +13,9 @@ use proto::v1::membership_server::{Membership, MembershipServer};
 use tls::Role::{Gateway, Membership as OwnRole, Operator, Replica};
 use tls::access::Table;
 use tokio::net::TcpListener;
+use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Server;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response, Status, Streaming};
 
 use crate::errors::Error;
 use crate::genesis::Genesis;
@@ -38,6 +41,10 @@ const ACCESS: Table = &[
     ("chatterbox.v1.Membership/Register", &[Replica]),
     ("chatterbox.v1.Membership/Heartbeat", &[Replica, Gateway]),
     (
+        "chatterbox.v1.Membership/StreamHeartbeats",
+        &[Replica, Gateway],
+    ),
+    (
         "chatterbox.v1.Membership/GetServers",
         // Also its own role, for `chatterbox status` inside the container.
         &[Replica, Gateway, OwnRole, Operator],
@@ -48,6 +55,26 @@ const ACCESS: Table = &[
 struct Rpc {
     service: Service,
     store: Store,
+    /// Ends the streams.
+    shutdown: Token,
+}
+
+/// The other end of a connection.
+#[derive(Clone, Copy)]
+struct Caller {
+    /// `None` without TLS.
+    role: Option<tls::Role>,
+    source: Option<SocketAddr>,
+}
+
+impl Caller {
+    fn of<T>(request: &Request<T>) -> Self {
+        let peer = request.extensions().get::<tls::Peer>();
+        Self {
+            role: tls::Peer::role(request),
+            source: peer.and_then(|peer| peer.address),
+        }
+    }
 }
 
 /// Serves membership, health and reflection until `shutdown`.
@@ -64,8 +91,12 @@ pub async fn serve(
         .register_encoded_file_descriptor_set(proto::v1::FILE_DESCRIPTOR_SET)
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
         .build_v1()?;
-    let membership =
-        MembershipServer::new(Rpc { service, store }).max_decoding_message_size(MESSAGE_BYTES_MAX);
+    let rpc = Rpc {
+        service,
+        store,
+        shutdown: shutdown.clone(),
+    };
+    let membership = MembershipServer::new(rpc).max_decoding_message_size(MESSAGE_BYTES_MAX);
     let server = Server::builder()
         // Enforces the roles of the callers' certificates.
         .layer(tls.access(ACCESS))
@@ -115,27 +146,20 @@ impl Membership for Rpc {
         &self,
         request: Request<v1::HeartbeatRequest>,
     ) -> Result<Response<v1::HeartbeatResponse>, Status> {
-        let role = tls::Peer::role(&request);
-        let peer = request.extensions().get::<tls::Peer>();
-        let source = peer.and_then(|peer| peer.address);
-        let v1::HeartbeatRequest { cluster_id, kind } = request.into_inner();
-        check_role(role, kind.as_ref())?;
-        let cluster_id = limited_text("cluster_id", cluster_id)?;
-        let answer = match kind {
-            Some(Kind::Replica(mut beat)) => {
-                beat.disk_id = required_text("replica.disk_id", beat.disk_id)?;
-                beat.address = address(beat.address)?;
-                self.service.replica_heartbeat(&cluster_id, beat)?
-            }
-            Some(Kind::Gateway(mut beat)) => {
-                beat.name = required_text("gateway.name", beat.name)?;
-                beat.address = limited_text("gateway.address", beat.address)?;
-                beat.address = gateway_address(beat.address, source);
-                self.service.gateway_heartbeat(&cluster_id, beat)?
-            }
-            None => return Err(invalid("kind", "must be replica or gateway").into()),
-        };
-        Ok(Response::new(answer))
+        let caller = Caller::of(&request);
+        heartbeat(&self.service, caller, request.into_inner()).map(Response::new)
+    }
+
+    type StreamHeartbeatsStream = ReceiverStream<Result<v1::StreamHeartbeatsResponse, Status>>;
+
+    async fn stream_heartbeats(
+        &self,
+        request: Request<Streaming<v1::StreamHeartbeatsRequest>>,
+    ) -> Result<Response<Self::StreamHeartbeatsStream>, Status> {
+        let caller = Caller::of(&request);
+        let (service, shutdown) = (self.service.clone(), self.shutdown.clone());
+        let responses = stream::start(service, caller, request.into_inner(), shutdown);
+        Ok(Response::new(ReceiverStream::new(responses)))
     }
 
     async fn get_servers(
@@ -158,6 +182,30 @@ impl Membership for Rpc {
             .set_draining(&self.store, node, draining)
             .await?;
         Ok(Response::new(v1::SetDrainingResponse { address }))
+    }
+}
+
+fn heartbeat(
+    service: &Service,
+    caller: Caller,
+    request: v1::HeartbeatRequest,
+) -> Result<v1::HeartbeatResponse, Status> {
+    let v1::HeartbeatRequest { cluster_id, kind } = request;
+    check_role(caller.role, kind.as_ref())?;
+    let cluster_id = limited_text("cluster_id", cluster_id)?;
+    match kind {
+        Some(Kind::Replica(mut beat)) => {
+            beat.disk_id = required_text("replica.disk_id", beat.disk_id)?;
+            beat.address = address(beat.address)?;
+            Ok(service.replica_heartbeat(&cluster_id, beat)?)
+        }
+        Some(Kind::Gateway(mut beat)) => {
+            beat.name = required_text("gateway.name", beat.name)?;
+            beat.address = limited_text("gateway.address", beat.address)?;
+            beat.address = gateway_address(beat.address, caller.source);
+            Ok(service.gateway_heartbeat(&cluster_id, beat)?)
+        }
+        None => Err(invalid("kind", "must be replica or gateway").into()),
     }
 }
 

@@ -3,15 +3,15 @@
 //! One mutex guards the state. It is held for microseconds and never across an await. [`Service`]
 //! is a cheap handle.
 
+mod detection;
 mod planning;
 mod refusals;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use ops::shutdown::Token;
 use proto::v1;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, watch};
 use uuid::Uuid;
 
 use crate::bootstrap::{Action, Bootstrap, Event};
@@ -19,7 +19,7 @@ use crate::config::Options;
 use crate::detector::{Detector, Uptime};
 use crate::errors::Error;
 use crate::genesis::{DiskId, Genesis};
-use crate::limits::{REPLICAS_MAX, SWEEP_INTERVAL};
+use crate::limits::REPLICAS_MAX;
 use crate::registry::{EPOCH_FIRST, Registry, Voters};
 pub use planning::PlannedChange;
 use planning::Planning;
@@ -49,6 +49,12 @@ struct Inner {
     draining: tokio::sync::Mutex<()>,
     /// Notified when bootstrapping may have work.
     wake: Notify,
+    /// Notified when a replica has reported, or an operator has drained a node.
+    reported: Notify,
+    /// Notified after each sweep, because a change of voters may be due.
+    swept: Notify,
+    /// The nodes as of the last sweep, without what changes all the time. Streams watch it.
+    outline: watch::Sender<Vec<v1::Server>>,
 }
 
 #[derive(Debug)]
@@ -117,6 +123,9 @@ impl Service {
             }),
             draining: tokio::sync::Mutex::new(()),
             wake: Notify::new(),
+            reported: Notify::new(),
+            swept: Notify::new(),
+            outline: watch::Sender::default(),
         }))
     }
 
@@ -201,6 +210,7 @@ impl Service {
             join,
         };
         drop(guard);
+        self.0.reported.notify_one();
         self.0.wake.notify_one();
         Ok(answer)
     }
@@ -270,6 +280,7 @@ impl Service {
         server.stuck_chunks = heartbeat.stuck_chunks;
         server.unreachable = unreachable_voters(&heartbeat.missed);
         server.count_caught_up(standby, highest_decided, unbroken);
+        self.0.reported.notify_one();
         Ok(self.heartbeat_response(state, now))
     }
 
@@ -308,7 +319,13 @@ impl Service {
         v1::HeartbeatResponse {
             heartbeat_ms: self.0.heartbeat_ms,
             servers: self.all_servers(state, now),
+            streams_heartbeats: true,
         }
+    }
+
+    #[must_use]
+    pub fn heartbeat_ms(&self) -> u32 {
+        self.0.heartbeat_ms
     }
 
     /// All known replicas, with the drained ones marked.
@@ -411,28 +428,6 @@ impl Service {
     /// Waits until bootstrapping may have work.
     pub async fn wait_for_work(&self) {
         self.0.wake.notified().await;
-    }
-
-    /// Updates suspicions until `shutdown`, and logs changes.
-    pub async fn detect_failures(&self, shutdown: Token) {
-        let mut pause = tokio::time::interval(SWEEP_INTERVAL);
-        while shutdown.run_until_cancelled(pause.tick()).await.is_some() {
-            let now = self.uptime();
-            let mut state = self.lock();
-            for change in state.registry.sweep(self.0.detector, self.0.forget, now) {
-                let node = state
-                    .bootstrap
-                    .genesis()
-                    .and_then(|genesis| genesis.voter(&change.disk));
-                let node = node.map_or_else(String::new, |voter| format!("r{}", voter.node));
-                if change.suspected {
-                    tracing::warn!(node, address = change.address, "suspected: no heartbeats");
-                } else {
-                    tracing::info!(node, address = change.address, "heartbeats received again");
-                }
-            }
-            state.forget_departed(now);
-        }
     }
 
     fn uptime(&self) -> Uptime {

@@ -46,6 +46,7 @@ mod fault_injection;
 pub mod limits;
 mod log_throttle;
 mod metrics;
+mod wakeups;
 pub mod wire;
 
 pub use config::Options;

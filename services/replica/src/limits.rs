@@ -10,7 +10,7 @@ use std::time::Duration;
 pub const FILE_CHANGES_MAX: usize = 64 * 1024;
 /// How often missing chunks are fetched. Most arrive from a gateway within this time.
 pub const FILE_REPAIR_INTERVAL: Duration = Duration::from_secs(2);
-/// The same for a standby, which gets nothing from gateways. The leader polls it as often.
+/// The same for a standby while the log grows: it gets nothing from gateways. The leader polls it as often.
 pub const FILE_STANDBY_INTERVAL: Duration = Duration::from_millis(100);
 /// How long the leader waits for a new voter to fetch the latest chunks. Together with
 /// [`CHANGE_TIMEOUT`] it is less than the 12 s that callers wait.
@@ -259,6 +259,8 @@ pub(crate) const SEARCH_RETRY_DELAY: Duration = Duration::from_secs(5);
 
 /// How often a busy driver publishes its status. An idle one does it with each heartbeat.
 pub const STATUS_INTERVAL: Duration = Duration::from_millis(20);
+/// Between two reports of new slots to a gateway that shows them.
+pub const STATUS_SLOTS_INTERVAL: Duration = Duration::from_secs(1);
 /// How often the health service is updated while no driver reports its status.
 pub const HEALTH_INTERVAL: Duration = Duration::from_millis(100);
 /// A replica that is more slots behind is not ready.
@@ -297,6 +299,8 @@ pub const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(1);
 pub const HEARTBEAT_INTERVAL_MIN: Duration = Duration::from_millis(50);
 /// … and the longest.
 pub const HEARTBEAT_INTERVAL_MAX: Duration = Duration::from_secs(10);
+/// One of this many heartbeats on a stream asks for a response. As many may wait for the transport.
+pub const HEARTBEATS_PER_RESPONSE: usize = 5;
 
 // Background work.
 
@@ -307,9 +311,17 @@ pub const LASTING_FAILURE_THRESHOLD: Duration = Duration::from_secs(1);
 pub const DISK_IN_USE_THRESHOLD: Duration = Duration::from_secs(5);
 /// How often a lasting failure is logged.
 pub const LOG_REPEAT_INTERVAL: Duration = Duration::from_secs(5);
-/// How often the free disk space is checked. The space below the lower threshold must last for this
-/// time.
+/// How often the free disk space is checked while something is written. The space below the lower
+/// threshold must last for this time.
 pub const DISK_SPACE_INTERVAL: Duration = Duration::from_millis(200);
+/// The longest pause between two checks. An idle replica checks with each heartbeat.
+pub const DISK_SPACE_INTERVAL_MAX: Duration = Duration::from_secs(5);
+/// With less free space, or …
+pub const DISK_AMPLE_BYTES: u64 = 256 * 1024 * 1024;
+/// … after this much was used up between two checks, an idle replica checks as often as a busy one.
+pub const DISK_BUSY_BYTES: u64 = 1024 * 1024;
+/// How often a replica with ample space checks that its reserve file still exists.
+pub const DISK_RESERVE_INTERVAL: Duration = Duration::from_mins(1);
 /// Log rows that are checked for damage at once, …
 pub const SCRUB_SLOTS: u64 = 256;
 /// … and the pause between two checks. A full log of 65,536 slots takes about four hours.
@@ -339,7 +351,7 @@ pub const WIPE_RETRY_DELAY: Duration = Duration::from_millis(200);
 /// How long a damaged state and the files of a removed node are kept for analysis.
 pub const ASIDE_KEPT_FOR: Duration = Duration::from_hours(7 * 24);
 /// How often unused streams, requests and snapshots are removed.
-pub const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
+pub const SWEEP_INTERVAL: Duration = Duration::from_secs(2);
 
 // Telling a bug from a bad disk.
 
@@ -382,8 +394,8 @@ pub const REBUILDS_FORGOTTEN_AFTER: Duration = Duration::from_hours(24);
 
 // The graceful stop.
 
-/// How often a voter that waits for its turn to stop asks the others. Longer than an idle replica takes
-/// to update its health service.
+/// How often a voter that waits for its turn to stop asks the others. Longer than another voter takes
+/// to show its own signal in its health service.
 pub const TURN_POLL_INTERVAL: Duration = Duration::from_millis(300);
 /// How long a leader tries to transfer its leadership. An election would take about as long.
 pub const TRANSFER_TIMEOUT: Duration = Duration::from_millis(700);

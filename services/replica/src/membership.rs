@@ -3,6 +3,7 @@
 
 mod join;
 mod missed;
+mod stream;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,8 +12,8 @@ use paxos::status::RoleName;
 use proto::v1::heartbeat_request::Kind;
 use proto::v1::membership_client::MembershipClient;
 use proto::v1::{
-    GetServersRequest, HeartbeatRequest, HeartbeatResponse, RegisterRequest, RegisterResponse,
-    ReplicaHeartbeat,
+    GetServersRequest, HeartbeatRequest, RegisterRequest, RegisterResponse, ReplicaHeartbeat,
+    Server,
 };
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status};
@@ -90,7 +91,8 @@ impl Membership {
         }
     }
 
-    /// Sends heartbeats until the task is aborted.
+    /// Sends heartbeats until the task is aborted. The first is a call of its own, as are all to an older
+    /// service. Only those calls report failures, so one follows each stream.
     pub(crate) async fn send_heartbeats(&mut self, shared: &Shared, member: &Arc<Member>) {
         let mut wait = HEARTBEAT_INTERVAL_MIN;
         let mut registered = false;
@@ -110,7 +112,15 @@ impl Membership {
                 Ok(response) => {
                     self.unreachable.reset();
                     shared.set_wrong_cluster(None);
-                    wait = process_response(member, &response.into_inner());
+                    let response = response.into_inner();
+                    wait = process_response(member, &response.servers, response.heartbeat_ms);
+                    if response.streams_heartbeats {
+                        let client = &mut self.client;
+                        let sent = stream::send(client, shared, member, &mut missed, wait);
+                        let error = status_text(&Box::pin(sent).await);
+                        tracing::debug!(error, "the stream of heartbeats has ended");
+                        registered = false;
+                    }
                 }
                 Err(status) => {
                     registered = false;
@@ -237,11 +247,11 @@ fn heartbeat(shared: &Shared, member: &Member, missed: &mut MissedVoters) -> Hea
 }
 
 /// Stores the addresses in the response, and returns the delay until the next heartbeat.
-fn process_response(member: &Member, response: &HeartbeatResponse) -> Duration {
-    if member.directory.note_hints(&response.servers) {
+fn process_response(member: &Member, servers: &[Server], heartbeat_ms: u32) -> Duration {
+    if member.directory.note_hints(servers) {
         member.remember_addresses();
     }
-    Duration::from_millis(u64::from(response.heartbeat_ms))
+    Duration::from_millis(u64::from(heartbeat_ms))
         .clamp(HEARTBEAT_INTERVAL_MIN, HEARTBEAT_INTERVAL_MAX)
 }
 

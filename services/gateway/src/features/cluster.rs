@@ -23,5 +23,5 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
 }
 
 async fn cluster(State(replicas): State<Replicas>, State(config): State<Config>) -> Json<Cluster> {
-    Json(replicas.cluster.view().frame(&config))
+    Json(replicas.cluster.fresh_view().await.frame(&config))
 }

@@ -17,8 +17,8 @@ use axum::extract::ws::Utf8Bytes;
 use futures_util::future::BoxFuture;
 use proto::v1::whisper::Kind;
 use proto::v1::{Newcomer, PersonPresence, Presences, Whisper as RelayMessage, Writing};
-use tokio::sync::mpsc;
-use tokio::time::{Instant, MissedTickBehavior, interval};
+use tokio::sync::{Notify, mpsc};
+use tokio::time::{Instant, sleep_until};
 
 use crate::shared::limits::token_bucket::{Rate, TokenBucket};
 use crate::shared::limits::{
@@ -65,6 +65,8 @@ pub(crate) struct PresenceService {
     sockets: Arc<dyn Sockets>,
     reads: Reads,
     table: Mutex<PresenceTable>,
+    /// Notified when a connection has changed the table.
+    changed: Notify,
     relay: Relay,
     typing: Mutex<TokenBucket>,
 }
@@ -84,6 +86,7 @@ impl PresenceService {
             sockets,
             reads: replicas.reads.clone(),
             table: Mutex::default(),
+            changed: Notify::new(),
             relay,
             typing: Mutex::new(TokenBucket::new(TYPING_RATE, Instant::now())),
         });
@@ -102,16 +105,19 @@ impl PresenceService {
     /// A connection of the user is ready.
     pub(crate) fn connect(&self, connection: &Arc<impl Watcher>) {
         self.table().connect(connection);
+        self.changed.notify_one();
     }
 
     /// A connection has closed.
     pub(crate) fn disconnect(&self, connection: &Arc<impl Watcher>) {
         self.table().disconnect(connection, Instant::now());
+        self.changed.notify_one();
     }
 
     /// The user went idle on this device, or is active again.
     pub(crate) fn set_idle(&self, connection: &Arc<impl Watcher>, idle: bool) {
         self.table().set_idle(connection, idle);
+        self.changed.notify_one();
     }
 
     /// Whether the user is at one of their devices.
@@ -150,10 +156,11 @@ impl PresenceService {
     // --- Called by the relay ---
 
     async fn run(self: Arc<Self>, mut received: mpsc::Receiver<relay::Received>) {
-        let mut flush = interval(PRESENCE_FLUSH_INTERVAL);
-        flush.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut announce_at = Instant::now();
+        let (mut flushed_at, mut flush_at) = (announce_at, announce_at);
         loop {
+            let due = flush_at.min(announce_at);
+            let due = due.max(flushed_at + PRESENCE_FLUSH_INTERVAL);
             tokio::select! {
                 event = received.recv() => match event {
                     // Answered with the next flush, however many gateways start at once.
@@ -171,7 +178,8 @@ impl PresenceService {
                     }
                     None => return,
                 },
-                _ = flush.tick() => {
+                () = self.changed.notified() => flush_at = Instant::now(),
+                () = sleep_until(due) => {
                     let now = Instant::now();
                     if announce_at <= now {
                         announce_at = now + PRESENCE_ANNOUNCE_INTERVAL;
@@ -180,6 +188,9 @@ impl PresenceService {
                     }
                     let changed = self.table().tick(now);
                     self.announce(changed);
+                    // A lease that arrives later outlasts the next announcement, and is found then.
+                    flush_at = self.table().next_expiry().unwrap_or(announce_at);
+                    flushed_at = now;
                 }
             }
         }

@@ -205,10 +205,12 @@ pub(crate) const COMMAND_RETRY_PAUSE: Duration = Duration::from_millis(200);
 /// How long a command is retried before the client gets `no_quorum`. The protocol promises an
 /// answer within 5 s.
 pub(crate) const SUBMIT_TIMEOUT: Duration = Duration::from_millis(4500);
-/// A command that is unanswered for this long makes the gateway poll the replicas at once: the
-/// leader may have failed.
+/// A command that is unanswered for this long makes the gateway poll the replicas at once, and alert
+/// the other voters: the leader may have failed.
 pub(crate) const SUBMIT_SLOW_AFTER: Duration = Duration::from_millis(250);
-/// How often the router checks timeouts while commands are pending.
+/// How long a voter may take to answer such an alert.
+pub(crate) const ALERT_TIMEOUT: Duration = Duration::from_secs(1);
+/// How often the router checks timeouts while commands are slow, rejected or without a leader.
 pub(crate) const ROUTER_TICK: Duration = Duration::from_millis(25);
 /// Between two attempts to reach a leader.
 pub(crate) const LINK_BACKOFF: Duration = Duration::from_millis(25);
@@ -222,8 +224,10 @@ pub(crate) const LINGER_TIMEOUT: Duration = Duration::from_secs(1);
 /// After the system refused a new connection, for example for lack of file descriptors.
 pub(crate) const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
-/// Between two status requests to a replica.
+/// Between two status requests to a replica that does not report its changes.
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// The same if it does. These requests find a silent replica that nothing else has pointed to.
+pub(crate) const POLL_INTERVAL_QUIET: Duration = Duration::from_secs(5);
 /// The same while no leader is known, or after a sign that the view is outdated.
 pub(crate) const POLL_INTERVAL_FAST: Duration = Duration::from_millis(50);
 /// How long such a sign keeps the interval short.
@@ -244,6 +248,13 @@ pub(crate) const CLUSTER_SLOTS_INTERVAL: Duration = Duration::from_secs(1);
 pub(crate) const MEMBERSHIP_INTERVAL: Duration = Duration::from_secs(1);
 /// The same until it answers for the first time.
 pub(crate) const MEMBERSHIP_INTERVAL_FIRST: Duration = Duration::from_millis(200);
+/// On a stream the service reports its changes, and one of this many heartbeats is enough: it forgets
+/// a gateway after 20 or more, …
+pub(crate) const MEMBERSHIP_STREAM_FACTOR: u32 = 10;
+/// … but one is sent at least this often, to notice a service that has vanished.
+pub(crate) const MEMBERSHIP_STREAM_INTERVAL_MAX: Duration = Duration::from_secs(5);
+/// Requests that wait for the transport of a stream on which each is answered before the next.
+pub(crate) const PROBES_READY_MAX: usize = 1;
 pub(crate) const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
@@ -251,11 +262,13 @@ pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 pub(crate) const READ_ATTEMPT_TIMEOUT: Duration = Duration::from_millis(700);
 /// For the last replica that is tried. Replicas themselves wait up to 2 s for a slot.
 pub(crate) const READ_LAST_TIMEOUT: Duration = Duration::from_millis(2500);
+/// A read that the leader leaves unanswered for this long makes the gateway poll the replicas at once.
+pub(crate) const READ_SLOW_AFTER: Duration = SUBMIT_SLOW_AFTER;
 /// How long a read that needs the leader waits for one: long enough for an election.
 pub(crate) const READ_LEADER_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long `start` waits for this gateway to follow the log to the client's slot.
 pub(crate) const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(2);
-/// How often the gateway checks whether it should follow another replica.
+/// How often the gateway checks whether it should follow another replica, while one leads or is ahead.
 pub(crate) const TAIL_CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// A replica is left if its log stops for this long while another one advances.
 pub(crate) const TAIL_STALL_TIMEOUT: Duration = Duration::from_millis(1000);
@@ -483,7 +496,7 @@ mod tests {
     fn timers_fit_the_promised_bounds() {
         // A client gets an answer to every command.
         assert!(SUBMIT_TIMEOUT + ROUTER_TICK < Duration::from_secs(5));
-        // The gateway leaves a paused leader after another one was elected.
+        // The gateway leaves a paused leader of a release after another one was elected.
         assert!(POLL_INTERVAL + POLL_TIMEOUT < Duration::from_secs(1));
         // A shutdown closes all sockets.
         assert!(DRAIN_TIMEOUT + CLOSE_TIMEOUT <= Duration::from_secs(4));

@@ -29,6 +29,7 @@ mod admin;
 mod chat;
 mod relay;
 mod state;
+mod status;
 
 use admin::FakeMembership;
 use state::State;
@@ -57,13 +58,15 @@ pub(crate) struct Faults {
     pub(crate) on_submit: OnSubmit,
     /// Rejects all calls and breaks its streams.
     pub(crate) down: bool,
+    /// Keeps its connections, but reports no status, like a paused process.
+    pub(crate) status_stalls: bool,
     /// The state of the cluster, or an older copy ([`FakeCluster::freeze`]).
     state: Arc<Mutex<State>>,
     /// The next stream of its log begins this many slots too early.
     pub(crate) tail_repeats: u64,
     /// Its log streams stay open, but send nothing.
     pub(crate) tail_stalls: bool,
-    /// Has no method `Query`, and ends its stream at a new command, like a replica of a release.
+    /// Has neither `Query` nor `WatchStatus`, and ends its stream at a new command, like a replica of a release.
     pub(crate) is_release: bool,
 }
 
@@ -76,6 +79,18 @@ pub(crate) enum Held {
     History,
     /// The leader holds a command back before it commits it.
     Commands,
+}
+
+/// What the services have received or sent so far, all together.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Traffic {
+    pub(crate) status_polls: u64,
+    pub(crate) server_polls: u64,
+    /// Requests on status streams, …
+    pub(crate) status_requests: u64,
+    /// … and statuses that were sent without one.
+    pub(crate) status_changes: u64,
+    pub(crate) commands_at_followers: u64,
 }
 
 /// Three replicas and a membership service.
@@ -95,7 +110,10 @@ pub(crate) struct FakeCluster {
     relay_messages: Mutex<BTreeMap<u64, broadcast::Sender<RelayMessage>>>,
     membership: Mutex<String>,
     pub(crate) membership_down: Mutex<bool>,
+    /// The membership service has no stream, like that of a release.
+    pub(crate) membership_is_release: Mutex<bool>,
     pub(crate) heartbeats: Mutex<u64>,
+    pub(crate) traffic: watch::Sender<Traffic>,
     pub(crate) held: watch::Sender<Held>,
     /// The rooms whose history was held back; 0 for other answers.
     pub(crate) held_answers: watch::Sender<BTreeSet<u64>>,
@@ -124,7 +142,9 @@ impl FakeCluster {
             relay_messages: Mutex::default(),
             membership: Mutex::default(),
             membership_down: Mutex::new(false),
+            membership_is_release: Mutex::new(false),
             heartbeats: Mutex::new(0),
+            traffic: watch::Sender::default(),
             held: watch::channel(Held::Nothing).0,
             held_answers: watch::Sender::default(),
             unanswered: watch::Sender::default(),
@@ -138,6 +158,7 @@ impl FakeCluster {
             let faults = Faults {
                 on_submit: OnSubmit::Answer,
                 down: false,
+                status_stalls: false,
                 state: Arc::clone(&cluster.state),
                 tail_repeats: 0,
                 tail_stalls: false,
@@ -306,6 +327,10 @@ impl FakeCluster {
         }
     }
 
+    fn count(&self, add: impl FnOnce(&mut Traffic)) {
+        self.traffic.send_modify(add);
+    }
+
     fn bump(&self) {
         self.changed.send_modify(|count| *count += 1);
     }
@@ -376,6 +401,7 @@ impl FakeReplica {
         };
         let leader = *lock(&self.cluster.leader);
         if leader != self.node {
+            self.cluster.count(|all| all.commands_at_followers += 1);
             let hint = if *lock(&self.cluster.hints) {
                 leader
             } else {

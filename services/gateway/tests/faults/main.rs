@@ -21,6 +21,7 @@ mod fanout;
 mod http;
 mod presence;
 mod proxies;
+mod quiet;
 mod resume;
 mod send;
 mod sessions;

@@ -318,6 +318,7 @@ impl Service {
             drained_nodes.retain(|_, address| draining.contains(address));
         }
         tracing::info!(node, address, draining, "drained addresses changed");
+        self.0.reported.notify_one();
         Ok(address)
     }
 }

@@ -4,4 +4,5 @@
 
 mod bootstrap;
 mod fake_replica;
+mod heartbeats;
 mod reconfigure;

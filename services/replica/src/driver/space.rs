@@ -3,17 +3,26 @@
 //!
 //! `wal::SpaceWatch` has the thresholds and the reserve file. When space is low, the core refuses
 //! rows and transfers the leadership.
+//!
+//! With ample space, the free bytes are read in one system call whenever the driver is awake. Only the
+//! check of `SpaceWatch`, which may write the reserve file, needs a thread.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use wal::SpaceWatch;
+use tokio::time::{Instant, sleep};
+use wal::{Space, SpaceWatch};
 
+use crate::driver::Handle;
 use crate::driver::signals::Signals;
-use crate::limits::DISK_SPACE_INTERVAL;
+use crate::limits::{
+    DISK_AMPLE_BYTES, DISK_BUSY_BYTES, DISK_RESERVE_INTERVAL, DISK_SPACE_INTERVAL,
+    DISK_SPACE_INTERVAL_MAX,
+};
+use crate::wakeups;
 
 /// Runs until the task is aborted.
-pub(crate) async fn monitor_disk_space(directory: PathBuf, signals: Arc<Signals>) {
+pub(crate) async fn monitor_disk_space(directory: PathBuf, signals: Arc<Signals>, driver: Handle) {
     let mut watch = SpaceWatch::new(&directory);
     let mut was_low = false;
     loop {
@@ -41,6 +50,33 @@ pub(crate) async fn monitor_disk_space(directory: PathBuf, signals: Arc<Signals>
             was_low = space.low;
             signals.note_space_low(space.low);
         }
-        tokio::time::sleep(DISK_SPACE_INTERVAL).await;
+        match space.ok().filter(is_ample) {
+            Some(space) => wait_while_ample(&directory, space.free_bytes, &driver).await,
+            None => sleep(DISK_SPACE_INTERVAL).await,
+        }
+    }
+}
+
+const fn is_ample(space: &Space) -> bool {
+    !space.low && space.ballast && space.free_bytes >= DISK_AMPLE_BYTES
+}
+
+/// Also returns when the reserve file is due for a check.
+async fn wait_while_ample(directory: &Path, mut free_bytes: u64, driver: &Handle) {
+    let began = Instant::now();
+    let mut is_filling = false;
+    while free_bytes >= DISK_AMPLE_BYTES && began.elapsed() < DISK_RESERVE_INTERVAL {
+        // Snapshots, files and other programs fill the disk without waking the driver.
+        if is_filling {
+            sleep(DISK_SPACE_INTERVAL).await;
+        } else {
+            wakeups::pause(driver, DISK_SPACE_INTERVAL, DISK_SPACE_INTERVAL_MAX).await;
+        }
+        let Ok(disk) = rustix::fs::statvfs(directory) else {
+            return;
+        };
+        let left = disk.f_bavail.saturating_mul(disk.f_frsize);
+        is_filling = free_bytes.saturating_sub(left) >= DISK_BUSY_BYTES;
+        free_bytes = left;
     }
 }

@@ -10,7 +10,7 @@ mod collect;
 
 use machine::{Chunk, ChunkHash, FileChange, FileId};
 use paxos::ids::Slot;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::files::Progress;
 use crate::files::backlog::Backlog;
@@ -23,6 +23,7 @@ use crate::limits::{
     FILE_STANDBY_INTERVAL,
 };
 use crate::log_throttle::LogThrottle;
+use crate::wakeups;
 
 /// Runs until it is dropped.
 pub(crate) async fn run(member: &Member) {
@@ -57,11 +58,15 @@ pub(crate) async fn run(member: &Member) {
         Box::pin(repair.catch_up()).await;
         // Gateways send a chunk to all voters, and the log may name it before it has arrived here. A
         // standby gets none from them, and a leader may be waiting for it.
-        let pause = match member.driver.status().is_voter {
-            true => FILE_REPAIR_INTERVAL,
-            false => FILE_STANDBY_INTERVAL,
-        };
-        sleep(pause).await;
+        let status = member.driver.status();
+        if status.is_voter {
+            wakeups::pause_about(&member.driver, FILE_REPAIR_INTERVAL).await;
+            continue;
+        }
+        if repair.checked_to >= Some(status.decided) {
+            let _ = timeout(FILE_REPAIR_INTERVAL, member.driver.next_status()).await;
+        }
+        sleep(FILE_STANDBY_INTERVAL).await;
     }
 }
 

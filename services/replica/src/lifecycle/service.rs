@@ -34,6 +34,7 @@ use crate::peers::directory::Directory;
 use crate::rpc::server;
 use crate::state::snapshots::fetch::{Requirement, fetch};
 use crate::state::{scrub, wipe};
+use crate::wakeups;
 
 /// Runs a replica on an open listener until `shutdown` is cancelled.
 ///
@@ -297,7 +298,8 @@ async fn run_member(
     let (member, running) = started.await.map_err(|_| Error::Panicked("starting"))??;
     shared.set_stage(Stage::Member(Arc::clone(&member)));
     let signals = Arc::clone(&member.signals);
-    let space = tokio::spawn(monitor_disk_space(options.data.clone(), signals));
+    let (data, driver) = (options.data.clone(), member.driver.clone());
+    let space = tokio::spawn(monitor_disk_space(data, signals, driver));
     let ended = tokio::select! {
         () = membership.send_heartbeats(shared, &member) => Ended::Stopping,
         () = sweep(&member) => Ended::Stopping,
@@ -530,7 +532,7 @@ fn advertised(options: &Options, listener: &TcpListener) -> Result<String, Error
 /// Removes what is no longer used: requests, streams and snapshots.
 async fn sweep(member: &Member) {
     loop {
-        tokio::time::sleep(SWEEP_INTERVAL).await;
+        wakeups::pause_about(&member.driver, SWEEP_INTERVAL).await;
         member.pending_requests.sweep();
         member.peers.sweep();
         member.snapshots.sweep().await;

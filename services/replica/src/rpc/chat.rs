@@ -4,6 +4,7 @@ mod query;
 mod slots;
 mod submit;
 mod tail;
+mod watch_status;
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -75,6 +76,17 @@ impl chat_server::Chat for Chat {
         let pb::TailRequest { shard, after_slot } = request.into_inner();
         let answers = tail::start(self.0.serving(shard)?, after_slot)?;
         Ok(Response::new(Box::pin(ReceiverStream::new(answers))))
+    }
+
+    type WatchStatusStream = Streamed<pb::GetStatusResponse>;
+
+    async fn watch_status(
+        &self,
+        request: Request<Streaming<pb::WatchStatusRequest>>,
+    ) -> Result<Response<Self::WatchStatusStream>, Status> {
+        let member = self.0.member()?;
+        let statuses = watch_status::start(request.into_inner(), Arc::clone(&self.0), member);
+        Ok(Response::new(Box::pin(statuses)))
     }
 
     async fn query(

@@ -59,6 +59,9 @@ async fn watch(shared: Arc<Shared>, reporter: HealthReporter) {
     let mut log_throttle = LogThrottle::default();
     let mut before = NOT_SERVING;
     loop {
+        // An idle driver publishes its status too rarely for a replica that is about to stop.
+        let is_staying = !shared.told_to_stop.is_cancelled();
+        let is_leaving = shared.leaving.is_cancelled();
         let now = present_health(&shared, &mut log_throttle);
         if before != now {
             before = now;
@@ -66,6 +69,8 @@ async fn watch(shared: Arc<Shared>, reporter: HealthReporter) {
         }
         tokio::select! {
             () = possible_change(&shared) => {}
+            () = shared.told_to_stop.cancelled(), if is_staying => {}
+            () = shared.leaving.cancelled(), if !is_leaving => {}
             () = shared.stopping.cancelled() => {
                 publish(&reporter, NOT_SERVING).await;
                 return;

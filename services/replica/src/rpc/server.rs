@@ -24,8 +24,10 @@ use crate::rpc::{Admin, Chat, FaultInjection, Files, Peer, Relay};
 const STREAMS_MAX: u32 = 1024;
 /// With the 16 KiB of HTTP/2, a chunk of a file would take 64 system calls on each side.
 const FRAME_BYTES_MAX: u32 = 256 * 1024;
-/// An idle connection is probed after this time, and closed if the answer takes as long again.
-const KEEPALIVE: Duration = Duration::from_secs(10);
+/// An idle connection is probed after this time. That only frees the memory of a caller that has
+/// vanished; callers probe more often themselves.
+const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(30);
+const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Serves until the process stops and all streams have ended.
 pub(crate) async fn serve(
@@ -48,8 +50,8 @@ pub(crate) async fn serve(
         // Limits the memory that one client can use.
         .max_concurrent_streams(STREAMS_MAX)
         // Closes half-open connections, so that their pending requests are removed.
-        .http2_keepalive_interval(Some(KEEPALIVE))
-        .http2_keepalive_timeout(Some(KEEPALIVE))
+        .http2_keepalive_interval(Some(KEEPALIVE_INTERVAL))
+        .http2_keepalive_timeout(Some(KEEPALIVE_TIMEOUT))
         // The certificate of a caller decides which methods it may use.
         .layer(shared.tls.access(ACCESS))
         // For probes and orchestrators.

@@ -102,6 +102,7 @@ pub(crate) async fn member(shared: &Shared, member: &Member) -> pb::GetStatusRes
         files_checked_to: Some(files.checked_to.map_or(0, |slot| slot.0)),
         doubtful_chunks: files.chunks.doubtful,
         lost_chunks: files.chunks.lost,
+        streams_status: true,
         shares_files: member.files.storage.is_shared(),
         // If the disk does not answer, the log will report why.
         no_space_for_files: !member.files.space.is_left().unwrap_or(true),

@@ -12,3 +12,4 @@ mod health;
 mod queries;
 mod start;
 mod support;
+mod watch_status;

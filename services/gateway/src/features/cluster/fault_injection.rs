@@ -58,6 +58,7 @@ pub(super) async fn inject_fault(
         .await
         .map_err(|_| failed("does not answer"))?
         .map_err(|status| failed(status.message()))?;
+    replicas.cluster.poll_now();
     tracing::warn!(user = %admin.user.id, node = %id, ?fault, "injected a fault into a replica");
     Ok(NoContent)
 }

@@ -175,7 +175,13 @@ pub(super) async fn create(
         };
         return Err(Error::new(ErrorCode::TooLarge, message));
     }
-    if !files.replicas.cluster.view().has_space_for_files() {
+    if !files
+        .replicas
+        .cluster
+        .fresh_view()
+        .await
+        .has_space_for_files()
+    {
         return Err(no_space());
     }
     let create = CreateFile {

@@ -235,6 +235,13 @@ impl PresenceTable {
         changed.into_iter().map(now).collect()
     }
 
+    /// When the first lease or grace period ends.
+    pub(super) fn next_expiry(&self) -> Option<Instant> {
+        let graces = self.local.values().filter_map(|local| local.expires_at);
+        let leases = self.remote.values().map(|lease| lease.expires_at);
+        graces.chain(leases).min()
+    }
+
     fn local_presence(&self, user: UserId) -> Presence {
         self.local
             .get(&user)

@@ -15,7 +15,7 @@ use tonic::transport::{Channel, Endpoint};
 use crate::shared::limits::CONNECT_TIMEOUT;
 
 /// An idle connection is probed after this time, to notice a machine that has vanished.
-const KEEP_ALIVE: Duration = Duration::from_secs(5);
+const KEEP_ALIVE: Duration = Duration::from_secs(10);
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(3);
 const WINDOW_BYTES: u32 = 1024 * 1024;
 

@@ -5,19 +5,24 @@
 //! router, reads, the log follower and clients watch.
 //! Must hold: `quorum` is true only while a reachable replica reports that it leads with a
 //! majority. Missing answers can remove a leader, but never make one.
+//! Tests: tests/faults/quiet.rs
 
 mod membership;
 mod monitor;
+mod pace;
+mod status;
 mod view;
 
 use std::sync::Arc;
 
 use tokio::sync::{mpsc, watch};
+use tokio::time::{Instant, timeout};
 
+pub(crate) use pace::SlotsWanted;
 pub(crate) use view::{Node, View};
 
 use crate::shared::config::Options;
-use crate::shared::limits::CLUSTER_UPDATES_MAX;
+use crate::shared::limits::{CLUSTER_UPDATES_MAX, POLL_INTERVAL, POLL_TIMEOUT};
 use crate::shared::replicas::channels::Channels;
 
 /// There is only one shard. Requests name it, so that more need no new protocol.
@@ -27,11 +32,11 @@ pub(crate) const SHARD: u32 = 0;
 #[derive(Clone, Debug)]
 pub(crate) struct Cluster {
     view: watch::Receiver<Arc<View>>,
-    pace: Arc<monitor::PollPace>,
+    pace: pace::Pace,
 }
 
 impl Cluster {
-    /// Starts the polling. It ends with the runtime, or when the last handle is dropped.
+    /// Starts to follow the replicas. It ends with the runtime, or when the last handle is dropped.
     pub(crate) fn start(
         options: &Options,
         channels: Arc<Channels>,
@@ -40,10 +45,10 @@ impl Cluster {
         let tls = channels.tls().clone();
         let (view_sender, view) = watch::channel(Arc::new(View::empty()));
         let (updates, inbox) = mpsc::channel(CLUSTER_UPDATES_MAX);
-        let pace = Arc::new(monitor::PollPace::default());
+        let pace = pace::Pace::default();
         let monitor = monitor::Monitor::new(
             Arc::clone(&channels),
-            Arc::clone(&pace),
+            pace.clone(),
             updates.clone(),
             view_sender,
             &options.replicas,
@@ -58,9 +63,26 @@ impl Cluster {
         Self { view, pace }
     }
 
-    /// The latest view.
+    /// The latest view. Roles and voters are up to date; slots and measurements may be some seconds
+    /// old, unless there is a [`SlotsWanted`].
     pub(crate) fn view(&self) -> Arc<View> {
         Arc::clone(&self.view.borrow())
+    }
+
+    /// A view whose statuses are at most [`POLL_INTERVAL`] old, as far as the replicas answer.
+    pub(crate) async fn fresh_view(&self) -> Arc<View> {
+        let now = Instant::now();
+        let is_fresh = |view: &Arc<View>| view.as_of.is_none_or(|at| at + POLL_INTERVAL >= now);
+        if !is_fresh(&self.view()) {
+            self.pace.poll_once();
+            let _ = timeout(POLL_TIMEOUT, self.watch().wait_for(is_fresh)).await;
+        }
+        self.view()
+    }
+
+    /// Makes the replicas report new slots, about once a second, until the guard is dropped.
+    pub(crate) fn want_slots(&self) -> SlotsWanted {
+        self.pace.want_slots()
     }
 
     /// A receiver that is notified of each new view.

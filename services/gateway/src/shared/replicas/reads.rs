@@ -28,7 +28,8 @@ use crate::shared::convert;
 use crate::shared::convert::UserState;
 use crate::shared::errors::{Error, another_replica_may_answer};
 use crate::shared::limits::{
-    LINK_BACKOFF, READ_ATTEMPT_TIMEOUT, READ_LAST_TIMEOUT, READ_LEADER_TIMEOUT, REPLY_BYTES_MAX,
+    LINK_BACKOFF, READ_ATTEMPT_TIMEOUT, READ_LAST_TIMEOUT, READ_LEADER_TIMEOUT, READ_SLOW_AFTER,
+    REPLY_BYTES_MAX,
 };
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::{Cluster, View};
@@ -111,10 +112,15 @@ impl Reads {
         let until = Instant::now() + READ_LEADER_TIMEOUT;
         while Instant::now() < until {
             let view = self.cluster.view();
-            let leader = view.quorum_leader();
-            if let Some(replica) = leader.and_then(|node| self.channels.get(&node.address)) {
+            if let Some(leader) = view.quorum_leader()
+                && let Some(replica) = self.channels.get(&leader.address)
+            {
                 let asked = call(replica.unary, self.seen.get(), true, request.clone());
-                match timeout(READ_LAST_TIMEOUT, asked).await {
+                let answer = tokio::select! {
+                    answer = timeout(READ_LAST_TIMEOUT, asked) => answer,
+                    () = self.wait_until_deposed(leader.id) => continue,
+                };
+                match answer {
                     Ok(Ok(answer)) => return Ok(Some(answer)),
                     Ok(Err(status)) => match status.code() {
                         Code::NotFound => return Ok(None),
@@ -132,6 +138,17 @@ impl Reads {
             sleep(LINK_BACKOFF).await;
         }
         Err(Error::no_quorum())
+    }
+
+    /// For a read that the leader is slow to answer: checks on the replicas, and returns if that one
+    /// turns out not to lead.
+    async fn wait_until_deposed(&self, leader: NodeId) {
+        sleep(READ_SLOW_AFTER).await;
+        self.cluster.poll_now();
+        let is_deposed =
+            |view: &Arc<View>| view.quorum_leader().is_none_or(|node| node.id != leader);
+        // This fails only when the gateway stops.
+        let _ = self.cluster.watch().wait_for(is_deposed).await;
     }
 
     /// The owner of a session, in a state that contains `min_slot`. `Ok(None)`: the leader has

@@ -5,9 +5,10 @@
 //! Must hold: success is reported only with an `Outcome` of the state machine. A command whose fate
 //! is unknown is sent again with its `cid`, never as a new one: it may have been committed.
 //! During an upgrade, a command that some voter is too old for fails at once, and delays no other.
-//! Tests: tests/faults/send.rs, tests/faults/upgrade.rs
+//! Tests: tests/faults/send.rs, tests/faults/upgrade.rs, tests/faults/quiet.rs
 
 mod actor;
+mod alerts;
 mod client_address;
 mod link;
 mod pending;

@@ -5,11 +5,12 @@
 //! after the last slot, and everything up to that slot is dropped.
 //! Tests: tests/faults/tail.rs
 
+use std::pin::pin;
 use std::sync::Arc;
 
 use proto::v1::chat_client::ChatClient;
 use proto::v1::{TailRequest, TailResponse, effect};
-use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use tonic::{Code, Status, Streaming};
 
 use crate::shared::jobs::{Jobs, News};
@@ -145,8 +146,11 @@ impl<C: LogConsumer> Tail<C> {
         self.consumer.start_at(after);
         self.jobs.announce(News::EVERYTHING);
         tracing::info!(node = %node.id, after = %after, "following a log");
-        let mut check = interval(TAIL_CHECK_INTERVAL);
-        check.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut views = self.cluster.watch();
+        views.mark_changed();
+        // Checks run only while the view gives cause for doubt, and they need the slots of the others.
+        let mut checking = None;
+        let mut check = pin!(sleep(TAIL_CHECK_INTERVAL));
         let mut last_advance = Instant::now();
         loop {
             tokio::select! {
@@ -157,10 +161,19 @@ impl<C: LogConsumer> Tail<C> {
                     }
                     None => return Ok("the replica closed the stream"),
                 },
-                _ = check.tick() => {
-                    if let Some(reason) = self.reason_to_leave(node, last_advance) {
+                Ok(()) = views.changed(), if checking.is_none() => {
+                    if self.is_in_doubt(node) {
+                        checking = Some(self.cluster.want_slots());
+                        check.as_mut().reset(Instant::now() + TAIL_CHECK_INTERVAL);
+                    }
+                }
+                () = check.as_mut(), if checking.is_some() => {
+                    if !self.is_in_doubt(node) {
+                        checking = None;
+                    } else if let Some(reason) = self.reason_to_leave(node, last_advance) {
                         return Ok(reason);
                     }
+                    check.as_mut().reset(Instant::now() + TAIL_CHECK_INTERVAL);
                 }
             }
         }
@@ -210,31 +223,32 @@ impl<C: LogConsumer> Tail<C> {
         Slot(slot) > self.position()
     }
 
-    fn reason_to_leave(&mut self, node: &Node, last_advance: Instant) -> Option<&'static str> {
+    /// Whether the replica does not lead, or another one is ahead of its log. Notes who leads.
+    fn is_in_doubt(&mut self, node: &Node) -> bool {
         let view = self.cluster.view();
-        let now = Instant::now();
-        let stalled = now.duration_since(last_advance) > TAIL_STALL_TIMEOUT;
+        let leader = view.quorum_leader().map(|leader| leader.id);
+        if let Some(leader) = leader
+            && self.leader.is_none_or(|(known, _)| known != leader)
+        {
+            self.leader = Some((leader, Instant::now()));
+        }
+        leader != Some(node.id) || self.is_overtaken(node, &view)
+    }
+
+    fn is_overtaken(&self, node: &Node, view: &View) -> bool {
         let position = self.position();
-        if stalled && view.applied() > position {
-            let other = view
-                .nodes
-                .iter()
-                .any(|other| other.id != node.id && other.applied() > position);
-            if other {
-                return Some("its log has stopped while another one advances");
-            }
+        let mut others = view.nodes.iter().filter(|other| other.id != node.id);
+        others.any(|other| other.applied() > position)
+    }
+
+    fn reason_to_leave(&self, node: &Node, last_advance: Instant) -> Option<&'static str> {
+        let view = self.cluster.view();
+        if last_advance.elapsed() > TAIL_STALL_TIMEOUT && self.is_overtaken(node, &view) {
+            return Some("its log has stopped while another one advances");
         }
-        let leader = view.quorum_leader()?.id;
-        match self.leader {
-            Some((known, since)) if known == leader => {
-                let settled = now.duration_since(since) > TAIL_LEADER_SETTLED;
-                (settled && leader != node.id).then_some("another replica leads and applies first")
-            }
-            _ => {
-                self.leader = Some((leader, now));
-                None
-            }
-        }
+        let (leader, since) = self.leader.filter(|_| view.quorum())?;
+        let settled = since.elapsed() > TAIL_LEADER_SETTLED;
+        (settled && leader != node.id).then_some("another replica leads and applies first")
     }
 
     /// If the replica has dropped the slots after our last one, the log cannot be continued. All

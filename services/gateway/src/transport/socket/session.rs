@@ -170,6 +170,7 @@ impl Session {
         if self.app.stopping.is_cancelled() {
             self.drain();
         }
+        let _slots = self.app.replicas.cluster.want_slots();
         let idle = sleep(PING_AFTER);
         tokio::pin!(idle);
         loop {

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use proto::v1::admin_server::Admin;
-use proto::v1::get_status_response::Phase;
 use proto::v1::membership_server::Membership;
 use proto::v1::*;
-use tonic::{Request, Response, Status};
+use tokio_stream::StreamExt as _;
+use tonic::{Request, Response, Status, Streaming};
 
 use super::{FakeCluster, FakeReplica, Streamed, lock};
 
@@ -18,37 +18,8 @@ impl Admin for FakeReplica {
         &self,
         _: Request<GetStatusRequest>,
     ) -> Result<Response<GetStatusResponse>, Status> {
-        self.up()?;
-        let leader = *lock(&self.cluster.leader);
-        let applied = self.applied();
-        Ok(Response::new(GetStatusResponse {
-            cluster_id: "c1".to_owned(),
-            cluster_name: "test".to_owned(),
-            node: self.node,
-            phase: Phase::Member.into(),
-            role: if leader == self.node {
-                "leader"
-            } else {
-                "follower"
-            }
-            .to_owned(),
-            ballot: Some(Ballot {
-                epoch: 1,
-                round: 7,
-                node: leader,
-            }),
-            leader,
-            epoch: 1,
-            voters: vec![1, 2, 3],
-            batch_version: match self.faults(|faults| faults.is_release) {
-                true => 0,
-                false => machine::limits::BATCH_VERSION,
-            },
-            decided: applied,
-            applied,
-            quorum_connected: *lock(&self.cluster.quorum),
-            ..GetStatusResponse::default()
-        }))
+        self.cluster.count(|all| all.status_polls += 1);
+        self.status().await.map(Response::new)
     }
 
     async fn read_log(
@@ -135,6 +106,8 @@ impl Admin for FakeReplica {
     }
 }
 
+const HEARTBEAT_MS: u32 = 200;
+
 pub(super) struct FakeMembership(pub(super) Arc<FakeCluster>);
 
 #[tonic::async_trait]
@@ -152,9 +125,27 @@ impl Membership for FakeMembership {
     ) -> Result<Response<HeartbeatResponse>, Status> {
         *lock(&self.0.heartbeats) += 1;
         Ok(Response::new(HeartbeatResponse {
-            heartbeat_ms: 200,
+            heartbeat_ms: HEARTBEAT_MS,
             servers: Vec::new(),
+            streams_heartbeats: !*lock(&self.0.membership_is_release),
         }))
+    }
+
+    type StreamHeartbeatsStream = Streamed<StreamHeartbeatsResponse>;
+
+    async fn stream_heartbeats(
+        &self,
+        request: Request<Streaming<StreamHeartbeatsRequest>>,
+    ) -> Result<Response<Self::StreamHeartbeatsStream>, Status> {
+        let service = Self(Arc::clone(&self.0));
+        let responses = request.into_inner().map(move |_| {
+            *lock(&service.0.heartbeats) += 1;
+            Ok(StreamHeartbeatsResponse {
+                heartbeat_ms: HEARTBEAT_MS,
+                cluster: Some(service.servers()?),
+            })
+        });
+        Ok(Response::new(Box::pin(responses)))
     }
 
     async fn set_draining(
@@ -168,6 +159,13 @@ impl Membership for FakeMembership {
         &self,
         _: Request<GetServersRequest>,
     ) -> Result<Response<GetServersResponse>, Status> {
+        self.0.count(|all| all.server_polls += 1);
+        self.servers().map(Response::new)
+    }
+}
+
+impl FakeMembership {
+    fn servers(&self) -> Result<GetServersResponse, Status> {
         if *lock(&self.0.membership_down) {
             return Err(Status::unavailable("down"));
         }
@@ -178,7 +176,7 @@ impl Membership for FakeMembership {
             role: server::Role::Voter.into(),
             ..Server::default()
         });
-        Ok(Response::new(GetServersResponse {
+        Ok(GetServersResponse {
             cluster_id: "c1".to_owned(),
             cluster_name: "test".to_owned(),
             formed: true,
@@ -186,6 +184,6 @@ impl Membership for FakeMembership {
             epoch: 1,
             servers: servers.collect(),
             ..GetServersResponse::default()
-        }))
+        })
     }
 }

@@ -124,6 +124,17 @@ impl Chat for FakeReplica {
         Ok(Response::new(Box::pin(ReceiverStream::new(answers))))
     }
 
+    type WatchStatusStream = Streamed<GetStatusResponse>;
+
+    async fn watch_status(
+        &self,
+        request: Request<Streaming<WatchStatusRequest>>,
+    ) -> Result<Response<Self::WatchStatusStream>, Status> {
+        let (sender, statuses) = mpsc::channel(4);
+        tokio::spawn(self.clone().send_statuses(request.into_inner(), sender));
+        Ok(Response::new(Box::pin(ReceiverStream::new(statuses))))
+    }
+
     async fn query(
         &self,
         request: Request<QueryRequest>,

@@ -1,6 +1,7 @@
 //! One stream of commands, and the responses to them.
 
 use std::collections::VecDeque;
+use std::pin::pin;
 use std::sync::Arc;
 
 use futures_util::stream::{self, Stream, StreamExt as _};
@@ -87,6 +88,7 @@ async fn read(
     failed: mpsc::Sender<Status>,
 ) {
     let mut groups = requests.ready_chunks(SUBMISSIONS_GROUP_MAX);
+    let mut stopped = pin!(member.stop.cancelled());
     loop {
         // Reserve capacity for a whole group first, because every command that is read needs a
         // response.
@@ -96,7 +98,7 @@ async fn read(
         let group = tokio::select! {
             group = groups.next() => group,
             // The gateways have been notified, and no more commands are accepted.
-            () = member.stop.cancelled() => return,
+            () = &mut stopped => return,
         };
         let Some(group) = group else { return };
         permits.forget();

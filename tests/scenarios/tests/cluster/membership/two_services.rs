@@ -82,6 +82,16 @@ impl Membership for MembershipProxy {
         responses.swap_remove(0)
     }
 
+    type StreamHeartbeatsStream = tokio_stream::Empty<Result<v1::StreamHeartbeatsResponse, Status>>;
+
+    /// Callers fall back to single heartbeats, which reach all services.
+    async fn stream_heartbeats(
+        &self,
+        _: Request<tonic::Streaming<v1::StreamHeartbeatsRequest>>,
+    ) -> Result<Response<Self::StreamHeartbeatsStream>, Status> {
+        Err(Status::unimplemented("not forwarded"))
+    }
+
     async fn get_servers(
         &self,
         request: Request<v1::GetServersRequest>,

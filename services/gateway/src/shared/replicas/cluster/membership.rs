@@ -1,4 +1,5 @@
 //! Asks the membership service for the list of servers, and reports that this gateway is running.
+//! Once the cluster exists, both go over one stream, unless the service is that of a release.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -6,14 +7,19 @@ use std::time::Duration;
 
 use proto::v1::membership_client::MembershipClient;
 use proto::v1::{
-    GatewayHeartbeat, GetServersRequest, GetServersResponse, HeartbeatRequest, heartbeat_request,
+    GatewayHeartbeat, GetServersRequest, HeartbeatRequest, StreamHeartbeatsRequest,
+    heartbeat_request,
 };
 use tokio::sync::mpsc;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Channel;
 
 use crate::shared::config::Options;
-use crate::shared::limits::{MEMBERSHIP_INTERVAL, MEMBERSHIP_INTERVAL_FIRST, MEMBERSHIP_TIMEOUT};
+use crate::shared::limits::{
+    MEMBERSHIP_INTERVAL, MEMBERSHIP_INTERVAL_FIRST, MEMBERSHIP_STREAM_FACTOR,
+    MEMBERSHIP_STREAM_INTERVAL_MAX, MEMBERSHIP_TIMEOUT, PROBES_READY_MAX,
+};
 use crate::shared::replicas::channels::endpoint;
 
 use super::monitor::Update;
@@ -52,9 +58,18 @@ pub(super) async fn follow(
                 "membership"
             );
         }
-        if let Some(servers) = servers.as_ref().filter(|servers| servers.formed) {
-            let connections = connections.load(Ordering::Relaxed);
-            interval = heartbeat(&mut client, &options, servers, connections).await;
+        let formed = servers.as_ref().filter(|servers| servers.formed);
+        let cluster_id = formed.map(|servers| servers.cluster_id.clone());
+        let request = |cluster_id: &str| heartbeat(&options, cluster_id, &connections);
+        let mut streams = false;
+        if let Some(cluster_id) = &cluster_id {
+            let sent = timeout(MEMBERSHIP_TIMEOUT, client.heartbeat(request(cluster_id))).await;
+            interval = MEMBERSHIP_INTERVAL;
+            if let Ok(Ok(response)) = sent {
+                let response = response.into_inner();
+                interval = wanted_interval(response.heartbeat_ms).min(MEMBERSHIP_INTERVAL);
+                streams = response.streams_heartbeats;
+            }
         }
         if updates
             .send(Update::Servers(servers.map(Box::new)))
@@ -63,30 +78,59 @@ pub(super) async fn follow(
         {
             return;
         }
+        if streams && let Some(cluster_id) = &cluster_id {
+            Box::pin(follow_stream(&mut client, || request(cluster_id), &updates)).await;
+        }
         sleep(interval).await;
     }
 }
 
-async fn heartbeat(
+/// Returns when the stream ends, or leaves a heartbeat unanswered. The next poll reports the failure.
+async fn follow_stream(
     client: &mut MembershipClient<Channel>,
-    options: &Options,
-    servers: &GetServersResponse,
-    connections: u32,
-) -> Duration {
+    heartbeat: impl Fn() -> HeartbeatRequest,
+    updates: &mpsc::Sender<Update>,
+) -> Option<()> {
+    let (requests, outgoing) = mpsc::channel(PROBES_READY_MAX);
+    let opening = client.stream_heartbeats(ReceiverStream::new(outgoing));
+    let opened = timeout(MEMBERSHIP_TIMEOUT, opening).await.ok()?;
+    let mut responses = opened.ok()?.into_inner();
+    loop {
+        let request = StreamHeartbeatsRequest {
+            heartbeat: Some(heartbeat()),
+            respond: true,
+            skips_next: false,
+        };
+        let asked = async {
+            requests.send(request).await.ok()?;
+            responses.message().await.ok()?
+        };
+        let mut response = timeout(MEMBERSHIP_TIMEOUT, asked).await.ok()??;
+        let interval = wanted_interval(response.heartbeat_ms) * MEMBERSHIP_STREAM_FACTOR;
+        let due = Instant::now() + interval.min(MEMBERSHIP_STREAM_INTERVAL_MAX);
+        loop {
+            let servers = response.cluster.map(Box::new);
+            updates.send(Update::Servers(servers)).await.ok()?;
+            response = tokio::select! {
+                response = responses.message() => response.ok()??,
+                () = sleep_until(due) => break,
+            };
+        }
+    }
+}
+
+fn heartbeat(options: &Options, cluster_id: &str, connections: &AtomicU32) -> HeartbeatRequest {
     let gateway = GatewayHeartbeat {
         name: options.name.clone(),
         address: options.listen.clone(),
-        connections,
+        connections: connections.load(Ordering::Relaxed),
     };
-    let request = HeartbeatRequest {
-        cluster_id: servers.cluster_id.clone(),
+    HeartbeatRequest {
+        cluster_id: cluster_id.to_owned(),
         kind: Some(heartbeat_request::Kind::Gateway(gateway)),
-    };
-    match timeout(MEMBERSHIP_TIMEOUT, client.heartbeat(request)).await {
-        Ok(Ok(answer)) => {
-            let wanted = Duration::from_millis(answer.into_inner().heartbeat_ms.into());
-            wanted.clamp(INTERVAL_MIN, MEMBERSHIP_INTERVAL)
-        }
-        _ => MEMBERSHIP_INTERVAL,
     }
+}
+
+fn wanted_interval(heartbeat_ms: u32) -> Duration {
+    Duration::from_millis(heartbeat_ms.into()).max(INTERVAL_MIN)
 }

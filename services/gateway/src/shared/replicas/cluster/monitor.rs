@@ -1,23 +1,19 @@
-//! Polls the status of each replica, and merges it with the list of servers into a [`View`].
+//! Merges the status of each replica with the list of servers into a [`View`].
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
+use std::sync::Arc;
 
-use proto::v1::admin_client::AdminClient;
-use proto::v1::{GetServersResponse, GetStatusRequest, GetStatusResponse, Server};
-use tokio::sync::{Notify, mpsc, watch};
+use proto::v1::{GetServersResponse, GetStatusResponse, Server};
+use tokio::sync::{mpsc, watch};
 use tokio::task::AbortHandle;
-use tokio::time::{Instant, sleep, timeout};
-use tonic::transport::Channel;
+use tokio::time::Instant;
 
-use crate::shared::limits::{
-    POLL_FAST_FOR, POLL_INTERVAL, POLL_INTERVAL_FAST, POLL_MISSES_MAX, POLL_TIMEOUT,
-};
+use crate::shared::limits::POLL_MISSES_MAX;
 use crate::shared::replicas::channels::Channels;
 use frames::ids::NodeId;
 
+use super::pace::Pace;
+use super::status::StatusSource;
 use super::view::{Node, View};
 
 /// Something new about the cluster.
@@ -25,7 +21,7 @@ use super::view::{Node, View};
 pub(super) enum Update {
     /// The answer of the membership service; `None` if it did not answer.
     Servers(Option<Box<GetServersResponse>>),
-    /// The result of a status request to a replica.
+    /// The result of a status request to a replica, or a change that it has reported.
     Polled { address: String, result: PollResult },
 }
 
@@ -39,11 +35,12 @@ pub(super) enum PollResult {
     TimedOut,
 }
 
-/// A replica, with the task that polls it.
+/// A replica, with the task that follows its status.
 struct PolledReplica {
     id: NodeId,
     suspected: bool,
     status: Option<GetStatusResponse>,
+    reported_at: Instant,
     misses: u32,
     task: AbortHandle,
 }
@@ -51,7 +48,7 @@ struct PolledReplica {
 /// Owns everything that the gateway knows about the cluster. Others get a [`View`] of it.
 pub(super) struct Monitor {
     channels: Arc<Channels>,
-    pace: Arc<PollPace>,
+    pace: Pace,
     updates: mpsc::Sender<Update>,
     view: watch::Sender<Arc<View>>,
     cluster_id: String,
@@ -67,7 +64,7 @@ pub(super) struct Monitor {
 impl Monitor {
     pub(super) fn new(
         channels: Arc<Channels>,
-        pace: Arc<PollPace>,
+        pace: Pace,
         updates: mpsc::Sender<Update>,
         view: watch::Sender<Arc<View>>,
         seeds: &[String],
@@ -173,6 +170,9 @@ impl Monitor {
         self.poll_replica(&server.address);
         if let Some(replica) = self.replicas.get_mut(&server.address) {
             replica.id = NodeId(server.node);
+            if replica.suspected != server.suspected {
+                self.pace.poll_once();
+            }
             replica.suspected = server.suspected;
         }
     }
@@ -185,12 +185,18 @@ impl Monitor {
             tracing::error!(address, "invalid address of a replica");
             return;
         };
-        let (pace, updates) = (Arc::clone(&self.pace), self.updates.clone());
-        let task = tokio::spawn(poll(address.to_owned(), channels.unary, pace, updates));
+        let source = StatusSource {
+            address: address.to_owned(),
+            channel: channels.unary,
+            demand: self.pace.watch(),
+            updates: self.updates.clone(),
+        };
+        let task = tokio::spawn(source.run());
         let replica = PolledReplica {
             id: NodeId(0),
             suspected: false,
             status: None,
+            reported_at: Instant::now(),
             misses: 0,
             task: task.abort_handle(),
         };
@@ -205,6 +211,13 @@ impl Monitor {
         match result {
             PollResult::Status(status) => {
                 replica.misses = 0;
+                replica.reported_at = Instant::now();
+                // A replica that has fallen silent cannot report that, but the others notice it.
+                match &replica.status {
+                    Some(known) if known.leader != status.leader => self.pace.poll_now(),
+                    Some(known) if has_lost_peer(known, &status) => self.pace.poll_once(),
+                    _ => {}
+                }
                 if self.cluster_id.is_empty() && !status.cluster_id.is_empty() {
                     self.cluster_id.clone_from(&status.cluster_id);
                     self.restore_generation = status.client_epoch;
@@ -267,7 +280,9 @@ impl Monitor {
         // A replica can be known under two names, such as a seed and the one that it advertises.
         nodes.sort_by_key(|node| (node.id, node.status.is_none()));
         nodes.dedup_by(|later, first| later.id == first.id && first.id != NodeId(0));
+        let reachable = self.replicas.values().filter(|one| one.status.is_some());
         View {
+            as_of: reachable.map(|replica| replica.reported_at).min(),
             cluster_id: self.cluster_id.clone(),
             restore_generation: self.restore_generation.max(1),
             name: self.name.clone(),
@@ -278,76 +293,17 @@ impl Monitor {
     }
 }
 
-/// Polls `address` until the monitor is gone or this task is aborted.
-async fn poll(
-    address: String,
-    channel: Channel,
-    pace: Arc<PollPace>,
-    updates: mpsc::Sender<Update>,
-) {
-    let mut admin = AdminClient::new(channel);
-    loop {
-        let result = match timeout(POLL_TIMEOUT, admin.get_status(GetStatusRequest {})).await {
-            Ok(Ok(status)) => PollResult::Status(Box::new(status.into_inner())),
-            Ok(Err(_)) => PollResult::Refused,
-            Err(_) => PollResult::TimedOut,
-        };
-        if updates
-            .send(Update::Polled {
-                address: address.clone(),
-                result,
-            })
-            .await
-            .is_err()
-        {
-            return;
-        }
-        tokio::select! {
-            () = sleep(pace.interval()) => {}
-            () = pace.wake.notified() => {}
-        }
-    }
-}
-
-/// How often replicas are polled. Shared by all pollers.
-#[derive(Debug, Default)]
-pub(super) struct PollPace {
-    /// Until when the short interval applies.
-    until: Mutex<Option<Instant>>,
-    leaderless: AtomicBool,
-    wake: Notify,
-}
-
-impl PollPace {
-    /// Polls at once, and frequently for a while.
-    pub(super) fn poll_now(&self) {
-        let now = Instant::now();
-        let mut until = self.until.lock().unwrap_or_else(PoisonError::into_inner);
-        let is_fast = until.is_some_and(|until| until > now);
-        *until = Some(now + POLL_FAST_FOR);
-        drop(until);
-        if !is_fast {
-            self.wake.notify_waiters();
-        }
-    }
-
-    /// While no leader with a majority is known, the interval is short.
-    pub(super) fn set_leaderless(&self, leaderless: bool) {
-        let before = self.leaderless.swap(leaderless, Ordering::Relaxed);
-        if leaderless && !before {
-            self.wake.notify_waiters();
-        }
-    }
-
-    fn interval(&self) -> Duration {
-        let until = *self.until.lock().unwrap_or_else(PoisonError::into_inner);
-        let leaderless = self.leaderless.load(Ordering::Relaxed);
-        if leaderless || until.is_some_and(|until| until > Instant::now()) {
-            POLL_INTERVAL_FAST
-        } else {
-            POLL_INTERVAL
-        }
-    }
+/// Whether the replica has stopped hearing from a voter.
+fn has_lost_peer(before: &GetStatusResponse, now: &GetStatusResponse) -> bool {
+    let was_heard = |node| {
+        before
+            .peers
+            .iter()
+            .any(|peer| peer.node == node && peer.heard)
+    };
+    now.peers
+        .iter()
+        .any(|peer| !peer.heard && was_heard(peer.node))
 }
 
 #[cfg(test)]
@@ -364,7 +320,7 @@ mod tests {
         let (updates, _inbox) = mpsc::channel(1);
         let (view, _reader) = watch::channel(Arc::new(View::empty()));
         let seeds = ["alias.invalid:1".to_owned(), "new.invalid:1".to_owned()];
-        let mut monitor = Monitor::new(channels, Arc::default(), updates, view, &seeds);
+        let mut monitor = Monitor::new(channels, Pace::default(), updates, view, &seeds);
         let addresses = |monitor: &Monitor| -> Vec<String> {
             let nodes = monitor.current_view().nodes;
             nodes.into_iter().map(|node| node.address).collect()

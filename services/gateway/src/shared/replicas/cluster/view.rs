@@ -2,6 +2,7 @@
 
 use proto::v1::GetStatusResponse;
 use proto::v1::get_status_response::Phase;
+use tokio::time::Instant;
 
 use crate::shared::config::Options;
 use frames::ids::{NodeId, Slot};
@@ -61,6 +62,8 @@ pub(crate) struct View {
     pub(crate) waiting_for: String,
     /// Sorted by id.
     pub(crate) nodes: Vec<Node>,
+    /// When the oldest status arrived; `None` if there is none.
+    pub(super) as_of: Option<Instant>,
 }
 
 impl View {
@@ -72,6 +75,7 @@ impl View {
             membership: false,
             waiting_for: "the membership service to answer".to_owned(),
             nodes: Vec::new(),
+            as_of: None,
         }
     }
 
@@ -121,15 +125,6 @@ impl View {
                 .as_ref()
                 .is_some_and(|status| status.shares_files)
         })
-    }
-
-    /// The highest slot that any replica has applied.
-    pub(crate) fn applied(&self) -> Slot {
-        self.nodes
-            .iter()
-            .map(Node::applied)
-            .max()
-            .unwrap_or_default()
     }
 
     /// The status of a replica that knows the latest set of voters.

@@ -1,5 +1,6 @@
 //! The router's task: owns the pending commands and the stream to the leader.
 
+use std::pin::pin;
 use std::sync::Arc;
 
 use proto::v1::not_accepted::Reason;
@@ -9,7 +10,7 @@ use proto::v1::{Command, NotAccepted, Outcome, Progress, SubmitRequest, SubmitRe
 use proto::versions::{BATCH_VERSION_GUARDED, batch_version_needed};
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
-use tokio::time::{Duration, Instant, MissedTickBehavior, interval};
+use tokio::time::{Duration, Instant, sleep};
 
 use crate::shared::errors::Error;
 use crate::shared::limits::{
@@ -23,7 +24,8 @@ use crate::shared::telemetry::metrics::METRICS;
 use frames::SendState;
 use frames::ids::{Cid, NodeId, Slot, UserId};
 
-use super::link::{self, Link, LinkEvent};
+use super::alerts::Alerts;
+use super::link::{Link, Received};
 use super::pending::PendingCommands;
 use super::{CommandKey, Reply, Submission};
 
@@ -33,7 +35,7 @@ pub(super) struct Actor {
     seen: Arc<SeenSlot>,
     pending: PendingCommands,
     link: Option<Link>,
-    link_number: u64,
+    alerts: Alerts,
     /// All pending commands below this index were sent on the current stream.
     cursor: u64,
     /// The queue of the stream is full.
@@ -45,45 +47,43 @@ pub(super) struct Actor {
     hint_allowed: bool,
     /// No new stream is opened before this time.
     retry_at: Instant,
-    events: mpsc::Sender<LinkEvent>,
-    inbox: Option<mpsc::Receiver<LinkEvent>>,
+    /// A command that was rejected for the moment may be waiting to be sent again.
+    has_rejected: bool,
 }
 
 impl Actor {
     pub(super) fn new(cluster: Cluster, channels: Arc<Channels>, seen: Arc<SeenSlot>) -> Self {
-        let (events, inbox) = link::events();
         Self {
             cluster,
             channels,
             seen,
             pending: PendingCommands::default(),
             link: None,
-            link_number: 0,
+            alerts: Alerts::default(),
             cursor: 0,
             blocked: false,
             hint: None,
             hint_allowed: true,
             retry_at: Instant::now(),
-            events,
-            inbox: Some(inbox),
+            has_rejected: false,
         }
     }
 
     pub(super) async fn run(mut self, mut submissions: mpsc::Receiver<Submission>) {
-        let Some(mut inbox) = self.inbox.take() else {
-            return;
-        };
         let mut view = self.cluster.watch();
-        let mut tick = interval(ROUTER_TICK);
-        tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut timer = pin!(sleep(ROUTER_TICK));
+        let mut is_timer_set = false;
         let mut received = Vec::with_capacity(ROUTER_TURN_MAX);
-        let mut link_events = Vec::with_capacity(ROUTER_TURN_MAX);
         loop {
-            let requests = self.link.as_ref().map(|link| link.requests.clone());
+            let blocked = self.link.as_ref().filter(|_| self.blocked);
+            let blocked = blocked.map(|link| link.requests.clone());
             tokio::select! {
-                _ = inbox.recv_many(&mut link_events, ROUTER_TURN_MAX) => {
-                    for event in link_events.drain(..) {
-                        self.event(event);
+                responses = receive(&mut self.link) => {
+                    for response in responses {
+                        match response {
+                            Ok(response) => self.response(response),
+                            Err(status) => self.drop_link(status.message(), LINK_BACKOFF),
+                        }
                     }
                 }
                 count = submissions.recv_many(&mut received, ROUTER_TURN_MAX) => {
@@ -100,12 +100,32 @@ impl Actor {
                     }
                     self.view_changed();
                 }
-                _ = tick.tick(), if !self.pending.is_empty() => self.tick(),
-                () = has_capacity(requests), if self.blocked => self.blocked = false,
+                outcome = self.alerts.outcome() => self.outcome(outcome),
+                () = timer.as_mut(), if is_timer_set => {
+                    is_timer_set = false;
+                    self.tick();
+                }
+                () = has_capacity(blocked) => self.blocked = false,
             }
             self.send_pending();
             METRICS.set_pending_commands(self.pending.len());
+            // To set a timer may cost a system call, so one that is early stays.
+            if let Some(due) = self.next_tick()
+                && (!is_timer_set || due < timer.deadline())
+            {
+                timer.as_mut().reset(due);
+                is_timer_set = true;
+            }
         }
+    }
+
+    /// While the leader answers, nothing is due before the oldest command counts as slow.
+    fn next_tick(&self) -> Option<Instant> {
+        let oldest = self.pending.first()?;
+        let soon = Instant::now() + ROUTER_TICK;
+        let sent = oldest.sent.filter(|_| !self.has_rejected);
+        let slow_at = sent.map(|sent| (sent + SUBMIT_SLOW_AFTER).min(oldest.deadline));
+        Some(slow_at.map_or(soon, |at| at.max(soon)))
     }
 
     fn add(&mut self, mut submit: Submission) {
@@ -179,14 +199,8 @@ impl Actor {
         let Some(replica) = self.channels.get(&node.address) else {
             return;
         };
-        self.link_number = self.link_number.saturating_add(1);
         tracing::debug!(node = %node.id, "submitting commands to a new leader");
-        self.link = Some(Link::open(
-            self.link_number,
-            node.id,
-            replica.stream,
-            self.events.clone(),
-        ));
+        self.link = Some(Link::new(node.id, replica.stream));
         self.cursor = 0;
         self.blocked = false;
     }
@@ -208,26 +222,13 @@ impl Actor {
         self.cluster.poll_now();
     }
 
-    fn event(&mut self, event: LinkEvent) {
-        let current = self.link.as_ref().map(|link| link.number);
-        match event {
-            LinkEvent::Response(number, response) => {
-                // Outcomes are final, whichever stream they come from. A rejection on an old stream
-                // says nothing about the current leader.
-                self.response(response, current == Some(number));
-            }
-            LinkEvent::Closed(number, reason) if current == Some(number) => {
-                self.drop_link(&reason, LINK_BACKOFF);
-            }
-            LinkEvent::Closed(..) => {}
-        }
-    }
-
-    fn response(&mut self, response: SubmitResponse, current: bool) {
+    /// An earlier response of the same turn may have dropped the stream. Outcomes are final all the
+    /// same, but a rejection says nothing about the next leader.
+    fn response(&mut self, response: SubmitResponse) {
         match response.kind {
             Some(Kind::Outcome(outcome)) => self.outcome(outcome),
             Some(Kind::Progress(progress)) => self.progress(&progress),
-            Some(Kind::NotAccepted(rejection)) if current => self.rejected(&rejection),
+            Some(Kind::NotAccepted(rejection)) if self.link.is_some() => self.rejected(&rejection),
             Some(Kind::NotAccepted(_)) | None => {}
         }
     }
@@ -266,6 +267,7 @@ impl Actor {
             pending.rejection = Some((reason, rejection.retry_ms));
             pending.sent = None;
             pending.not_before = Some(Instant::now() + wait);
+            self.has_rejected = true;
         }
         match reason {
             Reason::TooLarge | Reason::Upgrading => self.give_up(&key, reason),
@@ -313,10 +315,7 @@ impl Actor {
             drop(within);
             pending.finish(&Err(Error::from_rejection(reason, retry_ms, quorum)));
         }
-        let oldest = self.pending.first().and_then(|pending| pending.sent);
-        if oldest.is_some_and(|sent| now.duration_since(sent) > SUBMIT_SLOW_AFTER) {
-            self.cluster.poll_now();
-        }
+        self.check_leader(now);
         let cursor = self.cursor;
         let due: Vec<u64> = self
             .pending
@@ -329,6 +328,34 @@ impl Actor {
         for index in due {
             self.resend(index);
         }
+        let mut pending = self.pending.starting_at(0);
+        self.has_rejected = pending.any(|(_, pending)| pending.not_before.is_some());
+    }
+
+    /// If the oldest command is slow, the leader may have fallen silent without anyone noticing.
+    fn check_leader(&mut self, now: Instant) {
+        let Some(oldest) = self.pending.first() else {
+            return;
+        };
+        let waits_since = match self.link {
+            Some(_) => oldest.sent,
+            None => Some(oldest.submitted_at()),
+        };
+        if waits_since.is_none_or(|since| now < since + SUBMIT_SLOW_AFTER) {
+            return;
+        }
+        self.cluster.poll_now();
+        if !self.alerts.are_due() {
+            return;
+        }
+        let view = self.cluster.view();
+        let asked = self.link.as_ref().map(|link| link.node);
+        let leader = asked.or_else(|| view.leader().map(|node| node.id));
+        let others = view
+            .voters()
+            .filter(|node| node.serves() && Some(node.id) != leader);
+        let channels = others.filter_map(|node| Some(self.channels.get(&node.address)?.unary));
+        self.alerts.send(&oldest.request(), channels);
     }
 
     /// Sends a command again that the replica rejected for the moment.
@@ -362,6 +389,13 @@ fn is_too_new(command: &Command, cluster: &Cluster, leader: NodeId) -> bool {
 
 fn command_key(author: u64, cid: &[u8]) -> Option<CommandKey> {
     Some((UserId(author), Cid::from_bytes(cid)?))
+}
+
+async fn receive(link: &mut Option<Link>) -> Vec<Received> {
+    match link {
+        Some(link) => link.receive().await,
+        None => std::future::pending().await,
+    }
 }
 
 async fn has_capacity(requests: Option<mpsc::Sender<SubmitRequest>>) {

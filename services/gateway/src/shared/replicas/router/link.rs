@@ -1,90 +1,51 @@
-//! A stream to one replica, served by its own task.
+//! A stream to one replica. The router reads it in its own task, which saves each response a hand-over.
 
+use futures_util::stream::{self, BoxStream, ReadyChunks};
+use futures_util::{StreamExt as _, TryStreamExt as _};
 use proto::v1::chat_client::ChatClient;
 use proto::v1::{SubmitRequest, SubmitResponse};
 use tokio::sync::mpsc;
-use tokio::task::AbortHandle;
 use tokio::time::timeout;
 use tokio_stream::wrappers::ReceiverStream;
+use tonic::Status;
 use tonic::transport::Channel;
 
 use crate::shared::limits::{CONNECT_TIMEOUT, LINK_QUEUE_MAX, ROUTER_TURN_MAX};
 use frames::ids::NodeId;
 
-/// An event of a stream. The number tells late events of an old stream from current ones.
-#[derive(Debug)]
-pub(super) enum LinkEvent {
-    Response(u64, SubmitResponse),
-    Closed(u64, String),
-}
+/// A response, or why the stream has ended.
+pub(super) type Received = Result<SubmitResponse, Status>;
 
 /// The stream to the replica that is believed to lead. Dropping it ends the stream.
 pub(super) struct Link {
-    pub(super) number: u64,
     pub(super) node: NodeId,
     pub(super) requests: mpsc::Sender<SubmitRequest>,
-    task: AbortHandle,
-}
-
-impl Drop for Link {
-    fn drop(&mut self) {
-        self.task.abort();
-    }
+    responses: ReadyChunks<BoxStream<'static, Received>>,
 }
 
 impl Link {
-    /// Opens a stream. Requests wait in its queue until it is open.
-    pub(super) fn open(
-        number: u64,
-        node: NodeId,
-        channel: Channel,
-        events: mpsc::Sender<LinkEvent>,
-    ) -> Self {
+    /// The stream opens while [`Self::receive`] is awaited. Until then requests wait in its queue.
+    pub(super) fn new(node: NodeId, channel: Channel) -> Self {
         let (requests, outgoing) = mpsc::channel(LINK_QUEUE_MAX);
-        let task = tokio::spawn(async move {
-            let reason = pump(number, channel, outgoing, &events).await;
-            let _ = events.send(LinkEvent::Closed(number, reason)).await;
-        });
+        let opened = async move {
+            let mut client = ChatClient::new(channel);
+            let opening = client.submit(ReceiverStream::new(outgoing));
+            timeout(CONNECT_TIMEOUT * 2, opening)
+                .await
+                .map_err(|_| Status::deadline_exceeded("the stream did not open in time"))?
+                .map(tonic::Response::into_inner)
+        };
+        let responses = stream::once(opened).try_flatten().boxed();
         Self {
-            number,
             node,
             requests,
-            task: task.abort_handle(),
+            responses: responses.ready_chunks(ROUTER_TURN_MAX),
         }
     }
-}
 
-/// The channel for the events of all streams.
-pub(super) fn events() -> (mpsc::Sender<LinkEvent>, mpsc::Receiver<LinkEvent>) {
-    mpsc::channel(ROUTER_TURN_MAX)
-}
-
-async fn pump(
-    number: u64,
-    channel: Channel,
-    requests: mpsc::Receiver<SubmitRequest>,
-    events: &mpsc::Sender<LinkEvent>,
-) -> String {
-    let mut client = ChatClient::new(channel);
-    let opening = client.submit(ReceiverStream::new(requests));
-    let mut responses = match timeout(CONNECT_TIMEOUT * 2, opening).await {
-        Ok(Ok(response)) => response.into_inner(),
-        Ok(Err(status)) => return status.message().to_owned(),
-        Err(_) => return "the stream did not open in time".to_owned(),
-    };
-    loop {
-        match responses.message().await {
-            Ok(Some(response)) => {
-                if events
-                    .send(LinkEvent::Response(number, response))
-                    .await
-                    .is_err()
-                {
-                    return "the gateway is shutting down".to_owned();
-                }
-            }
-            Ok(None) => return "the replica closed the stream".to_owned(),
-            Err(status) => return status.message().to_owned(),
-        }
+    /// Waits for responses, and returns all that have arrived. Cancelling it loses none.
+    pub(super) async fn receive(&mut self) -> Vec<Received> {
+        let closed = || vec![Err(Status::unavailable("the replica closed the stream"))];
+        self.responses.next().await.unwrap_or_else(closed)
     }
 }

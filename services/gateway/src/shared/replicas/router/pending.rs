@@ -52,6 +52,10 @@ impl PendingCommand {
         }
     }
 
+    pub(super) fn submitted_at(&self) -> Instant {
+        self.deadline - SUBMIT_TIMEOUT
+    }
+
     fn wants_progress(&self) -> bool {
         self.requesters.iter().any(|requester| requester.progress)
     }
@@ -76,8 +80,7 @@ impl PendingCommand {
     pub(super) fn finish(self, result: &Result<Outcome, Error>) {
         traces::ended(self.trace.as_ref(), result);
         let cid = self.key.1;
-        let submitted_at = self.deadline - SUBMIT_TIMEOUT;
-        METRICS.request_finished(result, submitted_at.elapsed());
+        METRICS.request_finished(result, self.submitted_at().elapsed());
         for (index, requester) in self.requesters.into_iter().enumerate() {
             let mut result = result.clone();
             if let (1.., Ok(outcome)) = (index, &mut result) {
