@@ -3,7 +3,7 @@
 use paxos::config::Configuration;
 use paxos::entry::Chain;
 use paxos::ids::{Slot, Timestamp};
-use proto::v1::{Effect, Outcome, TeamChanges};
+use proto::v1::{Effect, Outcome, Reach, TeamChanges};
 
 use crate::commands::nodes::Registration;
 use crate::ids::FileId;
@@ -47,6 +47,8 @@ pub struct AppliedEntry {
     pub file_changes: Vec<FileChange>,
     /// Whether the entry may have made work for the job runner, or has freed its lease.
     pub jobs_changed: bool,
+    /// Whether its messages may cause a push notification or a mail; `None`: unknown.
+    pub reach: Option<Reach>,
     /// What open pages have to load again.
     pub team_changes: TeamChanges,
 }

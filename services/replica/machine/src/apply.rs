@@ -120,10 +120,12 @@ pub(crate) fn apply_entry(
         }
         context.delete_expired_uploads()?;
     }
+    let mut reach = None;
     if steps.begin(slot, Part::Report)? == 0 {
         for step in steps.skipped_at(slot) {
             context.report_skipped(step)?;
         }
+        reach = Some(context.reach()?);
     }
     failure::end_step();
     let jobs_changed = context.jobs_changed;
@@ -136,6 +138,7 @@ pub(crate) fn apply_entry(
         registration,
         file_changes,
         jobs_changed,
+        reach,
         team_changes: context.team_changes,
     })
 }

@@ -32,6 +32,7 @@ pub(crate) mod hooks;
 pub(crate) mod jobs;
 pub(crate) mod outgoing_hooks;
 pub(crate) mod producers;
+pub(crate) mod reach;
 pub(crate) mod team_changes;
 
 pub(crate) mod cluster_events;

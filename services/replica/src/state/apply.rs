@@ -439,6 +439,7 @@ impl Listeners {
             return;
         };
         let jobs_changed = applied.iter().any(|entry| entry.jobs_changed);
+        let reach = super::tail::reach(applied.iter().map(|entry| entry.reach));
         let mut team_changes = proto::v1::TeamChanges::default();
         let mut outcomes = Vec::new();
         let mut effects = Vec::with_capacity(applied.len());
@@ -449,8 +450,13 @@ impl Listeners {
             effects.push((entry.slot, entry.effects));
         }
         self.signals.note_acknowledged(slot);
-        self.tail_hub
-            .publish(effects, jobs_changed, team_changes.unless_empty(), traced);
+        self.tail_hub.publish(
+            effects,
+            jobs_changed,
+            reach,
+            team_changes.unless_empty(),
+            traced,
+        );
         if has_commands {
             failpoints::pass(failpoints::AFTER_APPLY_BEFORE_ACK);
         }

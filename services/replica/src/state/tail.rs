@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use ops::traces::Context;
 use paxos::ids::Slot;
 use prost::Message as _;
-use proto::v1::{Effect, TailResponse, TeamChanges};
+use proto::v1::{Effect, Reach, TailResponse, TeamChanges};
 use tokio::sync::mpsc;
 
 use crate::limits::{TAIL_EFFECTS_MAX, TAIL_QUEUE_BYTES_MAX, TAIL_QUEUE_MAX, TAILS_MAX};
@@ -91,11 +91,12 @@ impl TailHub {
 
     /// Sends the effects of applied slots, in order, to all followers. A slow follower is dropped
     /// and never delays the others. `traces` belong to commands in these slots.
-    /// `jobs_changed` and `team_changes`: as in [`TailResponse`], for any of the slots.
+    /// `jobs_changed`, `reach` and `team_changes`: as in [`TailResponse`], for any of the slots.
     pub(crate) fn publish(
         &self,
         effects: Vec<(Slot, Vec<Effect>)>,
-        jobs_changed: bool,
+        mut jobs_changed: bool,
+        reach: Option<Reach>,
         mut team_changes: Option<TeamChanges>,
         traces: &[(Slot, Context)],
     ) {
@@ -108,7 +109,7 @@ impl TailHub {
             .first()
             .is_some_and(|(first, _)| *first > state.last.next())
         {
-            team_changes = Some(TeamChanges::EVERYTHING);
+            (jobs_changed, team_changes) = (true, Some(TeamChanges::EVERYTHING));
         }
         state.last = last;
         if let Some(changes) = &team_changes {
@@ -118,6 +119,9 @@ impl TailHub {
             return;
         }
         let mut responses = responses(effects, last);
+        for response in &mut responses {
+            response.reach = reach;
+        }
         // The last response is the one that reaches a gateway which has some of the slots already.
         if let Some(response) = responses.last_mut() {
             response.jobs_changed = jobs_changed;
@@ -178,6 +182,17 @@ impl Subscription {
     }
 }
 
+/// The reach of several slots together; `None` if that of any is unknown.
+pub(crate) fn reach(mut of_slots: impl Iterator<Item = Option<Reach>>) -> Option<Reach> {
+    of_slots.try_fold(Reach::default(), |all, one| {
+        one.map(|one| Reach {
+            push: all.push || one.push,
+            mail: all.mail || one.mail,
+            last_event: all.last_event.max(one.last_event),
+        })
+    })
+}
+
 /// Splits the effects of consecutive slots into responses of limited size. The last response names
 /// `up_to`, also when that slot has no effects.
 pub(crate) fn responses(effects: Vec<(Slot, Vec<Effect>)>, up_to: Slot) -> Vec<TailResponse> {
@@ -208,12 +223,13 @@ mod tests {
     #[tokio::test]
     async fn sends_followers_what_is_applied_after_they_subscribed() {
         let tail_hub = TailHub::new(Slot(1030));
-        tail_hub.publish(vec![(Slot(1031), effects(1))], false, None, &[]);
+        tail_hub.publish(vec![(Slot(1031), effects(1))], false, None, None, &[]);
         let mut subscription = tail_hub.subscribe().expect("below the limit");
         assert_eq!(subscription.from, Slot(1031));
         tail_hub.publish(
             vec![(Slot(1032), effects(2)), (Slot(1033), Vec::new())],
             true,
+            Some(Reach::default()),
             Some(TeamChanges::of_person(7)),
             &[],
         );
@@ -221,6 +237,7 @@ mod tests {
         assert_eq!(responses.len(), 1);
         assert_eq!((responses[0].slot, responses[0].effects.len()), (1033, 2));
         assert!(responses[0].jobs_changed);
+        assert_eq!(responses[0].reach, Some(Reach::default()));
         assert_eq!(responses[0].team_changes, Some(TeamChanges::of_person(7)));
         assert_eq!(
             tail_hub.team_changes_after(Slot(1031)),
@@ -235,12 +252,32 @@ mod tests {
         let tail_hub = TailHub::new(Slot(1023));
         let mut subscription = tail_hub.subscribe().expect("below the limit");
         for slot in 0..=TAIL_QUEUE_MAX as u64 {
-            tail_hub.publish(vec![(Slot(1024 + slot), effects(1))], false, None, &[]);
+            tail_hub.publish(
+                vec![(Slot(1024 + slot), effects(1))],
+                false,
+                None,
+                None,
+                &[],
+            );
         }
         for _ in 0..TAIL_QUEUE_MAX {
             assert!(subscription.next().await.expect("queued").is_some());
         }
         assert_eq!(subscription.next().await, Err(Lagging));
+    }
+
+    #[test]
+    fn combines_the_reach_of_slots_unless_one_is_unknown() {
+        let of = |push, mail, last_event| {
+            Some(Reach {
+                push,
+                mail,
+                last_event,
+            })
+        };
+        let known = [of(true, false, 7), of(false, true, 9), of(false, false, 0)];
+        assert_eq!(reach(known.into_iter()), of(true, true, 9));
+        assert_eq!(reach(known.into_iter().chain([None])), None);
     }
 
     #[test]

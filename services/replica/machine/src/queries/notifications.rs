@@ -13,8 +13,8 @@
 //! a keyword, and it is read by the marker of the thread.
 //!
 //! Never: its author, people who are not in the room, have read the message or want nothing of the room.
-//! Pauses and quiet hours depend on the clock, so the gateway applies them. Tests:
-//! tests/suite/commands/notifications.rs.
+//! Pauses and quiet hours depend on the clock, so the gateway applies them. A new reason must
+//! also be known to commands/reach.rs. Tests: tests/suite/commands/notifications.rs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -299,7 +299,10 @@ fn users(connection: &Connection, query: &str, values: &[i64]) -> rusqlite::Resu
 }
 
 /// The people who have a keyword in this text.
-fn with_keywords(connection: &Connection, text: &str) -> Result<Vec<UserId>, StorageError> {
+pub(crate) fn with_keywords(
+    connection: &Connection,
+    text: &str,
+) -> Result<Vec<UserId>, StorageError> {
     let terms = Terms::of(text);
     let mut candidates = BTreeSet::new();
     for (first, last) in terms.index_ranges() {

@@ -127,6 +127,16 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "takes the first rows",
     ),
     (
+        "SELECT 1 FROM push_subscriptions LIMIT 1",
+        "SCAN push_subscriptions",
+        "takes the first row",
+    ),
+    (
+        "SELECT 1 FROM notification_keywords LIMIT 1",
+        "SCAN notification_keywords",
+        "takes the first row",
+    ),
+    (
         "SELECT 1 FROM accounts LIMIT 1",
         "SCAN accounts",
         "takes the first row",

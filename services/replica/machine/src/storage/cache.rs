@@ -200,6 +200,15 @@ impl Cache {
         Ok(found.map(|room| vacant.insert(room)))
     }
 
+    /// `rooms.kind`; `None` if there is no such room.
+    pub(crate) fn room_kind(
+        &mut self,
+        connection: &Connection,
+        room: RoomId,
+    ) -> rusqlite::Result<Option<i64>> {
+        Ok(self.room(connection, room)?.map(|room| room.kind))
+    }
+
     /// The highest `seq` in the room.
     pub(crate) fn head(
         &mut self,

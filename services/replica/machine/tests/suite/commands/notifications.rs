@@ -2,6 +2,7 @@
 //! who sends the notifications.
 
 mod keywords;
+mod reach;
 mod reminders;
 mod room_settings;
 mod threads;

@@ -9,7 +9,7 @@ use proto::v1::{
 use super::{ANN, BEN, GENERAL, do_as, is_done, notified, people, posted, read_all};
 use crate::support::{Fixture, command, sign_up, user_effects};
 
-fn keyword(keyword: &str) -> Body {
+pub(super) fn keyword(keyword: &str) -> Body {
     let preferences = Some(NotificationPreferences {
         keywords: vec![keyword.to_owned()],
         ..NotificationPreferences::default()

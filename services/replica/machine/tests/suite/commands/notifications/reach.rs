@@ -1,0 +1,56 @@
+//! An applied entry reports whether its messages may notify, in agreement with the query.
+
+use proto::v1::{NotificationLevel, OpenDirectRoom, SetRoomWishes, command::Body};
+
+use super::keywords::keyword;
+use super::{ANN, BEN, CID, GENERAL, do_as, notified, page, people, posted, read_all, subscribe};
+use crate::support::workspace::message;
+use crate::support::{Fixture, command, reply};
+
+/// Whether a message of Ann may cause a push notification, and a mail.
+fn reach(fixture: &mut Fixture, room: u64, text: &str) -> (bool, bool) {
+    read_all(fixture);
+    let cid = fixture.fresh_cid();
+    let applied = fixture.apply(vec![command(cid, ANN, message(room, text))]);
+    let reach = applied.reach.unwrap();
+    assert_eq!(reach.last_event, page(fixture, 0).through, "{text}");
+    assert_eq!(reach.push, !notified(fixture).is_empty(), "{text}");
+    (reach.push, reach.mail)
+}
+
+fn wants_all(fixture: &mut Fixture, user: u64) {
+    let settings = SetRoomWishes {
+        room: GENERAL,
+        level: NotificationLevel::All.into(),
+        ..SetRoomWishes::default()
+    };
+    do_as(fixture, user, Body::SetRoomWishes(settings));
+}
+
+#[test]
+fn reports_each_reason_for_a_notification_but_no_plain_message() {
+    let f = &mut people();
+    assert_eq!(reach(f, GENERAL, "hello"), (false, false));
+    assert_eq!(reach(f, GENERAL, "hello @Ben"), (true, true));
+    assert_eq!(reach(f, GENERAL, "hello @room"), (true, true));
+
+    do_as(f, BEN, keyword("lunch"));
+    assert_eq!(reach(f, GENERAL, "Lunch?"), (true, false));
+    assert_eq!(reach(f, GENERAL, "Dinner?"), (false, false));
+
+    let begun = posted(f, BEN, GENERAL, "a question");
+    let cid = f.fresh_cid();
+    let applied = f.apply(vec![reply(cid, ANN, GENERAL, "an answer", begun)]);
+    assert!(applied.reach.unwrap().push);
+
+    wants_all(f, ANN);
+    assert_eq!(reach(f, GENERAL, "to myself"), (false, false));
+    wants_all(f, CID);
+    assert_eq!(reach(f, GENERAL, "to all"), (true, false));
+
+    let people = vec![BEN];
+    do_as(f, ANN, Body::OpenDirectRoom(OpenDirectRoom { people }));
+    assert_eq!(reach(f, 2, "between us"), (true, true));
+    do_as(f, BEN, subscribe(BEN, ""));
+    assert_eq!(reach(f, 2, "without a browser"), (false, true));
+}
