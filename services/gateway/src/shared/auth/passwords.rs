@@ -13,10 +13,12 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use argon2::Params;
 use tokio::sync::Semaphore;
+use tokio::time::{Instant, sleep_until};
 
 use crate::shared::errors::Error;
 use crate::shared::limits::{
-    PASSWORD_BYTES_MAX, PASSWORD_CHARS_MIN, PASSWORD_WORKERS_MAX, PASSWORDS_WAITING_MAX,
+    PASSWORD_BYTES_MAX, PASSWORD_CHARS_MIN, PASSWORD_MEMORY_KEPT_FOR, PASSWORD_WORKERS_MAX,
+    PASSWORDS_WAITING_MAX,
 };
 use frames::Password;
 
@@ -27,8 +29,8 @@ pub(crate) struct Passwords {
     params: Params,
     /// One permit per thread that may hash at the same time.
     workers: Arc<Semaphore>,
-    /// The memory of idle workers, kept for the next password.
-    memory: Arc<Mutex<Vec<Memory>>>,
+    /// The memory of idle workers, kept for the next password until the time beside it.
+    memory: Arc<Mutex<Vec<(Memory, Instant)>>>,
     /// One permit per password that is being hashed or waits for it.
     queue: Semaphore,
     /// The hash that passwords are verified against when there is no account. It costs the same.
@@ -93,15 +95,24 @@ impl Passwords {
             // core.
             let _worker = worker;
             let lock = || idle.lock().unwrap_or_else(PoisonError::into_inner);
-            let mut memory = lock().pop().unwrap_or_default();
+            let mut memory = lock().pop().map(|(kept, _)| kept).unwrap_or_default();
             let done = work(&mut memory);
-            lock().push(memory);
+            let until = Instant::now() + PASSWORD_MEMORY_KEPT_FOR;
+            lock().push((memory, until));
+            tokio::spawn(free_unused(idle, until));
             done
         };
         tokio::task::spawn_blocking(work)
             .await
             .map_err(|_| stopping())
     }
+}
+
+/// Frees the memory that is kept until this time, unless another password uses it before.
+async fn free_unused(idle: Arc<Mutex<Vec<(Memory, Instant)>>>, at: Instant) {
+    sleep_until(at).await;
+    let mut idle = idle.lock().unwrap_or_else(PoisonError::into_inner);
+    idle.retain(|(_, until)| *until > at);
 }
 
 /// The cost of a hash; `None` if argon2 does not support it.
@@ -169,7 +180,8 @@ mod tests {
     const MEASURE_MEMORY: &str = "CHATTERBOX_TEST_MEASURES_PASSWORDS";
 
     /// However many passwords are hashed and verified, the process keeps the memory of one hash per
-    /// worker. The test runs in a process of its own, so that nothing else takes memory.
+    /// worker, and returns it to the system after each burst. The test runs in a process of its own,
+    /// so that nothing else takes memory.
     #[cfg(target_os = "linux")]
     #[test]
     fn reuses_memory_for_each_password() {
@@ -213,6 +225,15 @@ mod tests {
         println!("{grown} KiB after 200 passwords");
         let workers = passwords.workers.available_permits() as u64;
         assert!(grown < (workers + 2) * u64::from(memory_kib), "{grown} KiB");
+        // glibc returns the first block of this size in any case, so the later rounds matter.
+        for _ in 0..3 {
+            passwords.hash(password("correct horse")).await.unwrap();
+            while !passwords.memory.lock().unwrap().is_empty() {
+                tokio::time::sleep(PASSWORD_MEMORY_KEPT_FOR / 10).await;
+            }
+            let kept = resident_kib().saturating_sub(before);
+            assert!(kept < u64::from(memory_kib) / 2, "{kept} KiB");
+        }
     }
 
     fn resident_kib() -> u64 {

@@ -11,11 +11,12 @@ use rand::Rng as _;
 
 /// As RFC 9106 recommends.
 const SALT_BYTES: usize = 16;
+/// glibc gives an allocation above 32 MiB a mapping of its own, and may keep smaller ones for ever
+/// after they are freed (mallopt(3), "dynamic mmap threshold"). Pages that no hash touches cost nothing.
+const RESERVED_BLOCKS_MIN: usize = 33 * 1024;
 
 /// The working memory of one thread: as large as the highest cost so far, 19 MiB by default.
-///
-/// It is reused because allocators do not reliably return blocks of this size to the system. With
-/// an allocation per password, glibc's kept nearly every one, until the process ran out of memory.
+/// Dropping it returns it to the system.
 #[derive(Default)]
 pub(super) struct Memory(Vec<Block>);
 
@@ -69,7 +70,8 @@ impl Memory {
         if self.0.len() < blocks {
             // Freed before the larger one is allocated.
             self.0 = Vec::new();
-            self.0 = vec![Block::new(); blocks];
+            self.0.reserve_exact(blocks.max(RESERVED_BLOCKS_MIN));
+            self.0.resize(blocks, Block::new());
         }
         let memory = self.0.get_mut(..blocks)?;
         let mut buffer = [0; Output::MAX_LENGTH];
