@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
 use axum::extract::FromRef;
-use axum::extract::ws::Utf8Bytes;
 use ops::background::Background;
 use ops::shutdown::Token as Stop;
 use tokio_util::task::TaskTracker;
@@ -24,6 +23,7 @@ use crate::shared::replicas::cluster::Cluster;
 use crate::shared::replicas::reads::Reads;
 use crate::shared::replicas::router::Router;
 use crate::shared::replicas::seen::SeenSlot;
+use crate::shared::replicas::slot_watchers::SlotWatchers;
 use crate::shared::replicas::tail::LogConsumer as _;
 use crate::shared::replicas::tail::Tail;
 use crate::shared::replicas::team_changes::TeamFeed;
@@ -31,7 +31,6 @@ use crate::shared::smtp::Smtp;
 use crate::shared::state::{Config, SharedState};
 use crate::transport::server::port::connection_limiter::ConnectionLimiter;
 use crate::transport::socket::hub::Hub;
-use frames::ServerFrame;
 
 /// The gateway's shared state. There is one per process; every request and every socket holds a
 /// reference to it.
@@ -57,6 +56,8 @@ pub(crate) struct App {
     pub(crate) presence: Arc<PresenceService>,
     /// Changes of people, groups and settings, for the sockets that ask for them.
     pub(crate) team: Arc<TeamFeed>,
+    /// The sockets whose clients want slot numbers.
+    pub(crate) slot_watchers: SlotWatchers,
     /// Limits connections to the public port. Each connection holds a permit and returns it on
     /// drop.
     pub(crate) connection_limiter: Arc<ConnectionLimiter>,
@@ -123,14 +124,10 @@ impl App {
             presence,
             jobs,
             team,
+            slot_watchers: SlotWatchers::default(),
             stopping: Stop::new(),
             sockets: TaskTracker::new(),
         })
-    }
-
-    pub(crate) fn cluster_frame(&self) -> Option<Utf8Bytes> {
-        let cluster = self.replicas.cluster.view().frame(&self.options);
-        crate::shared::convert::serialise(&ServerFrame::Cluster(cluster))
     }
 
     /// Why this gateway cannot serve requests at the moment; `None` if it can.

@@ -189,6 +189,10 @@ pub enum ClientFrame {
         /// At most 500.
         people: Vec<UserId>,
     },
+    /// Starts or ends the `cluster` frames with slot numbers. A change is answered by a `cluster` frame.
+    Slots {
+        on: bool,
+    },
     /// Replays the rooms again after `lag`.
     Resume {
         /// The last `seq` of each room that the client has.

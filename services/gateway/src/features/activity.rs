@@ -59,6 +59,7 @@ async fn mentions(
         limit: params.limit.get()?,
         ..Default::default()
     };
+    replicas.router.markers.settle(caller.user.id).await;
     let answer = replicas.reads.query_at(params.min_slot, request).await?;
     Ok(Json(convert::mentions(answer)))
 }
@@ -74,6 +75,7 @@ async fn threads(
         limit: params.limit.get()?,
         ..Default::default()
     };
+    replicas.router.markers.settle(caller.user.id).await;
     let answer = replicas.reads.query_at(params.min_slot, request).await?;
     Ok(Json(convert::threads(answer)?))
 }

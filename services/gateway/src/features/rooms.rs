@@ -190,6 +190,7 @@ async fn replies(
 ) -> Result<Json<MessagesAnswer>, Error> {
     let room = room_id(&room)?;
     let which = Which::RepliesTo(path_id(&seq, "message")?);
+    replicas.router.markers.settle(caller.user.id).await;
     related(&replicas, &caller, room, which, &query).await
 }
 
@@ -209,6 +210,7 @@ async fn unread(
     Caller(caller): Caller<READ>,
     Params(query): Params<PageQuery>,
 ) -> Result<Json<UnreadAnswer>, Error> {
+    replicas.router.markers.settle(caller.user.id).await;
     let state = replicas
         .reads
         .user_state(caller.user.id, query.min_slot)

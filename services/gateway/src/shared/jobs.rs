@@ -4,41 +4,57 @@
 //! attempts, and their progress in the log.
 //! Must hold: every job is done at least once, whichever process dies. So jobs are not stored: they
 //! follow from the state and from the progress that is reported after an attempt. A gateway starts
-//! attempts only while it holds the one [`lease`]. A quiet chat causes no reads and no writes.
+//! attempts only while it holds the one [`lease`]. Neither a quiet chat nor a message that makes no
+//! work causes a read or a write.
 //! Tests: the modules `jobs` of tests/scenarios.
 
+mod freshness;
 mod lease;
 mod timer;
 mod worker;
 
+use std::fmt;
 use std::hash::Hash;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use proto::v1::{JobKind, TailResponse, effect, job_progress, room_event};
+use proto::v1::{JobKind, RoomEvent, TailResponse, effect, job_progress, room_event};
 use tokio::sync::Notify;
 use tokio_util::task::TaskTracker;
 
 use crate::shared::errors::Error;
+use crate::shared::limits::JOB_UNEXAMINED_EVENTS_MAX;
 use crate::shared::replicas::Replicas;
+use crate::shared::replicas::reads::Reads;
+use frames::ids::Slot;
 
+pub(crate) use freshness::Freshness;
 use lease::Lease;
 
 /// Work that is done or given up, as the log records it.
 pub(crate) type Progress = job_progress::Kind;
 
+/// How a kind follows the tail. Both methods run for every part of the log, so they must be cheap.
+pub(crate) trait Subscriber: Send + Sync + 'static {
+    /// Whether this part of the log may have made work. It is not called if `jobs_changed` is set,
+    /// which concerns all kinds. Without `reach`, the replica may announce nothing at all.
+    fn concerns(&self, _: &TailResponse) -> bool {
+        false
+    }
+
+    /// Anything may have changed since the last [`Kind::find`].
+    fn invalidate(&self) {}
+}
+
 /// One sort of jobs. Kinds share nothing but the lease, so none can delay another.
-pub(crate) trait Kind: Send + Sync + 'static {
+pub(crate) trait Kind: Subscriber {
     /// Whose work a job is, such as a user or a webhook. The attempts for one key never overlap,
     /// and go on until one returns [`Attempt::Idle`].
     type Key: Clone + Eq + Hash + Send + Sync + 'static;
 
     const KIND: JobKind;
     const PACE: Pace;
-
-    /// Whether this effect may make work. It runs for every event, so it must be cheap. Changes
-    /// without an effect are announced to all kinds by `TailResponse.jobs_changed`.
-    fn concerns(effect: &effect::Kind) -> bool;
 
     /// Finds the keys that have work. Every gateway may call it, so it must not send anything.
     /// `is_announced`: the state may have new work since the last call that succeeded.
@@ -108,9 +124,15 @@ pub(crate) enum Attempt {
     },
 }
 
-/// Whether an effect is a new message, for [`Kind::concerns`].
-pub(crate) fn is_message(effect: &effect::Kind) -> bool {
-    matches!(effect, effect::Kind::Room(event) if matches!(event.kind, Some(room_event::Kind::Message(_))))
+pub(crate) fn room_events(response: &TailResponse) -> impl Iterator<Item = &RoomEvent> {
+    response.effects.iter().filter_map(|one| match &one.kind {
+        Some(effect::Kind::Room(event)) => Some(event),
+        _ => None,
+    })
+}
+
+pub(crate) fn has_message(response: &TailResponse) -> bool {
+    room_events(response).any(|event| matches!(event.kind, Some(room_event::Kind::Message(_))))
 }
 
 /// The runner of this gateway. Clones share its tasks.
@@ -119,19 +141,30 @@ pub(crate) struct Jobs {
     lease: Arc<Lease>,
     kinds: Vec<Listener>,
     workers: TaskTracker,
+    reads: Reads,
+    /// Room events since all kinds were last made to read the state.
+    unexamined: Arc<AtomicUsize>,
 }
 
 /// How the tail reaches the worker of a kind.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 struct Listener {
-    concerns: fn(&effect::Kind) -> bool,
+    subscriber: Arc<dyn Subscriber>,
     announced: Arc<Notify>,
+}
+
+impl fmt::Debug for Listener {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("Listener").finish_non_exhaustive()
+    }
 }
 
 impl Jobs {
     /// Starts a runner without kinds.
     pub(crate) fn start(replicas: Replicas) -> Self {
         Self {
+            reads: replicas.reads.clone(),
+            unexamined: Arc::default(),
             lease: Lease::start(replicas),
             kinds: Vec::new(),
             workers: TaskTracker::new(),
@@ -140,39 +173,43 @@ impl Jobs {
 
     /// Runs the jobs of a kind from the first announcement on.
     pub(crate) fn add<K: Kind>(&mut self, kind: K) {
-        let announced = Arc::new(Notify::new());
+        let (kind, announced) = (Arc::new(kind), Arc::new(Notify::new()));
         let lease = Arc::clone(&self.lease);
-        self.workers
-            .spawn(worker::run(kind, lease, Arc::clone(&announced)));
+        self.workers.spawn(worker::run(
+            Arc::clone(&kind),
+            lease,
+            Arc::clone(&announced),
+        ));
         self.kinds.push(Listener {
-            concerns: K::concerns,
+            subscriber: kind,
             announced,
         });
     }
 
-    /// Announces a part of the log to the kinds that it concerns. Call it when reads already ask
-    /// for its slot, or a replica that lags would show them no work.
-    pub(crate) fn announce(&self, news: News) {
-        let News(concerned) = news;
-        for (index, kind) in self.kinds.iter().enumerate() {
-            if concerned & (1 << index) != 0 {
+    /// Announces a response of the tail to the kinds that it concerns.
+    pub(crate) fn announce(&self, response: &TailResponse) {
+        // Otherwise a replica that lags would show the kinds no work.
+        self.reads.require(Slot(response.slot));
+        let events = room_events(response).count();
+        let unexamined = self.unexamined.fetch_add(events, Ordering::Relaxed) + events;
+        if response.jobs_changed || unexamined >= JOB_UNEXAMINED_EVENTS_MAX {
+            return self.announce_everything();
+        }
+        for kind in &self.kinds {
+            if kind.subscriber.concerns(response) {
                 kind.announced.notify_one();
             }
         }
-        if news == News::EVERYTHING {
-            self.lease.announce();
-        }
     }
 
-    /// What to [`announce`](Self::announce) for a response of the tail.
-    pub(crate) fn news(&self, response: &TailResponse) -> News {
-        if response.jobs_changed {
-            return News::EVERYTHING;
+    /// Makes all kinds read the state: for a start, and for a part of the log that was missed.
+    pub(crate) fn announce_everything(&self) {
+        self.unexamined.store(0, Ordering::Relaxed);
+        for kind in &self.kinds {
+            kind.subscriber.invalidate();
+            kind.announced.notify_one();
         }
-        let effects = || response.effects.iter().filter_map(|one| one.kind.as_ref());
-        let kinds = self.kinds.iter().enumerate();
-        let concerned = kinds.filter(|(_, kind)| effects().any(kind.concerns));
-        News(concerned.map(|(index, _)| 1 << index).sum())
+        self.lease.announce();
     }
 
     /// Starts no further attempt, gives the running ones a moment, and frees the lease with a last
@@ -183,13 +220,4 @@ impl Jobs {
         self.workers.wait().await;
         self.lease.free().await;
     }
-}
-
-/// The kinds that may have new work, one bit for each.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct News(u64);
-
-impl News {
-    /// For a start, and for a part of the log that was missed.
-    pub(crate) const EVERYTHING: Self = Self(u64::MAX);
 }

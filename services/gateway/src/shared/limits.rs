@@ -26,9 +26,12 @@ pub(crate) const ROOM_NAME_CHARS_MAX: usize = 64;
 
 /// Passwords that wait for a thread. At 25 ms each, the last one waits for a second.
 pub(crate) const PASSWORDS_WAITING_MAX: usize = 64;
-/// Threads that hash passwords, however many cores there are. Each keeps the memory of a hash, 19
+/// Threads that hash passwords, however many cores there are. Each needs the memory of a hash, 19
 /// MiB by default, and eight hash 300 passwords per second.
 pub(crate) const PASSWORD_WORKERS_MAX: usize = 8;
+/// How long that memory waits for the next password. New pages cost a good part of a hash, which
+/// matters only when many users sign in at once.
+pub(crate) const PASSWORD_MEMORY_KEPT_FOR: Duration = Duration::from_secs(1);
 /// Accounts and addresses with a token bucket. All of them take a few MiB.
 pub(crate) const RATE_LIMITER_KEYS_MAX: usize = 20_000;
 /// Limits per address are this many times higher for a trusted proxy that does not name its
@@ -52,8 +55,11 @@ pub(crate) const FLUSH_FRAMES_MAX: usize = 64;
 /// Bytes that are written in one system call. tungstenite keeps a buffer of this size per
 /// connection, so it determines what an idle connection costs.
 pub(crate) const FLUSH_BYTES_MAX: usize = 8 * 1024;
-/// tungstenite allocates this buffer for every connection.
-pub(crate) const SOCKET_READ_BUFFER_BYTES: usize = 4 * 1024;
+/// tungstenite allocates this buffer for every connection, and fills it with zeros before each
+/// attempt to read. Few frames of clients are larger.
+pub(crate) const SOCKET_READ_BUFFER_BYTES: usize = 2 * 1024;
+/// An empty queue for a client keeps the memory for this many frames, so that a message allocates none.
+pub(crate) const OUTBOX_FRAMES_KEPT: usize = 8;
 /// Events that wait for a session: its user joined a room, it lags, the gateway stops.
 pub(crate) const SESSION_EVENTS_MAX: usize = 64;
 /// A socket is closed at this number of malformed frames.
@@ -98,8 +104,19 @@ pub(crate) const SUBMIT_QUEUE_MAX: usize = 1024;
 pub(crate) const LINK_QUEUE_MAX: usize = 256;
 /// Commands or replies that the router handles before other work gets its turn.
 pub(crate) const ROUTER_TURN_MAX: usize = 256;
-/// Replies that wait for a session: one per unanswered request, and some for progress.
-pub(crate) const REPLIES_MAX: usize = IN_FLIGHT_MAX + 32;
+/// Final replies that wait for a session: one per unanswered request.
+pub(crate) const FINAL_REPLIES_MAX: usize = IN_FLIGHT_MAX + MARKERS_PER_SOCKET_MAX;
+/// The same with some for progress.
+pub(crate) const REPLIES_MAX: usize = FINAL_REPLIES_MAX + 32;
+/// How long a read marker waits for another command. It covers the pauses of a lively conversation,
+/// and leaves the time of an election before `SUBMIT_TIMEOUT`.
+pub(crate) const MARKER_DELAY: Duration = Duration::from_millis(2500);
+/// Read markers that wait. More would noticeably delay the message whose slot they share.
+pub(crate) const MARKERS_WAITING_MAX: usize = 128;
+/// Those of one socket. Its client counts them towards `IN_FLIGHT_MAX`, and needs the rest for messages.
+pub(crate) const MARKERS_PER_SOCKET_MAX: usize = 4;
+/// How long a read waits for the markers of its user to be committed.
+pub(crate) const MARKER_SETTLE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Updates from the pollers that wait to be merged into the view.
 pub(crate) const CLUSTER_UPDATES_MAX: usize = 64;
 pub(crate) const SESSIONS_CACHED_MAX: usize = 10_000;
@@ -344,8 +361,12 @@ pub(crate) const OUTGOING_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How long the lease for jobs runs. After a crash, another gateway continues after this time.
 pub(crate) const JOB_LEASE: Duration = Duration::from_secs(6);
-/// Between two renewals without urgent progress. The lease outlasts an election after the second.
-pub(crate) const JOB_RENEWAL_INTERVAL: Duration = Duration::from_secs(2);
+/// Between two renewals without urgent progress. Each takes a slot, and the other half of the lease
+/// must outlast an election.
+pub(crate) const JOB_RENEWAL_INTERVAL: Duration = Duration::from_secs(3);
+/// After this many room events, all kinds read the state and report their progress, even if no event
+/// has made work. It bounds what the next lease holder examines before its first job.
+pub(crate) const JOB_UNEXAMINED_EVENTS_MAX: usize = 10_000;
 /// Between two reads of another gateway's lease, when the tail says that it may have been freed.
 pub(crate) const JOB_LEASE_READ_PAUSE: Duration = Duration::from_millis(250);
 /// Entries of progress in one renewal, and the length of an error, as replicas accept them.

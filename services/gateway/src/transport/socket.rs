@@ -6,6 +6,7 @@ pub(crate) mod upgrade;
 mod session;
 mod start;
 
+mod markers;
 mod presence;
 mod requests;
 

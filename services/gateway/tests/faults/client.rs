@@ -343,7 +343,15 @@ pub(crate) async fn dial_with(
     gateway: &Gateway,
     headers: &[(&'static str, String)],
 ) -> Result<Socket, tokio_tungstenite::tungstenite::Error> {
-    let url = format!("{}/ws", gateway.base.replacen("http", "ws", 1));
+    dial_path(gateway, "/ws", headers).await
+}
+
+pub(crate) async fn dial_path(
+    gateway: &Gateway,
+    path: &str,
+    headers: &[(&'static str, String)],
+) -> Result<Socket, tokio_tungstenite::tungstenite::Error> {
+    let url = format!("{}{path}", gateway.base.replacen("http", "ws", 1));
     let mut request = url.into_client_request().unwrap();
     for (name, value) in headers {
         request

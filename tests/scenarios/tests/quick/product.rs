@@ -6,6 +6,7 @@
 
 mod audit_log;
 mod bots;
+mod costs;
 mod deleted_text;
 mod groups;
 mod incoming_webhooks;

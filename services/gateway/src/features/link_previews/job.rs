@@ -6,7 +6,7 @@ use bytes::Bytes;
 use futures_util::future::join_all;
 use proto::v1::{
     GetSettingsRequest, JobKind, LinkPreview, ListLinkPreviewJobsRequest, StoreLinkPreviews,
-    command, effect,
+    command,
 };
 use reqwest::Url;
 use tokio::task::spawn_blocking;
@@ -20,7 +20,7 @@ use crate::features::files::Files;
 use crate::features::files::preview::conversion::{Picture, Purpose};
 use crate::shared::config::Options;
 use crate::shared::errors::Error;
-use crate::shared::jobs::{Attempt, Found, Kind, Pace};
+use crate::shared::jobs::{Attempt, Found, Kind, Pace, Subscriber};
 use crate::shared::limits::{LINK_PREVIEW_PACE, LINK_TIMEOUT};
 use crate::shared::outgoing::Outgoing;
 use crate::shared::replicas::Replicas;
@@ -136,17 +136,15 @@ impl LinkPreviewJob {
     }
 }
 
+/// The state machine announces each new job, so messages without links cause no read.
+impl Subscriber for LinkPreviewJob {}
+
 impl Kind for LinkPreviewJob {
     /// The room and the `seq` of a message.
     type Key = (u64, u64);
 
     const KIND: JobKind = JobKind::LinkPreview;
     const PACE: Pace = LINK_PREVIEW_PACE;
-
-    /// The state machine announces each new job, so messages without links cause no read.
-    fn concerns(_: &effect::Kind) -> bool {
-        false
-    }
 
     async fn find(&self, _: bool) -> Result<Found<Self::Key>, Error> {
         // During an upgrade no replica may know this query, and asking the leader logs no warning.

@@ -9,13 +9,15 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use ops::clock::now_ms;
-use proto::v1::{JobKind, SubscribePush, command, effect};
+use proto::v1::{JobKind, SubscribePush, TailResponse, command};
 use uuid::Uuid;
 
 use crate::features::presence::PresenceService;
 use crate::shared::config::Options;
 use crate::shared::errors::Error;
-use crate::shared::jobs::{Attempt, Found, Kind, Pace, Progress, is_message};
+use crate::shared::jobs::{
+    Attempt, Found, Freshness, Kind, Pace, Progress, Subscriber, has_message,
+};
 use crate::shared::limits::{
     JOB_RENEWAL_INTERVAL, PUSH_DEFERRED_FOR, PUSH_DEFERRED_PAUSE, PUSH_PACE, PUSH_RETRIED_FOR,
 };
@@ -36,6 +38,8 @@ pub(crate) struct PushJob {
     /// Set once the cluster has its key, which never changes.
     push: OnceLock<Option<Push>>,
     outbox: Mutex<Outbox>,
+    /// Whether every message that may notify is at or below the cursor of the outbox.
+    examined: Freshness,
 }
 
 impl PushJob {
@@ -52,6 +56,7 @@ impl PushJob {
             contact: push::contact(options),
             push: OnceLock::new(),
             outbox: Mutex::default(),
+            examined: Freshness::default(),
         }
     }
 
@@ -107,19 +112,39 @@ impl PushJob {
     }
 }
 
+impl Subscriber for PushJob {
+    /// The cursor passes the messages that notify no one. Otherwise a user who later asks for all
+    /// messages of their room would be notified of them.
+    fn concerns(&self, response: &TailResponse) -> bool {
+        let may_notify = response
+            .reach
+            .map_or_else(|| has_message(response), |reach| reach.push);
+        if may_notify {
+            self.examined.invalidate();
+        } else if let Some(reach) = response.reach {
+            let mut outbox = self.outbox();
+            if self.examined.is_current() {
+                outbox.cursor = outbox.cursor.max(reach.last_event);
+            }
+        }
+        may_notify
+    }
+
+    fn invalidate(&self) {
+        self.examined.invalidate();
+    }
+}
+
 impl Kind for PushJob {
     type Key = BrowserId;
 
     const KIND: JobKind = JobKind::Push;
     const PACE: Pace = PUSH_PACE;
 
-    fn concerns(effect: &effect::Kind) -> bool {
-        is_message(effect)
-    }
-
     /// Moves one page of notifications into the outbox.
     async fn find(&self, _: bool) -> Result<Found<BrowserId>, Error> {
         let mut found = Found::default();
+        let reading = self.examined.begin();
         let cursor = self.outbox().cursor;
         let Some(page) = due::list(&self.replicas.reads, UserId(0), cursor).await? else {
             return Ok(found);
@@ -142,7 +167,10 @@ impl Kind for PushJob {
                 }
             }
         }
-        outbox.cursor = page.through;
+        outbox.cursor = outbox.cursor.max(page.through);
+        if page.through <= cursor {
+            self.examined.confirm(reading);
+        }
         let done = outbox.done();
         if done > page.done {
             found.passed.push(Progress::PushedThrough(done));
@@ -167,14 +195,18 @@ impl Kind for PushJob {
                     self.outbox().defer(browser);
                     return Ok(Attempt::Wait(PUSH_DEFERRED_PAUSE));
                 }
-            } else if item.refresh(&self.replicas.reads).await? {
-                return Ok(self.send(browser, &item).await);
+            } else {
+                self.replicas.router.markers.settle(item.user).await;
+                if item.refresh(&self.replicas.reads).await? {
+                    return Ok(self.send(browser, &item).await);
+                }
             }
             self.outbox().finish(browser);
         }
     }
 
     fn forget(&self) {
+        self.examined.invalidate();
         *self.outbox() = Outbox::default();
     }
 }

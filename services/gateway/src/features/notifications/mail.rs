@@ -16,14 +16,14 @@ use std::time::Duration;
 use ops::clock::now_ms;
 use proto::v1::{
     GetNotificationPreferencesRequest, JobKind, ListMailAddressesRequest, MailAddress,
-    MailProgress, effect,
+    MailProgress, TailResponse, effect, room_event, user_event,
 };
 
 use crate::features::notifications::schedule;
 use crate::features::presence::PresenceService;
 use crate::shared::config::Options;
 use crate::shared::errors::Error;
-use crate::shared::jobs::{Attempt, Found, Kind, Pace, Progress};
+use crate::shared::jobs::{Attempt, Found, Kind, Pace, Progress, Subscriber};
 use crate::shared::limits::{MAIL_PACE, MAIL_RECHECK_MS, MAIL_SEND_TIMEOUT};
 use crate::shared::replicas::Replicas;
 use frames::ids::UserId;
@@ -136,16 +136,33 @@ impl MailJob {
     }
 }
 
+impl Subscriber for MailJob {
+    /// Besides messages, edits, read markers and memberships change what is unread.
+    fn concerns(&self, response: &TailResponse) -> bool {
+        use room_event::Kind::{Message, Pinned, ReactionAdded, ReactionRemoved, Unpinned};
+        let may_mail = response.reach.is_none_or(|reach| reach.mail);
+        let mut effects = response.effects.iter().filter_map(|one| one.kind.as_ref());
+        effects.any(|effect| match effect {
+            effect::Kind::Room(event) => match event.kind {
+                Some(Message(_)) => may_mail,
+                Some(ReactionAdded(_) | ReactionRemoved(_) | Pinned(_) | Unpinned(_)) => false,
+                _ => true,
+            },
+            effect::Kind::User(event) => match &event.kind {
+                Some(user_event::Kind::Read(marker)) if !marker.unread => {
+                    self.candidates().contains_key(&UserId(event.user))
+                }
+                _ => true,
+            },
+        })
+    }
+}
+
 impl Kind for MailJob {
     type Key = UserId;
 
     const KIND: JobKind = JobKind::Mail;
     const PACE: Pace = MAIL_PACE;
-
-    /// Messages, edits, read markers and memberships all change what is unread.
-    fn concerns(_: &effect::Kind) -> bool {
-        true
-    }
 
     async fn find(&self, is_announced: bool) -> Result<Found<UserId>, Error> {
         if is_announced {
@@ -172,6 +189,7 @@ impl Kind for MailJob {
     }
 
     async fn attempt(&self, &user: &UserId) -> Result<Attempt, Error> {
+        self.replicas.router.markers.settle(user).await;
         let mut addresses = self.addresses(Some(user)).await?.into_iter();
         let Some(address) = addresses.find(|address| address.user == user.0) else {
             self.candidates().remove(&user);

@@ -4,12 +4,12 @@
 use ops::clock::now_ms;
 use proto::v1::command::Body;
 use proto::v1::{
-    GetJobsRequest, JobKind, ListDueMessagesRequest, ListRemindersRequest, SendReminder, effect,
+    GetJobsRequest, JobKind, ListDueMessagesRequest, ListRemindersRequest, SendReminder,
 };
 use uuid::Uuid;
 
 use crate::shared::errors::Error;
-use crate::shared::jobs::{Attempt, Found, Kind, Pace};
+use crate::shared::jobs::{Attempt, Found, Kind, Pace, Subscriber};
 use crate::shared::limits::{REMINDER_CLOCK_PAUSE, REMINDER_PACE};
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::router::accepted;
@@ -63,16 +63,15 @@ impl ReminderJob {
     }
 }
 
+/// The state machine announces each change of a reminder.
+impl Subscriber for ReminderJob {}
+
 impl Kind for ReminderJob {
     /// One key for all keeps the reminders in order.
     type Key = ();
 
     const KIND: JobKind = JobKind::Reminder;
     const PACE: Pace = REMINDER_PACE;
-
-    fn concerns(_: &effect::Kind) -> bool {
-        false
-    }
 
     async fn find(&self, _: bool) -> Result<Found<()>, Error> {
         // During an upgrade no replica may know this query, and asking the leader logs no warning.

@@ -21,7 +21,7 @@ use super::{Attempt, Kind};
 
 /// What the tasks of a kind share.
 struct Shared<K> {
-    kind: K,
+    kind: Arc<K>,
     lease: Arc<Lease>,
     permits: Semaphore,
     /// Signals that a job was done or given up.
@@ -45,7 +45,7 @@ struct Worker<K: Kind> {
 }
 
 /// Runs until the gateway stops.
-pub(super) async fn run<K: Kind>(kind: K, lease: Arc<Lease>, announced: Arc<Notify>) {
+pub(super) async fn run<K: Kind>(kind: Arc<K>, lease: Arc<Lease>, announced: Arc<Notify>) {
     let mut states = lease.watch();
     let shared = Arc::new(Shared {
         kind,

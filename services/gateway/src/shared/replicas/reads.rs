@@ -33,6 +33,7 @@ use crate::shared::limits::{
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::{Cluster, View};
 use crate::shared::replicas::seen::SeenSlot;
+use crate::shared::telemetry::metrics::METRICS;
 use frames::ids::{NodeId, RoomId, Seq, Slot, UserId};
 use frames::{EventsAnswer, Me, PersonEntry, TokenScope};
 
@@ -60,6 +61,11 @@ impl Reads {
             channels,
             seen,
         }
+    }
+
+    /// Makes all later reads ask for a state that contains this slot.
+    pub(crate) fn require(&self, slot: Slot) {
+        self.seen.raise(slot);
     }
 
     /// Asks a replica whose state has everything that this gateway has shown.
@@ -208,6 +214,7 @@ async fn call<Q: Query>(
     linearizable: bool,
     mut request: Q,
 ) -> Result<Q::Response, Status> {
+    METRICS.reads.inc();
     let conditions = QueryRequest {
         min_slot: min_slot.0,
         linearizable,

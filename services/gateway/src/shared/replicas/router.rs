@@ -23,6 +23,7 @@ use crate::shared::errors::Error;
 use crate::shared::limits::{COMMAND_RETRY_PAUSE, IN_FLIGHT_MAX, SUBMIT_QUEUE_MAX};
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::Cluster;
+use crate::shared::replicas::markers::Markers;
 use crate::shared::replicas::online::Online;
 use crate::shared::replicas::seen::SeenSlot;
 use frames::SendState;
@@ -65,7 +66,8 @@ pub(crate) enum Reply {
 /// A handle on the router. Clones share it.
 #[derive(Clone, Debug)]
 pub(crate) struct Router {
-    submissions: mpsc::Sender<Submission>,
+    /// Every command passes them, and takes the waiting ones along.
+    pub(crate) markers: Arc<Markers>,
     pub(crate) online: Online,
 }
 
@@ -73,9 +75,10 @@ impl Router {
     /// Starts the router's task. It ends when the last handle is dropped.
     pub(crate) fn start(cluster: Cluster, channels: Arc<Channels>, seen: Arc<SeenSlot>) -> Self {
         let (submissions, inbox) = mpsc::channel(SUBMIT_QUEUE_MAX);
+        let markers = Markers::new(submissions, cluster.clone());
         tokio::spawn(actor::Actor::new(cluster, channels, seen).run(inbox));
         Self {
-            submissions,
+            markers,
             online: Online::default(),
         }
     }
@@ -83,9 +86,7 @@ impl Router {
     /// Submits a command. After an error there are no replies.
     pub(crate) fn submit(&self, mut submit: Submission) -> Result<(), Error> {
         self.online.add_to(&mut submit.command);
-        self.submissions
-            .try_send(submit)
-            .map_err(|_| Error::overloaded("this gateway has too many commands in flight", 200))
+        self.markers.submit_with(submit)
     }
 
     /// Submits a command and waits for its outcome.

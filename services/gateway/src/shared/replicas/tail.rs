@@ -12,7 +12,7 @@ use proto::v1::{TailRequest, TailResponse, effect};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 use tonic::{Code, Status, Streaming};
 
-use crate::shared::jobs::{Jobs, News};
+use crate::shared::jobs::Jobs;
 use crate::shared::limits::{
     CONNECT_TIMEOUT, REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_FIRST_LEADER_TIMEOUT,
     TAIL_LEADER_SETTLED, TAIL_STALL_TIMEOUT,
@@ -143,7 +143,7 @@ impl<C: LogConsumer> Tail<C> {
         };
         let mut log = self.open(node, after).await?;
         self.consumer.start_at(after);
-        self.jobs.announce(News::EVERYTHING);
+        self.jobs.announce_everything();
         tracing::info!(node = %node.id, after = %after, "following a log");
         let mut check = interval(TAIL_CHECK_INTERVAL);
         check.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -185,7 +185,7 @@ impl<C: LogConsumer> Tail<C> {
     fn handle(&mut self, response: TailResponse) {
         self.avoid = None;
         let fan_out = FanOut::begin(&response.traces, self.position());
-        let news = self.jobs.news(&response);
+        self.jobs.announce(&response);
         let effects = response
             .effects
             .into_iter()
@@ -194,7 +194,6 @@ impl<C: LogConsumer> Tail<C> {
         self.consumer
             .apply(slot, effects.filter(|kind| self.is_new(kind)));
         fan_out.end(&self.gateway);
-        self.jobs.announce(news);
         if let Some(changes) = &response.team_changes {
             self.team.announce(slot, changes);
         }

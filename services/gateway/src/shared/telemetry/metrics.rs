@@ -82,6 +82,7 @@ pub(crate) fn job_name(kind: JobKind) -> &'static str {
 #[derive(Debug)]
 pub(crate) struct Metrics {
     requests: Family<Label, Histogram, fn() -> Histogram>,
+    pub(crate) reads: Counter,
     pub(crate) queued_events: Counter,
     pub(crate) lagged_clients: Counter,
     pub(crate) closed_slow_clients: Counter,
@@ -97,6 +98,7 @@ pub(crate) struct Metrics {
 
 pub(crate) static METRICS: LazyLock<Metrics> = LazyLock::new(|| Metrics {
     requests: Family::new_with_constructor(durations),
+    reads: Counter::default(),
     queued_events: Counter::default(),
     lagged_clients: Counter::default(),
     closed_slow_clients: Counter::default(),
@@ -263,6 +265,7 @@ fn register_counters(registry: &mut Registry) {
         metrics.rejections.clone(),
     );
     for (name, help, counter) in [
+        ("reads", "Queries sent to replicas", &metrics.reads),
         (
             "fan_out_events",
             "Events added to the queues of WebSockets",

@@ -1,27 +1,40 @@
-//! Notifies all sockets when the state of the cluster changes.
+//! Notifies the sockets when the state of the cluster changes. Slot numbers go only to those that
+//! want them: docs/protocol.md, section 2.11.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
+use axum::extract::ws::Utf8Bytes;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::app::App;
+use crate::shared::convert::serialise;
 use crate::shared::limits::{CLUSTER_FRAME_INTERVAL, CLUSTER_SLOTS_INTERVAL};
 use frames::{Cluster, ServerFrame};
 
+use super::session::Session;
+
 pub(crate) async fn run(app: Arc<App>) {
     let mut view = app.replicas.cluster.watch();
+    let mut watchers = app.slot_watchers.count();
     let mut sent: Option<Cluster> = None;
     let mut sent_at = Instant::now();
+    let broadcast = |cluster: &Cluster, has_slots| {
+        if let Some(text) = text(cluster, has_slots) {
+            app.hub.broadcast_cluster(&text, has_slots);
+        }
+    };
     loop {
         let current = view.borrow_and_update().frame(&app.options);
-        let changed = sent.as_ref().map(without_uptime) != Some(without_uptime(&current));
+        let is_watched = *watchers.borrow_and_update() > 0;
+        let changed =
+            is_watched && sent.as_ref().map(without_uptime) != Some(without_uptime(&current));
         let important = sent.as_ref().map(without_slots) != Some(without_slots(&current));
         let slots_due = sent_at + CLUSTER_SLOTS_INTERVAL;
         if important || changed && Instant::now() >= slots_due {
-            if let Some(text) =
-                crate::shared::convert::serialise(&ServerFrame::Cluster(current.clone()))
-            {
-                app.hub.broadcast_cluster(&text);
+            broadcast(&current, true);
+            if important {
+                broadcast(&current, false);
             }
             sent = Some(current);
             sent_at = Instant::now();
@@ -30,9 +43,39 @@ pub(crate) async fn run(app: Arc<App>) {
         }
         tokio::select! {
             change = view.changed() => if change.is_err() { return },
+            Ok(()) = watchers.changed() => {}
             () = sleep_until(slots_due), if changed => {}
         }
     }
+}
+
+impl Session {
+    pub(super) fn watch_slots(&mut self, on: bool) {
+        self.slot_watch = on.then(|| self.app.slot_watchers.add());
+        self.connection.wants_slots.store(on, Ordering::Relaxed);
+    }
+
+    pub(super) fn on_slots(&mut self, on: bool) {
+        if on != self.slot_watch.is_some() {
+            self.watch_slots(on);
+            self.send_cluster();
+        }
+    }
+
+    /// Sends the present state.
+    pub(super) fn send_cluster(&self) {
+        let cluster = self.app.replicas.cluster.view().frame(&self.app.options);
+        if let Some(text) = text(&cluster, self.slot_watch.is_some()) {
+            self.connection.outbox.push_cluster(text);
+        }
+    }
+}
+
+fn text(cluster: &Cluster, has_slots: bool) -> Option<Utf8Bytes> {
+    serialise(&ServerFrame::Cluster(match has_slots {
+        true => cluster.clone(),
+        false => without_slots(cluster),
+    }))
 }
 
 /// Slots advance with each message. Clients need them less often than the other changes.

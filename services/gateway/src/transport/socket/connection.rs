@@ -1,6 +1,7 @@
 //! A connection: the handle through which the rest of the gateway reaches a socket and its session.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::AtomicBool;
 
 use tokio::sync::mpsc;
 
@@ -20,6 +21,8 @@ pub(crate) struct Connection {
     /// Identifies the session, so that its end closes the socket.
     pub(crate) token_hash: [u8; 32],
     pub(crate) outbox: Outbox,
+    /// Whether its `cluster` frames have slot numbers, and follow them.
+    pub(super) wants_slots: AtomicBool,
     inbox: mpsc::Sender<SessionEvent>,
 }
 
@@ -35,6 +38,7 @@ impl Connection {
             user,
             token_hash,
             outbox: Outbox::default(),
+            wants_slots: AtomicBool::new(false),
             inbox,
         }
     }
@@ -88,8 +92,8 @@ impl Watcher for Connection {
 /// An event for the session of a connection.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SessionEvent {
-    /// The user joined a room.
-    Joined(UserSeq, Joined),
+    /// The user joined a room. Boxed, because each inbox reserves space for 32 events.
+    Joined(UserSeq, Box<Joined>),
     /// The user left a room.
     Left(UserSeq, RoomId),
     /// The user's read marker moved.

@@ -99,7 +99,7 @@ impl Hub {
         let (room, session_event) = match event.kind {
             Some(user_event::Kind::Joined(room)) => (
                 RoomId(room.room),
-                SessionEvent::Joined(user_seq, convert::joined(room)),
+                SessionEvent::Joined(user_seq, Box::new(convert::joined(room))),
             ),
             Some(user_event::Kind::Left(room)) => {
                 (RoomId(room), SessionEvent::Left(user_seq, RoomId(room)))
@@ -289,10 +289,12 @@ impl Hub {
 
     // --- Broadcasts ---
 
-    /// Sends the state of the cluster to all connections.
-    pub(crate) fn broadcast_cluster(&self, text: &Utf8Bytes) {
+    /// Sends the state of the cluster to the connections that want slot numbers, or to the others.
+    pub(crate) fn broadcast_cluster(&self, text: &Utf8Bytes, has_slots: bool) {
         for UserSubscription { connection, .. } in self.lock().subscriptions.values().flatten() {
-            connection.outbox.push_cluster(text.clone());
+            if connection.wants_slots.load(Ordering::Relaxed) == has_slots {
+                connection.outbox.push_cluster(text.clone());
+            }
         }
     }
 

@@ -15,7 +15,7 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 
 use crate::shared::limits::{
-    FLUSH_BYTES_MAX, FLUSH_FRAMES_MAX, OUTBOX_BYTES_MAX, OUTBOX_FRAMES_MAX,
+    FLUSH_BYTES_MAX, FLUSH_FRAMES_MAX, OUTBOX_BYTES_MAX, OUTBOX_FRAMES_KEPT, OUTBOX_FRAMES_MAX,
 };
 use crate::shared::telemetry::metrics::METRICS;
 use frames::ids::{RoomId, UserId};
@@ -115,9 +115,8 @@ impl Outbox {
         }
         if queue.fits(text.len()) {
             queue.push(Class::Event, text);
-            drop(queue);
+            self.wake_for_first(queue);
             METRICS.queued_events.inc();
-            self.ready.notify_one();
             return Pushed::Queued;
         }
         METRICS.lagged_clients.inc();
@@ -164,8 +163,16 @@ impl Outbox {
             METRICS.closed_slow_clients.inc();
             queue.close = Some(CloseReason::Slow);
         }
+        self.wake_for_first(queue);
+    }
+
+    /// Behind another frame, the writer is awake or about to be, and takes both.
+    fn wake_for_first(&self, queue: MutexGuard<'_, Queue>) {
+        let is_first = queue.frames.len() <= 1;
         drop(queue);
-        self.ready.notify_one();
+        if is_first {
+            self.ready.notify_one();
+        }
     }
 
     /// Adds a typing notification, or drops it if too many wait.
@@ -256,6 +263,9 @@ impl Outbox {
                 return next;
             }
             self.ready.notified().await;
+            // A write costs more than all other work for a frame. The tasks that are ready run
+            // first, so that an event, its acknowledgement and the next events share one.
+            tokio::task::yield_now().await;
         }
     }
 
@@ -276,7 +286,7 @@ impl Outbox {
         }
         if queue.frames.is_empty() {
             // Frees the memory of a busy moment, since idle connections are the majority.
-            queue.frames = VecDeque::new();
+            queue.frames.shrink_to(OUTBOX_FRAMES_KEPT);
             if queue.close.is_none() {
                 batch.extend(queue.presence.take(Instant::now()));
             }

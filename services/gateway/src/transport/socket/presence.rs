@@ -31,6 +31,8 @@ pub(super) struct PresenceState {
     lookup: Option<Lookup>,
     /// The role allows watching everyone, and has not changed since the session began.
     sees_everyone: bool,
+    /// The user is away from this device.
+    pub(super) is_idle: bool,
 }
 
 impl PresenceState {
@@ -39,6 +41,7 @@ impl PresenceState {
             bucket: TokenBucket::new(FRAME_RATE, Instant::now()),
             requested: Vec::new(),
             lookup: None,
+            is_idle: false,
             // The same roles as `Allowed::Insiders` in services/replica/machine/src/permissions.rs.
             sees_everyone: !matches!(role, AccountRole::Guest | AccountRole::Bot),
         }
@@ -72,7 +75,13 @@ impl Session {
                 let (id, name) = (self.user.id, self.user.name.clone());
                 self.app.presence.send_typing(room, Person { id, name });
             }
-            ClientFrame::Away { away } => self.app.presence.set_idle(&self.connection, away),
+            ClientFrame::Away { away } => {
+                self.presence.is_idle = away;
+                if away {
+                    self.flush_markers();
+                }
+                self.app.presence.set_idle(&self.connection, away);
+            }
             ClientFrame::Watch { people } => {
                 if people.len() > WATCHED_MAX {
                     let message = format!("people: at most {WATCHED_MAX}");

@@ -81,6 +81,7 @@ pub(super) fn from_frame(frame: ClientFrame) -> Option<Result<Request, (Cid, Err
         ClientFrame::Start { .. }
         | ClientFrame::Resume { .. }
         | ClientFrame::Ping { .. }
+        | ClientFrame::Slots { .. }
         | ClientFrame::Typing { .. }
         | ClientFrame::Away { .. }
         | ClientFrame::Watch { .. } => {

@@ -26,7 +26,9 @@ use crate::shared::limits::{
     IN_FLIGHT_MAX, MALFORMED_MAX, MESSAGE_BYTES_MAX, PING_AFTER, REPLAYS_MAX, REPLIES_MAX,
     SESSION_EVENTS_MAX, START_TIMEOUT,
 };
+use crate::shared::replicas::markers::Marker;
 use crate::shared::replicas::router::{Reply, Submission, command};
+use crate::shared::replicas::slot_watchers::SlotWatch;
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
 use crate::shared::telemetry::traces;
 use frames::ids::{Cid, RoomId, Seq, UserSeq};
@@ -66,7 +68,12 @@ pub(super) struct Session {
     pub(super) presence: PresenceState,
     /// Sends `changed` frames if the client has asked for them. It never ends.
     pub(super) team_updates: Pin<Box<dyn Future<Output = ()> + Send>>,
+    /// Unanswered requests, without `markers`.
     in_flight: usize,
+    /// The unanswered read markers that were allowed to wait.
+    pub(super) markers: Vec<Cid>,
+    /// Set while the client wants slot numbers.
+    pub(super) slot_watch: Option<SlotWatch>,
     /// A ping was sent since the client's last frame.
     pinged: bool,
     malformed: u32,
@@ -81,11 +88,13 @@ pub(super) struct Session {
     draining: Option<Instant>,
 }
 
+/// `wants_slots`: whether the client gets slot numbers until it sends `slots`.
 pub(super) async fn run(
     socket: WebSocket,
     app: Arc<App>,
     identity: Identity,
     permit: SocketPermit,
+    wants_slots: bool,
 ) {
     let (sink, mut stream) = socket.split();
     let (inbox, events) = mpsc::channel(SESSION_EVENTS_MAX);
@@ -112,6 +121,8 @@ pub(super) async fn run(
         user: identity.user,
         team_updates: Box::pin(std::future::pending()),
         in_flight: 0,
+        markers: Vec::new(),
+        slot_watch: None,
         pinged: false,
         malformed: 0,
         frame_limit: frame_limit(&app.options),
@@ -120,6 +131,7 @@ pub(super) async fn run(
         draining: None,
         app: Arc::clone(&app),
     };
+    session.watch_slots(wants_slots);
     let end = tokio::select! {
         biased;
         // Checked before waiting frames, and independently of the writer: a client that reads
@@ -130,6 +142,7 @@ pub(super) async fn run(
         end = session.run(&mut stream) => end,
         _ = &mut writer => None,
     };
+    let has_markers = session.flush_markers();
     app.hub.remove(&connection);
     app.presence.disconnect(&connection);
     drop(session);
@@ -142,6 +155,10 @@ pub(super) async fn run(
     // Closing with unread bytes would reset the connection, and the client might never see why.
     let unread = async { while let Some(Ok(_)) = stream.next().await {} };
     let _ = timeout(CLOSE_TIMEOUT, unread).await;
+    if has_markers {
+        // A gateway that stops waits for this task.
+        app.replicas.router.markers.settle(user).await;
+    }
 }
 
 /// Each request is a frame, so the limit for frames includes the one for requests.
@@ -162,7 +179,8 @@ impl Session {
             Ok(Err(close)) => return close,
             Err(_) => return Some(CloseReason::StartTimeout),
         };
-        if let Err(close) = self.start(start).await {
+        // Boxed, because its reads would make up most of the memory of every open socket.
+        if let Err(close) = Box::pin(self.start(start)).await {
             return Some(close);
         }
         self.presence = PresenceState::new(self.user.role);
@@ -173,7 +191,7 @@ impl Session {
         let idle = sleep(PING_AFTER);
         tokio::pin!(idle);
         loop {
-            if self.draining.is_some() && self.in_flight == 0 {
+            if self.draining.is_some() && self.in_flight == 0 && self.markers.is_empty() {
                 return Some(CloseReason::Drain);
             }
             if let Err(close) = self.handle_next(stream, idle.as_mut()).await {
@@ -318,6 +336,7 @@ impl Session {
         match frame {
             ClientFrame::Ping { n } => self.pong(n),
             ClientFrame::Resume { rooms } => self.resume(&rooms),
+            ClientFrame::Slots { on } => self.on_slots(on),
             ClientFrame::Start { .. } => {
                 self.malformed(None, "start: already received".to_owned())?;
             }
@@ -350,6 +369,18 @@ impl Session {
     }
 
     fn request(&mut self, request: requests::Request) -> Result<(), Error> {
+        if let Some(position) = self.waiting_position(&request) {
+            self.permit.count_request()?;
+            self.markers.push(request.cid);
+            self.app.replicas.router.markers.hold(Marker {
+                user: self.user.id,
+                cid: request.cid,
+                position,
+                body: request.body,
+                replies: self.reply_sender.clone(),
+            });
+            return Ok(());
+        }
         if self.in_flight >= IN_FLIGHT_MAX {
             let message = format!("too many requests in flight (limit {IN_FLIGHT_MAX})");
             return Err(Error::rate_limited(message, 100));
@@ -373,7 +404,10 @@ impl Session {
                 self.send(&ServerFrame::State { cid, state, slot });
             }
             Reply::Final { cid, result } => {
-                self.in_flight = self.in_flight.saturating_sub(1);
+                match self.markers.iter().position(|marker| *marker == cid) {
+                    Some(at) => _ = self.markers.swap_remove(at),
+                    None => self.in_flight = self.in_flight.saturating_sub(1),
+                }
                 self.send(&requests::reply(cid, result));
             }
         }
@@ -386,7 +420,7 @@ impl Session {
                 let room = joined.id;
                 self.rooms.insert(room);
                 self.send_user_event(UserChange {
-                    joined: Some(joined),
+                    joined: Some(*joined),
                     ..UserChange::default()
                 });
                 self.refresh_watched(false);
@@ -484,6 +518,7 @@ impl Session {
 
     fn drain(&mut self) {
         if self.draining.is_none() {
+            self.flush_markers();
             let after_ms = rand::random_range(0..DRAIN_SPREAD_MS);
             self.send(&ServerFrame::Bye {
                 reason: ByeReason::Drain,

@@ -45,6 +45,7 @@ impl Session {
         if !self.app.hub.wait_for(min_slot, CATCH_UP_TIMEOUT).await {
             return Err(self.behind(&Error::behind()));
         }
+        self.app.replicas.router.markers.settle(self.user.id).await;
         let at = self
             .app
             .hub
@@ -66,9 +67,7 @@ impl Session {
             rooms: joined,
             team,
         });
-        if let Some(text) = self.app.cluster_frame() {
-            self.connection.outbox.push_cluster(text);
-        }
+        self.send_cluster();
         if let Some(updates) = updates {
             let (app, connection) = (Arc::clone(&self.app), Arc::clone(&self.connection));
             let forward = team_updates::forward(app, connection, updates, self.user.role);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::ws::{WebSocket, WebSocketUpgrade};
 use axum::extract::{Extension, State};
-use axum::http::{HeaderMap, header};
+use axum::http::{HeaderMap, Uri, header};
 use axum::response::{IntoResponse, Response};
 use futures_util::StreamExt as _;
 use tokio::time::timeout;
@@ -26,6 +26,9 @@ use crate::shared::limits::user_limiter::SocketPermit;
 
 /// The only version of the protocol.
 pub(crate) const SUBPROTOCOL: &str = "chatterbox.v1.json";
+/// The query parameter of a client that wants `cluster` frames without slot numbers. All other
+/// parameters are ignored, as the releases do.
+const WITHOUT_SLOTS: &str = "cluster=changes";
 /// tungstenite closes the socket without a reason above its limit. Ours is lower, so that the
 /// client learns why.
 const FRAME_BYTES_HARD: usize = 2 * FRAME_BYTES_MAX;
@@ -34,6 +37,7 @@ const FRAME_BYTES_HARD: usize = 2 * FRAME_BYTES_MAX;
 pub(crate) async fn upgrade(
     State(app): State<Arc<App>>,
     client: ClientAddress,
+    uri: Uri,
     headers: HeaderMap,
     proxied: Option<Extension<Arc<Permit>>>,
     socket: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
@@ -77,6 +81,8 @@ pub(crate) async fn upgrade(
         return Error::bad_request(message).into_response();
     }
     let admitted = admit(&app, &headers).await;
+    let mut parameters = uri.query().unwrap_or_default().split('&');
+    let wants_slots = !parameters.any(|parameter| parameter == WITHOUT_SLOTS);
     let sockets = app.sockets.clone();
     socket.on_upgrade(move |socket| {
         // axum drops the tasks of upgraded connections with the server, so a tracker waits for
@@ -86,7 +92,9 @@ pub(crate) async fn upgrade(
             let _permit = proxied;
             match admitted {
                 Ok((identity, permit)) => {
-                    for_client(client, session::run(socket, app, identity, permit)).await;
+                    // Boxed, because each future around it would hold another copy of its size.
+                    let session = session::run(socket, app, identity, permit, wants_slots);
+                    for_client(client, Box::pin(session)).await;
                 }
                 Err(close) => reject(socket, close).await,
             }

@@ -12,11 +12,13 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use ops::clock::now_ms;
-use proto::v1::{JobKind, ListOutgoingHooksRequest, OutgoingHook, WebhookProgress, effect};
+use proto::v1::{JobKind, ListOutgoingHooksRequest, OutgoingHook, TailResponse, WebhookProgress};
 use tokio::time::Instant;
 
 use crate::shared::errors::Error;
-use crate::shared::jobs::{Attempt, Found, Kind, Pace, Progress, is_message};
+use crate::shared::jobs::{
+    Attempt, Found, Freshness, Kind, Pace, Progress, Subscriber, has_message, room_events,
+};
 use crate::shared::limits::{
     DELIVERY_PACE, DELIVERY_PAGE, DELIVERY_RETRIED_FOR, DELIVERY_TIMEOUT, HISTORY_PAGE_MAX,
 };
@@ -36,6 +38,35 @@ pub(crate) struct WebhookJob {
     outgoing: Outgoing,
     /// By webhook: the events up to this `seq` are sent, or are nothing for its program.
     examined: Mutex<HashMap<u64, u64>>,
+    /// The webhooks of the last `find`, and whether they have not changed since.
+    listed: Mutex<Vec<OutgoingHook>>,
+    freshness: Freshness,
+}
+
+impl Subscriber for WebhookJob {
+    fn concerns(&self, response: &TailResponse) -> bool {
+        if response.reach.is_none() || !self.freshness.is_current() {
+            return has_message(response);
+        }
+        let (hooks, mut examined) = (self.listed(), self.examined());
+        let mut has_work = false;
+        for event in room_events(response) {
+            for hook in hooks.iter().filter(|hook| hook.room == event.room) {
+                if message::may_concern(event, &hook.words) {
+                    has_work = true;
+                } else if let Some(cursor) = examined.get_mut(&hook.hook)
+                    && *cursor + 1 == event.seq
+                {
+                    *cursor = event.seq;
+                }
+            }
+        }
+        has_work
+    }
+
+    fn invalidate(&self) {
+        self.freshness.invalidate();
+    }
 }
 
 impl Kind for WebhookJob {
@@ -45,24 +76,23 @@ impl Kind for WebhookJob {
     const KIND: JobKind = JobKind::Webhook;
     const PACE: Pace = DELIVERY_PACE;
 
-    fn concerns(effect: &effect::Kind) -> bool {
-        is_message(effect)
-    }
-
     async fn find(&self, _: bool) -> Result<Found<u64>, Error> {
+        let reading = self.freshness.begin();
         let hooks = self.hooks().await?;
         self.examined()
             .retain(|id, _| hooks.iter().any(|hook| hook.hook == *id));
         let mut found = Found::default();
-        for hook in hooks {
-            let cursor = self.cursor(&hook);
+        for hook in &hooks {
+            let cursor = self.cursor(hook);
             if cursor < hook.head {
                 found.due.push(hook.hook);
             }
             if cursor > hook.done {
-                found.passed.push(progress(&hook, cursor));
+                found.passed.push(progress(hook, cursor));
             }
         }
+        *self.listed() = hooks;
+        self.freshness.confirm(reading);
         Ok(found)
     }
 
@@ -85,6 +115,8 @@ impl WebhookJob {
             replicas: replicas.clone(),
             outgoing: outgoing.clone(),
             examined: Mutex::default(),
+            listed: Mutex::default(),
+            freshness: Freshness::default(),
         }
     }
 
@@ -92,9 +124,16 @@ impl WebhookJob {
         self.examined.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    fn listed(&self) -> MutexGuard<'_, Vec<OutgoingHook>> {
+        self.listed.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Raises the webhook's entry in `examined` to its reported progress, and returns it.
     fn cursor(&self, hook: &OutgoingHook) -> u64 {
-        let examined = self.examined().get(&hook.hook).copied();
-        hook.done.max(examined.unwrap_or(0))
+        let mut examined = self.examined();
+        let cursor = examined.entry(hook.hook).or_default();
+        *cursor = hook.done.max(*cursor);
+        *cursor
     }
 
     /// The outgoing webhooks with their secrets, without the slash commands.

@@ -9,7 +9,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use crate::shared::errors::Error;
-use crate::shared::limits::{IN_FLIGHT_MAX, SUBMIT_TIMEOUT};
+use crate::shared::limits::{FINAL_REPLIES_MAX, SUBMIT_TIMEOUT};
 use crate::shared::replicas::cluster::SHARD;
 use crate::shared::telemetry::metrics::METRICS;
 use crate::shared::telemetry::traces;
@@ -63,7 +63,7 @@ impl PendingCommand {
             .filter(|requester| requester.progress)
         {
             // Progress is optional. It must leave enough capacity for the final replies.
-            if requester.replies.capacity() > IN_FLIGHT_MAX {
+            if requester.replies.capacity() > FINAL_REPLIES_MAX {
                 let cid = self.key.1;
                 let _ = requester
                     .replies

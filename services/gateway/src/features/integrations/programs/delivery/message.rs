@@ -1,6 +1,6 @@
 //! A message for an outgoing webhook: which ones a program receives, and as which fields.
 
-use proto::v1::OutgoingHook;
+use proto::v1::{OutgoingHook, RoomEvent, room_event};
 
 use crate::features::integrations::programs::request::Field;
 use frames::ids::{Seq, UserId};
@@ -68,6 +68,19 @@ impl Message {
             ("trigger_word", self.trigger_word.clone()),
             ("file_ids", self.file_ids.join(",")),
         ]
+    }
+}
+
+/// Whether an event of the tail is a message for the program. An edit that makes a message one counts,
+/// too: the progress must pass that message, or the next lease holder would send it.
+pub(super) fn may_concern(event: &RoomEvent, words: &[String]) -> bool {
+    let is_triggered = |text: &str| words.iter().any(|word| begins(text, word));
+    match &event.kind {
+        Some(room_event::Kind::Message(message)) => {
+            message.shown_name.is_empty() && (words.is_empty() || is_triggered(&message.body))
+        }
+        Some(room_event::Kind::Edited(edit)) => is_triggered(&edit.body),
+        _ => false,
     }
 }
 
