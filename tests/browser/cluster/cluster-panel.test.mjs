@@ -24,46 +24,29 @@ async function openDetailsOfLastMessage() {
   await alice.id("menu-xray").press("Enter");
 }
 
-test("polls at most four times per second, and only while the panel is open", async (t) => {
-  // A page of its own, because the clock of a page cannot be given back.
+test("receives slot numbers only while the panel is open", async (t) => {
   const watcher = await Person.signIn(browser, cluster, "alice", PASSWORD);
   t.after(() => watcher.close());
   const { page } = watcher;
   await watcher.id("composer").waitFor();
-  await page.clock.install();
-  await page.reload();
-  await watcher.id("composer").waitFor();
-  await page.evaluate(() => {
-    const { fetch } = globalThis;
-    globalThis.polls = [];
-    globalThis.fetch = (address, options) => {
-      const response = fetch(address, options);
-      if (String(address).endsWith("api/v1/cluster"))
-        globalThis.polls.push(response.then((one) => one.clone().text()));
-      return response;
-    };
+  const [sent, states] = [[], []];
+  page.on("websocket", (socket) => {
+    socket.on("framesent", ({ payload }) => sent.push(JSON.parse(String(payload))));
+    socket.on("framereceived", ({ payload }) => {
+      const frame = JSON.parse(String(payload));
+      if (frame.t === "cluster") states.push(frame.replicas.some((replica) => replica.decided !== undefined));
+    });
   });
-  const polls = () => page.evaluate(async () => (await Promise.all(globalThis.polls)).length);
-  // The page skips a poll while another one is under way, so each step waits for the responses.
-  const pollsDuring = async (duration_ms) => {
-    const before = await polls();
-    for (let passed_ms = 0; passed_ms < duration_ms; passed_ms += 100) {
-      await page.clock.runFor(100);
-      await polls();
-    }
-    return (await polls()) - before;
-  };
-  await pollsDuring(1_500);
-  assert.equal(await polls(), 0);
+  await page.reload();
+  await expect.poll(() => states.length).toBeGreaterThan(0);
+  assert.ok(!states.includes(true), "slot numbers before the panel is open");
   await watcher.id("safety-details").click();
-  await watcher.id("replica").first().waitFor();
-  await page.clock.pauseAt((await page.evaluate(() => Date.now())) + 10_000);
-  const count = await pollsDuring(3_000);
-  assert.ok(count >= 2 && count <= 12, `${count} times in 3 s`);
+  await expect(watcher.id("replica").first()).toHaveText(/up \d/);
+  await expect.poll(() => states.at(-1)).toBe(true);
   await page.keyboard.press("Escape");
   await watcher.id("replica").first().waitFor({ state: "detached" });
-  await pollsDuring(300);
-  assert.equal(await pollsDuring(1_500), 0);
+  await expect.poll(() => states.at(-1)).toBe(false);
+  assert.equal(sent.findLast((frame) => frame.t === "slots").on, false);
 });
 
 test("shows the state of each replica and the commit latency of the user's messages", async () => {
@@ -76,9 +59,9 @@ test("shows the state of each replica and the commit latency of the user's messa
   // Alice is the owner, but fault injection is off.
   await expect(alice.id("demo-buttons")).toHaveCount(0);
   for (const name of ["r1", "r2", "r3"]) {
+    await expect(row(name)).toHaveText(/up \d.*log [\d.]+ MB/);
     const text = await row(name).textContent();
     assert.match(text, /\d+\.\d/, `${name} has a ballot: ${text}`);
-    assert.match(text, /up \d.*log [\d.]+ MB/, text);
   }
   // Without messages that the page had to repeat, which happens on a busy machine.
   const latency = alice.id("commit-latency");

@@ -277,7 +277,7 @@ export interface components {
         /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
         Cid: string;
         /** @description A frame from a client. */
-        ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["ReadThreadClientFrame"] | components["schemas"]["FollowClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
+        ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["ReadThreadClientFrame"] | components["schemas"]["FollowClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["SlotsClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
         Cluster: {
             /** @description The name that the operator gave the cluster. */
             cluster: string;
@@ -1927,6 +1927,15 @@ export interface components {
             node: components["schemas"]["NodeId"];
             state: components["schemas"]["CopyState"];
         };
+        /** @description Starts or ends the `cluster` frames with slot numbers. A change is answered by a `cluster` frame. */
+        SlotsClientFrame: {
+            on: boolean;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "slots";
+        };
         SnippetPiece: {
             /** @description This part matches the search. */
             hit?: boolean;
@@ -2422,6 +2431,7 @@ export type SkippedClusterEvent = components["schemas"]["SkippedClusterEvent"];
 export type Slot = components["schemas"]["Slot"];
 export type SlotAnswer = components["schemas"]["SlotAnswer"];
 export type SlotCopy = components["schemas"]["SlotCopy"];
+export type SlotsClientFrame = components["schemas"]["SlotsClientFrame"];
 export type SnippetPiece = components["schemas"]["SnippetPiece"];
 export type StartClientFrame = components["schemas"]["StartClientFrame"];
 export type StateServerFrame = components["schemas"]["StateServerFrame"];

@@ -172,6 +172,7 @@ export class Engine extends RoomRequests {
       own_id: options.user.id,
       send: (room, seq, unread) =>
         this.requests.send({ t: "read", cid: this.cid(), room, seq, ...(unread && { unread }) }),
+      hurry: () => this.requests.retryNow(),
       loadCounts: () => options.loadCounts(this.min_slot),
       changed: (id) => {
         const room = this.rooms.get(id);

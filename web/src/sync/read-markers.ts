@@ -32,6 +32,8 @@ export interface ReadMarkersOptions {
    * `seq`; otherwise the cluster only moves it forward.
    */
   send(room: RoomId, seq: Seq, unread: boolean): Promise<unknown>;
+  /** Asks the gateway to submit the markers that it holds back: docs/protocol.md 2.7. */
+  hurry(): void;
   /** Loads the user's rooms with markers and unread counts. */
   loadCounts(): Promise<readonly Joined[]>;
   /** The marker or the unread count of the room changed. */
@@ -88,6 +90,7 @@ export class ReadMarkers {
     known.read = seq;
     known.change = "unread";
     known.not_before_ms = 0;
+    if (known.in_flight) this.options.hurry();
     this.options.changed(room);
     this.pump();
   }
@@ -125,7 +128,11 @@ export class ReadMarkers {
 
   /** Sends all markers at once, because the page is being closed. */
   flush(): void {
-    for (const marker of this.markers.values()) marker.not_before_ms = 0;
+    for (const marker of this.markers.values()) {
+      marker.not_before_ms = 0;
+      // The answer to the marker before can take seconds.
+      if (marker.change === "read") marker.in_flight = false;
+    }
     this.pump();
   }
 

@@ -173,7 +173,10 @@ export class Requests {
     for (const request of this.requests.values()) request.in_flight = false;
   }
 
-  /** Ends all back-offs, when the connection or the quorum is restored. */
+  /**
+   * Ends all back-offs, when the connection or the quorum is restored. It also repeats the requests in
+   * flight, which makes the gateway submit the read markers that it holds back.
+   */
   retryNow(): void {
     for (const request of this.requests.values()) {
       request.attempt = 0;
@@ -242,13 +245,15 @@ export class Requests {
     this.cancelPump?.();
     const now_ms = clock.now();
     let next_ms = Infinity;
-    const busy = new Set<RoomId>();
+    const busy = new Set<unknown>();
     for (const request of this.requests.values()) {
       const { frame } = request;
       // One after the other in each room: of two names, the last one must win.
+      // Threads have their own turn, because the gateway holds their read markers back.
       if ("room" in frame && frame.t !== "read") {
-        if (busy.has(frame.room)) continue;
-        busy.add(frame.room);
+        const turn = "thread" in frame ? `${frame.room}/${frame.thread}` : frame.room;
+        if (busy.has(turn)) continue;
+        busy.add(turn);
       }
       if (request.not_before_ms <= now_ms && mayTransmit()) {
         request.in_flight = true;

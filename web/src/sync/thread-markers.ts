@@ -10,6 +10,7 @@ import { changesOf } from "./current-message.ts";
 import type { Engine, UserFrame } from "./engine.ts";
 import type { RoomId, Seq } from "./event.ts";
 import { READ_INTERVAL_MS } from "./limits.ts";
+import type { RoomRequest } from "./room-requests.ts";
 import { countThreads, type ThreadCounts, type ThreadUnread } from "./thread-unread.ts";
 
 /** After a request for the counts has failed. */
@@ -49,6 +50,8 @@ export class ThreadMarkers {
   private readonly pushed = new WeakSet<ThreadState>();
   /** The markers that wait for the next interval, by room and thread. */
   private readonly unsent = new Map<string, () => void>();
+  /** The last request of each thread, until it is answered. */
+  private readonly unanswered = new Map<string, Promise<unknown>>();
   private cancelInterval: Cancel | undefined;
   private cancelLoad: Cancel | undefined;
   /** The gateway's counts are needed, whatever the logs say. */
@@ -88,7 +91,7 @@ export class ThreadMarkers {
       this.changed(known);
     };
     this.unsent.set(`${room}/${thread}`, () => {
-      const sent = this.options.engine.request({ t: "read_thread", room, thread, seq });
+      const sent = this.request({ t: "read_thread", room, thread, seq });
       // The new state may arrive after the answer.
       sent.then(() => this.options.clock.after(READ_INTERVAL_MS, forget), forget);
     });
@@ -108,11 +111,11 @@ export class ThreadMarkers {
     const known = this.rooms.get(room);
     if (known !== undefined) known.readAllTo = undefined;
     this.flush();
-    return this.options.engine.request({ t: "read_thread", room, thread, seq, unread: true });
+    return this.request({ t: "read_thread", room, thread, seq, unread: true });
   }
 
   follow(room: RoomId, thread: Seq, on: boolean): Promise<unknown> {
-    return this.options.engine.request({ t: "follow", room, thread, on });
+    return this.request({ t: "follow", room, thread, on });
   }
 
   /** Sends the waiting markers. */
@@ -131,6 +134,18 @@ export class ThreadMarkers {
     this.cancelLoad?.();
     this.rooms.clear();
     this.needsLoad = false;
+  }
+
+  /** A request waits for the earlier ones of its thread, so the gateway must not hold those back. */
+  private request(request: Extract<RoomRequest, { thread: Seq }>): Promise<unknown> {
+    const { engine } = this.options;
+    const key = `${request.room}/${request.thread}`;
+    if (this.unanswered.has(key)) engine.requests.retryNow();
+    const sent = engine.request(request);
+    this.unanswered.set(key, sent);
+    const answered = () => this.unanswered.get(key) === sent && this.unanswered.delete(key);
+    sent.then(answered, answered);
+    return sent;
   }
 
   private count(id: RoomId): ThreadCounts | undefined {

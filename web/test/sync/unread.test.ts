@@ -78,6 +78,7 @@ function devices(clock: FakeClock, count: number, room: RoomSync): Cluster {
               resolve(id);
             });
           }),
+        hurry: () => {},
         loadCounts: async () => [joinedOf(room, cluster.read)],
         changed: () => {},
       }),

@@ -1,10 +1,8 @@
-// The contents of the cluster panel, which poll the gateway while the panel is open.
+// The contents of the cluster panel, which ask the gateway for slot numbers while the panel is open.
 
-import { type Signal, useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import type { Signal } from "@preact/signals";
 
 import type { Cluster, Replica } from "../../generated/api.ts";
-import * as api from "../../http/api.ts";
 import { language, words } from "../../i18n/language.ts";
 import { CloseIcon } from "../elements/icons.tsx";
 import { useWorkspace } from "../use-workspace.ts";
@@ -15,33 +13,11 @@ import { FaultButtons } from "./fault-buttons.tsx";
 import { RecentEvents } from "./recent-events.tsx";
 import { Safety } from "./safety.tsx";
 import { meaning, summary } from "./summary.ts";
-
-/** The gateway does not check the replicas more often either. */
-const POLL_INTERVAL_MS = 500;
+import { useLiveCluster } from "./use-live-cluster.ts";
 
 export function PanelContents({ is_detailed }: { is_detailed: Signal<boolean> }) {
   const workspace = useWorkspace();
-  const polled = useSignal<Cluster | undefined>(undefined);
-  useEffect(() => {
-    let in_flight = false;
-    const poll = async () => {
-      if (in_flight) return;
-      in_flight = true;
-      try {
-        polled.value = await api.cluster();
-      } catch {
-        // Shows the last state that arrived over the socket.
-        polled.value = undefined;
-      } finally {
-        in_flight = false;
-      }
-    };
-    void poll();
-    const timer = setInterval(() => void poll(), POLL_INTERVAL_MS);
-    return () => clearInterval(timer);
-  }, []);
-
-  const cluster = polled.value ?? workspace.cluster.value;
+  const cluster = useLiveCluster();
   if (!is_detailed.value)
     return (
       <Safety
