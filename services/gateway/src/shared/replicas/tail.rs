@@ -13,7 +13,7 @@ use proto::v1::{TailRequest, TailResponse, effect};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::{Code, Status, Streaming};
 
-use crate::shared::jobs::{Jobs, News};
+use crate::shared::jobs::Jobs;
 use crate::shared::limits::{
     CONNECT_TIMEOUT, REPLY_BYTES_MAX, TAIL_BACKOFF, TAIL_CHECK_INTERVAL, TAIL_FIRST_LEADER_TIMEOUT,
     TAIL_LEADER_SETTLED, TAIL_STALL_TIMEOUT,
@@ -144,7 +144,7 @@ impl<C: LogConsumer> Tail<C> {
         };
         let mut log = self.open(node, after).await?;
         self.consumer.start_at(after);
-        self.jobs.announce(News::EVERYTHING);
+        self.jobs.announce_everything();
         tracing::info!(node = %node.id, after = %after, "following a log");
         let mut views = self.cluster.watch();
         views.mark_changed();
@@ -198,7 +198,7 @@ impl<C: LogConsumer> Tail<C> {
     fn handle(&mut self, response: TailResponse) {
         self.avoid = None;
         let fan_out = FanOut::begin(&response.traces, self.position());
-        let news = self.jobs.news(&response);
+        self.jobs.announce(&response);
         let effects = response
             .effects
             .into_iter()
@@ -207,7 +207,6 @@ impl<C: LogConsumer> Tail<C> {
         self.consumer
             .apply(slot, effects.filter(|kind| self.is_new(kind)));
         fan_out.end(&self.gateway);
-        self.jobs.announce(news);
         if let Some(changes) = &response.team_changes {
             self.team.announce(slot, changes);
         }
