@@ -23,7 +23,6 @@ use crate::shared::replicas::cluster::Cluster;
 use crate::shared::replicas::reads::Reads;
 use crate::shared::replicas::router::Router;
 use crate::shared::replicas::seen::SeenSlot;
-use crate::shared::replicas::slot_watchers::SlotWatchers;
 use crate::shared::replicas::tail::LogConsumer as _;
 use crate::shared::replicas::tail::Tail;
 use crate::shared::replicas::team_changes::TeamFeed;
@@ -56,8 +55,6 @@ pub(crate) struct App {
     pub(crate) presence: Arc<PresenceService>,
     /// Changes of people, groups and settings, for the sockets that ask for them.
     pub(crate) team: Arc<TeamFeed>,
-    /// The sockets whose clients want slot numbers.
-    pub(crate) slot_watchers: SlotWatchers,
     /// Limits connections to the public port. Each connection holds a permit and returns it on
     /// drop.
     pub(crate) connection_limiter: Arc<ConnectionLimiter>,
@@ -124,7 +121,6 @@ impl App {
             presence,
             jobs,
             team,
-            slot_watchers: SlotWatchers::default(),
             stopping: Stop::new(),
             sockets: TaskTracker::new(),
         })

@@ -55,5 +55,7 @@ pub const READ_INTERVAL: Duration = Duration::from_secs(1);
 /// The shortest window of the slow pace that contains work which a server puts off for a minute,
 /// counted from the next message.
 pub const SLOW_WINDOW: Duration = Duration::from_secs(64);
+/// How long a cluster has no request before its leader is killed: long enough for all of it to sleep.
+pub const IDLE_BEFORE_KILL: Duration = Duration::from_secs(60);
 /// Higher latencies are recorded as this value.
 pub const LATENCY_MAX_US: u64 = 120_000_000;

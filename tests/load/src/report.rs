@@ -96,6 +96,11 @@ fn comparison(out: &mut String, results: &Results) {
     row(cpu, &commit, 256, "server_us_per_message", 1.0);
     let pause = "pause after `kill -9` of the leader, median, ms";
     row(pause, &failover, kills, "gap_p50_us", 1e-3);
+    let asleep = table("idle-failover", 128);
+    if let Some(kills) = asleep.levels().last() {
+        let pause = "the same after an idle minute, ms";
+        row(pause, &asleep, *kills, "gap_p50_us", 1e-3);
+    }
     row(
         "memory of an idle cluster (PSS), MiB",
         &idle,

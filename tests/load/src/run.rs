@@ -11,7 +11,8 @@ use tokio::time::sleep;
 
 use crate::client::Client;
 use crate::limits::{
-    CONNECTIONS_MAX, IDLE_MESSAGES, LARGE_FILE_BYTES, SMALL_FILE_BYTES, TEAM_SIZES,
+    CONNECTIONS_MAX, IDLE_BEFORE_KILL, IDLE_MESSAGES, LARGE_FILE_BYTES, SMALL_FILE_BYTES,
+    TEAM_SIZES,
 };
 use crate::parts::Threads;
 use crate::plan::Plan;
@@ -57,6 +58,8 @@ pub enum Series {
     Memory,
     /// The pause after the death of a leader.
     Failover,
+    /// The same in a cluster that has been idle for a minute.
+    IdleFailover,
 }
 
 impl Series {
@@ -74,6 +77,7 @@ impl Series {
             | Self::Team
             | Self::Transfers
             | Self::Files
+            | Self::IdleFailover
             | Self::Memory => &[System::Chatterbox],
         }
     }
@@ -114,6 +118,7 @@ impl Run {
                 Series::Files => self.once("files", *one)?,
                 Series::Memory => self.once("memory", *one)?,
                 Series::Failover => self.once("failover", *one)?,
+                Series::IdleFailover => self.once("idle-failover", *one)?,
             }
         }
         Ok(())
@@ -201,7 +206,8 @@ impl Run {
             "transfers" => self.transfers(system, round).await,
             "files" => self.files(system).await,
             "memory" => self.memory(system).await,
-            _ => self.failover(system).await,
+            "idle-failover" => self.failover(series, system, IDLE_BEFORE_KILL).await,
+            _ => self.failover(series, system, Duration::ZERO).await,
         }
     }
 
@@ -471,9 +477,9 @@ impl Run {
         Ok(())
     }
 
-    async fn failover(&mut self, system: System) -> Result<()> {
-        let at = Cell::new("failover", system.name(), 3, 128, 0);
-        let record = failover::measure(&self.programs, system, self.plan.kills, at).await?;
+    async fn failover(&mut self, series: &str, system: System, idle: Duration) -> Result<()> {
+        let at = Cell::new(series, system.name(), 3, 128, 0);
+        let record = failover::measure(&self.programs, idle, system, self.plan.kills, at).await?;
         self.keep(record);
         Ok(())
     }

@@ -4,7 +4,6 @@
 // The connections, and the state of the cluster.
 pub(crate) mod channels;
 pub(crate) mod cluster;
-pub(crate) mod slot_watchers;
 
 // Commands.
 pub(crate) mod markers;

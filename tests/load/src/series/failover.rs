@@ -49,7 +49,12 @@ fn min(gaps: &Latencies) -> f64 {
     gaps.min() as f64
 }
 
-async fn measure_gap(programs: &Programs, system: System, replicas: usize, idle: Duration) -> Result<Duration> {
+async fn measure_gap(
+    programs: &Programs,
+    system: System,
+    replicas: usize,
+    idle: Duration,
+) -> Result<Duration> {
     let mut running = Running::start(programs, system, replicas).await?;
     let clients = match system {
         System::Chatterbox => vec![running.web_client(WRITERS, "failing").await?],

@@ -85,6 +85,10 @@ impl Cluster {
         self.pace.want_slots()
     }
 
+    pub(crate) fn are_slots_wanted(&self) -> bool {
+        self.pace.watch().borrow().wants_slots()
+    }
+
     /// A receiver that is notified of each new view.
     pub(crate) fn watch(&self) -> watch::Receiver<Arc<View>> {
         self.view.clone()

@@ -16,7 +16,6 @@ use super::session::Session;
 
 pub(crate) async fn run(app: Arc<App>) {
     let mut view = app.replicas.cluster.watch();
-    let mut watchers = app.slot_watchers.count();
     let mut sent: Option<Cluster> = None;
     let mut sent_at = Instant::now();
     let broadcast = |cluster: &Cluster, has_slots| {
@@ -26,7 +25,7 @@ pub(crate) async fn run(app: Arc<App>) {
     };
     loop {
         let current = view.borrow_and_update().frame(&app.options);
-        let is_watched = *watchers.borrow_and_update() > 0;
+        let is_watched = app.replicas.cluster.are_slots_wanted();
         let changed =
             is_watched && sent.as_ref().map(without_uptime) != Some(without_uptime(&current));
         let important = sent.as_ref().map(without_slots) != Some(without_slots(&current));
@@ -43,7 +42,6 @@ pub(crate) async fn run(app: Arc<App>) {
         }
         tokio::select! {
             change = view.changed() => if change.is_err() { return },
-            Ok(()) = watchers.changed() => {}
             () = sleep_until(slots_due), if changed => {}
         }
     }
@@ -51,7 +49,7 @@ pub(crate) async fn run(app: Arc<App>) {
 
 impl Session {
     pub(super) fn watch_slots(&mut self, on: bool) {
-        self.slot_watch = on.then(|| self.app.slot_watchers.add());
+        self.slot_watch = on.then(|| self.app.replicas.cluster.want_slots());
         self.connection.wants_slots.store(on, Ordering::Relaxed);
     }
 

@@ -26,9 +26,9 @@ use crate::shared::limits::{
     IN_FLIGHT_MAX, MALFORMED_MAX, MESSAGE_BYTES_MAX, PING_AFTER, REPLAYS_MAX, REPLIES_MAX,
     SESSION_EVENTS_MAX, START_TIMEOUT,
 };
+use crate::shared::replicas::cluster::SlotsWanted;
 use crate::shared::replicas::markers::Marker;
 use crate::shared::replicas::router::{Reply, Submission, command};
-use crate::shared::replicas::slot_watchers::SlotWatch;
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
 use crate::shared::telemetry::traces;
 use frames::ids::{Cid, RoomId, Seq, UserSeq};
@@ -73,7 +73,7 @@ pub(super) struct Session {
     /// The unanswered read markers that were allowed to wait.
     pub(super) markers: Vec<Cid>,
     /// Set while the client wants slot numbers.
-    pub(super) slot_watch: Option<SlotWatch>,
+    pub(super) slot_watch: Option<SlotsWanted>,
     /// A ping was sent since the client's last frame.
     pinged: bool,
     malformed: u32,
@@ -188,7 +188,6 @@ impl Session {
         if self.app.stopping.is_cancelled() {
             self.drain();
         }
-        let _slots = self.app.replicas.cluster.want_slots();
         let idle = sleep(PING_AFTER);
         tokio::pin!(idle);
         loop {
