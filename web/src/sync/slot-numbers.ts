@@ -4,13 +4,15 @@
 import type { Cluster } from "../generated/api.ts";
 import type { Engine } from "./engine.ts";
 
+type Socket = Pick<Engine, "watchUser" | "sendIfConnected">;
+
 export class SlotNumbers {
-  private readonly engine: Engine;
+  private readonly engine: Socket;
   private readonly stopWatching: () => void;
   /** Whether the present connection was asked for them. */
   private hasAsked = false;
 
-  constructor(engine: Engine) {
+  constructor(engine: Socket) {
     this.engine = engine;
     this.stopWatching = engine.watchUser((frame) => {
       if (frame.t === "ready") this.hasAsked = false;
@@ -22,7 +24,9 @@ export class SlotNumbers {
    * as malformed, but it never leaves the numbers out.
    */
   received(cluster: Cluster | undefined): void {
-    const lacksNumbers = cluster?.replicas.some(({ role, decided }) => role !== "unreachable" && decided === undefined);
+    const lacksNumbers = cluster?.replicas.some(
+      ({ role, decided }) => role !== "unreachable" && decided === undefined,
+    );
     if (!lacksNumbers) return;
     this.hasAsked = true;
     this.engine.sendIfConnected({ t: "slots", on: true });
