@@ -10,7 +10,7 @@ use lapin::{Connection, ConnectionProperties};
 use scenarios::ports;
 use tokio::time::{Instant, sleep};
 
-use super::peer::{Peer, find, version_line};
+use super::peer::{Peer, entries, find};
 use crate::client::{Kind, QUEUE};
 use crate::limits::{POLL_INTERVAL, START_TIMEOUT};
 use crate::record::Subject;
@@ -35,10 +35,15 @@ fn program() -> Result<std::path::PathBuf> {
 }
 
 pub(super) fn subject() -> Result<Subject> {
-    let ctl = program()?.with_file_name("rabbitmqctl");
+    // `rabbitmqctl version` would leave a port mapper behind that listens on all addresses.
+    let plugins = program()?.canonicalize()?.with_file_name("../plugins");
+    let version = entries(&plugins).into_iter().find_map(|path| {
+        let name = path.file_name()?.to_str()?;
+        Some(name.strip_prefix("rabbit-")?.to_owned())
+    });
     Ok(Subject {
         system: "RabbitMQ".to_owned(),
-        version: format!("RabbitMQ {}", version_line(&ctl, &["version"], ".")?),
+        version: format!("RabbitMQ {}", version.as_deref().unwrap_or("?")),
         durability: "quorum queue, default: fsync on a quorum before the confirm".to_owned(),
     })
 }
