@@ -34,6 +34,8 @@ pub const ENTRY_OVERHEAD_BYTES: usize = 128;
 pub const APPLY_LAG_SLOTS_MAX: u64 = 2048;
 /// Applied rows that stay in memory for followers that lag.
 pub const CACHE_BYTES_MAX: usize = 8 * 1024 * 1024;
+/// The same while the cluster sleeps: enough for a learner that has missed the last few messages.
+pub const CACHE_BYTES_QUIET: usize = 16 * 1024;
 /// Chains of decided slots that stay in memory, to compare with those that peers report.
 pub const CHAINS_MAX: usize = 1024;
 /// The same as `APPLY_LAG_SLOTS_MAX`, in bytes. These rows stay in memory and in the log.

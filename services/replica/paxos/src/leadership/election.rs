@@ -404,6 +404,7 @@ impl Core {
     /// Evaluates the answers of the round.
     fn end_round(&mut self) {
         let shows_trouble = self.round_shows_trouble();
+        self.shrink_cache_if_quiet();
         let election = &mut self.election;
         election.last_pongs = core::mem::take(&mut election.current_pongs);
         let own = usize::from(self.configuration.voters.contains(&self.me));

@@ -14,7 +14,8 @@ use alloc::vec::Vec;
 use crate::core::{Core, Role};
 use crate::ids::{Millis, NodeId};
 use crate::limits::{
-    ALERT_ROUNDS, HEARTBEAT_MS, RECONNECT_MS, RETRANSMIT_MS, SLEEP_MS, STEADY_LOAD_MS, STUCK_MS,
+    ALERT_ROUNDS, CACHE_BYTES_QUIET, HEARTBEAT_MS, RECONNECT_MS, RETRANSMIT_MS, SLEEP_MS,
+    STEADY_LOAD_MS, STUCK_MS,
 };
 use crate::message::{Message, Pong};
 
@@ -141,6 +142,15 @@ impl Core {
             && answers.all(|(pong, before)| {
                 pong.calm && pong.decided <= self.log.decided() && report(pong) == report(before)
             })
+    }
+
+    /// Frees the memory of applied rows once no voter that answers can need them. Others get them
+    /// from the disk.
+    pub(crate) fn shrink_cache_if_quiet(&mut self) {
+        let mut answers = self.election.current_pongs.values();
+        if self.is_asleep() && answers.all(|pong| pong.decided == self.log.decided()) {
+            self.log.shrink_cache(CACHE_BYTES_QUIET);
+        }
     }
 
     /// Whether a peer was lost or found in the round that ends, a client has waited for as long as

@@ -290,7 +290,12 @@ impl Log {
             self.unapplied_bytes = self.unapplied_bytes.saturating_sub(weight);
             self.cached_bytes = self.cached_bytes.saturating_add(weight);
         }
-        while self.cached_bytes > CACHE_BYTES_MAX {
+        self.shrink_cache(CACHE_BYTES_MAX);
+    }
+
+    /// Drops the oldest applied rows until the others weigh at most `bytes`.
+    pub(crate) fn shrink_cache(&mut self, bytes: usize) {
+        while self.cached_bytes > bytes {
             let Some((oldest, row)) = self.rows.pop_first() else {
                 break;
             };
