@@ -184,9 +184,14 @@ programs: web/dist/index.html ## Build target/release/chatterbox
 	cargo build --release --locked -p chatterbox
 	@for part in $(PARTS); do ln -sf chatterbox target/release/$$part; done
 
+.PHONY: dist
+dist: web/dist/index.html ## Build target/dist/chatterbox, as packages and images have it: slower to build, faster to run
+	@docker/cluster.sh need cargo cc
+	cargo build --profile dist --locked -p chatterbox
+
 .PHONY: package
-package: programs ## Make a .tar.gz and a .deb in target/package
-	@services/chatterbox/package/build.sh
+package: dist ## Make a .tar.gz and a .deb in target/package
+	@services/chatterbox/package/build.sh target/dist/chatterbox
 
 .PHONY: images
 images: ## Build the container image chatterbox:local

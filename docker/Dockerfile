@@ -30,7 +30,9 @@ RUN npm run build
 # --- The program ----------------------------------------------------------------------------
 FROM ${RUST_IMAGE} AS compiled
 WORKDIR /src
-# 0 builds in a fifth of the time.
+# `release` builds sooner, without link-time optimisation.
+ARG CARGO_PROFILE=dist
+# With the profile `release`, 0 builds in a fifth of the time.
 ARG OPT_LEVEL=3
 # A released program carries no symbols (a panic still names its file and line), so line
 # tables would only cost build time.
@@ -51,8 +53,8 @@ COPY --from=page /src/web/dist web/dist
 RUN --mount=type=cache,id=chatterbox-registry,target=/usr/local/cargo/registry \
     --mount=type=cache,id=chatterbox-target,target=/src/target,sharing=locked \
     find proto services web -type f -exec touch {} + \
-    && cargo build --release --locked -p chatterbox \
-    && cp target/release/chatterbox /
+    && cargo build --profile "$CARGO_PROFILE" --locked -p chatterbox \
+    && cp "target/$CARGO_PROFILE/chatterbox" /
 
 # --- Links and directories, which the runtime image has no tools to make --------------------
 FROM ${PROGRAM_IMAGE} AS program

@@ -108,6 +108,7 @@ compose_obstacle() {
     fi
 }
 
+# build_image PROFILE: the profile of Cargo, unless CARGO_PROFILE names another.
 build_image() {
     revision=$(git rev-parse HEAD 2>/dev/null || echo unknown)
     # The time of the commit, so that the same sources give the same image and `make up` does not
@@ -118,7 +119,7 @@ build_image() {
     # shellcheck disable=SC2046
     $(builder) -f docker/Dockerfile -t "$IMAGE" \
         --build-arg REVISION="$revision" --build-arg CREATED="$created" \
-        --build-arg OPT_LEVEL --build-arg PROGRAM_IMAGE .
+        --build-arg CARGO_PROFILE="${CARGO_PROFILE:-$1}" --build-arg OPT_LEVEL --build-arg PROGRAM_IMAGE .
 }
 
 # Without those of `compose run`, such as `operator backup`, which end and stay.
@@ -251,14 +252,14 @@ up() {
         compose)
             obstacle=$(compose_obstacle)
             [ -z "$obstacle" ] || fail "$obstacle"
-            build_image
+            build_image release
             up_compose
             ;;
         auto)
             obstacle=$(compose_obstacle)
             if [ -n "$obstacle" ]; then
                 print "Containers are not available: $obstacle. Starting local processes instead."
-            elif build_image; then
+            elif build_image release; then
                 up_compose
                 return 0
             else
@@ -367,7 +368,7 @@ case $command in
     images)
         obstacle=$(compose_obstacle)
         [ -z "$obstacle" ] || fail "$obstacle"
-        build_image
+        build_image dist
         ;;
     need) need "$@" ;;
     compose) compose "$@" ;;

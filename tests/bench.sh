@@ -30,8 +30,8 @@ OUT=${OUT:-target/bench}
 ulimit -n "$(ulimit -H -n)" || print "the limit of open files stays at $(ulimit -n)"
 
 if [ -z "${PROGRAM:-}" ]; then
-    ${MAKE:-make} --no-print-directory programs
-    PROGRAM=target/release/chatterbox
+    ${MAKE:-make} --no-print-directory dist
+    PROGRAM=target/dist/chatterbox
 fi
 # The tests of the tool run here, where its release build is needed anyway. A build for them alone
 # would be the slowest step of `make test`.

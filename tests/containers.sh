@@ -173,7 +173,8 @@ chmod 755 "$work"
 step "base images" base_images
 step "processes in containers" require_exec
 [ $# = 0 ] || step "image: the given program" use_program "$1"
-step "image: build" docker/cluster.sh images
+# With the profile of `make up`, which follows, the program is compiled once.
+step "image: build" env CARGO_PROFILE=release docker/cluster.sh images
 step "image: check" check_image
 step "cluster: make up" up "$PORT" "$PROJECT"
 step "cluster: restrictions" check_containers

@@ -2,9 +2,9 @@
 
 use alloc::vec::Vec;
 
-use crate::ids::{NodeId, ReadToken};
+use crate::ids::{NodeId, ReadToken, Slot};
 use crate::input::Input;
-use crate::limits::{ALERT_ROUNDS, HEARTBEAT_MS, RECONNECT_MS, SLEEP_MS, TICK_MS};
+use crate::limits::{ALERT_ROUNDS, CACHE_BYTES_QUIET, HEARTBEAT_MS, RECONNECT_MS, SLEEP_MS, TICK_MS};
 use crate::message::{Message, Ping, Pong};
 use crate::output::Output;
 use crate::testing::{Bench, accept, accepted, ballot, entries, pong, promised_leader};
@@ -195,4 +195,33 @@ fn time_asleep_does_not_count_as_a_slow_answer() {
     bench.wait(SLEEP_MS / 2);
     bench.receive(3, late);
     assert_eq!(bench.core.election.round_ms(), HEARTBEAT_MS);
+}
+
+#[test]
+fn frees_applied_rows_when_it_sleeps_and_no_voter_lacks_them() {
+    for (behind, is_kept) in [(0, false), (1, true)] {
+        let mut bench = Bench::leader(3);
+        bench.propose(1, 2 * CACHE_BYTES_QUIET);
+        bench.persisted();
+        let ballot = bench.core.leading().expect("it leads");
+        for peer in [2, 3] {
+            bench.receive(peer, accepted(ballot, 1));
+        }
+        let slot = bench.core.log.decided();
+        bench.step(Input::Applied { slot });
+        assert!(bench.core.log.holds(slot));
+        let answer = |peer, pong| Pong {
+            calm: true,
+            decided: if peer == 3 { Slot(slot.0 - behind) } else { slot },
+            ..promised_leader(peer, pong)
+        };
+        for _ in 0..2 * ALERT_ROUNDS {
+            if !bench.core.is_asleep() {
+                bench.round_with(&[2, 3], answer);
+                bench.persisted();
+            }
+        }
+        assert_eq!(next_round_after(&mut bench), SLEEP_MS);
+        assert_eq!(bench.core.log.holds(slot), is_kept);
+    }
 }
