@@ -216,7 +216,7 @@ fn wait_until_quiet(world: &mut World) -> Verdict {
     Ok(())
 }
 
-/// L7: without requests all nodes fall asleep, unless one of them runs a program that never does.
+/// L7: without requests all healed nodes fall asleep, unless one of them runs a program that never does.
 fn wait_until_asleep(world: &mut World) -> Verdict {
     if (0..world.replicas.len()).any(|node| world.is_sleepless(node)) {
         return Ok(());

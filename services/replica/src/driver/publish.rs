@@ -138,11 +138,12 @@ mod tests {
             let mut now = Instant::now();
             let mut publisher = Publisher::new(now);
             let mut published = 0;
-            for _ in 0..INTERVALS * 100 + 50 {
+            for _ in 0..INTERVALS * 100 {
                 now += STATUS_INTERVAL / 100;
                 published += u32::from(publisher.end_turn(now, is_busy));
             }
             assert!((INTERVALS - 1..=INTERVALS + STATUS_BURST).contains(&published));
+            while publisher.end_turn(now, is_busy) {}
             let due = publisher.due_at().expect("the last turn is not published");
             assert!(due <= now + STATUS_INTERVAL);
             assert!(publisher.end_turn(due, is_busy));

@@ -42,11 +42,15 @@ impl World {
         }
     }
 
-    /// Whether processes run, and all of them sleep.
+    /// Whether processes run, and all of them sleep. A node that was not healed does not count: on
+    /// a rolled-back disk it runs on until its core halts.
     #[must_use]
     pub fn is_asleep(&self) -> bool {
-        let processes = self.replicas.iter().flat_map(|replica| &replica.process);
-        let mut processes = processes.peekable();
+        let replicas = self
+            .replicas
+            .iter()
+            .filter(|replica| !replica.permanently_down);
+        let mut processes = replicas.flat_map(|replica| &replica.process).peekable();
         processes.peek().is_some() && processes.all(|process| process.core.is_asleep())
     }
 
