@@ -284,6 +284,8 @@ pub const STATUS_INTERVAL: Duration = Duration::from_millis(20);
 /// Statuses that a driver publishes without that delay after a quiet time: enough for the turns of a
 /// lone command and of a heartbeat round.
 pub const STATUS_BURST: u32 = 8;
+/// Between two wake-ups of the tasks that watch the status, while only its slots change.
+pub const STATUS_NOTIFY_INTERVAL: Duration = Duration::from_millis(100);
 /// Between two reports of new slots to a gateway that shows them.
 pub const STATUS_SLOTS_INTERVAL: Duration = Duration::from_secs(1);
 /// How often the health service is updated while no driver reports its status.

@@ -22,9 +22,6 @@ ops::settings! {
         /// Directory of ca.crt, tls.crt and tls.key for mutual TLS with the other services; plain
         /// text when empty.
         pub tls: PathBuf = PathBuf::new(),
-        /// Threads of the runtime; 0 means one for each core but one.
-        #[range(0..=256)]
-        pub worker_threads: usize = 0,
         /// Name of this gateway in the cluster panel.
         pub name: String = "gateway".to_owned(),
         /// Origins under which a proxy publishes this gateway, such as `https://chat.example.org` or
@@ -197,15 +194,6 @@ impl Settings for Options {
     const SECRETS: &'static [&'static str] = &["smtp_url", "outgoing_proxy"];
     const ABOUT: &'static str =
         "Serves the page, its API and its WebSocket. Stores nothing itself.";
-
-    /// A command passes several tasks, and each wakes an idle worker for work that the first one would
-    /// have done a moment later. On two cores, that costs more than the second worker gains.
-    fn worker_threads(&self) -> Option<usize> {
-        Some(match self.worker_threads {
-            0 => std::thread::available_parallelism().map_or(1, |cores| (cores.get() - 1).max(1)),
-            threads => threads,
-        })
-    }
 
     fn validate(&self, errors: &mut ConfigErrors) {
         errors.check(

@@ -12,7 +12,8 @@ use paxos::status::{RoleName, Status};
 
 use super::Driver;
 use super::quorum::QuorumChange;
-use crate::limits::{STATUS_BURST, STATUS_INTERVAL};
+use crate::limits::{STATUS_BURST, STATUS_INTERVAL, STATUS_NOTIFY_INTERVAL};
+use crate::wakeups::Standing;
 
 /// Decides after each turn whether to publish.
 #[derive(Debug)]
@@ -24,6 +25,7 @@ pub(super) struct Publisher {
     /// Whether a tick or an event of the core is not published. Its watchers are notified even of an
     /// unchanged status, because some of them have no timer of their own.
     has_news: bool,
+    notified_at: Instant,
 }
 
 impl Publisher {
@@ -32,6 +34,7 @@ impl Publisher {
             outdated_since: None,
             paid_until: now,
             has_news: false,
+            notified_at: now,
         }
     }
 
@@ -58,6 +61,28 @@ impl Publisher {
         }
         is_due
     }
+
+    /// Whether to wake the watchers of a status that was just published. Each is a task, and none needs
+    /// to run for every command; the next heartbeat shows them the last slots.
+    fn notifies(&mut self, now: Instant, has_changed: bool) -> bool {
+        let is_due = has_changed && now >= self.notified_at + STATUS_NOTIFY_INTERVAL;
+        let notifies = std::mem::take(&mut self.has_news) || is_due;
+        if notifies {
+            self.notified_at = now;
+        }
+        notifies
+    }
+}
+
+/// What the watchers of the status learn at once.
+fn condition(status: &Status) -> (Standing, [bool; 4], u64) {
+    let flags = [
+        status.admitted,
+        status.accepts_proposals,
+        status.no_space,
+        status.halted,
+    ];
+    (Standing::of(status), flags, status.damaged_slots)
 }
 
 impl Driver {
@@ -76,11 +101,12 @@ impl Driver {
         if let Some(up_to) = self.compaction.next_target(&status, &self.signals) {
             self.step(now, Input::Compact { up_to });
         }
-        let has_news = std::mem::take(&mut self.publisher.has_news);
         self.status.send_if_modified(|published| {
-            let has_changed = *published != status;
-            *published = status;
-            has_changed || has_news
+            let before = std::mem::replace(published, status);
+            if condition(&before) != condition(published) {
+                self.publisher.note_news();
+            }
+            self.publisher.notifies(clock, before != *published)
         });
         self.execute();
     }
@@ -106,7 +132,20 @@ impl Driver {
 mod tests {
     use std::time::Duration;
 
-    use super::{Instant, Publisher, STATUS_BURST, STATUS_INTERVAL};
+    use super::{Instant, Publisher, STATUS_BURST, STATUS_INTERVAL, STATUS_NOTIFY_INTERVAL};
+
+    #[test]
+    fn wakes_watchers_for_news_at_once_and_for_slots_once_per_interval() {
+        let start = Instant::now();
+        let due = start + STATUS_NOTIFY_INTERVAL;
+        let mut publisher = Publisher::new(start);
+        assert!(!publisher.notifies(start, true));
+        assert!(!publisher.notifies(due, false));
+        assert!(publisher.notifies(due, true));
+        assert!(!publisher.notifies(due, true));
+        publisher.note_news();
+        assert!(publisher.notifies(due, false));
+    }
 
     #[test]
     fn publishes_a_lone_command_without_a_further_turn() {

@@ -4,7 +4,9 @@ use alloc::vec::Vec;
 
 use crate::ids::{NodeId, ReadToken, Slot};
 use crate::input::Input;
-use crate::limits::{ALERT_ROUNDS, CACHE_BYTES_QUIET, HEARTBEAT_MS, RECONNECT_MS, SLEEP_MS, TICK_MS};
+use crate::limits::{
+    ALERT_ROUNDS, CACHE_BYTES_QUIET, HEARTBEAT_MS, RECONNECT_MS, SLEEP_MS, TICK_MS,
+};
 use crate::message::{Message, Ping, Pong};
 use crate::output::Output;
 use crate::testing::{Bench, accept, accepted, ballot, entries, pong, promised_leader};
@@ -212,7 +214,11 @@ fn frees_applied_rows_when_it_sleeps_and_no_voter_lacks_them() {
         assert!(bench.core.log.holds(slot));
         let answer = |peer, pong| Pong {
             calm: true,
-            decided: if peer == 3 { Slot(slot.0 - behind) } else { slot },
+            decided: if peer == 3 {
+                Slot(slot.0 - behind)
+            } else {
+                slot
+            },
             ..promised_leader(peer, pong)
         };
         for _ in 0..2 * ALERT_ROUNDS {
