@@ -96,7 +96,7 @@ async fn reads_nothing_after_plain_messages_and_while_idle() -> Result<()> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn commits_read_markers_in_the_slot_of_the_next_message() -> Result<()> {
-    let chat = Chat::start_with(&[("CHATTERBOX_GATEWAY_WORKER_THREADS", "1")]).await?;
+    let chat = Chat::start().await?;
     let mut readers = Vec::new();
     for name in ["Ann", "Ben", "Cy"] {
         readers.push(chat.member(name).await?.connect().await?);

@@ -55,7 +55,9 @@ fn sleeping_follower() -> Bench {
 /// Lets time pass until the next round begins, and returns how long that took.
 fn next_round_after(bench: &mut Bench) -> u64 {
     let began = bench.now;
-    while pinged(&bench.wait(TICK_MS)).is_empty() {}
+    while pinged(&bench.wait(TICK_MS)).is_empty() {
+        assert!(bench.now.since(began) < 2 * SLEEP_MS, "no round begins");
+    }
     bench.now.since(began)
 }
 
@@ -212,14 +214,16 @@ fn frees_applied_rows_when_it_sleeps_and_no_voter_lacks_them() {
         let slot = bench.core.log.decided();
         bench.step(Input::Applied { slot });
         assert!(bench.core.log.holds(slot));
-        let answer = |peer, pong| Pong {
-            calm: true,
-            decided: if peer == 3 {
-                Slot(slot.0 - behind)
-            } else {
-                slot
-            },
-            ..promised_leader(peer, pong)
+        let progress = |slot| (slot, bench.core.log.chain_at(slot).expect("a chain"));
+        let (second, third) = (progress(slot), progress(Slot(slot.0 - behind)));
+        let answer = |peer, pong| {
+            let (decided, chain) = if peer == 2 { second } else { third };
+            Pong {
+                calm: true,
+                decided,
+                chain,
+                ..promised_leader(peer, pong)
+            }
         };
         for _ in 0..2 * ALERT_ROUNDS {
             if !bench.core.is_asleep() {
