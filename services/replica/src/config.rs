@@ -24,8 +24,8 @@ ops::settings! {
         /// Directory of ca.crt, tls.crt and tls.key for mutual TLS with the other services; plain
         /// text when empty.
         pub tls: PathBuf = PathBuf::new(),
-        /// Sends to the other replicas by gRPC instead of the direct protocol, which needs less CPU;
-        /// for a proxy between them that holds back everything else.
+        /// Sends to the other replicas by gRPC instead of the direct protocol; for a proxy between
+        /// them that holds back everything else.
         pub grpc_peers: bool = false,
         /// Threads of the runtime; 0 means one per two cores, but 1 to 4.
         #[range(0..=64)]
