@@ -50,7 +50,10 @@ test("sends a file from a phone, which another user downloads and answers", asyn
   await cleo.createRoom("site");
   await dan.page.goto(cleo.page.url());
   await dan.id("join-other-room").tap();
-  await expect(dan.page.locator("h1")).toContainText("site");
+  // Until the join is committed, the page has the heading of the offer to join.
+  await dan.id("join-other-room").waitFor({ state: "detached" });
+  await dan.id("composer").waitFor();
+  await expect(dan.page.locator("h1:not(.team-name)")).toContainText("site");
 
   // More than the 1 MiB of a chunk, so that the file is sent in parts.
   const buffer = randomBytes(1_200_000);
