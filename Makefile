@@ -185,7 +185,7 @@ programs: web/dist/index.html ## Build target/release/chatterbox
 	@for part in $(PARTS); do ln -sf chatterbox target/release/$$part; done
 
 .PHONY: dist
-dist: web/dist/index.html ## Build target/dist/chatterbox, as packages and images have it: slower to build, faster to run
+dist: web/dist/index.html ## Build target/dist/chatterbox, as packages and images have it: with link-time optimisation
 	@docker/cluster.sh need cargo cc
 	cargo build --profile dist --locked -p chatterbox
 

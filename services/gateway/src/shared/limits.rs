@@ -113,7 +113,8 @@ pub(crate) const REPLIES_MAX: usize = FINAL_REPLIES_MAX + 32;
 pub(crate) const MARKER_DELAY: Duration = Duration::from_millis(2500);
 /// Read markers that wait. More would noticeably delay the message whose slot they share.
 pub(crate) const MARKERS_WAITING_MAX: usize = 128;
-/// Those of one socket. Its client counts them towards `IN_FLIGHT_MAX`, and needs the rest for messages.
+/// Waiting read markers of one socket. Its client counts them towards `IN_FLIGHT_MAX`, and needs the
+/// rest for messages.
 pub(crate) const MARKERS_PER_SOCKET_MAX: usize = 4;
 /// How long a read waits for the markers of its user to be committed.
 pub(crate) const MARKER_SETTLE_TIMEOUT: Duration = Duration::from_secs(1);
