@@ -95,9 +95,9 @@ pub const PEER_KEEPALIVE_INTERVAL: Duration = Duration::from_secs(1);
 pub const PEER_PROBE_INTERVAL: Duration = Duration::from_secs(2);
 /// … and this often without one.
 pub const PEER_IDLE_PROBE_INTERVAL: Duration = Duration::from_secs(10);
-/// A direct connection is closed if no frame passes it in this time.
+/// A direct connection is closed if no frame arrives on it in this time.
 pub const PEER_SILENCE_TIMEOUT: Duration = Duration::from_secs(30);
-/// A connection is closed if a probe is not answered in this time.
+/// A connection is closed if a probe is not answered in this time, or a write makes no progress.
 pub const PEER_KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a peer may take to answer the hello. It must exceed [`IDENTITY_PROBE_DURATION`], which
 /// the peer may need first.

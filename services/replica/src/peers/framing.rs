@@ -5,12 +5,13 @@ use std::io;
 use std::marker::PhantomData;
 
 use bytes::BytesMut;
-use futures_util::{SinkExt as _, Stream, StreamExt as _};
+use futures_util::{Stream, StreamExt as _};
 use prost::Message;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, WriteHalf};
-use tokio_util::codec::{Encoder, FramedRead, FramedWrite, LengthDelimitedCodec};
+use tokio::time::timeout;
+use tokio_util::codec::{FramedRead, LengthDelimitedCodec};
 
-use crate::limits::PEER_FRAME_BYTES_MAX;
+use crate::limits::{PEER_FRAME_BYTES_MAX, PEER_KEEPALIVE_TIMEOUT};
 
 /// Its first byte differs from that of HTTP/2, which begins with "PRI".
 pub(crate) const PREFACE: &[u8; 18] = b"chatterbox-peer/1\n";
@@ -45,37 +46,39 @@ where
     let (read, write) = tokio::io::split(connection);
     let decode = |bytes: io::Result<BytesMut>| Ok(In::decode(bytes?.freeze())?);
     let messages = FramedRead::new(read, codec).map(decode);
-    let writer = Writer(FramedWrite::new(write, Protobuf(PhantomData)));
+    let writer = Writer {
+        connection: write,
+        messages: PhantomData,
+    };
     (messages, writer)
 }
 
 /// The sending half of a connection.
 #[derive(Debug)]
-pub(crate) struct Writer<C, Out>(FramedWrite<WriteHalf<C>, Protobuf<Out>>);
-
-impl<C: AsyncWrite, Out: Message> Writer<C, Out> {
-    /// Sends the messages in one write.
-    pub(crate) async fn send(&mut self, messages: impl IntoIterator<Item = Out>) -> io::Result<()> {
-        for message in messages {
-            self.0.feed(message).await?;
-        }
-        self.0.flush().await
-    }
+pub(crate) struct Writer<C, Out> {
+    connection: WriteHalf<C>,
+    messages: PhantomData<Out>,
 }
 
-/// Writes what [`LengthDelimitedCodec`] reads, without a copy of the message in between.
-#[derive(Debug)]
-struct Protobuf<Out>(PhantomData<Out>);
-
-impl<Out: Message> Encoder<Out> for Protobuf<Out> {
-    type Error = io::Error;
-
-    fn encode(&mut self, message: Out, buffer: &mut BytesMut) -> io::Result<()> {
-        let length = message.encoded_len();
-        let prefix = u32::try_from(length).map_err(io::Error::other)?;
-        buffer.reserve(size_of::<u32>() + length);
-        buffer.extend_from_slice(&prefix.to_be_bytes());
-        Ok(message.encode(buffer)?)
+impl<C: AsyncWrite, Out: Message> Writer<C, Out> {
+    /// Sends the messages in one write, as [`LengthDelimitedCodec`] reads them. Fails if the other side
+    /// takes no byte for [`PEER_KEEPALIVE_TIMEOUT`]: behind a full buffer, no probe can be sent.
+    pub(crate) async fn send(&mut self, messages: impl IntoIterator<Item = Out>) -> io::Result<()> {
+        let mut buffer = BytesMut::new();
+        for message in messages {
+            let length = message.encoded_len();
+            let prefix = u32::try_from(length).map_err(io::Error::other)?;
+            buffer.reserve(size_of::<u32>() + length);
+            buffer.extend_from_slice(&prefix.to_be_bytes());
+            message.encode(&mut buffer)?;
+        }
+        while !buffer.is_empty() {
+            let writing = self.connection.write_buf(&mut buffer);
+            if timeout(PEER_KEEPALIVE_TIMEOUT, writing).await?? == 0 {
+                return Err(io::ErrorKind::WriteZero.into());
+            }
+        }
+        timeout(PEER_KEEPALIVE_TIMEOUT, self.connection.flush()).await?
     }
 }
 
@@ -105,6 +108,18 @@ mod tests {
             tokio::join!(writer.send(sent.clone()), received.collect::<Vec<_>>());
         written.expect("sent");
         assert_eq!(received, sent);
+    }
+
+    #[tokio::test]
+    async fn gives_up_a_write_that_the_other_side_does_not_take() {
+        let (near, _far) = duplex(64);
+        let (_, mut writer) = split::<_, PeerReply, PeerReply>(near);
+        let large = PeerReply {
+            rival: "x".repeat(100),
+            ..PeerReply::default()
+        };
+        let error = writer.send([large]).await.expect_err("the buffer is full");
+        assert_eq!(error.kind(), io::ErrorKind::TimedOut);
     }
 
     #[tokio::test]

@@ -13,7 +13,7 @@ use tonic::Status;
 use super::{Ended, Transport, open, take_reply};
 use crate::limits::{
     PEER_CONNECT_TIMEOUT, PEER_HELLO_TIMEOUT, PEER_IDLE_PROBE_INTERVAL, PEER_KEEPALIVE_TIMEOUT,
-    PEER_PROBE_INTERVAL, PEER_SILENCE_TIMEOUT,
+    PEER_PROBE_INTERVAL,
 };
 use crate::peers::{Peer, framing};
 
@@ -37,7 +37,7 @@ pub(super) async fn stream(
         return Err(Ended::OnlyGrpc);
     }
     let (mut replies, mut writer) = framing::split(connection);
-    send(&mut writer, [hello]).await?;
+    writer.send([hello]).await.map_err(broken)?;
     let first = timeout(PEER_HELLO_TIMEOUT, next_reply(&mut replies)).await??;
     open(peer, address, Transport::Direct, first)?;
     let is_answered = AtomicBool::new(true);
@@ -92,16 +92,9 @@ async fn write(
             (probed, probe) = (Instant::now(), Some(PeerFrame::default()));
         }
         // The probe goes first, because a large frame may take long on a slow network.
-        send(writer, [probe, frame].into_iter().flatten()).await?;
+        let frames = [probe, frame].into_iter().flatten();
+        writer.send(frames).await.map_err(broken)?;
     }
-}
-
-async fn send(
-    writer: &mut Writer,
-    frames: impl IntoIterator<Item = PeerFrame>,
-) -> Result<(), Ended> {
-    let sent = timeout(PEER_SILENCE_TIMEOUT, writer.send(frames));
-    sent.await?.map_err(broken)
 }
 
 fn broken(error: io::Error) -> Ended {

@@ -71,8 +71,11 @@ async fn serve(mut connection: Connection, shared: Arc<Shared>) {
     };
     let answer = async {
         while let Some(next) = replies.recv().await {
-            // A broken connection also ends the frames, and with them this task.
-            let _ = reply(&mut writer, next).await;
+            // A broken connection also ends the frames. After a reply that was cut off, no other may
+            // follow, and the caller gives up when its probe stays unanswered.
+            if reply(&mut writer, next).await.is_err() {
+                std::future::pending::<()>().await;
+            }
         }
     };
     tokio::select! {
