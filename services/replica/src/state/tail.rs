@@ -96,7 +96,7 @@ impl TailHub {
         &self,
         effects: Vec<(Slot, Vec<Effect>)>,
         mut jobs_changed: bool,
-        reach: Option<Reach>,
+        mut reach: Option<Reach>,
         mut team_changes: Option<TeamChanges>,
         traces: &[(Slot, Context)],
     ) {
@@ -110,6 +110,7 @@ impl TailHub {
             .is_some_and(|(first, _)| *first > state.last.next())
         {
             (jobs_changed, team_changes) = (true, Some(TeamChanges::EVERYTHING));
+            reach = None;
         }
         state.last = last;
         if let Some(changes) = &team_changes {
@@ -245,6 +246,17 @@ mod tests {
         );
         drop(tail_hub);
         assert_eq!(subscription.next().await, Ok(None));
+    }
+
+    #[tokio::test]
+    async fn reports_no_reach_across_slots_that_a_snapshot_has_replaced() {
+        let tail_hub = TailHub::new(Slot(1030));
+        let mut subscription = tail_hub.subscribe().expect("below the limit");
+        let reach = Some(Reach::default());
+        tail_hub.publish(vec![(Slot(2000), effects(1))], false, reach, None, &[]);
+        let responses = subscription.next().await.expect("in time").expect("live");
+        assert!(responses[0].jobs_changed);
+        assert_eq!(responses[0].reach, None);
     }
 
     #[tokio::test]

@@ -40,6 +40,10 @@ impl Context<'_> {
                 Some(room_event::Kind::Edited(edit)) if !edit.mentions.is_empty() => {
                     (reach.push, reach.mail) = (true, true);
                 }
+                // The same for a new keyword.
+                Some(room_event::Kind::Edited(_)) => {
+                    reach.push = reach.push || Audience::read(connection)?.has_keywords;
+                }
                 _ => {}
             }
         }

@@ -5,7 +5,7 @@ use proto::v1::{NotificationLevel, OpenDirectRoom, SetRoomWishes, command::Body}
 use super::keywords::keyword;
 use super::{ANN, BEN, CID, GENERAL, do_as, notified, page, people, posted, read_all, subscribe};
 use crate::support::workspace::message;
-use crate::support::{Fixture, command, reply};
+use crate::support::{Fixture, command, edit, reply};
 
 /// Whether a message of Ann may cause a push notification, and a mail.
 fn reach(fixture: &mut Fixture, room: u64, text: &str) -> (bool, bool) {
@@ -53,4 +53,18 @@ fn reports_each_reason_for_a_notification_but_no_plain_message() {
     assert_eq!(reach(f, 2, "between us"), (true, true));
     do_as(f, BEN, subscribe(BEN, ""));
     assert_eq!(reach(f, 2, "without a browser"), (false, true));
+}
+
+#[test]
+fn reports_an_edit_once_it_can_add_a_keyword() {
+    let f = &mut people();
+    let seq = posted(f, ANN, GENERAL, "hello");
+    let reaches_push = |f: &mut Fixture, text| {
+        let cid = f.fresh_cid();
+        let applied = f.apply(vec![edit(cid, ANN, GENERAL, seq, text)]);
+        applied.reach.unwrap().push
+    };
+    assert!(!reaches_push(f, "dinner"));
+    do_as(f, BEN, keyword("lunch"));
+    assert!(reaches_push(f, "lunch"));
 }
