@@ -22,8 +22,8 @@ pub(crate) const BUSY_SHARE: u32 = 20;
 pub(crate) const BUSY_PAUSE: Duration = Duration::from_secs(1);
 /// … and while it is quiet.
 pub(crate) const QUIET_PAUSE: Duration = Duration::from_secs(5);
-/// Caches are dropped some time after the load, so a release is repeated. The number of quiet
+/// Caches are dropped a few seconds after the load, so a release is repeated. The number of quiet
 /// measurements grows by this factor from one to the next, …
-pub(crate) const RELEASE_FACTOR: u64 = 4;
+pub(crate) const RELEASE_FACTOR: u64 = 2;
 /// … until they are this many apart: about five minutes.
 pub(crate) const RELEASE_GAP_MAX: u64 = 64;

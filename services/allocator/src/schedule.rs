@@ -61,7 +61,7 @@ mod tests {
         for _ in 0..2 {
             assert!((0..200).all(|_| !schedule.is_release_due(true)));
             let due = (1..=200).filter(|_| schedule.is_release_due(false));
-            assert_eq!(due.collect::<Vec<_>>(), [1, 4, 16, 64, 128, 192]);
+            assert_eq!(due.collect::<Vec<_>>(), [1, 2, 4, 8, 16, 32, 64, 128, 192]);
         }
     }
 }
