@@ -74,6 +74,23 @@ test("keeps a reply that was marked as unread so, while its thread stays open", 
   await expect(laptop.id("thread-row")).toHaveAttribute("data-unread", "false");
 });
 
+test("keeps a reply unread that was marked so while its read marker waited in the gateway", async () => {
+  await inThread("by Friday").press("Enter");
+  await ann.id("menu-unread").click();
+  await expect(laptop.id("thread-row")).toContainText("1 new");
+  await ann.id("close-panel").click();
+  await strip("The new logo").click();
+  await expect(strip("The new logo")).toHaveAttribute("data-new", "false");
+  await inThread("by Friday").press("Enter");
+  await ann.id("menu-unread").click();
+  await expect(strip("The new logo")).toContainText("1 new");
+  await settle(ann.page);
+  await ann.id("close-panel").click();
+  await expect(strip("The new logo")).toContainText("1 new");
+  await strip("The new logo").click();
+  await expect(laptop.id("thread-row")).toHaveAttribute("data-unread", "false");
+});
+
 test("leaves a thread and follows it again with the bell", async () => {
   const root = Number(await ann.message("The new logo").getAttribute("data-seq"));
   await ann.page.getByRole("button", { name: "Stop following thread" }).click();

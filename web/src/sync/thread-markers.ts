@@ -10,6 +10,7 @@ import { changesOf } from "./current-message.ts";
 import type { Engine, UserFrame } from "./engine.ts";
 import type { RoomId, Seq } from "./event.ts";
 import { READ_INTERVAL_MS } from "./limits.ts";
+import type { RequestFrame } from "./requests.ts";
 import type { RoomRequest } from "./room-requests.ts";
 import { countThreads, type ThreadCounts, type ThreadUnread } from "./thread-unread.ts";
 
@@ -136,11 +137,17 @@ export class ThreadMarkers {
     this.needsLoad = false;
   }
 
-  /** A request waits for the earlier ones of its thread, so the gateway must not hold those back. */
+  /**
+   * A request waits for the earlier ones of its thread, and the gateway holds markers back. So a marker
+   * that moves forward replaces those before it, and another request makes the gateway submit them.
+   */
   private request(request: Extract<RoomRequest, { thread: Seq }>): Promise<unknown> {
     const { engine } = this.options;
     const key = `${request.room}/${request.thread}`;
-    if (this.unanswered.has(key)) engine.requests.retryNow();
+    const movesForward = (frame: RoomRequest | RequestFrame) =>
+      frame.t === "read_thread" && !frame.unread && `${frame.room}/${frame.thread}` === key;
+    if (movesForward(request)) engine.requests.cancel(movesForward);
+    else if (this.unanswered.has(key)) engine.requests.retryNow();
     const sent = engine.request(request);
     this.unanswered.set(key, sent);
     const answered = () => this.unanswered.get(key) === sent && this.unanswered.delete(key);

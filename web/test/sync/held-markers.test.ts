@@ -36,7 +36,7 @@ async function connected() {
     const unique = new Map(requests().map((frame) => [frame.cid, frame]));
     return [...unique.values()].map((frame) => ("unread" in frame ? "unread" : frame.t));
   };
-  return { engine, markers, sent };
+  return { engine, markers, sent, received: requests };
 }
 
 test("marks a room as unread behind a held marker", async () => {
@@ -63,4 +63,18 @@ test("delays no request of a room or a thread behind the held marker of that thr
   assert.deepEqual(await sent(), ["read_thread", "pin"]);
   void markers.markUnread(ROOM, 1, 2);
   assert.deepEqual(await sent(), ["read_thread", "pin", "unread"]);
+});
+
+test("sends the newest marker of a thread when the page closes, although the one before is held", async () => {
+  const { markers, sent, received } = await connected();
+  markers.markRead(ROOM, 1, 4);
+  markers.markRead(ROOM, 1, 5);
+  assert.deepEqual(await sent(), ["read_thread"]);
+  markers.flush();
+  await sent();
+  // Not by repeating the first one: a closed page does not get its answer.
+  assert.deepEqual(
+    received().map((frame) => "seq" in frame && frame.seq),
+    [4, 5],
+  );
 });

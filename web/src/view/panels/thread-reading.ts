@@ -30,14 +30,15 @@ export function useThreadReading(options: ThreadReadingOptions): ThreadReading {
   const { room, root, last, isAtEnd, returned } = options;
   const workspace = useWorkspace();
   const threads = workspace.threads.value;
-  const { following, read, unread } = threads?.of(room, root) ?? UNKNOWN_THREAD;
+  const state = () => threads?.of(room, root) ?? UNKNOWN_THREAD;
+  const { following, read, unread } = state();
   /** The highest position of the marker, or of what the user has seen without following. */
   const highest = useRef(read);
   const line = useRef<Seq | undefined>(undefined);
   const hasOpened = useRef(false);
   // Replies that the user has marked as unread, here or on another device, stay so while the thread is
-  // open, although its end is on the screen.
-  const isHeld = unread > 0 && read < highest.current;
+  // open, although its end is on the screen. The marker can move back between a render and its effect.
+  const isHeld = (now = state()) => now.unread > 0 && now.read < highest.current;
   highest.current = Math.max(highest.current, read);
 
   const markRead = () => {
@@ -48,10 +49,10 @@ export function useThreadReading(options: ThreadReadingOptions): ThreadReading {
     if (isNeeded) threads?.markers.markRead(room, root, last.seq);
   };
   const isSeen = useSeen("panel", (wasOutOfSight) => {
-    if (wasOutOfSight && unread > 0 && !isHeld) returned();
-    if (isAtEnd() && !isHeld) markRead();
+    if (wasOutOfSight && unread > 0 && !isHeld()) returned();
+    if (isAtEnd() && !isHeld()) markRead();
   });
-  if (unread > 0 && (isHeld || !isSeen || !hasOpened.current)) line.current = read;
+  if (unread > 0 && (isHeld() || !isSeen || !hasOpened.current)) line.current = read;
   hasOpened.current ||= last !== undefined && following !== undefined;
   return {
     line: line.current,
