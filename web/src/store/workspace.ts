@@ -160,7 +160,7 @@ export class Workspace {
       random: Math.random,
       randomBytes: browserRandomBytes,
       // Beside the page. `https` becomes `wss`.
-      open: webSocketTransport(new URL("ws?cluster=changes", location.href).href.replace(/^http/, "ws")),
+      open: webSocketTransport(new URL("ws?cluster=changes&markers=wait", location.href).href.replace(/^http/, "ws")),
       history,
       loadCounts: unread,
       storage: indexedDbStorage(accountName(user.id)),

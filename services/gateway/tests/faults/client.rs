@@ -181,6 +181,16 @@ impl Client {
         self.socket = Some(dial(gateway, Some(&self.token)).await.unwrap());
     }
 
+    /// The same with a query, such as `cluster=changes`.
+    pub(crate) async fn open_with(&mut self, gateway: &Gateway, query: &str) {
+        let headers = [
+            ("sec-websocket-protocol", "chatterbox.v1.json".to_owned()),
+            ("authorization", format!("Bearer {}", self.token)),
+        ];
+        let socket = dial_path(gateway, &format!("/ws?{query}"), &headers).await;
+        self.socket = Some(socket.unwrap());
+    }
+
     pub(crate) fn last(&self, room: u64) -> u64 {
         self.events
             .get(&room)
@@ -346,7 +356,7 @@ pub(crate) async fn dial_with(
     dial_path(gateway, "/ws", headers).await
 }
 
-pub(crate) async fn dial_path(
+async fn dial_path(
     gateway: &Gateway,
     path: &str,
     headers: &[(&'static str, String)],

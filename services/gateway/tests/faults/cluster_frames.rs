@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::client::{CLUSTER, Client, GENERAL, Gateway, dial_path, start};
+use crate::client::{CLUSTER, Client, GENERAL, Gateway, start};
 
 fn is_cluster(frame: &Value) -> bool {
     frame["t"] == "cluster"
@@ -14,13 +14,8 @@ fn decided(frame: &Value) -> Option<u64> {
 
 async fn connect_for_changes(gateway: &Gateway, name: &str) -> Client {
     let (user, token) = gateway.sign_up(name).await;
-    let headers = [
-        ("sec-websocket-protocol", "chatterbox.v1.json".to_owned()),
-        ("authorization", format!("Bearer {token}")),
-    ];
     let mut client = Client::new(user, token);
-    let socket = dial_path(gateway, "/ws?other=1&cluster=changes", &headers).await;
-    client.socket = Some(socket.unwrap());
+    client.open_with(gateway, "other=1&cluster=changes").await;
     let start = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": {}, "changes": true});
     client.write(start).await;
     client
@@ -83,4 +78,20 @@ async fn switches_slot_numbers_on_and_off() {
     client.write(json!({"t": "slots", "on": false})).await;
     let is_plain = |frame: &Value| is_cluster(frame) && decided(frame).is_none();
     client.wait_for(is_plain).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn begins_slot_numbers_with_the_present_ones() {
+    let (cluster, gateway) = start().await;
+    let mut client = connect_for_changes(&gateway, "alice").await;
+    client.wait_for(is_cluster).await;
+    cluster.post(client.user, GENERAL, "hello");
+    // Longer than a status counts as fresh.
+    tokio::time::sleep(std::time::Duration::from_millis(600)).await;
+    client.write(json!({"t": "slots", "on": true})).await;
+    let first = client.wait_for(|frame| decided(frame).is_some()).await;
+    for replica in first["replicas"].as_array().unwrap() {
+        assert_eq!(replica["decided"], cluster.slot(), "{first}");
+        assert_eq!(replica["lag"], 0, "{first}");
+    }
 }

@@ -20,9 +20,18 @@ struct Reader {
 
 impl Reader {
     async fn start() -> Self {
+        Self::with("markers=wait").await
+    }
+
+    async fn with(query: &str) -> Self {
         let (cluster, gateway) = start().await;
         let alice = gateway.sign_up("alice").await;
-        let mut bob = gateway.person("bob").await;
+        let (user, token) = gateway.sign_up("bob").await;
+        let mut bob = Client::new(user, token);
+        bob.open_with(&gateway, query).await;
+        let begin = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": {}});
+        bob.write(begin).await;
+        bob.wait_for(|frame| frame["t"] == "ready").await;
         let [.., head] =
             ["one", "two", "@bob three"].map(|text| cluster.post(alice.0, GENERAL, text));
         bob.read_to(GENERAL, head).await;
@@ -115,6 +124,15 @@ async fn shows_users_their_own_waiting_markers() {
     assert!(mentions(&reader.gateway).await);
     reader.read(head).await;
     assert!(!mentions(&reader.gateway).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn holds_no_marker_of_a_client_of_a_release() {
+    let mut reader = Reader::with("").await;
+    let (head, before) = (reader.head, reader.cluster.slot());
+    reader.read(head - 1).await;
+    reader.read(head).await;
+    assert_eq!(reader.slots_since(before).await, 2);
 }
 
 /// Two markers that wait together would take one slot.

@@ -16,7 +16,7 @@ use crate::board::Board;
 use crate::limits::{COMMIT_TIMEOUT, PING_EVERY, RETRY, SOCKET_QUEUE_MAX};
 
 /// Where the page connects while its cluster panel is closed.
-pub const PAGE_SOCKET: &str = "/ws?cluster=changes";
+pub const PAGE_SOCKET: &str = "/ws?cluster=changes&markers=wait";
 
 /// An open socket, served by a task of its own.
 #[derive(Debug)]

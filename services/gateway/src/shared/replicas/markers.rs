@@ -20,7 +20,7 @@ use crate::shared::limits::{
     MARKER_DELAY, MARKER_SETTLE_TIMEOUT, MARKERS_WAITING_MAX, SUBMIT_TIMEOUT,
 };
 use crate::shared::replicas::cluster::Cluster;
-use crate::shared::replicas::router::{Reply, Submission, command};
+use crate::shared::replicas::router::{Reply, Submission, command, overloaded};
 use frames::ids::{Cid, RoomId, Seq, UserId};
 
 /// Where a marker moves forward to.
@@ -225,8 +225,4 @@ impl Markers {
         let mut state = self.lock();
         state.unanswered.retain(|_, batch| !batch.is_cancelled());
     }
-}
-
-fn overloaded() -> Error {
-    Error::overloaded("this gateway has too many commands in flight", 200)
 }

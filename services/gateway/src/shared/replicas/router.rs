@@ -64,6 +64,11 @@ pub(crate) enum Reply {
     },
 }
 
+/// The answer to a command that the router has no space for.
+pub(super) fn overloaded() -> Error {
+    Error::overloaded("this gateway has too many commands in flight", 200)
+}
+
 /// A handle on the router. Clones share it.
 #[derive(Clone, Debug)]
 pub(crate) struct Router {

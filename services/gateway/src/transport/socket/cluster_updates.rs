@@ -12,6 +12,7 @@ use crate::shared::convert::serialise;
 use crate::shared::limits::{CLUSTER_FRAME_INTERVAL, CLUSTER_SLOTS_INTERVAL};
 use frames::{Cluster, ServerFrame};
 
+use super::connection::Connection;
 use super::session::Session;
 
 pub(crate) async fn run(app: Arc<App>) {
@@ -24,15 +25,21 @@ pub(crate) async fn run(app: Arc<App>) {
         }
     };
     loop {
-        let current = view.borrow_and_update().frame(&app.options);
+        let mut current = view.borrow_and_update().frame(&app.options);
         let is_watched = app.replicas.cluster.are_slots_wanted();
         let changed =
             is_watched && sent.as_ref().map(without_uptime) != Some(without_uptime(&current));
-        let important = sent.as_ref().map(without_slots) != Some(without_slots(&current));
+        let is_important =
+            |current: &Cluster| sent.as_ref().map(without_slots) != Some(without_slots(current));
         let slots_due = sent_at + CLUSTER_SLOTS_INTERVAL;
-        if important || changed && Instant::now() >= slots_due {
-            broadcast(&current, true);
-            if important {
+        if is_important(&current) || changed && Instant::now() >= slots_due {
+            if !is_important(&current) {
+                current = fresh(&app).await;
+            }
+            if is_watched {
+                broadcast(&current, true);
+            }
+            if is_important(&current) {
                 broadcast(&current, false);
             }
             sent = Some(current);
@@ -47,6 +54,11 @@ pub(crate) async fn run(app: Arc<App>) {
     }
 }
 
+/// `lag` compares the replicas, so a status that is seconds older than another would look like one.
+async fn fresh(app: &App) -> Cluster {
+    app.replicas.cluster.fresh_view().await.frame(&app.options)
+}
+
 impl Session {
     pub(super) fn watch_slots(&mut self, on: bool) {
         self.slot_watch = on.then(|| self.app.replicas.cluster.want_slots());
@@ -54,18 +66,28 @@ impl Session {
     }
 
     pub(super) fn on_slots(&mut self, on: bool) {
-        if on != self.slot_watch.is_some() {
-            self.watch_slots(on);
-            self.send_cluster();
+        if on == self.slot_watch.is_some() {
+            return;
         }
+        self.watch_slots(on);
+        if !on {
+            return self.send_cluster();
+        }
+        // The session does not wait for the replicas.
+        let (app, connection) = (Arc::clone(&self.app), Arc::clone(&self.connection));
+        tokio::spawn(async move { send(&connection, &fresh(&app).await) });
     }
 
     /// Sends the present state.
     pub(super) fn send_cluster(&self) {
         let cluster = self.app.replicas.cluster.view().frame(&self.app.options);
-        if let Some(text) = text(&cluster, self.slot_watch.is_some()) {
-            self.connection.outbox.push_cluster(text);
-        }
+        send(&self.connection, &cluster);
+    }
+}
+
+fn send(connection: &Connection, cluster: &Cluster) {
+    if let Some(text) = text(cluster, connection.wants_slots.load(Ordering::Relaxed)) {
+        connection.outbox.push_cluster(text);
     }
 }
 

@@ -9,7 +9,7 @@ use super::session::Session;
 impl Session {
     /// The position of a marker that may wait. All other requests are submitted at once.
     pub(super) fn waiting_position(&self, request: &Request) -> Option<Position> {
-        let position = Position::of(&request.body)?;
+        let position = Position::of(&request.body).filter(|_| self.markers_may_wait)?;
         // A marker above the head would also cover the messages that arrive while it waits.
         let is_known = self.rooms.contains(&position.room)
             && Some(position.seq) <= self.app.hub.head(position.room);

@@ -39,6 +39,7 @@ use frames::{
 use super::connection::{Connection, SessionEvent};
 use super::presence::PresenceState;
 use super::replay::{ReplayFrom, replay};
+use super::upgrade::Parameters;
 use super::{CloseReason, requests, writer};
 use crate::shared::limits::user_limiter::SocketPermit;
 
@@ -72,6 +73,8 @@ pub(super) struct Session {
     in_flight: usize,
     /// The unanswered read markers that were allowed to wait.
     pub(super) markers: Vec<Cid>,
+    /// As in [`Parameters`].
+    pub(super) markers_may_wait: bool,
     /// Set while the client wants slot numbers.
     pub(super) slot_watch: Option<SlotsWanted>,
     /// A ping was sent since the client's last frame.
@@ -88,13 +91,12 @@ pub(super) struct Session {
     draining: Option<Instant>,
 }
 
-/// `wants_slots`: whether the client gets slot numbers until it sends `slots`.
 pub(super) async fn run(
     socket: WebSocket,
     app: Arc<App>,
     identity: Identity,
     permit: SocketPermit,
-    wants_slots: bool,
+    parameters: Parameters,
 ) {
     let (sink, mut stream) = socket.split();
     let (inbox, events) = mpsc::channel(SESSION_EVENTS_MAX);
@@ -122,6 +124,7 @@ pub(super) async fn run(
         team_updates: Box::pin(std::future::pending()),
         in_flight: 0,
         markers: Vec::new(),
+        markers_may_wait: parameters.markers_may_wait,
         slot_watch: None,
         pinged: false,
         malformed: 0,
@@ -131,7 +134,7 @@ pub(super) async fn run(
         draining: None,
         app: Arc::clone(&app),
     };
-    session.watch_slots(wants_slots);
+    session.watch_slots(parameters.wants_slots);
     let end = tokio::select! {
         biased;
         // Checked before waiting frames, and independently of the writer: a client that reads

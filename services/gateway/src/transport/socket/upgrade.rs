@@ -26,12 +26,31 @@ use crate::shared::limits::user_limiter::SocketPermit;
 
 /// The only version of the protocol.
 pub(crate) const SUBPROTOCOL: &str = "chatterbox.v1.json";
-/// The query parameter of a client that wants `cluster` frames without slot numbers. All other
-/// parameters are ignored, as the releases do.
-const WITHOUT_SLOTS: &str = "cluster=changes";
 /// tungstenite closes the socket without a reason above its limit. Ours is lower, so that the
 /// client learns why.
 const FRAME_BYTES_HARD: usize = 2 * FRAME_BYTES_MAX;
+
+/// What a client asks for in the query. Without one, it gets what the releases do. Unknown parameters are
+/// ignored, as they are there.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Parameters {
+    /// Whether it gets slot numbers until it sends `slots`.
+    pub(super) wants_slots: bool,
+    /// Whether its read markers may wait. The page of a release sends none while another is unanswered, and
+    /// would lose the last one when it is closed.
+    pub(super) markers_may_wait: bool,
+}
+
+impl Parameters {
+    fn of(uri: &Uri) -> Self {
+        let query = uri.query().unwrap_or_default();
+        let has = |wanted| query.split('&').any(|parameter| parameter == wanted);
+        Self {
+            wants_slots: !has("cluster=changes"),
+            markers_may_wait: has("markers=wait"),
+        }
+    }
+}
 
 /// `GET /ws`.
 pub(crate) async fn upgrade(
@@ -81,8 +100,7 @@ pub(crate) async fn upgrade(
         return Error::bad_request(message).into_response();
     }
     let admitted = admit(&app, &headers).await;
-    let mut parameters = uri.query().unwrap_or_default().split('&');
-    let wants_slots = !parameters.any(|parameter| parameter == WITHOUT_SLOTS);
+    let parameters = Parameters::of(&uri);
     let sockets = app.sockets.clone();
     socket.on_upgrade(move |socket| {
         // axum drops the tasks of upgraded connections with the server, so a tracker waits for
@@ -93,7 +111,7 @@ pub(crate) async fn upgrade(
             match admitted {
                 Ok((identity, permit)) => {
                     // Boxed, because each future around it would hold another copy of its size.
-                    let session = session::run(socket, app, identity, permit, wants_slots);
+                    let session = session::run(socket, app, identity, permit, parameters);
                     for_client(client, Box::pin(session)).await;
                 }
                 Err(close) => reject(socket, close).await,

@@ -130,10 +130,9 @@ impl Actor {
 
     fn add(&mut self, mut submit: Submission) {
         if self.pending.len() >= PENDING_MAX {
-            let error = Error::overloaded("this gateway has too many commands in flight", 200);
             let _ = submit.replies.try_send(Reply::Final {
                 cid: submit.key.1,
-                result: Err(error),
+                result: Err(super::overloaded()),
             });
             return;
         }
