@@ -172,7 +172,7 @@ impl Socket {
     ///
     /// If the gateway refuses or cannot be reached.
     pub async fn open(base: &str, account: &Account) -> Result<Self> {
-        Self::open_at(base, "/ws", account).await
+        Self::open_at(base, "/ws?markers=wait", account).await
     }
 
     /// As [`Socket::open`], with a path that may have a query.
