@@ -185,9 +185,9 @@ programs: web/dist/index.html ## Build target/release/chatterbox
 	@for part in $(PARTS); do ln -sf chatterbox target/release/$$part; done
 
 .PHONY: dist
-dist: web/dist/index.html ## Build target/dist/chatterbox, as packages and images have it: with link-time optimisation
+dist: web/dist/index.html ## Build target/dist/chatterbox, as packages have it: with link-time and profile-guided optimisation
 	@docker/cluster.sh need cargo cc
-	cargo build --profile dist --locked -p chatterbox
+	services/chatterbox/package/optimise.sh
 
 .PHONY: package
 package: dist ## Make a .tar.gz and a .deb in target/package

@@ -2,7 +2,7 @@
 # `make setup`: installs what the tiers of tests need beyond Rust, Node.js and a C compiler. No tier changes
 # the machine itself; only `make bench` calls this script.
 #
-#   setup.sh [TIER…]     test, lint, browser, cluster, install, kubernetes, verify, bench or all (the default)
+#   setup.sh [TIER…]     test, lint, browser, cluster, install, kubernetes, verify, dist, bench or all (the default)
 #
 # Packages come from Debian, by sudo unless this user is root. Programs that Debian lacks come from
 # conda-forge into target/tools, if micromamba is installed. Synapse comes from PyPI into target/synapse-venv.
@@ -95,7 +95,10 @@ protoc_with_imports() { has_protoc || debian="$debian protobuf-compiler libproto
 
 is_installed() { dpkg-query --show --showformat '${Status}' "$1" 2>/dev/null | grep -q 'ok installed'; }
 
+needs_dist() { llvm_profdata >/dev/null || conda="$conda llvm-tools=$(llvm_version)"; }
+
 needs_bench() {
+    needs_dist
     protoc_with_imports
     from_debian etcd etcd-server
     from_debian nats-server nats-server
@@ -167,7 +170,7 @@ install_synapse() (
 
 [ $# -gt 0 ] || set -- all
 for tier in "$@"; do
-    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, browser, cluster, install, kubernetes, verify, bench or all"
+    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, browser, cluster, install, kubernetes, verify, dist, bench or all"
     "needs_$tier"
 done
 # The lists are several words.

@@ -98,6 +98,16 @@ has_protoc() {
     [ -n "$found" ]
 }
 
+llvm_version() { rustc -vV | sed -n 's/^LLVM version: \([0-9]*\).*/\1/p'; }
+
+# Prints the llvm-profdata that fits the compiler: the format of a profile changes with LLVM.
+llvm_profdata() {
+    for tool in "$(rustc --print target-libdir)/../bin/llvm-profdata" "llvm-profdata-$(llvm_version)"; do
+        ! command -v "$tool" || return 0
+    done
+    return 1
+}
+
 need_repository() {
     git rev-parse --git-dir >/dev/null 2>&1 || impossible "these sources are not in a git repository"
 }

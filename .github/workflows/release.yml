@@ -56,6 +56,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 20
+      - run: rustup component add llvm-tools
       - run: VERSION="${GITHUB_REF_NAME#v}" make package
       - if: matrix.architecture == 'amd64'
         run: |
