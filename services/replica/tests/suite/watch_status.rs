@@ -11,6 +11,8 @@ use tonic::Streaming;
 use crate::support::{Cluster, sign_up};
 
 const TIMEOUT: Duration = Duration::from_secs(30);
+/// Longer than the pause between two reports of slots.
+const SILENCE: Duration = Duration::from_millis(1500);
 
 struct Watch {
     requests: mpsc::Sender<WatchStatusRequest>,
@@ -43,12 +45,16 @@ async fn reports_slots_only_when_they_are_wanted() {
     let cluster = Cluster::running(1).await;
     cluster.commit(sign_up("alice")).await;
     let mut watch = Watch::open(&cluster, 0).await;
-    assert!(watch.ask(false).await.streams_status);
-    let slot = cluster.commit(sign_up("bob")).await.slot;
-    // A status from before the command may still report the election.
-    while let Ok(status) = timeout(Duration::from_millis(1500), watch.next()).await {
-        assert!(status.expect("open").decided < slot, "nobody has asked");
+    let mut status = watch.ask(false).await;
+    assert!(status.streams_status);
+    // A new leader commits before its first heartbeat round has ended, and reports that end.
+    while !(status.quorum_connected && status.epoch_ready) {
+        status = watch.next().await.expect("open");
     }
+    while timeout(SILENCE, watch.next()).await.is_ok() {}
+    let slot = cluster.commit(sign_up("bob")).await.slot;
+    let unasked = timeout(SILENCE, watch.next()).await;
+    assert!(unasked.is_err(), "nobody has asked for {unasked:?}");
 
     assert!(watch.ask(true).await.decided >= slot);
     let slot = cluster.commit(sign_up("carol")).await.slot;
