@@ -183,6 +183,9 @@ async fn rooms(olga: &mut Client, paul: &mut Client) -> Result<()> {
         olga.request(json!({"t": kind, "room": room, "user": paul.user}))
             .await?;
     }
+    // Events come by another stream of the gateway than answers, and can be later.
+    paul.until(|frame| frame["t"] == "uev" && frame["left"] == secret)
+        .await?;
     olga.request(json!({"t": "rename", "room": plans, "name": "later"}))
         .await?;
     olga.request(json!({"t": "topic", "room": plans, "topic": "What comes next"}))
