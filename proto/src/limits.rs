@@ -96,7 +96,7 @@ pub const SIGN_IN_HELP_CHARS_MAX: usize = 300;
 /// Why a sign-in has failed, for the audit log.
 pub const SIGN_IN_REASON_CHARS_MAX: usize = 300;
 /// The lifetime of sessions, their idle limit, and the pause between comparisons, unless they are 0.
-/// Activity is reported once a minute, and browsers keep a cookie for 400 days.
+/// Activity is reported only every few seconds, and browsers keep a cookie for 400 days.
 pub const SIGN_IN_MINUTES: std::ops::RangeInclusive<u32> = 5..=400 * 24 * 60;
 /// Accounts in one answer about their sign-in.
 pub const SIGN_INS_LISTED_MAX: usize = 1000;

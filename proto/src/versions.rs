@@ -40,6 +40,7 @@ pub const fn batch_version_needed(command: &Command) -> u32 {
             | command::Body::SendScheduled(_)
             | command::Body::StartSession(_)
             | command::Body::ConfirmSession(_)
+            | command::Body::IssueTicket(_)
             | command::Body::RecordFailedSignIn(_)
             | command::Body::ChangeOwnSignIn(_)
             | command::Body::RestoreAccess(_)

@@ -382,6 +382,7 @@ fn body(command: &Command) -> (&'static str, Value) {
             json!({"occasion": c.occasion().as_str_name(), "provider": c.provider, "name": c.name}),
         ),
         Body::FinishComparison(c) => ("finish_comparison", json!({"provider": c.provider})),
+        Body::IssueTicket(_) => ("issue_ticket", json!({})),
         Body::EndExpiredSessions(_) => ("end_expired_sessions", json!({})),
     }
 }

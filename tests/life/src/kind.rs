@@ -107,6 +107,7 @@ kinds! {
     RecordTestMail = 2,
     StartSession = 5,
     ConfirmSession = 3,
+    IssueTicket = 1,
     RecordFailedSignIn = 2,
     ChangeOwnSignIn = 5,
     RestoreAccess = 4,

@@ -10,7 +10,6 @@ use axum::response::NoContent;
 use proto::v1::{self, GetLaterRequest, SaveMessage, command};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use uuid::Uuid;
 
 use crate::shared::convert;
 use crate::shared::describe::{Describe as _, api_routes};
@@ -18,7 +17,7 @@ use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, Params, READ, TrustedOrigin, WRITE, path_id};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
-use frames::ids::{Cid, RoomId, Seq, Slot, UserId};
+use frames::ids::{RoomId, Seq, Slot, UserId};
 use frames::{ErrorCode, LaterAnswer, MessageReference, WaitingReminder};
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
@@ -109,6 +108,6 @@ async fn set_saved(
 ) -> Result<NoContent, Error> {
     let (room, seq) = (path_id(room, "room")?, path_id(seq, "message")?);
     let body = command::Body::SaveMessage(SaveMessage { room, seq, saved });
-    replicas.submit(user, Cid(Uuid::now_v7()), body).await?;
+    replicas.submit_once(user, body).await?;
     Ok(NoContent)
 }

@@ -96,8 +96,7 @@ async fn remove_picture(
     require_profile_scope(&caller.user)?;
     let user = path_id(&id, "person")?;
     let body = command::Body::SetPicture(SetPicture { user, file: 0 });
-    let cid = Cid(Uuid::now_v7());
-    auth.replicas.submit(caller.user.id, cid, body).await?;
+    auth.replicas.submit_once(caller.user.id, body).await?;
     auth.sessions.remove_all_of(UserId(user));
     Ok(NoContent)
 }
@@ -159,8 +158,7 @@ async fn delete_emoji(
         return Err(Error::no_such("emoji"));
     }
     let body = command::Body::DeleteEmoji(DeleteEmoji { name });
-    let cid = Cid(Uuid::now_v7());
-    replicas.submit(caller.user.id, cid, body).await?;
+    replicas.submit_once(caller.user.id, body).await?;
     Ok(NoContent)
 }
 

@@ -7,14 +7,12 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::{self, DeleteReminder, ListRemindersRequest, command};
-use uuid::Uuid;
 
 use crate::shared::describe::{Describe as _, LONG_ID, api_routes};
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, JsonBody, READ, TrustedOrigin, WRITE, path_id};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
-use frames::ids::Cid;
 use frames::{
     AddReminder, ErrorCode, MoveReminder, RemindOfMessage, ReminderEntry, RemindersAnswer,
 };
@@ -106,7 +104,6 @@ async fn delete(
 ) -> Result<NoContent, Error> {
     let reminder = path_id(&id, "reminder")?;
     let body = command::Body::DeleteReminder(DeleteReminder { reminder });
-    let cid = Cid(Uuid::now_v7());
-    replicas.submit(caller.user.id, cid, body).await?;
+    replicas.submit_once(caller.user.id, body).await?;
     Ok(NoContent)
 }

@@ -11,6 +11,7 @@ pub(crate) mod origin;
 pub(crate) mod passwords;
 pub(crate) mod rate_limiter;
 pub(crate) mod session_cache;
+mod tickets;
 pub(crate) mod token_uses;
 pub(crate) mod tokens;
 

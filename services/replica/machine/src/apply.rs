@@ -448,6 +448,7 @@ impl Context<'_> {
             command::Body::ChangeSignIn(command) => self.change_sign_in(author, command),
             command::Body::ApplyIdentity(command) => self.apply_identity(author, &command),
             command::Body::FinishComparison(command) => self.finish_comparison(author, command),
+            command::Body::IssueTicket(command) => self.issue_ticket(author, &command),
             command::Body::EndExpiredSessions(_) => self.end_expired_sessions(author),
             command::Body::StartPush(command) => self.start_push(author, &command),
             command::Body::ClaimNotifications(command) => {

@@ -147,6 +147,8 @@ pub const LOCK_MS_MAX: u64 = 4 * 60 * 60 * 1000;
 pub const TOTP_SECRET_BYTES: std::ops::RangeInclusive<usize> = 16..=64;
 /// The id, the key and the state of a passkey, each. A key of RSA may have 16,384 bits.
 pub const PASSKEY_PART_BYTES_MAX: usize = 2 * 1024 + 64;
+/// Tickets that an account keeps.
+pub const TICKETS_MAX: usize = 32;
 /// Nonces in one proof.
 pub const NONCES_MAX: usize = 4;
 /// How far ahead a nonce may expire: minutes, and the difference between two clocks.

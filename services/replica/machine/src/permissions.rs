@@ -160,6 +160,7 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         // Sign-in. An operator also restores access, and a provider also applies an identity.
         Body::StartSession(_)
         | Body::ConfirmSession(_)
+        | Body::IssueTicket(_)
         | Body::ChangeOwnSignIn(_)
         | Body::ApplyIdentity(_) => Permission::new(Allowed::AnyAccount, &[]),
         Body::RestoreAccess(_) => Permission::new(Allowed::Admins, &[]),

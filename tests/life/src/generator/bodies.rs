@@ -168,6 +168,7 @@ impl Draw<'_> {
             Kind::ChangeTeam => self.change_team(),
             Kind::StartSession => self.start_session(),
             Kind::ConfirmSession => self.confirm_session(),
+            Kind::IssueTicket => self.issue_ticket(),
             Kind::RecordFailedSignIn => self.record_failed_sign_in(),
             Kind::ChangeOwnSignIn => self.change_own_sign_in(),
             Kind::RestoreAccess => self.restore_access(),

@@ -35,6 +35,11 @@ impl Draw<'_> {
         (author, Body::ConfirmSession(confirm))
     }
 
+    pub(super) fn issue_ticket(&mut self) -> (u64, Body) {
+        let ticket = v1::IssueTicket { hash: self.hash() };
+        (self.person(), Body::IssueTicket(ticket))
+    }
+
     pub(super) fn record_failed_sign_in(&mut self) -> (u64, Body) {
         let failed = v1::RecordFailedSignIn {
             user: self.protected_person(),

@@ -53,6 +53,9 @@ impl Team {
             (Body::SetActive(set), _) => {
                 self.change(set.user, |account| account.active = set.active);
             }
+            (Body::DeleteHook(delete), _) => self.change(delete.hook, |account| {
+                account.active &= !matches!(account.purpose, Purpose::Webhook);
+            }),
             (Body::CreateInvitation(invitation), Answer::InvitationCreated(created)) => {
                 let (hash, role) = (invitation.secret_hash.clone(), invitation.role());
                 self.invitations.push((created.invitation, hash, role));

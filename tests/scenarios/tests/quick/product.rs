@@ -20,6 +20,7 @@ mod pictures;
 mod push;
 mod reminders;
 mod retry_after;
+mod sign_in;
 mod slash_commands;
 mod support;
 mod team_changes;

@@ -12,7 +12,6 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::time::{Instant, sleep};
 use tonic::Code;
-use uuid::Uuid;
 
 use crate::features::files::Files;
 use crate::features::files::metadata::Metadata;
@@ -27,7 +26,7 @@ use crate::shared::extract::{Caller, Params, READ, TrustedOrigin, WRITE};
 use crate::shared::limits::{FILE_RETRY_DELAY, FILE_STORE_TIMEOUT};
 use crate::shared::state::SharedState;
 use frames::ErrorCode::{BadRequest, TooLarge};
-use frames::ids::{Cid, FileId, Slot, UserId};
+use frames::ids::{FileId, Slot, UserId};
 use frames::{ErrorCode, FileAnswer};
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
@@ -155,8 +154,7 @@ async fn delete_after_outage(files: Files, position: Position) {
 /// Deletes an upload that no message contains.
 pub(super) async fn delete(files: &Files, user: UserId, file: FileId) -> Result<(), Error> {
     let body = command::Body::DeleteFile(DeleteFile { file: file.0 });
-    let cid = Cid(Uuid::now_v7());
-    files.replicas.submit(user, cid, body).await?;
+    files.replicas.submit_once(user, body).await?;
     Ok(())
 }
 
@@ -194,8 +192,7 @@ pub(super) async fn create(
         total_bytes_max: bytes(options.files_mib),
     };
     let body = command::Body::CreateFile(create);
-    let cid = Cid(Uuid::now_v7());
-    match files.replicas.submit(user, cid, body).await? {
+    match files.replicas.submit_once(user, body).await? {
         outcome::Result::FileCreated(created) => Ok(FileId(created.file)),
         other => {
             tracing::error!(?other, "the outcome belongs to another kind of command");

@@ -113,8 +113,7 @@ async fn delete(
 ) -> Result<NoContent, Error> {
     let hook = path_id(&id, "webhook")?;
     let body = command::Body::DeleteHook(DeleteHook { hook });
-    let cid = Cid(Uuid::now_v7());
-    replicas.submit(admin.user.id, cid, body).await?;
+    replicas.submit_once(admin.user.id, body).await?;
     Ok(NoContent)
 }
 

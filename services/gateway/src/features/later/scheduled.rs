@@ -4,7 +4,6 @@ use aide::axum::ApiRouter;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::{self, command, outcome};
-use uuid::Uuid;
 
 use crate::shared::auth::Auth;
 use crate::shared::auth::tokens::parent_hash;
@@ -137,8 +136,7 @@ async fn delete(
 ) -> Result<NoContent, Error> {
     let id = scheduled_id(&id)?;
     let body = command::Body::DeleteScheduled(v1::DeleteScheduled { id });
-    let cid = Cid(Uuid::now_v7());
-    replicas.submit(caller.user.id, cid, body).await?;
+    replicas.submit_once(caller.user.id, body).await?;
     Ok(NoContent)
 }
 

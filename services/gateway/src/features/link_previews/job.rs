@@ -11,7 +11,6 @@ use proto::v1::{
 use reqwest::Url;
 use tokio::task::spawn_blocking;
 use tokio::time::Instant;
-use uuid::Uuid;
 
 use super::fetch::{Content, Failure, fetch};
 use super::links;
@@ -24,7 +23,7 @@ use crate::shared::jobs::{Attempt, Found, Kind, Pace, Subscriber};
 use crate::shared::limits::{LINK_PREVIEW_PACE, LINK_TIMEOUT};
 use crate::shared::outgoing::Outgoing;
 use crate::shared::replicas::Replicas;
-use frames::ids::{Cid, UserId};
+use frames::ids::UserId;
 use frames::limits::LINK_SITE_CHARS_MAX;
 
 pub(crate) struct LinkPreviewJob {
@@ -184,8 +183,7 @@ impl Kind for LinkPreviewJob {
             links: links.into_iter().map(|(written, _)| written).collect(),
             previews,
         });
-        let cid = Cid(Uuid::now_v7());
-        match self.replicas.submit(UserId(0), cid, body).await {
+        match self.replicas.submit_once(UserId(0), body).await {
             Ok(_) => {}
             Err(error) if error.is_temporary() => return Err(error),
             // The job remains, and its long pauses spare the sites.

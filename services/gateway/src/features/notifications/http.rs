@@ -8,7 +8,6 @@ use axum::response::NoContent;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use proto::v1::{self, command};
-use uuid::Uuid;
 
 use crate::features::notifications::mail::link;
 use crate::features::notifications::mail::mailer::Mailer;
@@ -24,7 +23,6 @@ use crate::shared::outgoing::Outgoing;
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
 use crate::shared::validate;
-use frames::ids::Cid;
 use frames::{ChangeNotifications, NotificationsAnswer, SetEmail, SubscribePush};
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
@@ -133,9 +131,7 @@ async fn unsubscribe(
         token_hash: caller.token_hash.to_vec(),
         ..v1::SubscribePush::default()
     });
-    replicas
-        .submit(caller.user.id, Cid(Uuid::now_v7()), body)
-        .await?;
+    replicas.submit_once(caller.user.id, body).await?;
     Ok(NoContent)
 }
 
@@ -172,9 +168,7 @@ async fn remove_email(
     Caller(caller): Caller,
 ) -> Result<NoContent, Error> {
     let body = command::Body::SetMailAddress(v1::SetMailAddress::default());
-    replicas
-        .submit(caller.user.id, Cid(Uuid::now_v7()), body)
-        .await?;
+    replicas.submit_once(caller.user.id, body).await?;
     Ok(NoContent)
 }
 

@@ -5,6 +5,7 @@
 
 use aide::axum::ApiRouter;
 use axum::extract::{FromRef, State};
+use axum::http::HeaderMap;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use proto::v1::command::Body;
@@ -12,7 +13,7 @@ use proto::v1::{CreateInvitation, CreateInvitationWithTerms, RevokeInvitation, o
 
 use super::{SignIn, mails};
 use crate::features::notifications::http::mail_address;
-use crate::shared::auth::secret_hash;
+use crate::shared::auth::{Credentials, secret_hash};
 use crate::shared::describe::{Created, Describe as _, api_routes};
 use crate::shared::errors::Error;
 use crate::shared::extract::{Admin, JsonBody, TrustedOrigin};
@@ -34,6 +35,7 @@ where
 async fn invite(
     State(state): State<SignIn>,
     _: TrustedOrigin,
+    headers: HeaderMap,
     Admin(admin): Admin,
     JsonBody(request): JsonBody<MailInvitation>,
 ) -> Result<Created<MailInvitationAnswer>, Error> {
@@ -44,7 +46,15 @@ async fn invite(
         return Err(Error::new(SignUpClosed, message));
     }
     // A repeated request mails the same link. With another address it mails one that does not exist.
-    let origin = format!("{} {} {address}", admin.user.id.0, request.cid.0);
+    // The admin lacks the key, and the reader of a backup lacks the admin's token.
+    let credentials = Credentials::from_headers(&headers, &state.auth.cookies());
+    let mut tokens = credentials.tokens().iter();
+    let token = tokens.find(|token| token.hash() == admin.token_hash);
+    let token = token
+        .ok_or_else(Error::unauthenticated)?
+        .clone()
+        .into_text();
+    let origin = format!("{token} {} {address}", request.cid.0);
     let secret = BASE64.encode(key.derive("mailed invitation", origin.as_bytes()));
     let body = Body::CreateInvitationWithTerms(CreateInvitationWithTerms {
         invitation: Some(CreateInvitation {

@@ -226,6 +226,13 @@ impl SignIn {
             .open::<Flow>(sealed)
             .filter(|(flow, _)| flow.secrets.state == answer.state);
         let (flow, nonce) = opened.ok_or_else(Error::unauthenticated)?;
+        // A backup has the key and the hash of a session, but not its token.
+        if let Some((user, session)) = flow.caller {
+            let caller = self.auth.authenticate(headers).await?;
+            if (caller.user.id, caller.token_hash) != (user, session) {
+                return Err(Error::unauthenticated());
+            }
+        }
         let provider = setup.enabled_provider(flow.provider)?;
         let settings = provider
             .openid()

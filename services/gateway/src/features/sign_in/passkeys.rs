@@ -107,12 +107,19 @@ impl Site {
 
     fn sealed(
         &self,
-        challenge: Result<(Challenge, Value), Refused>,
+        purpose: Option<PasskeyPurpose>,
+        user: UserId,
+        ceremony: Result<(Vec<u8>, Value), Refused>,
     ) -> Result<PasskeyChallenge, Error> {
-        let (challenge, options) = challenge.map_err(|error| {
+        let (ceremony, options) = ceremony.map_err(|error| {
             tracing::error!(%error, "cannot make a challenge for a passkey");
             Error::internal("no challenge can be made")
         })?;
+        let challenge = Challenge {
+            purpose,
+            user,
+            ceremony: BASE64.encode(ceremony),
+        };
         Ok(PasskeyChallenge {
             state: self.key.seal(&challenge)?,
             options: options.to_string(),
@@ -162,17 +169,9 @@ impl Site {
             options["user"]["name"] = json!(name);
             options["user"]["displayName"] = json!(name);
             options["rp"]["name"] = json!(team);
-            let (purpose, ceremony) = (None, BASE64.encode(server.encode()?));
-            Ok((
-                Challenge {
-                    purpose,
-                    user,
-                    ceremony,
-                },
-                options,
-            ))
+            Ok((server.encode()?, options))
         };
-        self.sealed(make())
+        self.sealed(None, user, make())
     }
 
     pub(super) fn verify_creation(
@@ -231,17 +230,9 @@ impl Site {
                 let (server, client) = request.start_ceremony()?;
                 (server.encode()?, serde_json::to_value(client)?)
             };
-            let (purpose, ceremony) = (Some(purpose), BASE64.encode(ceremony));
-            Ok((
-                Challenge {
-                    purpose,
-                    user,
-                    ceremony,
-                },
-                options,
-            ))
+            Ok((ceremony, options))
         };
-        self.sealed(make())
+        self.sealed(Some(purpose), user, make())
     }
 
     /// The passkey among `known` that has signed, with its new state.

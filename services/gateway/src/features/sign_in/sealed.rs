@@ -1,6 +1,7 @@
 //! The state between two steps of a sign-in, which the browser carries.
 //!
-//! Must hold: only a gateway of this cluster can read or make it, it serves one purpose, and it expires.
+//! Must hold: only the key of this cluster reads or makes it, it serves one purpose, and it expires. That
+//! key is in every backup, so what leads into an account also needs a session or a ticket.
 //! Each one is encrypted with a key of its own, derived from the cluster's key and a random salt.
 
 use std::time::Duration;

@@ -80,7 +80,7 @@ async fn complete(
     if let Some(started) = state.started(&new).await? {
         return Ok(started);
     }
-    let (pending, ticket) = state.pending(&headers).await?;
+    let (pending, nonce) = state.pending(&headers).await?;
     let account = credentials_of(&state.auth, pending.user).await?;
     let factor = (request.code.as_ref(), request.passkey.as_ref());
     let purpose = PasskeyPurpose::SecondFactor;
@@ -88,7 +88,7 @@ async fn complete(
         .verify_factor(&account, factor, purpose, &headers)
         .await?;
     proof.first = Proof::from(pending.by).first;
-    proof.nonces.push(ticket);
+    proof.nonces.push(nonce);
     state.start_session(&new, pending.user, proof).await
 }
 

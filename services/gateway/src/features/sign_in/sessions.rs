@@ -125,6 +125,7 @@ impl SignIn {
         headers: &HeaderMap,
     ) -> Result<Option<HeaderValue>, Error> {
         let sealed = self.key().await?.seal(&pending)?;
+        self.auth.issue_ticket(pending.user, &sealed).await?;
         Ok(cookies::lasting(
             PENDING_COOKIE,
             &sealed,
@@ -134,12 +135,14 @@ impl SignIn {
     }
 
     pub(super) async fn pending(&self, headers: &HeaderMap) -> Result<(Pending, Nonce), Error> {
-        let opened = match cookies::value(headers, PENDING_COOKIE) {
-            Some(sealed) => self.key().await?.open(sealed),
-            None => None,
-        };
+        if let Some(sealed) = cookies::value(headers, PENDING_COOKIE)
+            && let Some((pending, nonce)) = self.key().await?.open::<Pending>(sealed)
+            && self.auth.has_ticket(pending.user, sealed).await?
+        {
+            return Ok((pending, nonce));
+        }
         let message = "no sign-in waits for its second factor, or it took too long: begin again";
-        opened.ok_or_else(|| Error::new(ErrorCode::Unauthenticated, message))
+        Err(Error::new(ErrorCode::Unauthenticated, message))
     }
 
     /// Writes a failure into the audit log. The error is what a right attempt would have got, too.

@@ -5,7 +5,6 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::NoContent;
 use proto::v1::{self, DeleteGroup, ListGroupsRequest, command, outcome};
-use uuid::Uuid;
 
 use crate::shared::describe::{Created, Describe as _, api_routes};
 use crate::shared::errors::Error;
@@ -15,7 +14,7 @@ use crate::shared::extract::{
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
 use frames::ErrorCode::{NameTaken, NotFound};
-use frames::ids::{Cid, UserId};
+use frames::ids::UserId;
 use frames::{ChangeGroup, CreateGroup, GroupAnswer, GroupEntry, GroupsAnswer};
 
 pub(super) fn routes<S: SharedState>() -> ApiRouter<S> {
@@ -87,9 +86,7 @@ async fn delete(
 ) -> Result<NoContent, Error> {
     let group = path_id(&id, "group")?;
     let body = command::Body::DeleteGroup(DeleteGroup { group });
-    replicas
-        .submit(admin.user.id, Cid(Uuid::now_v7()), body)
-        .await?;
+    replicas.submit_once(admin.user.id, body).await?;
     Ok(NoContent)
 }
 

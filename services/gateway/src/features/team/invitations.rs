@@ -12,7 +12,6 @@ use proto::v1::{
     self, CheckInvitationRequest, CheckInvitationResponse, CreateInvitationWithTerms,
     ListInvitationsRequest, RevokeInvitation, command, outcome,
 };
-use uuid::Uuid;
 
 use crate::shared::auth::{Auth, secret_hash};
 use crate::shared::convert;
@@ -23,7 +22,6 @@ use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
 use frames::ErrorCode::{Behind, NotFound, NotMember, RoomArchived};
-use frames::ids::Cid;
 use frames::{
     CheckInvitation, CreateInvitation, InvitationAnswer, InvitationCheck, InvitationsAnswer,
 };
@@ -109,8 +107,7 @@ async fn revoke(
 ) -> Result<NoContent, Error> {
     let invitation = path_id(&id, "invitation")?;
     let body = command::Body::RevokeInvitation(RevokeInvitation { invitation });
-    let cid = Cid(Uuid::now_v7());
-    replicas.submit(admin.user.id, cid, body).await?;
+    replicas.submit_once(admin.user.id, body).await?;
     Ok(NoContent)
 }
 

@@ -36,8 +36,6 @@ pub(crate) const fn concerns_jobs(body: &Body) -> bool {
             | Body::CreateHook(_)
             | Body::CreateOutgoingHook(_)
             | Body::DeleteHook(_)
-            | Body::SetRole(_)
-            | Body::SetActive(_)
             | Body::AddMember(_)
             | Body::RemoveMember(_)
             | Body::JoinRoom(_)

@@ -12,6 +12,7 @@ mod proofs;
 pub(crate) mod providers;
 mod recovery;
 pub(crate) mod terms;
+pub(crate) mod tickets;
 
 use proto::v1::{AuditRecord, SignInPolicy};
 use rusqlite::Connection;

@@ -42,6 +42,7 @@ const LATER_TABLES: &[&str] = &[
     "session_terms",
     "second_factors",
     "used_nonces",
+    "tickets",
     "account_addresses",
     "password_links",
     "providers",

@@ -8,7 +8,9 @@ use proto::v1::{
 use rusqlite::{Connection, Row, params};
 
 use crate::commands::groups;
-use crate::commands::sign_in::{addresses, factors, identities, password_links, providers};
+use crate::commands::sign_in::{
+    addresses, factors, identities, password_links, providers, tickets,
+};
 use crate::error::StorageError;
 use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::programs::is_program;
@@ -26,6 +28,7 @@ pub(super) fn of(connection: &Connection, user: UserId) -> Result<AccountSignIn,
         language,
         identities: identities::of(connection, user)?,
         role: connection.value("SELECT role FROM accounts WHERE id = ?1", [user])?,
+        tickets: tickets::of(connection, user)?,
     })
 }
 

@@ -74,7 +74,7 @@ impl Retention {
             Body::AppendFile(_) | Body::DeleteFile(_) => Self::None,
             // A second copy finds no job.
             Body::StoreLinkPreviews(_) => Self::None,
-            Body::SetPicture(_) => Self::Recent,
+            Body::SetPicture(_) | Body::IssueTicket(_) => Self::Recent,
             // They do what is due.
             Body::FinishComparison(_) | Body::EndExpiredSessions(_) => Self::None,
             // Visitors cause them.

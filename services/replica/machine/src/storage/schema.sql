@@ -138,13 +138,19 @@ CREATE TABLE second_factors (
     factors BLOB    NOT NULL -- `Factors`, encoded; the key of an authenticator app is in it
 ) STRICT;
 
--- Challenges and tickets that have counted, until they expire.
+-- Challenges that have counted, until they expire.
 CREATE TABLE used_nonces (
     hash     BLOB    PRIMARY KEY CHECK (length(hash) = 32),
     until_ms INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
 
 CREATE INDEX nonces_by_end ON used_nonces (until_ms);
+
+-- The cookies and links that gateways have handed out for an account.
+CREATE TABLE tickets (
+    user   INTEGER PRIMARY KEY,
+    hashes BLOB    NOT NULL -- 32 bytes for each, the newest last
+) STRICT;
 
 -- The confirmed addresses by which accounts sign in.
 CREATE TABLE account_addresses (

@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 62] = [
+pub(crate) const TABLES: [Table; 63] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -107,6 +107,11 @@ pub(crate) const TABLES: [Table; 62] = [
         name: "used_nonces",
         columns: "hash, until_ms",
         key: &["hash"],
+    },
+    Table {
+        name: "tickets",
+        columns: "user, hashes",
+        key: &["user"],
     },
     Table {
         name: "account_addresses",

@@ -17,7 +17,6 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use ops::clock::now_ms;
 use proto::v1::{MailAddress, SetMailAddress, command};
 use serde::{Deserialize, Serialize};
-use uuid::Uuid;
 
 use crate::features::notifications::preferences::{private_key, read_with_key};
 use crate::features::notifications::push;
@@ -29,7 +28,7 @@ use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
 use frames::ErrorCode;
 use frames::ErrorCode::{ForbiddenOrigin, NoQuorum, NoSpace};
-use frames::ids::{Cid, Slot, UserId};
+use frames::ids::{Slot, UserId};
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
@@ -46,6 +45,8 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
                 .fails(&[ForbiddenOrigin, NoQuorum, NoSpace]);
     }
 }
+
+const PREFIX: &str = "api/v1/mail/";
 
 const DEACTIVATED: &str = "<p>Nothing was changed, because this account is deactivated. It gets no mails. \
     If it is reactivated, they can resume: then use the link in the next mail.</p>\
@@ -80,7 +81,8 @@ struct Origin {
     /// The hash of the session's token, in base64url.
     session: String,
     profile_version: u64,
-    /// The session was confirmed, so the address also signs in and gets new passwords.
+    /// The session was confirmed, so the address also signs in and gets new passwords. Such a link is
+    /// a ticket.
     #[serde(default)]
     signs_in: bool,
 }
@@ -100,6 +102,7 @@ pub(crate) async fn confirm(
     language: &str,
 ) -> Result<String, Error> {
     let settings = read_with_key(&auth.replicas, caller.user.id).await?;
+    let signs_in = auth.is_confirmed(caller).await?;
     let content = Content {
         action: Action::Confirm,
         user: caller.user.id.0,
@@ -109,10 +112,15 @@ pub(crate) async fn confirm(
         origin: Some(Origin {
             session: BASE64.encode(caller.token_hash),
             profile_version: settings.profile_version,
-            signs_in: auth.is_confirmed(caller).await?,
+            signs_in,
         }),
     };
-    sign(&settings.private_key, &content)
+    let link = sign(&settings.private_key, &content)?;
+    if signs_in {
+        let ticket = link.trim_start_matches(PREFIX);
+        auth.issue_ticket(caller.user.id, ticket).await?;
+    }
+    Ok(link)
 }
 
 /// The link that ends the mails to an address, below the address of the page.
@@ -138,7 +146,7 @@ fn sign(key: &[u8], content: &Content) -> Result<String, Error> {
     let content = BASE64.encode(content);
     let proof = push::sign(key, content.as_bytes());
     let proof = proof.ok_or_else(|| Error::internal("the key of the cluster is damaged"))?;
-    Ok(format!("api/v1/mail/{content}.{}", BASE64.encode(proof)))
+    Ok(format!("{PREFIX}{content}.{}", BASE64.encode(proof)))
 }
 
 /// The signed part of a link, what it says, and the signature.
@@ -167,7 +175,9 @@ async fn read(auth: &Auth, link: &str) -> Result<Option<Followed>, Error> {
                 return Ok(None);
             };
             let is_unchanged = origin.profile_version == settings.profile_version;
-            let is_valid = is_unchanged && has_session(auth, origin).await?;
+            let is_valid = is_unchanged
+                && has_session(auth, origin).await?
+                && (!origin.signs_in || auth.has_ticket(UserId(content.user), link).await?);
             // A second press of the button is no error.
             if !is_valid && !is_current {
                 return Ok(None);
@@ -225,9 +235,7 @@ async fn follow(State(auth): State<Auth>, Path(link): Path<String>) -> Result<Re
         signs_in: content.origin.is_some_and(|origin| origin.signs_in),
     });
     if changes {
-        auth.replicas
-            .submit(user, Cid(Uuid::now_v7()), body)
-            .await?;
+        auth.replicas.submit_once(user, body).await?;
     }
     Ok(page(StatusCode::OK, "<p>Done. / Erledigt.</p>"))
 }

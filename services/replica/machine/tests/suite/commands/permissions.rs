@@ -98,6 +98,7 @@ restore_access:member   OA
 restore_access:admin    O
 start_session           all
 confirm_session         all
+issue_ticket            all
 change_own_sign_in      all
 change_sign_in          O
 set_sign_up_mode        O

@@ -128,6 +128,7 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::RemoveLinkPreview(_) => "remove_link_preview",
         Body::StartSession(_) => "start_session",
         Body::ConfirmSession(_) => "confirm_session",
+        Body::IssueTicket(_) => "issue_ticket",
         Body::RecordFailedSignIn(_) => "record_failed_sign_in",
         Body::ChangeOwnSignIn(_) => "change_own_sign_in",
         Body::RestoreAccess(_) => "restore_access",
@@ -519,6 +520,7 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
             session: session(),
             proof: proof(),
         }),
+        Body::IssueTicket(IssueTicket { hash: token(fresh) }),
         Body::ChangeOwnSignIn(ChangeOwnSignIn {
             session: session(),
             change: Some(change_own_sign_in::Change::RemoveAddress(true)),

@@ -5,8 +5,8 @@ use proto::v1::change_own_sign_in::Change;
 use proto::v1::command::Body;
 use proto::v1::proof::{First, Second};
 use proto::v1::{
-    AuditAction, CreateSession, Nonce, Passkey, Proof, RecordFailedSignIn, RefusalCode,
-    SignInMethod,
+    AuditAction, CreateSession, IssueTicket, Nonce, Passkey, Proof, RecordFailedSignIn,
+    RefusalCode, SignInMethod,
 };
 
 use crate::support::sign_in::{ANN, Answer, BEN, MINUTE_MS, NO_ONE, OWNER, Team, new_app, passkey};
@@ -225,4 +225,18 @@ fn leaves_passwords_to_owners_when_they_are_off() {
         let alone = team.start(user, None, Some(Second::Passkey(passkey(1))));
         assert_eq!(alone.map(drop), expected);
     }
+}
+
+#[test]
+fn keeps_the_newest_tickets_of_each_account() {
+    let mut team = Team::new();
+    let hashes: Vec<Vec<u8>> = (0..=limits::TICKETS_MAX as u64).map(token).collect();
+    for hash in hashes.iter().cloned() {
+        team.send(ANN, Body::IssueTicket(IssueTicket { hash }))
+            .unwrap();
+    }
+    let short = IssueTicket { hash: vec![1; 31] };
+    assert!(team.send(ANN, Body::IssueTicket(short)).is_err());
+    assert_eq!(team.credentials(ANN).sign_in.tickets, hashes[1..]);
+    assert!(team.credentials(BEN).sign_in.tickets.is_empty());
 }
