@@ -53,9 +53,14 @@ impl Team {
             (Body::SetActive(set), _) => {
                 self.change(set.user, |account| account.active = set.active);
             }
-            (Body::DeleteHook(delete), _) => self.change(delete.hook, |account| {
-                account.active &= !matches!(account.purpose, Purpose::Webhook);
-            }),
+            (Body::DeleteHook(delete), _) => {
+                let account = self.accounts.get_mut(&delete.hook);
+                if let Some(bot) = account.filter(|one| one.purpose == Purpose::Webhook)
+                    && self.deleted_hooks.insert(delete.hook)
+                {
+                    bot.active = false;
+                }
+            }
             (Body::CreateInvitation(invitation), Answer::InvitationCreated(created)) => {
                 let (hash, role) = (invitation.secret_hash.clone(), invitation.role());
                 self.invitations.push((created.invitation, hash, role));
