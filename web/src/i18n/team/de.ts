@@ -77,7 +77,7 @@ export const de: TeamWords = {
     proxy: "HTTPS und eine eigene Domain erklärt docs/operate/proxies.md im Handbuch.",
   },
   onlyOwner:
-    "Außer dir gibt es keinen Hauptadmin. Vergisst du dein Passwort, lässt es sich nur auf dem Server zurücksetzen. Ernenne deshalb unter Verwaltung, Personen einen zweiten.",
+    "Außer dir gibt es keinen Hauptadmin. Sperrst du dich aus, hilft womöglich nur ein Befehl auf dem Server. Ernenne deshalb unter Verwaltung, Personen einen zweiten.",
   calls: {
     start: "Anruf starten",
     started: "Anruf gestartet",

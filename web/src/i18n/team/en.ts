@@ -75,7 +75,7 @@ export const en = {
     proxy: "For HTTPS and a domain of your own, see docs/operate/proxies.md in the manual.",
   },
   onlyOwner:
-    "You're the only owner. If you forget your password, it can only be reset on the server, so make a colleague an owner too, under Administration › People.",
+    "You're the only owner. If you get locked out, it may take a command on the server to get back in, so make a colleague an owner too, under Administration › People.",
   calls: {
     start: "Start a call",
     started: "Call started",
