@@ -1,5 +1,6 @@
 // Passkeys, alone and as the second factor, with Chromium's virtual authenticator.
 
+import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Authenticator } from "../src/authenticator.mjs";
@@ -100,4 +101,25 @@ test("passkeys have names, a device has only one, and a removed one is refused",
   await turnToSignIn(other);
   await other.id("sign-in-passkey").click();
   await expect(refusal(other)).toContainText("This passkey doesn't belong to an account here");
+});
+
+test("a device is not asked for a passkey for which the account has no room", async (t) => {
+  const fay = await team.signUp(t, "fay");
+  const { authenticator } = await addPasskey(fay);
+  for (let count = 2; count <= 20; count += 1) {
+    await authenticator.clear();
+    await fay.id("passkey-add").click();
+    await expect(fay.id("passkey")).toHaveCount(count);
+  }
+  await authenticator.clear();
+  await fay.id("passkey-add").click();
+  await expect(refusal(fay)).toBeVisible();
+  assert.equal((await authenticator.passkeys()).length, 0);
+  await expect(refusal(fay)).toHaveText("An account can have up to 20 passkeys. Remove one first.");
+
+  await fay.id("passkey-remove").first().click();
+  await fay.id("confirm").click();
+  await expect(fay.id("passkey")).toHaveCount(19);
+  await fay.id("passkey-add").click();
+  await expect(fay.id("passkey")).toHaveCount(20);
 });

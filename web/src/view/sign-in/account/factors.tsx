@@ -19,6 +19,7 @@ import { AppSetup } from "../app-setup.tsx";
 import { createPasskey, hasPasskeys } from "../passkey.ts";
 import type { PartProps } from "./section.tsx";
 
+const PASSKEYS_MAX = 20;
 const PASSKEY_NAME_CHARS_MAX = 64;
 const FEW_CODES = 2;
 
@@ -76,7 +77,7 @@ export function App({ account, changed }: PartProps) {
 
 export function Passkeys({ account, changed }: PartProps) {
   const text = signInWords.value.passkeys;
-  const { busy, failure, send } = useRequest({
+  const { busy, failure, send, refuse } = useRequest({
     bad_request: text.refused,
     wrong_credentials: text.refused,
     too_large: text.refused,
@@ -84,6 +85,8 @@ export function Passkeys({ account, changed }: PartProps) {
   const form = useRef<HTMLFormElement>(null);
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
+    // The device would keep a passkey that the server then refuses.
+    if (account.passkeys.length >= PASSKEYS_MAX) return refuse(text.full(PASSKEYS_MAX));
     const name = entered(event, "passkey") || text.unnamed;
     void send(
       () => createPasskey(name),
