@@ -37,7 +37,7 @@ test("asks the owner of an address, sends what was missed, and ends on request",
   await ann.id("notifications").click();
   await ann.id("notification-email").fill("nobody");
   await ann.id("email-save").click();
-  await ann.page.getByText("This is no e-mail address.").first().waitFor();
+  await ann.page.getByText("This is no email address.").first().waitFor();
   await ann.id("notification-email").fill("ann@example.org");
   await ann.id("email-save").click();
   const question = await server.next();

@@ -52,7 +52,7 @@ test("a confirmed address signs in until it is removed", async (t) => {
   await ann.id("open-sign-in").click();
   await ann.id("address-new").fill("nobody");
   await ann.id("address-save").click();
-  await expect(ann.id("address-new-hint")).toHaveText("This is no e-mail address.");
+  await expect(ann.id("address-new-hint")).toHaveText("This is no email address.");
   const address = "ann.with.an.address.longer.than.a.name@example.org";
   await addAddress(ann, address);
   await checkScreen(ann.page, "sign-in-settings");

@@ -407,7 +407,7 @@ export const en = {
     emailSent: (address: string) => `Open the link in the mail to ${address}.`,
     emailTo: (address: string) => `Mails about unread messages go to ${address}.`,
     emailRemove: "No more mails",
-    emailWrong: "This is no e-mail address.",
+    emailWrong: "This is no email address.",
   },
 };
 

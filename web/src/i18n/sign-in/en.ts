@@ -8,7 +8,7 @@ const list = new Intl.ListFormat("en", { type: "disjunction" });
 export const en = {
   first: {
     lead: "Welcome back.",
-    name: "Name or e-mail address",
+    name: "Name or email address",
     directories: (names: readonly string[]) => `Your name and password of ${list.format(names)} work here.`,
     passwordMissing: "Enter your password.",
     provider: (name: string) => `Continue with ${name}`,
@@ -101,7 +101,7 @@ export const en = {
     done: "Continue to the chat",
   },
   address: {
-    title: "E-mail address",
+    title: "Email address",
     lead: "With a confirmed address you can sign in, and get a link if you forget your password.",
     noMail: "This chat sends no mails, so you can't add an address.",
     add: "Your address",
