@@ -45,6 +45,8 @@ const BAD_TOKENS = [
   ["with another nonce", claims({ nonce: "of another flow" }), /nonce/],
   ["without a nonce", claims({ nonce: undefined }), /nonce/],
   ["that has expired", claims({ exp: now - 120 }), /expired/],
+  ["without the time of its issue", claims({ iat: undefined }), /iat/],
+  ["with a critical extension", (token) => Object.assign(token.header, { crit: ["x"], x: 1 }), /critical/],
   ["that never expires", claims({ exp: undefined }), /exp/],
   ["that is not valid yet", claims({ nbf: now + 3600 }), /not valid yet/],
   ["with an empty subject", claims({ sub: "" }), /sub/],

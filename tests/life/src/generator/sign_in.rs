@@ -155,6 +155,7 @@ impl Draw<'_> {
             false => self.or_anybody(GATEWAY),
         };
         let grants = self.chance(600).then(|| v1::Grants {
+            is_default_role: self.chance(300),
             role: self.variant(&[0, 2, 3, 4, 5]),
             groups: vec![self.id(&[1, 2, 3])],
         });

@@ -112,6 +112,9 @@ impl Team {
             .push((apply.provider, apply.subject.clone(), found.user));
         let provider = known.providers.iter().find(|one| one.id == apply.provider);
         let default_role = provider.and_then(|one| Role::try_from(one.default_role).ok());
+        let before = self.accounts.get(&found.user).map(|one| one.role);
+        let stays_guest =
+            before == Some(Role::Guest) && apply.grants.iter().any(|one| one.is_default_role);
         let account = self.accounts.entry(found.user).or_insert_with(|| Account {
             name: found.name.clone(),
             purpose: Purpose::Person,
@@ -125,6 +128,7 @@ impl Team {
         if let Some(role) = roles.find(|role| granted == Some(*role as i32))
             && account.active
             && !account.is_owner()
+            && !stays_guest
         {
             account.role = role;
         }

@@ -3,6 +3,7 @@
 //! Must hold: groups that the provider has not named are unknown, not empty. They take no role away,
 //! and they let no one in.
 
+use data_encoding::HEXLOWER;
 use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
 use proto::v1::{ApplyIdentity, Grants, Provider, SignInMethod, outcome};
@@ -75,16 +76,19 @@ impl Person {
         self.groups.as_ref()?;
         // A lower number is a higher role.
         let roles = provider.roles.iter().filter(|one| self.is_in(&one.group));
-        let role = roles
-            .map(|one| one.role)
-            .min()
-            .unwrap_or(provider.default_role);
+        let mapped = roles.map(|one| one.role).min();
+        let role = mapped.unwrap_or(provider.default_role);
         let groups = provider.groups.iter().filter(|one| self.is_in(&one.group));
         let mut groups: Vec<u64> = groups.map(|one| one.id).collect();
         groups.sort_unstable();
         groups.dedup();
         let role = if provider.roles.is_empty() { 0 } else { role };
-        Some(Grants { role, groups })
+        let is_default_role = mapped.is_none();
+        Some(Grants {
+            role,
+            groups,
+            is_default_role,
+        })
     }
 
     pub(super) fn command(&self, provider: &Provider, occasion: Occasion) -> ApplyIdentity {
@@ -110,17 +114,39 @@ impl Person {
 /// last part of a path, or by the first value of a distinguished name.
 fn is_group(wanted: &str, named: &str) -> bool {
     let plain = |text: &str| text.trim().to_lowercase().replace(", ", ",");
-    let (wanted, named) = (plain(wanted), plain(named));
-    let short = match named.strip_prefix("cn=") {
-        Some(rest) => rest
-            .split(',')
-            .next()
-            .filter(|value| !value.ends_with('\\')),
-        None => named
+    let lower = named.trim().to_lowercase();
+    let short = match lower.strip_prefix("cn=") {
+        Some(rest) => Some(first_value(rest)),
+        None => lower
             .strip_prefix('/')
-            .and_then(|path| path.rsplit('/').next()),
+            .and_then(|path| path.rsplit('/').next())
+            .map(str::to_owned),
     };
-    wanted.trim_start_matches('/') == named.trim_start_matches('/') || short == Some(&wanted)
+    let (wanted, named) = (plain(wanted), plain(named));
+    wanted.trim_start_matches('/') == named.trim_start_matches('/')
+        || short.is_some_and(|short| plain(&short) == wanted)
+}
+
+/// The text up to the first comma of a distinguished name, without the escapes of RFC 4514: OpenLDAP
+/// writes a comma as `\2c`, and Active Directory as `\,`.
+fn first_value(name: &str) -> String {
+    let (mut value, mut rest) = (Vec::new(), name.as_bytes());
+    loop {
+        let escaped = rest
+            .get(1..3)
+            .and_then(|digits| HEXLOWER.decode(digits).ok());
+        rest = match (rest, escaped) {
+            ([] | [b',', ..], _) => return String::from_utf8_lossy(&value).into_owned(),
+            ([b'\\', _, _, after @ ..], Some(byte)) => {
+                value.extend(byte);
+                after
+            }
+            ([b'\\', byte, after @ ..] | [byte, after @ ..], _) => {
+                value.push(*byte);
+                after
+            }
+        };
+    }
 }
 
 impl SignIn {
@@ -207,6 +233,9 @@ mod tests {
             ("pilots", "CN=Pilots,OU=Groups,DC=example", true),
             ("cn=pilots, dc=example", "cn=pilots,dc=example", true),
             ("cn=pilots,dc=example", "cn=pilots,dc=other", false),
+            ("R&D, Köln", "cn=R&D\\2C K\\C3\\B6ln,dc=example", true),
+            ("r&d, köln", "CN=R&D\\, Köln,DC=example", true),
+            ("pilots", "cn=pilots\\2cold,dc=example", false),
             ("pilots\\", "cn=pilots\\,old,dc=example", false),
         ] {
             assert_eq!(is_group(wanted, named), expected, "{wanted} {named}");

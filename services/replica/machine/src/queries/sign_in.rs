@@ -76,6 +76,7 @@ impl Reader {
                     let groups = members.iter();
                     let groups = groups.filter(|(_, users)| users.binary_search(&identity.user).is_ok());
                     let grants = Grants {
+                        is_default_role: false,
                         role: row.get(6)?,
                         groups: groups.map(|(group, _)| *group).collect(),
                     };

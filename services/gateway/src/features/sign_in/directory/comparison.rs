@@ -218,8 +218,10 @@ fn differs(account: &LinkedAccount, wanted: &ApplyIdentity) -> bool {
     if !account.active {
         return identity.is_absent;
     }
-    let keeps_role =
-        grants.role == 0 || grants.role == has.role || has.role == i32::from(Role::Owner);
+    let keeps_role = grants.role == 0
+        || grants.role == has.role
+        || has.role == i32::from(Role::Owner)
+        || grants.is_default_role && has.role == i32::from(Role::Guest);
     !keeps_role
         || grants.groups != has.groups
         || !wanted.address.is_empty() && wanted.address != identity.address

@@ -48,6 +48,10 @@ pub(super) fn verify(
     let header = header.filter(|header| !is_shared(header.alg)).ok_or_else(|| {
         Trouble::bad_answer("the ID token's algorithm is not allowed: let the provider sign with RS256 or ES256")
     })?;
+    // RFC 7515, section 4.1.11: no extension is understood here.
+    if header.crit.is_some() {
+        return Err(Trouble::bad_answer("the ID token has a critical extension"));
+    }
     let mut validation = Validation::new(header.alg);
     validation.set_required_spec_claims(&["exp", "iss", "aud", "sub"]);
     validation.set_issuer(&[&settings.issuer]);
@@ -108,6 +112,7 @@ fn check_claims(
     let is_subject = |subject: &str| (1..=SUBJECT_BYTES_MAX).contains(&subject.len());
     let failed = [
         (claims["nonce"] == nonce, "has another nonce"),
+        (claims["iat"].is_number(), "lacks a valid iat"),
         (
             is_absent_or("azp", &settings.client_id),
             "was issued to another client",

@@ -294,6 +294,7 @@ impl Context<'_> {
         if let Some(role) = mappable_role(grants.role)
             && role != before
             && before != Role::Owner
+            && !(before == Role::Guest && grants.is_default_role)
         {
             self.store_role(user, role)?;
             let granted = AuditRecord {

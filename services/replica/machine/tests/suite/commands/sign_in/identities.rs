@@ -146,6 +146,7 @@ fn grants_roles_and_mapped_groups_but_leaves_owners_their_role() {
         let grants = grants.map(|(role, groups)| Grants {
             role: role.to_wire().into(),
             groups,
+            is_default_role: false,
         });
         let user = team
             .apply(
@@ -202,7 +203,8 @@ fn grants_roles_and_mapped_groups_but_leaves_owners_their_role() {
         listed[0].grants,
         Some(Grants {
             role: Role::Admin.to_wire().into(),
-            groups: vec![2]
+            groups: vec![2],
+            is_default_role: false,
         })
     );
     assert_eq!(
@@ -250,5 +252,27 @@ fn deactivates_no_last_owner_and_activates_only_whom_it_has_deactivated() {
             compare(&mut team, Occasion::Present, "ann"),
             Err(RefusalCode::NotAdmitted)
         );
+    }
+}
+
+#[test]
+fn lets_no_guest_rise_to_the_default_role() {
+    let mut team = Team::new();
+    let provider = team.add_provider();
+    team.link(ANN, &provider, "ann").unwrap();
+    for (role, is_default_role, expected) in [
+        (Role::Guest, true, Role::Guest),
+        (Role::Member, true, Role::Guest),
+        (Role::Member, false, Role::Member),
+    ] {
+        let grants = Some(Grants {
+            role: role.to_wire().into(),
+            groups: Vec::new(),
+            is_default_role,
+        });
+        let present = identity(Occasion::Present, &provider, "ann");
+        team.apply(NO_ONE, ApplyIdentity { grants, ..present })
+            .unwrap();
+        assert_eq!(team.summary(ANN).role, expected.to_wire() as i32);
     }
 }
