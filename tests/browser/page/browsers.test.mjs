@@ -109,10 +109,10 @@ test("loads the page again if another version of the gateway answered for its fi
 
 test("says so when it cannot show anything", async () => {
   const page = await (await browser.newContext({ serviceWorkers: "block" })).newPage();
-  await page.route("**/assets/sign-up-*.js", (route) => route.fulfill({ status: 404 }));
+  await page.route("**/assets/entrance-*.js", (route) => route.fulfill({ status: 404 }));
   await page.goto(cluster.url);
   await page.getByTestId("reload").waitFor();
-  await page.unroute("**/assets/sign-up-*.js");
+  await page.unroute("**/assets/entrance-*.js");
   await page.getByTestId("reload").click();
   await page.getByTestId("sign-up-name").waitFor();
   await page.context().close();
