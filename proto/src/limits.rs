@@ -101,6 +101,45 @@ pub const SIGN_IN_MINUTES: std::ops::RangeInclusive<u32> = 5..=400 * 24 * 60;
 /// Accounts in one answer about their sign-in.
 pub const SIGN_INS_LISTED_MAX: usize = 1000;
 
+/// Two lines of the room's header.
+pub const TOPIC_CHARS_MAX: usize = 250;
+
+/// A larger group is a private room.
+pub const DIRECT_MEMBERS_MAX: usize = 8;
+
+/// Over all users and emoji: every reader of the message receives all of them.
+pub const REACTIONS_PER_MESSAGE_MAX: u64 = 500;
+
+/// The list is read at once.
+pub const PINS_PER_ROOM_MAX: u64 = 100;
+
+/// Every page reads the whole list.
+pub const CUSTOM_EMOJI_MAX: u64 = 2000;
+
+/// As file systems allow it, so that a file can be saved under its name.
+pub const FILE_NAME_BYTES_MAX: usize = 255;
+
+/// Gateways have a lower limit. This one bounds the work of a deletion: 4,096 chunks.
+pub const FILE_BYTES_MAX: u64 = 4 * 1024 * 1024 * 1024;
+
+/// A quarter of gRPC's default limit.
+pub const FILE_CHUNK_BYTES_MAX: usize = 1024 * 1024;
+
+/// The key of an imported person, room or picture.
+pub const IMPORT_KEY_BYTES_MAX: usize = 512;
+
+/// The events that one step of an import may cause. A member causes two, and any other entry one.
+pub const IMPORT_EVENTS_MAX: usize = 50;
+
+/// Imported entries that one query can name.
+pub const IMPORT_KEYS_REQUESTED_MAX: usize = 1000;
+
+/// The source of an import or the hash of an export, in the audit log.
+pub const TRANSFER_DETAIL_CHARS_MAX: usize = 64;
+
+/// A hundred years.
+pub const RETENTION_DAYS_MAX: u32 = 36_500;
+
 /// Whether a custom emoji can have this name, which is without its colons.
 #[must_use]
 pub fn is_emoji_name(name: &str) -> bool {

@@ -80,6 +80,8 @@ queries! {
     ListLinkPreviewJobs(ListLinkPreviewJobsRequest) -> ListLinkPreviewJobsResponse;
     CheckPasswordLink(CheckPasswordLinkRequest) -> CheckPasswordLinkResponse;
     ListIdentities(ListIdentitiesRequest) -> ListIdentitiesResponse;
+    Transfer(TransferRequest) -> TransferResponse;
+    GetRetention(GetRetentionRequest) -> GetRetentionResponse;
     ListSignIns(ListSignInsRequest) -> ListSignInsResponse;
     GetSession(GetSessionRequest) -> GetSessionResponse, released with [min_slot, linearizable];
     GetUserState(GetUserStateRequest) -> GetUserStateResponse, released with [min_slot];

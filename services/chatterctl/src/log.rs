@@ -1,5 +1,6 @@
 //! `chatterbox log`: prints the replicated log of one replica.
 
+mod import;
 mod sign_in;
 
 use std::process::ExitCode;
@@ -382,6 +383,20 @@ fn body(command: &Command) -> (&'static str, Value) {
             json!({"occasion": c.occasion().as_str_name(), "provider": c.provider, "name": c.name}),
         ),
         Body::FinishComparison(c) => ("finish_comparison", json!({"provider": c.provider})),
+        Body::Import(c) => ("import", import::summary(c)),
+        Body::RecordTransfer(c) => (
+            "record_transfer",
+            json!({"kind": c.kind().as_str_name(), "detail": c.detail}),
+        ),
+        Body::SetRetention(c) => (
+            "set_retention",
+            json!({"room": c.room, "days": c.days, "hold": c.hold}),
+        ),
+        Body::ExpireMessages(c) => ("expire_messages", json!({"room": c.room})),
+        Body::EraseAccount(c) => (
+            "erase_account",
+            json!({"user": c.user, "messages": c.messages}),
+        ),
         Body::IssueTicket(_) => ("issue_ticket", json!({})),
         Body::EndExpiredSessions(_) => ("end_expired_sessions", json!({})),
     }

@@ -117,4 +117,9 @@ kinds! {
     ApplyIdentity = 5,
     FinishComparison = 2,
     EndExpiredSessions = 2,
+    Import = 12,
+    RecordTransfer = 2,
+    SetRetention = 3,
+    ExpireMessages = 4,
+    EraseAccount = 2,
 }

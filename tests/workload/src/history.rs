@@ -37,7 +37,7 @@ pub(crate) fn row(event: &Event) -> Row {
             });
             (None, format!("edited {ts} {name}"))
         }
-        EventKind::Deleted { of } => {
+        EventKind::Deleted { of, .. } => {
             change = Some(ChangeRow {
                 of: of.0,
                 deletes: true,

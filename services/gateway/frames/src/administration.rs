@@ -51,6 +51,13 @@ pub enum AuditAction {
     SignInPolicyChanged,
     AddressChanged,
     GroupsMapped,
+    ImportStarted,
+    ExportStarted,
+    ExportedPublic,
+    ExportedAll,
+    ExportedOwn,
+    RetentionChanged,
+    AccountErased,
     /// A later version of the replicas has recorded it.
     Other,
 }
@@ -99,6 +106,13 @@ impl AuditAction {
             v1::AuditAction::SignInPolicyChanged => Self::SignInPolicyChanged,
             v1::AuditAction::AddressChanged => Self::AddressChanged,
             v1::AuditAction::GroupsMapped => Self::GroupsMapped,
+            v1::AuditAction::ImportStarted => Self::ImportStarted,
+            v1::AuditAction::ExportStarted => Self::ExportStarted,
+            v1::AuditAction::ExportedPublic => Self::ExportedPublic,
+            v1::AuditAction::ExportedAll => Self::ExportedAll,
+            v1::AuditAction::ExportedOwn => Self::ExportedOwn,
+            v1::AuditAction::RetentionChanged => Self::RetentionChanged,
+            v1::AuditAction::AccountErased => Self::AccountErased,
             v1::AuditAction::Unspecified => Self::Other,
         }
     }
@@ -119,7 +133,7 @@ pub struct AuditEntry {
     pub id: String,
     /// Milliseconds since 1970.
     pub ts: u64,
-    /// Who did it, with the name of today. The id 0 and no name: a visitor, a provider or an operator.
+    /// The account that did it, with its name of today. The id 0 and no name: a visitor, a provider or an operator.
     pub author: Person,
     pub action: AuditAction,
     /// The account that it concerned.
@@ -155,6 +169,9 @@ pub struct AuditEntry {
     /// An operator did it, with the command line.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub by_operator: bool,
+    /// The source of an import, the SHA-256 of an export's manifest, or the days of retention or `hold`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub detail: Option<String>,
 }
 
 impl AuditEntry {
@@ -182,6 +199,7 @@ impl AuditEntry {
             provider: Some(record.provider).filter(|provider| !provider.is_empty()),
             reason: Some(record.reason).filter(|reason| !reason.is_empty()),
             by_operator: record.by_operator,
+            detail: Some(record.detail).filter(|detail| !detail.is_empty()),
         }
     }
 }

@@ -87,6 +87,18 @@ pub enum EventKind {
         /// What a message of the bot for reminders refers to.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         later: Option<Box<crate::LaterNote>>,
+        /// The message is history from another chat, with its original `ts`. It is never unread.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        imported: bool,
+        /// The files whose content the import did not have.
+        #[serde(skip_serializing_if = "Vec::is_empty", default)]
+        missing_files: Vec<MissingFile>,
+        /// Retention, or the erasure of its author, has deleted the message.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        expired: bool,
+        /// With `expired`: all earlier messages of the room are deleted, too.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        none_before: bool,
     },
     /// A message was edited.
     Edited {
@@ -101,13 +113,16 @@ pub enum EventKind {
     /// A message was deleted by its author, or removed by a moderator.
     Deleted {
         of: Seq,
+        /// All these messages have expired; `of` is the first of them.
+        #[serde(skip_serializing_if = "Vec::is_empty", default)]
+        expired: Vec<Seq>,
     },
     /// `author` reacted to a message.
     ReactionAdded {
         of: Seq,
         emoji: String,
     },
-    /// `author` removed a reaction. With an empty `emoji`: the previews of the message have changed.
+    /// `author` removed a reaction. With an empty `emoji`: the previews or files of the message have changed.
     ReactionRemoved {
         of: Seq,
         emoji: String,
@@ -170,6 +185,39 @@ pub struct File {
     /// Shown until the picture is there: <https://blurha.sh>.
     #[serde(skip_serializing_if = "String::is_empty", default)]
     pub blurhash: String,
+}
+
+/// A file that an imported message names.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct MissingFile {
+    pub name: String,
+    pub reason: MissingFileReason,
+}
+
+/// Why a file has no content.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum MissingFileReason {
+    NotIncluded,
+    Deleted,
+    Withheld,
+    TooLarge,
+}
+
+impl From<proto::v1::MissingFile> for MissingFile {
+    fn from(file: proto::v1::MissingFile) -> Self {
+        use proto::v1::missing_file::Reason;
+        let reason = match file.reason() {
+            Reason::NotIncluded => MissingFileReason::NotIncluded,
+            Reason::Deleted => MissingFileReason::Deleted,
+            Reason::Withheld => MissingFileReason::Withheld,
+            Reason::TooLarge => MissingFileReason::TooLarge,
+        };
+        Self {
+            name: file.name,
+            reason,
+        }
+    }
 }
 
 /// The edit that gave a message its text.

@@ -14,6 +14,7 @@ pub enum JobKind {
     Webhook,
     Reminder,
     LinkPreview,
+    Retention,
 }
 
 /// How the latest attempts of a job have ended. Times are milliseconds since 1970.

@@ -26,18 +26,20 @@ mod pictures;
 mod presence;
 mod providers;
 mod reminders;
+mod retention;
 mod room_kind;
 mod room_seqs;
 mod sign_in;
 mod teams;
 mod threads;
+mod transfer;
 
 pub use administration::*;
 pub use client::ClientFrame;
 pub use cluster::{Cluster, Replica, Role};
 pub use cluster_event::ClusterEvent;
 use event::is_zero;
-pub use event::{Edit, Event, EventKind, File, Reaction};
+pub use event::{Edit, Event, EventKind, File, MissingFile, MissingFileReason, Reaction};
 pub use hooks::{
     CommandAnswer, CommandEntry, CommandsAnswer, CreateHook, CreateOutgoingHook, HookAnswer,
     HookEntry, HooksAnswer, OutgoingHookEntry, OutgoingHooksAnswer, ProgramFailure, RunCommand,
@@ -59,11 +61,13 @@ pub use pictures::*;
 pub use presence::{PersonPresence, Presence};
 pub use providers::*;
 pub use reminders::{AddReminder, ReminderEntry, RemindersAnswer};
+pub use retention::*;
 pub use room_kind::{About, RoomKind};
 pub use room_seqs::{ReadMarker, RoomSeqs};
 pub use sign_in::*;
 pub use teams::*;
 pub use threads::{FollowThread, MarkThreadRead, ThreadState, UnreadCounts};
+pub use transfer::*;
 
 /// A user, with the name that they had at that time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]

@@ -42,6 +42,7 @@ async fn list(
         (JobKind::Webhook, v1::JobKind::Webhook, can_request),
         (JobKind::Reminder, v1::JobKind::Reminder, true),
         (JobKind::LinkPreview, v1::JobKind::LinkPreview, can_preview),
+        (JobKind::Retention, v1::JobKind::Retention, true),
     ];
     let jobs = jobs.map(|(kind, stored, enabled)| {
         let status = statuses.iter().find(|status| status.kind() == stored);

@@ -26,6 +26,7 @@ pub(crate) fn event(event: v1::RoomEvent) -> Result<Event, Error> {
         },
         v1::room_event::Kind::Deleted(deleted) => EventKind::Deleted {
             of: Seq(deleted.target),
+            expired: deleted.expired.into_iter().map(Seq).collect(),
         },
         v1::room_event::Kind::ReactionAdded(reaction) => EventKind::ReactionAdded {
             of: Seq(reaction.target),
@@ -116,6 +117,10 @@ fn message(message: v1::MessageEvent) -> Option<EventKind> {
         previews: state.link_previews.into_iter().map(Into::into).collect(),
         shown_name: message.shown_name,
         shown_emoji: message.shown_emoji,
+        imported: message.imported,
+        missing_files: message.missing_files.into_iter().map(Into::into).collect(),
+        expired: message.expired,
+        none_before: message.none_before,
     })
 }
 

@@ -151,7 +151,9 @@ pub(crate) fn apply_entry(
 /// Whether an operator or a provider has caused a command that users can send, too.
 fn acts_without_account(author: UserId, body: &command::Body) -> bool {
     match body {
-        command::Body::RestoreAccess(_) => author == UserId(0),
+        command::Body::RestoreAccess(_)
+        | command::Body::Import(_)
+        | command::Body::RecordTransfer(_) => author == UserId(0),
         command::Body::ApplyIdentity(command) => {
             author == UserId(0) && command.occasion() != Occasion::Link
         }
@@ -450,6 +452,11 @@ impl Context<'_> {
             command::Body::FinishComparison(command) => self.finish_comparison(author, command),
             command::Body::IssueTicket(command) => self.issue_ticket(author, &command),
             command::Body::EndExpiredSessions(_) => self.end_expired_sessions(author),
+            command::Body::Import(command) => self.import(author, index, command),
+            command::Body::RecordTransfer(command) => self.record_transfer(author, command),
+            command::Body::SetRetention(command) => self.set_retention(author, command),
+            command::Body::ExpireMessages(command) => self.expire_messages(author, command),
+            command::Body::EraseAccount(_) => Err(CommandRefusal::ImportInvalid.into()),
             command::Body::StartPush(command) => self.start_push(author, &command),
             command::Body::ClaimNotifications(command) => {
                 self.claim_notifications(author, &command)

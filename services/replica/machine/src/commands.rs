@@ -25,6 +25,9 @@ pub(crate) mod notifications;
 pub(crate) mod room_management;
 pub(crate) mod rooms;
 
+pub(crate) mod import;
+pub(crate) mod retention;
+
 pub(crate) mod accounts;
 pub(crate) mod audit;
 pub(crate) mod groups;

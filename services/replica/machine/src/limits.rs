@@ -12,7 +12,7 @@ pub const SQLITE_VERSION_MIN: i32 = 3_051_003;
 /// `PRAGMA application_id` of `state.db`: "CBXS".
 pub const APPLICATION_ID: i32 = 0x4342_5853;
 /// `PRAGMA user_version`: the format that this program writes.
-pub const FORMAT_VERSION: i32 = 18;
+pub const FORMAT_VERSION: i32 = 19;
 /// The format of the first release. Snapshots may have it, too.
 pub const FORMAT_VERSION_OLDEST: i32 = 7;
 /// The formats of the releases, which are migrated (storage/migrate.rs). All others are refused.
@@ -41,12 +41,8 @@ pub const NODE_ADDRESS_BYTES_MAX: usize = 253 + 1 + 5;
 /// Disks that can ever register: one a day for 44 years. The list of all fits one response.
 pub const NODES_MAX: usize = 16 * 1024;
 
-/// Over all users and emoji: every reader of the message receives all of them.
-pub const REACTIONS_PER_MESSAGE_MAX: u64 = 500;
 /// It takes 25 users to reach the limit per message.
 pub const REACTIONS_PER_PERSON_MAX: u64 = 20;
-/// Every page reads the whole list.
-pub const CUSTOM_EMOJI_MAX: u64 = 2000;
 /// Messages that wait for the previews of their links. Each further one reads all of them.
 pub const LINK_PREVIEW_JOBS_MAX: u64 = 1000;
 /// It takes 50 users to reach the limit of all.
@@ -55,8 +51,6 @@ pub const LINK_PREVIEW_JOBS_PER_PERSON_MAX: u64 = 20;
 pub const LINK_PREVIEW_JOBS_LISTED_PER_PERSON: usize = 3;
 /// A message from which this many previews were removed gets no further ones.
 pub const LINK_PREVIEWS_REMOVED_MAX: usize = 10;
-/// The list is read at once.
-pub const PINS_PER_ROOM_MAX: u64 = 100;
 /// Half of the limit per room, so that others can still pin something.
 pub const PINS_PER_PERSON_MAX: u64 = 50;
 /// Positions of an `@` at which a mention is searched for. A text with more is no message to
@@ -110,12 +104,6 @@ pub const PAGE_EXAMINED_MAX: usize = 1000;
 /// Words in a search request, and as many excluded ones.
 pub const SEARCH_WORDS_MAX: usize = 16;
 pub const ROOM_NAME_CHARS_MAX: usize = 64;
-/// As file systems allow it, so that a file can be saved under its name.
-pub const FILE_NAME_BYTES_MAX: usize = 255;
-/// Gateways have a lower limit. This one bounds the work of a deletion: 4,096 chunks.
-pub const FILE_BYTES_MAX: u64 = 4 * 1024 * 1024 * 1024;
-/// A quarter of gRPC's default limit.
-pub const FILE_CHUNK_BYTES_MAX: usize = 1024 * 1024;
 /// Files of one account that no message contains yet.
 pub const UPLOADS_MAX: u64 = 100;
 /// How long an upload can wait for its message. Long enough for a night without a network.
@@ -166,14 +154,21 @@ pub const INVITATIONS_LISTED_MAX: usize = 1000;
 /// Open producer sessions per author: every tab of every device. One more closes the oldest.
 pub const PRODUCER_SESSIONS_MAX: usize = 32;
 
-/// A larger group is a private room.
-pub const DIRECT_MEMBERS_MAX: usize = 8;
-/// Two lines of the room's header.
-pub const TOPIC_CHARS_MAX: usize = 250;
-
 /// A new password ends the tokens of the bots that one token has created, each with an event, and emits
 /// two events of its own.
 pub const COMMAND_EFFECTS_MAX: usize = (TOKENS_PER_PERSON_MAX as usize - 1) + 2;
+
+/// Messages that one step of retention deletes: some tens of milliseconds.
+pub const EXPIRED_MESSAGES_MAX: usize = 500;
+
+/// Files after which such a step ends, because each may have thousands of chunks.
+pub const EXPIRED_FILES_MAX: usize = 20;
+
+/// Messages that a preview of retention counts: about a tenth of a second.
+pub const RETENTION_COUNTED_MAX: usize = 200_000;
+
+/// Messages that are examined for one page of an export.
+pub const EXPORTED_MESSAGES_MAX: usize = 1000;
 
 /// More than any client requests at once.
 pub const HISTORY_EVENTS_MAX: usize = 500;
@@ -300,3 +295,7 @@ pub const AUDIT_LISTED_MAX: usize = 200;
 pub const STORAGE_LISTED_MAX: i64 = 100;
 /// An IPv6 address with a zone.
 pub const ADDRESS_BYTES_MAX: usize = 64;
+const _: () = assert!(
+    IMPORT_EVENTS_MAX <= COMMAND_EFFECTS_MAX,
+    "the events of a step of an import can be numbered"
+);

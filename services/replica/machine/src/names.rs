@@ -5,6 +5,8 @@
 //! called `José`. Both stay: [`fold_stored_names`] leaves the key of the second as it is, and
 //! [`keys`] finds each by what its owner types. Similar characters of other scripts are not joined.
 
+pub(crate) mod free;
+
 use rusqlite::{Connection, params};
 
 use crate::fold::{composed, fold_for_search, fold_name, is_letter, is_mark};
@@ -27,6 +29,22 @@ pub(crate) const HERE_KEYWORD: &str = "here";
 /// Whether this key of a name calls several members of a room.
 pub(crate) fn is_keyword(key: &str) -> bool {
     key == ROOM_KEYWORD || key == HERE_KEYWORD || ROOM_ALIASES.contains(&key)
+}
+
+/// Whether `@` and this name means something already: an account, a group or a keyword.
+pub(crate) fn is_taken(
+    connection: &Connection,
+    name: &Name,
+    rules: Rules,
+) -> rusqlite::Result<bool> {
+    if rules.has(Rule::TEAM_MENTIONS) && is_keyword(&name.folded) {
+        return Ok(true);
+    }
+    connection.exists(
+        "SELECT 1 WHERE EXISTS (SELECT 1 FROM accounts WHERE name_folded = ?1)
+           OR EXISTS (SELECT 1 FROM user_groups WHERE name_folded = ?1)",
+        [&name.folded],
+    )
 }
 
 /// A valid name.

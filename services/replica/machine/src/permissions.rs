@@ -20,6 +20,7 @@
 pub(crate) mod programs;
 
 use proto::v1::command::Body;
+use proto::v1::record_transfer::Kind as TransferKind;
 use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
@@ -170,6 +171,17 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         | Body::UsePasswordLink(_)
         | Body::FinishComparison(_)
         | Body::EndExpiredSessions(_) => Permission::ANONYMOUS,
+        // Moving in and out. An operator imports and exports, too.
+        Body::Import(_) | Body::SetRetention(_) => Permission::new(Allowed::Owners, &[]),
+        Body::RecordTransfer(command) if command.kind == TransferKind::ExportOwn as i32 => {
+            Permission::new(Allowed::AnyAccount, &[])
+        }
+        Body::RecordTransfer(command) if command.kind == TransferKind::ExportPublic as i32 => {
+            Permission::new(Allowed::Admins, &[])
+        }
+        Body::RecordTransfer(_) => Permission::new(Allowed::Owners, &[]),
+        Body::EraseAccount(_) => Permission::new(Allowed::Admins, &[]),
+        Body::ExpireMessages(_) => Permission::ANONYMOUS,
         // Pictures. Any account may change its own picture, and delete an emoji that it created.
         Body::SetPicture(_) | Body::DeleteEmoji(_) | Body::EnableLinkPreviews(_) => {
             Permission::new(Allowed::Admins, &[])

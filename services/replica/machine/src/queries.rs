@@ -19,12 +19,14 @@ pub(crate) mod newest;
 pub(crate) mod notifications;
 pub(crate) mod pictures;
 pub(crate) mod replay;
+pub(crate) mod retention;
 pub(crate) mod rooms;
 pub(crate) mod search;
 pub(crate) mod sign_in;
 pub(crate) mod storage;
 pub(crate) mod thread_states;
 pub(crate) mod threads;
+pub(crate) mod transfer;
 pub(crate) mod user_state;
 
 pub(crate) mod deep_check;

@@ -271,6 +271,9 @@ command_refusals! {
         "this provider creates no accounts: link it to an existing one, or ask an administrator";
     SignUpWithoutPasswords = 132, SignUpClosed, "passwords are turned off: sign in through the team's provider";
     MailedInvitationUses = 133, BadRequest, "uses: an invitation by mail is for one account";
+    ImportInvalid = 134, BadRequest, "this step of an import is malformed or exceeds a limit";
+    RetentionInvalid = 135, BadRequest,
+        "days: must be at most {}, and only a room can have a hold", limits::RETENTION_DAYS_MAX;
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -331,7 +334,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=133).collect();
+        let expected: Vec<u64> = (1..=135).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(

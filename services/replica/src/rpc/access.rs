@@ -16,7 +16,7 @@ pub(crate) const ACCESS: Table = &[
         "chatterbox.v1.Files/GetChunk",
         &[Gateway, Replica, Operator],
     ),
-    ("chatterbox.v1.Files/PutChunk", &[Gateway]),
+    ("chatterbox.v1.Files/PutChunk", &[Gateway, Operator]),
     // Typing and presence, from one gateway to another.
     ("chatterbox.v1.Relay/", &[Gateway]),
     // Everyone who has to choose a replica needs its status.
@@ -41,6 +41,9 @@ pub(crate) const ACCESS: Table = &[
     // For people who cannot sign in.
     ("chatterbox.v1.Admin/ListUsers", &[Operator]),
     ("chatterbox.v1.Admin/RestoreUserAccess", &[Operator]),
+    // Imports and exports.
+    ("chatterbox.v1.Admin/SubmitTransfer", &[Operator]),
+    ("chatterbox.v1.Admin/ReadTransfer", &[Operator]),
     // Only with the setting `demo`.
     ("chatterbox.v1.Demo/", &[Gateway]),
     // Only in builds for tests.

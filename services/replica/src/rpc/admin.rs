@@ -2,6 +2,7 @@
 
 mod backup;
 pub(super) mod changes;
+mod commands;
 mod deep_check;
 mod users;
 
@@ -11,6 +12,7 @@ use std::sync::Arc;
 use futures_util::Stream;
 use paxos::entry::Entry;
 use paxos::ids::{NodeId, Slot};
+use proto::Query as _;
 use proto::v1 as pb;
 use proto::v1::admin_server;
 use tokio::sync::{mpsc, oneshot};
@@ -20,6 +22,7 @@ use tonic::{Request, Response, Status};
 use crate::errors::RpcError;
 use crate::lifecycle::stage::{Member, Shared, run_blocking};
 use crate::limits::LOG_PAGE_BYTES;
+use crate::rpc::chat::query;
 use crate::rpc::status;
 use crate::wire;
 
@@ -73,6 +76,29 @@ impl admin_server::Admin for Admin {
         let (sender, receiver) = mpsc::channel(LOG_QUEUE_MAX);
         tokio::spawn(read_log(member, from, up_to, sender));
         Ok(Response::new(Box::pin(ReceiverStream::new(receiver))))
+    }
+
+    async fn submit_transfer(
+        &self,
+        request: Request<pb::Command>,
+    ) -> Result<Response<pb::Outcome>, Status> {
+        let member = self.0.serving_own_shard()?;
+        Ok(Response::new(
+            commands::submit_transfer(&member, request.into_inner()).await?,
+        ))
+    }
+
+    async fn read_transfer(
+        &self,
+        request: Request<pb::TransferRequest>,
+    ) -> Result<Response<pb::TransferResponse>, Status> {
+        let member = self.0.serving_own_shard()?;
+        let request = pb::QueryRequest {
+            linearizable: true,
+            ..request.into_inner().into_query()
+        };
+        let response = pb::TransferRequest::response(query::answer(&member, request).await?);
+        Ok(Response::new(response.ok_or(RpcError::WrongResponse)?))
     }
 
     async fn get_identity(

@@ -1,6 +1,6 @@
 //! The service for gateways: commands of clients, reads, and the applied log.
 
-mod query;
+pub(super) mod query;
 mod slots;
 pub(super) mod submit;
 mod tail;

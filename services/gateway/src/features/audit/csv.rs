@@ -96,6 +96,7 @@ mod tests {
             provider: Some("=Id".to_owned()),
             reason: None,
             by_operator: false,
+            detail: None,
         };
         let expected = "\"2026-12-20T21:06:02Z\",\"Łukasz \"\"Luk\"\" 山田\",\"1\",\"role_changed\",\
                         \"'=1+1\",\"2\",\"(private)\",\"admin\",\"192.0.2.7\",\"\",\"'=Id\",\"\"\r\n";

@@ -77,6 +77,7 @@ pub(crate) fn job_name(kind: JobKind) -> &'static str {
         JobKind::LinkPreview => "link_preview",
         JobKind::Directory => "directory",
         JobKind::Session => "session",
+        JobKind::Retention => "retention",
     }
 }
 

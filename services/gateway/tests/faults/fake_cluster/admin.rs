@@ -91,6 +91,20 @@ impl Admin for FakeReplica {
         Err(Status::unimplemented("gateways do not call this"))
     }
 
+    async fn submit_transfer(
+        &self,
+        _: Request<proto::v1::Command>,
+    ) -> Result<Response<proto::v1::Outcome>, Status> {
+        Err(Status::unimplemented("gateways do not call this"))
+    }
+
+    async fn read_transfer(
+        &self,
+        _: Request<proto::v1::TransferRequest>,
+    ) -> Result<Response<proto::v1::TransferResponse>, Status> {
+        Err(Status::unimplemented("gateways do not call this"))
+    }
+
     async fn restore_user_access(
         &self,
         _: Request<proto::v1::RestoreUserAccessRequest>,

@@ -147,6 +147,20 @@ impl Admin for FakeAdmin {
         Err(Status::unimplemented("not part of the fake"))
     }
 
+    async fn submit_transfer(
+        &self,
+        _: Request<v1::Command>,
+    ) -> Result<Response<v1::Outcome>, Status> {
+        Err(Status::unimplemented("not part of the fake"))
+    }
+
+    async fn read_transfer(
+        &self,
+        _: Request<v1::TransferRequest>,
+    ) -> Result<Response<v1::TransferResponse>, Status> {
+        Err(Status::unimplemented("not part of the fake"))
+    }
+
     async fn restore_user_access(
         &self,
         _: Request<v1::RestoreUserAccessRequest>,

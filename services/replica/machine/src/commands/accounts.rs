@@ -8,7 +8,7 @@ mod token_parents;
 pub(crate) mod tokens;
 
 use proto::v1::{AccountCreated, AuditAction, AuditRecord, CreateAccount, TeamChanges, outcome};
-use rusqlite::params;
+use rusqlite::{Connection, params};
 
 use crate::commands::accounts::profiles::require_password;
 use crate::commands::accounts::sessions::{require_device, require_token_hash};
@@ -19,10 +19,20 @@ use crate::ids::{RoomId, UserId, from_sql, next, to_sql};
 use crate::names::Name;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
-use crate::rules::Rule;
 use crate::storage::cache::Account;
 use crate::storage::sql::Sql as _;
 use crate::{names, room_kind};
+
+/// Whether an import into an empty cluster has made all accounts. The next sign-up then is the first one.
+pub(crate) fn awaits_owner(connection: &Connection) -> rusqlite::Result<bool> {
+    Ok(
+        connection.exists("SELECT 1 FROM imported_names LIMIT 1", [])?
+            && !connection.exists(
+                "SELECT 1 FROM accounts INDEXED BY owners WHERE role = 1",
+                [],
+            )?,
+    )
+}
 
 impl Context<'_> {
     /// Creates an account with its first session. It joins the default rooms; a guest joins only the
@@ -39,7 +49,8 @@ impl Context<'_> {
         require_password(&command.password)?;
         require_device(&command.device)?;
         let name = names::person(&command.name, self.rules)?;
-        let is_first = self.next_id("SELECT max(id) FROM accounts")? == 1;
+        let is_empty = self.next_id("SELECT max(id) FROM accounts")? == 1;
+        let is_first = is_empty || awaits_owner(self.connection)?;
         // Checked before the name: a caller who cannot sign up must not learn which names exist.
         let invitation = if is_first {
             None
@@ -62,7 +73,7 @@ impl Context<'_> {
         }
         self.create_session(&command.token_hash, user, &command.device)?;
         self.begin_terms(&command.token_hash, Strength::OneFactor)?;
-        if is_first {
+        if is_empty {
             let general = names::room("general", self.rules)?;
             let room = self.insert_room(user, general, room_kind::PUBLIC)?;
             if room != RoomId::GENERAL {
@@ -85,16 +96,8 @@ impl Context<'_> {
         Ok(outcome::Result::AccountCreated(created).into())
     }
 
-    /// Whether `@` and this name means something already: an account, a group or a keyword.
     pub(crate) fn is_name_taken(&self, name: &Name) -> rusqlite::Result<bool> {
-        if self.rules.has(Rule::TEAM_MENTIONS) && names::is_keyword(&name.folded) {
-            return Ok(true);
-        }
-        self.connection.exists(
-            "SELECT 1 WHERE EXISTS (SELECT 1 FROM accounts WHERE name_folded = ?1)
-               OR EXISTS (SELECT 1 FROM user_groups WHERE name_folded = ?1)",
-            [&name.folded],
-        )
+        names::is_taken(self.connection, name, self.rules)
     }
 
     /// As [`Self::require_new_name`], but an account may keep its name, even a reserved one.

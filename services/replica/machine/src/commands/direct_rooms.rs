@@ -59,6 +59,16 @@ impl Context<'_> {
         author: UserId,
         people: &[u64],
     ) -> Result<RoomId, CommandError> {
+        self.direct_room_at(author, self.timestamp.0, people)
+    }
+
+    /// As [`Self::direct_room_of`]. A new room has this time.
+    pub(crate) fn direct_room_at(
+        &mut self,
+        author: UserId,
+        at_ms: u64,
+        people: &[u64],
+    ) -> Result<RoomId, CommandError> {
         if let Some(room) = self.find_direct_room(people)? {
             return Ok(room);
         }
@@ -70,7 +80,7 @@ impl Context<'_> {
             text: names.join(", "),
             folded: room_kind::direct_key(people),
         };
-        let room = self.insert_room(author, name, room_kind::DIRECT)?;
+        let room = self.insert_room_at(author, author, at_ms, name, room_kind::DIRECT)?;
         for user in people {
             self.insert_membership(room, UserId(*user), None)?;
         }

@@ -9,7 +9,7 @@
 //! (event_rows.rs, search/index.rs), and no erased text stays in a free part of the file (open.rs).
 //! Tests: tests/suite/commands/limits.rs, tests/suite/storage/erasure.rs.
 
-use proto::v1::room_event;
+use proto::v1::{MessageEvent, room_event};
 use rusqlite::params;
 
 use crate::context::Context;
@@ -24,15 +24,27 @@ use crate::storage::sql::Sql as _;
 impl Context<'_> {
     /// Erases the text of a message, and schedules its edits.
     pub(crate) fn erase_texts(&mut self, room: RoomId, seq: Seq) -> Result<(), StorageError> {
-        let message: i64 = self.connection.value(
-            "SELECT eid FROM events WHERE room = ?1 AND seq = ?2",
-            params![room, seq],
-        )?;
-        self.erase_text(message)?;
+        self.erase_texts_and(room, seq, |_| ())
+    }
+
+    /// As [`Self::erase_texts`]. `mark` changes what remains of the message.
+    pub(crate) fn erase_texts_and(
+        &mut self,
+        room: RoomId,
+        seq: Seq,
+        mark: impl FnOnce(&mut MessageEvent),
+    ) -> Result<(), StorageError> {
+        self.rewrite_message(room, seq, |message| {
+            message.body.clear();
+            message.files.clear();
+            message.missing_files.clear();
+            message.deleted = true;
+            mark(message);
+        })?;
         if !self.rules.has(Rule::GRADUAL_ERASURE) {
             // The first release erases all of them at once.
             for (edit, _) in self.edits_after(room, seq, 0, -1)? {
-                self.erase_text(edit)?;
+                self.erase_edit(edit)?;
             }
             return Ok(());
         }
@@ -62,7 +74,7 @@ impl Context<'_> {
             let message = (RoomId(room.cast_unsigned()), Seq(seq.cast_unsigned()));
             let edits = self.edits_after(message.0, message.1, after, left as i64)?;
             for (edit, _) in &edits {
-                self.erase_text(*edit)?;
+                self.erase_edit(*edit)?;
             }
             match edits.last() {
                 Some((_, last)) if edits.len() == left => {
@@ -99,19 +111,42 @@ impl Context<'_> {
         )
     }
 
-    fn erase_text(&self, eid: i64) -> Result<(), StorageError> {
+    pub(crate) fn rewrite_message(
+        &self,
+        room: RoomId,
+        seq: Seq,
+        change: impl FnOnce(&mut MessageEvent),
+    ) -> Result<(), StorageError> {
+        let eid: i64 = self.connection.value(
+            "SELECT eid FROM events WHERE room = ?1 AND seq = ?2",
+            params![room, seq],
+        )?;
+        self.rewrite(eid, |kind| {
+            if let room_event::Kind::Message(message) = kind {
+                change(message);
+            }
+        })
+    }
+
+    fn erase_edit(&self, eid: i64) -> Result<(), StorageError> {
+        self.rewrite(eid, |kind| {
+            if let room_event::Kind::Edited(edited) = kind {
+                edited.body.clear();
+            }
+        })
+    }
+
+    fn rewrite(
+        &self,
+        eid: i64,
+        change: impl FnOnce(&mut room_event::Kind),
+    ) -> Result<(), StorageError> {
         let query = format!("{} WHERE e.eid = ?1", event_rows::ROOM_EVENT_COLUMNS);
         let mut statement = self.connection.prepare_cached(&query)?;
         let (id, mut event) =
             statement.query_row([eid], |row| Ok(event_rows::room_event(row)))??;
-        match &mut event.kind {
-            Some(room_event::Kind::Message(message)) => {
-                message.body.clear();
-                message.files.clear();
-                message.deleted = true;
-            }
-            Some(room_event::Kind::Edited(edited)) => edited.body.clear(),
-            _ => {}
+        if let Some(kind) = &mut event.kind {
+            change(kind);
         }
         let mut update = self
             .connection

@@ -24,6 +24,17 @@ impl Context<'_> {
         author: UserId,
         kind: room_event::Kind,
     ) -> Result<Seq, StorageError> {
+        self.emit_room_event_at(room, author, self.timestamp.0, kind)
+    }
+
+    /// As [`Self::emit_room_event`], for history that has its own time.
+    pub(crate) fn emit_room_event_at(
+        &mut self,
+        room: RoomId,
+        author: UserId,
+        timestamp_ms: u64,
+        kind: room_event::Kind,
+    ) -> Result<Seq, StorageError> {
         let event = self.next_event_id()?;
         let state = self.cache.room_mut(self.connection, room)?;
         state.head = next(state.head)?;
@@ -37,7 +48,7 @@ impl Context<'_> {
             room: room.0,
             seq,
             slot: self.slot.0,
-            timestamp_ms: self.timestamp.0,
+            timestamp_ms,
             author: author.0,
             author_name,
             kind: Some(kind),

@@ -369,7 +369,7 @@ impl Context<'_> {
 }
 
 /// Gateways tidy names. This refuses what would leave a directory or hide the end of a name.
-fn require_name(name: &str) -> Result<(), CommandRefusal> {
+pub(super) fn require_name(name: &str) -> Result<(), CommandRefusal> {
     let is_allowed = |c: char| !c.is_control() && !matches!(c, '/' | '\\');
     let has_length = (1..=limits::FILE_NAME_BYTES_MAX).contains(&name.len());
     if has_length && name.chars().all(is_allowed) {

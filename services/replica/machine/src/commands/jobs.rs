@@ -49,6 +49,7 @@ pub(crate) const fn concerns_jobs(body: &Body) -> bool {
             | Body::SetRoomWishes(_)
             | Body::UsePasswordLink(_)
             | Body::ChangeOwnSignIn(_)
+            | Body::SetRetention(_)
             // Comparisons with directories, and the end of sessions.
             | Body::ChangeSignIn(_)
             | Body::FinishComparison(_)

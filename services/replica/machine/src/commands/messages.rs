@@ -33,10 +33,10 @@ use crate::storage::sql::Sql as _;
 use crate::{limits, names};
 
 /// An existing message that is not deleted.
-struct Target {
-    room: RoomId,
-    seq: Seq,
-    author: UserId,
+pub(super) struct Target {
+    pub(super) room: RoomId,
+    pub(super) seq: Seq,
+    pub(super) author: UserId,
 }
 
 impl Context<'_> {
@@ -255,6 +255,22 @@ impl Context<'_> {
     fn make_tombstone(&mut self, by: UserId, target: &Target) -> Result<Answer, CommandError> {
         let (room, seq) = (target.room, target.seq);
         self.erase_texts(room, seq)?;
+        let deleted = DeletedEvent {
+            target: seq.0,
+            expired: Vec::new(),
+        };
+        let rev = self.emit_room_event(room, by, room_event::Kind::Deleted(deleted))?;
+        self.delete_belongings(target, rev)?;
+        Ok(Answer::room_changed(room))
+    }
+
+    /// Deletes everything of a message but its texts. `rev`: the event that reports the deletion.
+    pub(super) fn delete_belongings(
+        &mut self,
+        target: &Target,
+        rev: Seq,
+    ) -> Result<(), CommandError> {
+        let (room, seq) = (target.room, target.seq);
         self.delete_files_of(room, seq)?;
         self.delete_link_previews(room, seq)?;
         mentions::delete(self.connection, room, seq)?;
@@ -263,16 +279,13 @@ impl Context<'_> {
             "DELETE FROM reactions WHERE room = ?1 AND seq = ?2",
             params![room, seq],
         )?;
-        let deleted = DeletedEvent { target: seq.0 };
-        let rev = self.emit_room_event(room, by, room_event::Kind::Deleted(deleted))?;
-        self.update_state(
+        Ok(self.update_state(
             target,
             rev,
             "edit_seq = NULL, pinned_seq = NULL",
             None,
             None,
-        )?;
-        Ok(Answer::room_changed(room))
+        )?)
     }
 
     pub(crate) fn add_reaction(
@@ -304,18 +317,31 @@ impl Context<'_> {
             .into_iter()
             .next()
             .map_or(command.emoji, |first| first.0);
+        self.store_reaction(author, self.timestamp.0, &target, &emoji)?;
+        Ok(Answer::room_changed(room))
+    }
+
+    pub(super) fn store_reaction(
+        &mut self,
+        author: UserId,
+        at_ms: u64,
+        target: &Target,
+        emoji: &str,
+    ) -> Result<Seq, CommandError> {
+        let (room, seq) = (target.room, target.seq);
         let added = ReactionEvent {
             target: seq.0,
-            emoji: emoji.clone(),
+            emoji: emoji.to_owned(),
         };
-        let rev = self.emit_room_event(room, author, room_event::Kind::ReactionAdded(added))?;
+        let rev =
+            self.emit_room_event_at(room, author, at_ms, room_event::Kind::ReactionAdded(added))?;
         self.connection.run(
             "INSERT INTO reactions (room, seq, emoji, user, added_seq)
              VALUES (?1, ?2, ?3, ?4, ?5)",
             params![room, seq, emoji, author, rev],
         )?;
-        self.update_state(&target, rev, "", None, None)?;
-        Ok(Answer::room_changed(room))
+        self.update_state(target, rev, "", None, None)?;
+        Ok(rev)
     }
 
     pub(crate) fn remove_reaction(
@@ -439,7 +465,7 @@ impl Context<'_> {
 
     /// Stores the effect of an event on its message. `set`: the columns to change besides `rev`, if
     /// the message has a row; `edit` and `pin`: their values in a new row.
-    fn update_state(
+    pub(super) fn update_state(
         &self,
         target: &Target,
         rev: Seq,
@@ -460,7 +486,7 @@ impl Context<'_> {
 
     /// The message's reactions with an emoji, the first one first, each with its user. An emoji
     /// with U+FE0F is the same as without: keyboards differ in it, and people see no difference.
-    fn same_reactions(
+    pub(super) fn same_reactions(
         &self,
         target: &Target,
         emoji: &str,
@@ -479,7 +505,7 @@ impl Context<'_> {
         Ok(reactions)
     }
 
-    fn is_pinned(&self, target: &Target) -> rusqlite::Result<bool> {
+    pub(super) fn is_pinned(&self, target: &Target) -> rusqlite::Result<bool> {
         let pinned: Option<Option<i64>> = self.connection.find_value(
             "SELECT pinned_seq FROM message_states WHERE room = ?1 AND seq = ?2",
             params![target.room, target.seq],

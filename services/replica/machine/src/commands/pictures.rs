@@ -62,24 +62,34 @@ impl Context<'_> {
         command: &AddEmoji,
     ) -> Result<Answer, CommandError> {
         self.require_role(author, None)?;
-        if !limits::is_emoji_name(&command.name) {
+        self.insert_emoji(author, &command.name, command.file)?;
+        Ok(Answer::done())
+    }
+
+    /// `file`: an upload of the author.
+    pub(super) fn insert_emoji(
+        &mut self,
+        author: UserId,
+        name: &str,
+        file: u64,
+    ) -> Result<(), CommandError> {
+        if !limits::is_emoji_name(name) {
             return Err(CommandRefusal::EmojiNameInvalid.into());
         }
-        if self.custom_emoji(&command.name)?.is_some() {
+        if self.custom_emoji(name)?.is_some() {
             return Err(CommandRefusal::EmojiNameTaken.into());
         }
         let count: i64 = self.connection.value("SELECT count(*) FROM emoji", [])?;
         if from_sql(count) >= limits::CUSTOM_EMOJI_MAX {
             return Err(CommandRefusal::TooManyEmoji.into());
         }
-        self.files_to_send(author, &[command.file])?;
-        let file = FileId(command.file);
+        self.files_to_send(author, &[file])?;
+        let file = FileId(file);
         self.place_file(file, Place::Emoji)?;
-        self.connection.run(
+        Ok(self.connection.run(
             "INSERT INTO emoji (name, file, created_by, created_ms) VALUES (?1, ?2, ?3, ?4)",
-            params![command.name, file, author, to_sql(self.timestamp.0)],
-        )?;
-        Ok(Answer::done())
+            params![name, file, author, to_sql(self.timestamp.0)],
+        )?)
     }
 
     pub(crate) fn delete_emoji(
@@ -136,7 +146,7 @@ impl Context<'_> {
     }
 
     /// The file and the creator.
-    fn custom_emoji(&self, name: &str) -> rusqlite::Result<Option<(FileId, UserId)>> {
+    pub(super) fn custom_emoji(&self, name: &str) -> rusqlite::Result<Option<(FileId, UserId)>> {
         self.connection.find_row(
             "SELECT file, created_by FROM emoji WHERE name = ?1",
             [name],

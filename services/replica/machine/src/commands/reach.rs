@@ -26,7 +26,7 @@ impl Context<'_> {
             };
             reach.last_event = EventId::new(self.slot, ordinal).map_or(0, EventId::number);
             match &event.kind {
-                Some(room_event::Kind::Message(message)) => {
+                Some(room_event::Kind::Message(message)) if !message.imported => {
                     let kind = self.cache.room_kind(connection, RoomId(event.room))?;
                     let is_direct = kind == Some(room_kind::DIRECT);
                     reach.mail |= is_direct || !message.mentions.is_empty();

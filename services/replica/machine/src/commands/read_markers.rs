@@ -10,6 +10,7 @@
 use proto::v1::{JoinedRoom, MarkRead, ReadMarker, RoomKind, UnreadCounts, user_event};
 use rusqlite::{Connection, params};
 
+use crate::commands::import::runs;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
@@ -124,7 +125,10 @@ pub(crate) fn add_unread(
     user: UserId,
     room: &mut JoinedRoom,
 ) -> rusqlite::Result<()> {
-    let read = marker(connection, user, RoomId(room.room))?;
+    let mut read = marker(connection, user, RoomId(room.room))?;
+    if read.0 < room.head {
+        read = runs::skipped(connection, RoomId(room.room), read)?;
+    }
     room.read_seq = read.0;
     if read.0 >= room.head {
         return Ok(());
@@ -188,16 +192,20 @@ fn unread_messages(
         "SELECT CASE WHEN author = ?4 THEN 0 WHEN ?5 THEN 1 ELSE NOT EXISTS (
            SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = events.seq) END
          FROM events INDEXED BY messages_by_room
-         WHERE room = ?1 AND seq > ?2 AND kind = 1 AND deleted = 0 ORDER BY seq LIMIT ?3",
+         WHERE room = ?1 AND seq > ?2 AND seq < ?6 AND kind = 1 AND deleted = 0 ORDER BY seq LIMIT ?3",
     )?;
     let scanned_max = limits::UNREAD_MESSAGES_MAX;
-    let mut messages = statement.query(params![room, read, scanned_max, user, with_threads])?;
     let (mut unread, mut scanned) = (0, 0);
-    while let Some(row) = messages.next()? {
-        scanned += 1;
-        unread += row.get::<_, u32>(0)?;
-        if unread == limits::UNREAD_MAX {
-            return Ok((unread, true));
+    for (above, below) in runs::gaps(connection, room, read)? {
+        let limit = scanned_max - scanned;
+        let mut messages =
+            statement.query(params![room, above, limit, user, with_threads, below])?;
+        while let Some(row) = messages.next()? {
+            scanned += 1;
+            unread += row.get::<_, u32>(0)?;
+            if unread == limits::UNREAD_MAX {
+                return Ok((unread, true));
+            }
         }
     }
     Ok((unread, scanned == scanned_max))

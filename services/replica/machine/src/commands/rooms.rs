@@ -96,6 +96,18 @@ impl Context<'_> {
         name: names::Name,
         kind: i64,
     ) -> Result<RoomId, CommandError> {
+        self.insert_room_at(author, author, self.timestamp.0, name, kind)
+    }
+
+    /// As [`Self::insert_room`]. `manager` has the rights of its creator; 0: no one.
+    pub(crate) fn insert_room_at(
+        &mut self,
+        author: UserId,
+        manager: UserId,
+        at_ms: u64,
+        name: names::Name,
+        kind: i64,
+    ) -> Result<RoomId, CommandError> {
         let room = self.next_id(HIGHEST_ROOM_ID).map(RoomId)?;
         let key = match kind {
             room_kind::PRIVATE => room_kind::private_key(room),
@@ -110,13 +122,13 @@ impl Context<'_> {
                 name.text,
                 key,
                 kind,
-                author,
+                manager,
                 to_sql(self.slot.0),
-                to_sql(self.timestamp.0)
+                to_sql(at_ms)
             ],
         )?;
         let created = room_event::Kind::Created(CreatedEvent { name: name.text });
-        self.emit_room_event(room, author, created)?;
+        self.emit_room_event_at(room, author, at_ms, created)?;
         Ok(room)
     }
 

@@ -41,13 +41,7 @@ impl Context<'_> {
         let (connection, ThreadId { room, thread }) = (self.connection, id);
         let earlier = Seq(reply.seq.0 - 1);
         if !id.has_stored_followers(connection)? {
-            for user in participants(connection, id)? {
-                connection.run(
-                    "INSERT OR IGNORE INTO thread_markers (user, room, thread, seq, following, has_news)
-                     SELECT user, room, ?3, ?4, 1, 0 FROM members WHERE room = ?2 AND user = ?1",
-                    params![user, room, thread, earlier],
-                )?;
-            }
+            store_participants(connection, id, earlier)?;
         }
         // The id that stands for the whole room is no member.
         for user in reply.mentioned.iter().chain([&reply.author.0]) {
@@ -87,6 +81,11 @@ impl Context<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Makes those who take part in a thread without stored followers follow it, with everything read.
+    pub(super) fn store_first_followers(&self, id: ThreadId) -> rusqlite::Result<()> {
+        store_participants(self.connection, id, id.last_seq(self.connection)?)
     }
 
     /// A deleted reply is news for no follower. Does nothing for other messages.
@@ -194,6 +193,17 @@ impl Context<'_> {
         self.emit_user_event(user, user_event::Kind::Thread(state))?;
         Ok(Answer::room_changed(id.room))
     }
+}
+
+fn store_participants(connection: &Connection, id: ThreadId, read: Seq) -> rusqlite::Result<()> {
+    for user in participants(connection, id)? {
+        connection.run(
+            "INSERT OR IGNORE INTO thread_markers (user, room, thread, seq, following, has_news)
+             SELECT user, room, ?3, ?4, 1, 0 FROM members WHERE room = ?2 AND user = ?1",
+            params![user, id.room, id.thread, read],
+        )?;
+    }
+    Ok(())
 }
 
 /// The users for whom [`ThreadId::is_followed_by`] holds while no follower is stored. This reads

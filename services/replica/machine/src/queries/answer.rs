@@ -118,6 +118,12 @@ impl Reader {
                 Response::ListSignIns(pb::ListSignInsResponse { people })
             }
 
+            // Moving in and out.
+            Request::Transfer(request) => Response::Transfer(self.transfer(request)?),
+            Request::GetRetention(request) => {
+                Response::GetRetention(self.retention(&request)?.value.ok_or(RoleTooLow)?)
+            }
+
             // Rooms and their messages.
             Request::ListRooms(request) => {
                 let rooms = self.rooms(UserId(request.user))?.value;

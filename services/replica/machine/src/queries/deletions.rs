@@ -1,12 +1,12 @@
 //! Finds deletions whose texts may still be in files beside the state.
 
 use paxos::ids::Slot;
-use rusqlite::OptionalExtension as _;
 
 use crate::Error;
 use crate::ids::{EventId, to_sql_saturating};
 use crate::queries::reader::Reader;
 use crate::storage::event_kind::room_event_kind;
+use crate::storage::schema;
 
 /// The result of [`Reader::deletions`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -23,22 +23,26 @@ impl Reader {
     pub fn deletions(&mut self, after: Slot, until_ms: u64) -> Result<Deletions, Error> {
         let view = self.read(|connection| {
             let mut statement = connection.prepare_cached(
-                "SELECT eid FROM events WHERE eid > ?1 AND ts <= ?2 AND (?3 IS NULL OR kind = ?3)
-                 ORDER BY eid DESC LIMIT 1",
+                "SELECT eid, ts <= ?2 FROM events WHERE eid > ?1 AND kind = ?3 ORDER BY eid",
             )?;
-            let mut last_of = |kind: Option<i64>| {
-                let bounds = (
-                    EventId::last_of(after).to_sql(),
-                    to_sql_saturating(until_ms),
-                    kind,
-                );
-                let slot = |row: &rusqlite::Row<'_>| Ok(EventId::from_sql(row.get(0)?).slot());
-                statement.query_row(bounds, slot).optional()
-            };
-            Ok(Deletions {
-                last: last_of(Some(room_event_kind::DELETED))?,
-                searched_to: last_of(None)?.unwrap_or(after),
-            })
+            let bounds = (
+                EventId::last_of(after).to_sql(),
+                to_sql_saturating(until_ms),
+                room_event_kind::DELETED,
+            );
+            let mut found = statement.query(bounds)?;
+            let mut last = None;
+            // Imported events have earlier times, so only a deletion tells where the due ones end.
+            while let Some(row) = found.next()? {
+                let slot = EventId::from_sql(row.get(0)?).slot();
+                if !row.get(1)? {
+                    let searched_to = Slot(slot.0 - 1);
+                    return Ok(Deletions { last, searched_to });
+                }
+                last = Some(slot);
+            }
+            let searched_to = schema::read_applied(connection)?.slot.max(after);
+            Ok(Deletions { last, searched_to })
         })?;
         Ok(view.value)
     }

@@ -334,7 +334,8 @@ impl Reader {
                 team: stored.team.clone(),
                 settings: Some(stored),
                 providers: Vec::new(),
-                has_accounts: connection.exists("SELECT 1 FROM accounts LIMIT 1", [])?,
+                has_accounts: connection.exists("SELECT 1 FROM accounts LIMIT 1", [])?
+                    && !crate::commands::accounts::awaits_owner(connection)?,
             })
         })
     }

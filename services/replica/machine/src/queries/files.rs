@@ -175,7 +175,17 @@ fn readable_file(
     if !may_read {
         return Ok(None);
     }
-    let chunks = connection.rows(
+    Ok(Some(GetFileResponse {
+        file: Some(file),
+        chunks: chunks_of(connection, id)?,
+        sent: place != Place::Upload,
+        cacheable: matches!(place, Place::Profile | Place::Emoji),
+        created_ms,
+    }))
+}
+
+pub(super) fn chunks_of(connection: &Connection, id: FileId) -> rusqlite::Result<Vec<FileChunk>> {
+    connection.rows(
         "SELECT sha256, size FROM file_chunks WHERE file = ?1 ORDER BY start",
         [id],
         |row| {
@@ -185,12 +195,5 @@ fn readable_file(
                 holders: Vec::new(),
             })
         },
-    )?;
-    Ok(Some(GetFileResponse {
-        file: Some(file),
-        chunks,
-        sent: place != Place::Upload,
-        cacheable: matches!(place, Place::Profile | Place::Emoji),
-        created_ms,
-    }))
+    )
 }

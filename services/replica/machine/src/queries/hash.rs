@@ -48,6 +48,10 @@ const LATER_TABLES: &[&str] = &[
     "providers",
     "identities",
     "invitation_addresses",
+    "imported_names",
+    "imported_entries",
+    "imported_runs",
+    "room_retention",
 ];
 
 /// Splits a column into the values that format 14 has in its place, and the bytes that this format

@@ -4,8 +4,9 @@
 use proto::v1::{ListMailAddressesRequest, MailAddress};
 use rusqlite::Connection;
 
+use crate::commands::import::runs;
 use crate::commands::mentions::WHOLE_ROOM;
-use crate::ids::{RoomId, UserId, from_sql, to_sql};
+use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::permissions::programs::is_program;
 use crate::queries::reader::{Reader, View};
 use crate::queries::thread_states::with_news;
@@ -64,7 +65,7 @@ fn unread_since_ms(connection: &Connection, of: &MailAddress) -> rusqlite::Resul
     const MESSAGES: &str = "SELECT author, ts,
            EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = events.seq)
          FROM events INDEXED BY messages_by_room
-         WHERE room = ?1 AND seq > ?2 AND kind = 1 AND deleted = 0 ORDER BY seq DESC";
+         WHERE room = ?1 AND seq > ?2 AND seq < ?3 AND kind = 1 AND deleted = 0 ORDER BY seq DESC";
     const MENTIONS: &str = "SELECT e.author, e.ts,
            EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq)
          FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
@@ -118,7 +119,11 @@ fn unread_since_ms(connection: &Connection, of: &MailAddress) -> rusqlite::Resul
         let (room, kind, read): (i64, i64, i64) = (row.get(0)?, row.get(1)?, row.get(2)?);
         let is_direct = kind == room_kind::DIRECT;
         if is_direct {
-            examine(MESSAGES, &[room, read])?;
+            for (above, below) in
+                runs::gaps(connection, RoomId(from_sql(room)), Seq(from_sql(read)))?
+            {
+                examine(MESSAGES, &[room, to_sql(above.0), to_sql(below.0)])?;
+            }
         } else {
             examine(MENTIONS, &[room, read, user])?;
             examine(MENTIONS, &[room, read, to_sql(WHOLE_ROOM)])?;

@@ -193,6 +193,9 @@ fn of_message(
     let Some(event) = lookup::event_at(connection, message.room, message.seq)? else {
         return Ok(Vec::new());
     };
+    if matches!(&event.kind, Some(room_event::Kind::Message(message)) if message.imported) {
+        return Ok(Vec::new());
+    }
     let only_in = ThreadId::of_reply(connection, message.room, message.seq)?;
     let mut reasons = reasons(connection, message, &event, is_direct, only_in.is_some())?;
     reasons.remove(&message.author);

@@ -220,19 +220,29 @@ impl Index {
                         let (body, files) = text_of(row.get_ref(4)?)?;
                         set_text(&transaction, row.get(2)?, last, &body, &files, true)?
                     }
-                    room_event_kind::EDITED | room_event_kind::DELETED => {
-                        let (room, of): (i64, i64) = (row.get(2)?, row.get(3)?);
-                        if let Some((message, deleted)) = message_at(&transaction, room, of)? {
-                            // Edits of a deleted message may still have their texts (erasure.rs).
-                            let (body, _) = text_of(row.get_ref(4)?)?;
-                            let body = if deleted { "" } else { &body };
-                            let files = file_names(&transaction, room, of)?;
-                            set_text(&transaction, room, message, body, &files, false)?;
+                    room_event_kind::EDITED => {
+                        let (body, _) = text_of(row.get_ref(4)?)?;
+                        replace_text(&transaction, row.get(2)?, row.get(3)?, &body)?;
+                    }
+                    room_event_kind::DELETED => {
+                        replace_text(&transaction, row.get(2)?, row.get(3)?, "")?;
+                        if let Some(room_event::Kind::Deleted(deleted)) =
+                            event_rows::kind_of(row.get_ref(4)?)?
+                        {
+                            for seq in deleted.expired.into_iter().skip(1) {
+                                count += 1;
+                                replace_text(
+                                    &transaction,
+                                    row.get(2)?,
+                                    crate::ids::to_sql(seq),
+                                    "",
+                                )?;
+                            }
                         }
                     }
                     _ => {}
                 }
-                if bytes >= limits::SEARCH_BATCH_BYTES {
+                if bytes >= limits::SEARCH_BATCH_BYTES || count >= limits::SEARCH_BATCH_EVENTS {
                     break;
                 }
             }
@@ -295,6 +305,21 @@ fn text_of(event: ValueRef<'_>) -> Result<(String, Vec<String>), StorageError> {
         Some(room_event::Kind::Edited(edited)) => (edited.body, Vec::new()),
         _ => Default::default(),
     })
+}
+
+fn replace_text(
+    connection: &Connection,
+    room: i64,
+    seq: i64,
+    body: &str,
+) -> Result<(), StorageError> {
+    let Some((message, deleted)) = message_at(connection, room, seq)? else {
+        return Ok(());
+    };
+    // Edits of a deleted message may still have their texts (erasure.rs).
+    let body = if deleted { "" } else { body };
+    let files = file_names(connection, room, seq)?;
+    set_text(connection, room, message, body, &files, false)
 }
 
 /// The `eid` of a message, and whether it is deleted.

@@ -165,6 +165,14 @@ fn require_indexed(
         && let Some(room_event::Kind::Message(message)) =
             event_rows::kind_of(row.get_ref("event")?)?
     {
+        if message.imported {
+            let query =
+                "SELECT 1 FROM imported_entries WHERE room = ?1 AND source_key = ?2 AND seq = ?3";
+            let is_known = connection
+                .prepare_cached(query)?
+                .exists((key.0, message.cid, key.1))?;
+            return is_known.then_some(()).ok_or_else(|| missing("its key"));
+        }
         // The answer is stored under the author of the command, which is not always the author of
         // the message: a gateway (author 0) sends a reminder or a scheduled message.
         let key: (Vec<u8>, i64, i64) = (message.cid, row.get("author")?, eid);

@@ -24,7 +24,7 @@
 use paxos::ids::Slot;
 use proto::v1::{
     AccountCreated, Done, FileCreated, GroupCreated, InvitationCreated, MessagePosted, RoomChanged,
-    SenderSessionOpened, command, outcome, room_event,
+    SenderSessionOpened, command, import, outcome, room_event,
 };
 use rusqlite::{Connection, OptionalExtension as _, params};
 
@@ -77,6 +77,11 @@ impl Retention {
             Body::SetPicture(_) | Body::IssueTicket(_) => Self::Recent,
             // They do what is due.
             Body::FinishComparison(_) | Body::EndExpiredSessions(_) => Self::None,
+            // The other steps have keys of their own.
+            Body::Import(command) if matches!(command.step, Some(import::Step::CreateFile(_))) => {
+                Self::Recent
+            }
+            Body::Import(_) | Body::ExpireMessages(_) => Self::None,
             // Visitors cause them.
             Body::RecordFailedSignIn(_)
             | Body::RequestPasswordLink(_)

@@ -672,3 +672,36 @@ CREATE TABLE file_usage (
     user  INTEGER PRIMARY KEY, -- 0: all accounts together
     bytes INTEGER NOT NULL
 ) STRICT;
+
+-- The people, rooms and pictures that imports have brought (commands/import.rs).
+CREATE TABLE imported_names (
+    source_key TEXT    PRIMARY KEY,
+    kind       INTEGER NOT NULL, -- 1 a new account, 2 one that existed, 3 a room, 4 a picture
+    id         INTEGER NOT NULL,
+    name       TEXT    NOT NULL  -- at the time of the import
+) STRICT, WITHOUT ROWID;
+
+-- The entries that imports have brought into each room. A key begins with the entry's time, so the rows of a
+-- room grow at their edge.
+CREATE TABLE imported_entries (
+    room       INTEGER NOT NULL,
+    source_key BLOB    NOT NULL CHECK (length(source_key) = 16),
+    seq        INTEGER NOT NULL, -- of its event; 0: it has changed nothing
+    PRIMARY KEY (room, source_key)
+) STRICT, WITHOUT ROWID;
+
+-- Consecutive imported events whose messages are in the order of their times (import/runs.rs).
+CREATE TABLE imported_runs (
+    room      INTEGER NOT NULL,
+    first_seq INTEGER NOT NULL,
+    last_seq  INTEGER NOT NULL,
+    last_ms   INTEGER NOT NULL, -- the time of its last message
+    PRIMARY KEY (room, first_seq)
+) STRICT, WITHOUT ROWID;
+
+-- Rooms that keep their messages otherwise than the team does (retention.rs).
+CREATE TABLE room_retention (
+    room INTEGER PRIMARY KEY,
+    days INTEGER NOT NULL, -- 0: as the team
+    hold INTEGER NOT NULL  -- 1: nothing expires
+) STRICT;

@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 63] = [
+pub(crate) const TABLES: [Table; 67] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -355,5 +355,25 @@ pub(crate) const TABLES: [Table; 63] = [
         name: "file_usage",
         columns: "user, bytes",
         key: &["user"],
+    },
+    Table {
+        name: "imported_names",
+        columns: "source_key, kind, id, name",
+        key: &["source_key"],
+    },
+    Table {
+        name: "imported_entries",
+        columns: "room, source_key, seq",
+        key: &["room", "source_key"],
+    },
+    Table {
+        name: "imported_runs",
+        columns: "room, first_seq, last_seq, last_ms",
+        key: &["room", "first_seq"],
+    },
+    Table {
+        name: "room_retention",
+        columns: "room, days, hold",
+        key: &["room"],
     },
 ];

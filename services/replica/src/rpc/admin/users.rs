@@ -8,24 +8,14 @@ use proto::v1 as pb;
 use proto::v1::command::Body;
 use proto::v1::restore_access::Change;
 use proto::v1::restore_user_access_request::Change as Requested;
-use proto::v1::submit_response::Kind;
 use proto::v1::{RefusalCode, outcome};
-use tokio::time::timeout;
 use uuid::Uuid;
 
-use crate::driver::batcher;
-use crate::driver::pending_requests::{Key, ReplyStream, Submission};
 use crate::errors::RpcError;
 use crate::lifecycle::stage::Member;
-use crate::limits::CHANGE_TIMEOUT;
 use crate::rpc::admin::changes::not_leader;
-use crate::rpc::chat::submit::is_understood;
+use crate::rpc::admin::commands;
 
-/// The author of an operator's command. No account has this id.
-const OPERATOR: u64 = 0;
-const UNCONFIRMED: &str = "the cluster has not confirmed the change: run the command again";
-const UPGRADING: &str = "a voter still runs an earlier release, or has not responded since its upgrade: \
-                         upgrade all voters, then run the command again";
 const HASH_BYTES: usize = 32;
 
 pub(super) async fn list(member: &Member, after: u64) -> Result<pb::ListUsersResponse, RpcError> {
@@ -73,47 +63,17 @@ pub(super) async fn restore_access(
         user: account.user,
         change: Some(change),
     });
-    let result = timeout(CHANGE_TIMEOUT, submit(member, body)).await;
-    match result.map_err(|_| RpcError::NotConfirmed(UNCONFIRMED))?? {
-        outcome::Result::Refusal(refusal) => Err(explain(&refusal, &account.name)),
+    let command = pb::Command {
+        cid: Bytes::copy_from_slice(Uuid::now_v7().as_bytes()),
+        body: Some(body),
+        ..pb::Command::default()
+    };
+    match commands::submit(member, command).await?.result {
+        Some(outcome::Result::Refusal(refusal)) => Err(explain(&refusal, &account.name)),
         _ => Ok(pb::RestoreUserAccessResponse {
             before: Some(account),
         }),
     }
-}
-
-async fn submit(member: &Member, body: Body) -> Result<outcome::Result, RpcError> {
-    let cid = Uuid::now_v7().into_bytes();
-    let command = pb::Command {
-        cid: Bytes::copy_from_slice(&cid),
-        author: OPERATOR,
-        body: Some(body),
-        ..pb::Command::default()
-    };
-    if !is_understood(&command, member) {
-        return Err(RpcError::PreconditionFailed(UPGRADING.to_owned()));
-    }
-    let bytes = batcher::encoded_bytes(&command);
-    let (stream, mut answers) = ReplyStream::new();
-    let submission = Submission {
-        key: Key {
-            author: OPERATOR,
-            cid,
-        },
-        command,
-        bytes,
-        progress: false,
-        stream,
-        trace: None,
-    };
-    let sent = member.driver.submissions.send(vec![submission]).await;
-    sent.map_err(|_| RpcError::Stopping)?;
-    let answer = answers.recv().await.and_then(|mut group| group.pop());
-    let result = match answer.and_then(|answer| answer.kind) {
-        Some(Kind::Outcome(outcome)) => outcome.result,
-        _ => None,
-    };
-    result.ok_or(RpcError::NotConfirmed(UNCONFIRMED))
 }
 
 fn explain(refusal: &pb::Refusal, name: &str) -> RpcError {

@@ -12,7 +12,7 @@ use crate::errors::RpcError;
 use crate::lifecycle::stage::Member;
 use crate::rpc::admin::changes::not_leader;
 
-pub(super) async fn answer(
+pub(in crate::rpc) async fn answer(
     member: &Member,
     request: QueryRequest,
 ) -> Result<query_response::Kind, RpcError> {

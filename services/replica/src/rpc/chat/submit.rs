@@ -198,7 +198,7 @@ fn check(
 }
 
 /// Whether no voter would stop at the command.
-pub(in crate::rpc) fn is_understood(command: &pb::Command, member: &Member) -> bool {
+fn is_understood(command: &pb::Command, member: &Member) -> bool {
     let needed = batch_version_needed(command);
     // In an idle cluster, the command may be the first one after the last voter was upgraded.
     needed <= machine::limits::BATCH_VERSION_RELEASED
@@ -208,7 +208,7 @@ pub(in crate::rpc) fn is_understood(command: &pb::Command, member: &Member) -> b
 
 /// Why a command must wait: a voter may still run a release that would stop at it; a similar
 /// one has caused a panic; or the content of a file is not on enough disks.
-fn unmet_condition(command: &pb::Command, member: &Member) -> Option<Reason> {
+pub(in crate::rpc) fn unmet_condition(command: &pb::Command, member: &Member) -> Option<Reason> {
     if member.findings.holds_back(command) {
         return Some(Reason::Overloaded);
     }
@@ -221,7 +221,12 @@ fn unmet_condition(command: &pb::Command, member: &Member) -> Option<Reason> {
             Reason::Overloaded
         });
     }
-    let Some(Body::AppendFile(append)) = &command.body else {
+    let (Some(Body::AppendFile(append))
+    | Some(Body::Import(pb::Import {
+        step: Some(pb::import::Step::AppendFile(append)),
+        ..
+    }))) = &command.body
+    else {
         return None;
     };
     let voters = member.driver.status().configuration.voters;

@@ -73,6 +73,7 @@ pub(super) async fn read(
                 mentions,
                 reply_to,
                 deleted: false,
+                imported: false,
                 ..
             } = event.kind
             else {

@@ -19,12 +19,12 @@ use crate::commands::sign_in::{NO_ONE, addresses, at_provider};
 use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
 use crate::ids::{UserId, from_sql, to_sql};
-use crate::names::Name;
+use crate::limits;
+use crate::names::free;
 use crate::permissions::programs::is_program;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
 use crate::storage::sql::Sql as _;
-use crate::{limits, names};
 
 /// From the columns `provider, subject, user, address, absent`.
 pub(crate) fn from_row(row: &Row<'_>) -> rusqlite::Result<Identity> {
@@ -134,7 +134,7 @@ impl Context<'_> {
             .and_then(|one| mappable_role(one.role));
         let role = granted.or_else(|| mappable_role(provider.default_role));
         let role = role.unwrap_or(Role::Guest);
-        let name = self.free_name(&command.name)?;
+        let name = free::person(self.connection, &command.name, self.rules, |_| false)?;
         let user = self.insert_account(&name, role)?;
         self.join_default_rooms(user, role)?;
         let identity = self.link(user, user, provider, command)?;
@@ -144,38 +144,6 @@ impl Context<'_> {
         };
         self.record(user, AuditAction::SignedUp, signed_up)?;
         Ok(identity)
-    }
-
-    /// The wanted name without what a name cannot have, and with a number if it is taken.
-    fn free_name(&self, wanted: &str) -> Result<Name, CommandError> {
-        let is_visible = |c: &char| !c.is_control() && !names::is_formatting(*c);
-        let id = self.next_id("SELECT max(id) FROM accounts")?;
-        // The later numbers keep the search short, however many share a name.
-        let numbers = (1..=limits::NAME_NUMBERS_TRIED).chain(id..id + limits::NAME_NUMBERS_TRIED);
-        for wanted in [wanted, "User"] {
-            for number in numbers.clone() {
-                let suffix = match number {
-                    1 => String::new(),
-                    _ => format!(" {number}"),
-                };
-                let room = limits::PERSON_NAME_CHARS_MAX - suffix.len();
-                let base: String = wanted
-                    .trim()
-                    .chars()
-                    .filter(is_visible)
-                    .take(room)
-                    .collect();
-                if base.trim().is_empty() {
-                    break;
-                }
-                if let Ok(name) = names::person(&format!("{}{suffix}", base.trim()), self.rules)
-                    && !self.is_name_taken(&name)?
-                {
-                    return Ok(name);
-                }
-            }
-        }
-        Err(CommandRefusal::PersonNameTaken.into())
     }
 
     fn link(

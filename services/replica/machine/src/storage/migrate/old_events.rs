@@ -89,7 +89,10 @@ fn room_event_kind_of(row: &Row<'_>, event: EventId) -> Result<room_event::Kind,
             body: body()?.unwrap_or_default(),
             ..EditedEvent::default()
         }),
-        room_event_kind::DELETED => room_event::Kind::Deleted(DeletedEvent { target: target()? }),
+        room_event_kind::DELETED => room_event::Kind::Deleted(DeletedEvent {
+            target: target()?,
+            expired: Vec::new(),
+        }),
         number @ (room_event_kind::REACTION_ADDED | room_event_kind::REACTION_REMOVED) => {
             let reaction = ReactionEvent {
                 target: target()?,

@@ -138,6 +138,11 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::ApplyIdentity(_) => "apply_identity",
         Body::FinishComparison(_) => "finish_comparison",
         Body::EndExpiredSessions(_) => "end_expired_sessions",
+        Body::Import(_) => "import",
+        Body::RecordTransfer(_) => "record_transfer",
+        Body::SetRetention(_) => "set_retention",
+        Body::ExpireMessages(_) => "expire_messages",
+        Body::EraseAccount(_) => "erase_account",
     }
 }
 

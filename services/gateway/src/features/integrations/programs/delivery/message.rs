@@ -23,6 +23,7 @@ impl Message {
         let EventKind::Message {
             body: text,
             deleted: false,
+            imported: false,
             shown_name,
             reply_to,
             files,
@@ -77,7 +78,9 @@ pub(super) fn may_concern(event: &RoomEvent, words: &[String]) -> bool {
     let is_triggered = |text: &str| words.iter().any(|word| begins(text, word));
     match &event.kind {
         Some(room_event::Kind::Message(message)) => {
-            message.shown_name.is_empty() && (words.is_empty() || is_triggered(&message.body))
+            !message.imported
+                && message.shown_name.is_empty()
+                && (words.is_empty() || is_triggered(&message.body))
         }
         Some(room_event::Kind::Edited(edit)) => is_triggered(&edit.body),
         _ => false,
@@ -151,6 +154,10 @@ mod tests {
             previews: Vec::new(),
             shown_emoji: String::new(),
             later: None,
+            imported: false,
+            missing_files: Vec::new(),
+            expired: false,
+            none_before: false,
         })
     }
 

@@ -1,0 +1,19 @@
+//! A step of an import as the log shows it: without texts and addresses.
+
+use proto::v1::Import;
+use proto::v1::import::Step;
+use serde_json::{Value, json};
+
+pub(super) fn summary(command: &Import) -> Value {
+    let owner = command.owner;
+    match &command.step {
+        Some(Step::Person(person)) => json!({"person": person.key}),
+        Some(Step::Room(room)) => json!({"room": room.key}),
+        Some(Step::Entries(step)) => json!({"room": step.room, "entries": step.entries.len()}),
+        Some(Step::CreateFile(file)) => json!({"owner": owner, "new_file_bytes": file.size}),
+        Some(Step::AppendFile(append)) => json!({"file": append.file, "offset": append.offset}),
+        Some(Step::DeleteFile(delete)) => json!({"deleted_file": delete.file}),
+        Some(Step::Picture(picture)) => json!({"picture": picture.key}),
+        None => json!({}),
+    }
+}

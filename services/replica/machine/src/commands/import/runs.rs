@@ -1,0 +1,105 @@
+//! Where in a room the imported events are.
+//!
+//! Must hold: no imported message is unread. No marker moves for that, because an import has too many
+//! messages and a room too many members. Readers skip the runs instead.
+
+use rusqlite::{Connection, params};
+
+use crate::ids::{RoomId, Seq, from_sql, to_sql};
+use crate::storage::sql::Sql as _;
+
+/// Consecutive imported events whose messages are in the order of their times.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Run {
+    pub(crate) first: Seq,
+    pub(crate) last: Seq,
+    /// The time of its last message.
+    last_ms: u64,
+}
+
+/// The runs that end above `seq`, in order.
+pub(crate) fn after(connection: &Connection, room: RoomId, seq: Seq) -> rusqlite::Result<Vec<Run>> {
+    connection.rows(
+        "SELECT first_seq, last_seq, last_ms FROM imported_runs
+         WHERE room = ?1 AND last_seq > ?2 ORDER BY first_seq",
+        params![room, seq],
+        |row| {
+            Ok(Run {
+                first: Seq(from_sql(row.get(0)?)),
+                last: Seq(from_sql(row.get(1)?)),
+                last_ms: from_sql(row.get(2)?),
+            })
+        },
+    )
+}
+
+/// Above every `seq`.
+pub(crate) const END: Seq = Seq(i64::MAX as u64);
+
+/// The stretches above `seq` that are not imported, each between two excluded bounds.
+pub(crate) fn gaps(
+    connection: &Connection,
+    room: RoomId,
+    mut seq: Seq,
+) -> rusqlite::Result<Vec<(Seq, Seq)>> {
+    let mut gaps = Vec::new();
+    for run in after(connection, room, seq)? {
+        gaps.push((seq, run.first));
+        seq = run.last;
+    }
+    gaps.push((seq, END));
+    Ok(gaps)
+}
+
+/// The marker, moved past the imported events that come before the first other message.
+pub(crate) fn skipped(
+    connection: &Connection,
+    room: RoomId,
+    mut read: Seq,
+) -> rusqlite::Result<Seq> {
+    for run in after(connection, room, read)? {
+        let has_unread = connection.exists(
+            "SELECT 1 FROM events INDEXED BY messages_by_room
+             WHERE room = ?1 AND seq > ?2 AND seq < ?3 AND kind = 1 AND deleted = 0",
+            params![room, read, run.first],
+        )?;
+        if has_unread {
+            break;
+        }
+        read = run.last;
+    }
+    Ok(read)
+}
+
+/// The runs that one command writes or extends.
+pub(super) struct Growing(Vec<Run>);
+
+impl Growing {
+    pub(super) fn at(connection: &Connection, room: RoomId, head: Seq) -> rusqlite::Result<Self> {
+        after(connection, room, Seq(head.0.saturating_sub(1))).map(Self)
+    }
+
+    /// `message_ms`: the time of the event, if it is a message.
+    pub(super) fn add(&mut self, seq: Seq, message_ms: Option<u64>) {
+        match self.0.last_mut() {
+            Some(run) if message_ms.is_none_or(|at_ms| at_ms >= run.last_ms) => {
+                (run.last, run.last_ms) = (seq, message_ms.unwrap_or(run.last_ms));
+            }
+            _ => self.0.push(Run {
+                first: seq,
+                last: seq,
+                last_ms: message_ms.unwrap_or_default(),
+            }),
+        }
+    }
+
+    pub(super) fn store(&self, connection: &Connection, room: RoomId) -> rusqlite::Result<()> {
+        for run in &self.0 {
+            connection.run(
+                "INSERT OR REPLACE INTO imported_runs (room, first_seq, last_seq, last_ms) VALUES (?1, ?2, ?3, ?4)",
+                params![room, run.first, run.last, to_sql(run.last_ms)],
+            )?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,99 @@
+//! Valid and free names for accounts and rooms that come from a provider or an export.
+
+use rusqlite::Connection;
+
+use super::{Name, is_formatting, is_taken};
+use crate::commands::cluster_events;
+use crate::error::CommandError;
+use crate::fold::{composed, is_letter, is_mark};
+use crate::ids::from_sql;
+use crate::limits;
+use crate::refusal::CommandRefusal;
+use crate::rules::Rules;
+use crate::storage::sql::Sql as _;
+
+/// The wanted name without what a name cannot have, and with a number if it is taken. `is_planned`: further
+/// keys that count as taken.
+pub(crate) fn person(
+    connection: &Connection,
+    wanted: &str,
+    rules: Rules,
+    is_planned: impl Fn(&str) -> bool,
+) -> Result<Name, CommandError> {
+    let is_visible = |c: &char| !c.is_control() && !is_formatting(*c);
+    let wanted: String = wanted.trim().chars().filter(is_visible).collect();
+    let highest: Option<i64> = connection.value("SELECT max(id) FROM accounts", [])?;
+    for base in [wanted.trim(), "User"] {
+        for text in numbered(base, ' ', limits::PERSON_NAME_CHARS_MAX, highest) {
+            if let Ok(name) = super::person(&text, rules)
+                && !is_planned(&name.folded)
+                && !is_taken(connection, &name, rules)?
+            {
+                return Ok(name);
+            }
+        }
+    }
+    Err(CommandRefusal::PersonNameTaken.into())
+}
+
+/// The wanted name with `-` for what the name of a room cannot have.
+pub(crate) fn valid_room(wanted: &str, rules: Rules) -> Result<Name, CommandRefusal> {
+    super::room(wanted, rules).or_else(|_| {
+        let wanted = composed(wanted);
+        let is_kept = |c: char| (is_letter(c) || is_mark(c) || c == '_') && !is_formatting(c);
+        let words: Vec<&str> = wanted
+            .split(|c| !is_kept(c))
+            .filter(|word| !word.is_empty())
+            .collect();
+        let text: String = words
+            .join("-")
+            .chars()
+            .take(limits::ROOM_NAME_CHARS_MAX)
+            .collect();
+        super::room(&text, rules).or_else(|_| super::room("room", rules))
+    })
+}
+
+/// As [`person`], for a public room.
+pub(crate) fn room(
+    connection: &Connection,
+    wanted: &str,
+    rules: Rules,
+    is_planned: impl Fn(&str) -> bool,
+) -> Result<Name, CommandError> {
+    let base = valid_room(wanted, rules)?.text;
+    let highest: Option<i64> =
+        connection.value("SELECT max(id) FROM rooms WHERE id < 4294967295", [])?;
+    for text in numbered(&base, '-', limits::ROOM_NAME_CHARS_MAX, highest) {
+        if let Ok(name) = super::room(&text, rules)
+            && name.folded != cluster_events::ROOM_NAME
+            && !is_planned(&name.folded)
+            && !connection.exists("SELECT 1 FROM rooms WHERE name_folded = ?1", [&name.folded])?
+        {
+            return Ok(name);
+        }
+    }
+    Err(CommandRefusal::RoomNameTaken.into())
+}
+
+/// The numbers above the highest id keep the search short, however many share a name.
+fn numbered(
+    base: &str,
+    separator: char,
+    chars_max: usize,
+    highest: Option<i64>,
+) -> impl Iterator<Item = String> {
+    let id = highest.map_or(0, from_sql).saturating_add(1);
+    let later = id..id.saturating_add(limits::NAME_NUMBERS_TRIED);
+    let numbers = (1..=limits::NAME_NUMBERS_TRIED).chain(later);
+    numbers
+        .filter(move |_| !base.is_empty())
+        .map(move |number| {
+            let suffix = match number {
+                1 => String::new(),
+                _ => format!("{separator}{number}"),
+            };
+            let base: String = base.chars().take(chars_max - suffix.len()).collect();
+            format!("{}{suffix}", base.trim())
+        })
+}
