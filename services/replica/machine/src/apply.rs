@@ -456,7 +456,7 @@ impl Context<'_> {
             command::Body::RecordTransfer(command) => self.record_transfer(author, command),
             command::Body::SetRetention(command) => self.set_retention(author, command),
             command::Body::ExpireMessages(command) => self.expire_messages(author, command),
-            command::Body::EraseAccount(_) => Err(CommandRefusal::ImportInvalid.into()),
+            command::Body::EraseAccount(command) => self.erase_account(author, &command),
             command::Body::StartPush(command) => self.start_push(author, &command),
             command::Body::ClaimNotifications(command) => {
                 self.claim_notifications(author, &command)

@@ -25,6 +25,7 @@ pub(crate) mod notifications;
 pub(crate) mod room_management;
 pub(crate) mod rooms;
 
+pub(crate) mod erased_accounts;
 pub(crate) mod import;
 pub(crate) mod retention;
 

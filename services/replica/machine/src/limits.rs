@@ -164,11 +164,20 @@ pub const EXPIRED_MESSAGES_MAX: usize = 500;
 /// Files after which such a step ends, because each may have thousands of chunks.
 pub const EXPIRED_FILES_MAX: usize = 20;
 
+/// Events that one step of an account's erasure reads: about ten milliseconds.
+pub const ERASURE_EVENTS_MAX: usize = 20_000;
+
+/// Former names, and rooms, that such a step visits. A direct room costs about a dozen rows.
+pub const ERASED_NAMES_MAX: usize = 200;
+
 /// Messages that a preview of retention counts: about a tenth of a second.
 pub const RETENTION_COUNTED_MAX: usize = 200_000;
 
 /// Messages that are examined for one page of an export.
 pub const EXPORTED_MESSAGES_MAX: usize = 1000;
+
+/// Entries of an index that are searched for one page of an account's messages: some milliseconds.
+pub const EXPORT_SEARCHED_MAX: usize = 50_000;
 
 /// More than any client requests at once.
 pub const HISTORY_EVENTS_MAX: usize = 500;

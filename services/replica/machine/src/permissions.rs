@@ -180,6 +180,7 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
             Permission::new(Allowed::Admins, &[])
         }
         Body::RecordTransfer(_) => Permission::new(Allowed::Owners, &[]),
+        // Any account may erase itself.
         Body::EraseAccount(_) => Permission::new(Allowed::Admins, &[]),
         Body::ExpireMessages(_) => Permission::ANONYMOUS,
         // Pictures. Any account may change its own picture, and delete an emoji that it created.

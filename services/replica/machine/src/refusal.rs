@@ -274,6 +274,7 @@ command_refusals! {
     ImportInvalid = 134, BadRequest, "this step of an import is malformed or exceeds a limit";
     RetentionInvalid = 135, BadRequest,
         "days: must be at most {}, and only a room can have a hold", limits::RETENTION_DAYS_MAX;
+    AccountErased = 136, Forbidden, "the account is erased, which cannot be undone";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -334,7 +335,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=135).collect();
+        let expected: Vec<u64> = (1..=136).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(
@@ -343,7 +344,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 134] {
+        for unknown in [0, 137] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }

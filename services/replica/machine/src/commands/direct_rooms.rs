@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use proto::v1::OpenDirectRoom;
 
 use crate::context::{Answer, Context};
-use crate::error::CommandError;
+use crate::error::{CommandError, StorageError};
 use crate::ids::{RoomId, UserId, from_sql};
 use crate::names::Name;
 use crate::refusal::CommandRefusal;
@@ -45,7 +45,7 @@ impl Context<'_> {
         Ok(Answer::room_changed(self.direct_room_of(author, &people)?))
     }
 
-    fn find_direct_room(&self, people: &[u64]) -> Result<Option<RoomId>, CommandError> {
+    pub(super) fn find_direct_room(&self, people: &[u64]) -> Result<Option<RoomId>, CommandError> {
         let found: Option<i64> = self.connection.find_value(
             "SELECT id FROM rooms WHERE name_folded = ?1",
             [room_kind::direct_key(people)],
@@ -62,6 +62,11 @@ impl Context<'_> {
         self.direct_room_at(author, self.timestamp.0, people)
     }
 
+    pub(super) fn name_of_direct_room(&mut self, people: &[u64]) -> Result<String, StorageError> {
+        let names = people.iter().map(|user| self.author_name(UserId(*user)));
+        Ok(names.collect::<Result<Vec<_>, _>>()?.join(", "))
+    }
+
     /// As [`Self::direct_room_of`]. A new room has this time.
     pub(crate) fn direct_room_at(
         &mut self,
@@ -72,12 +77,8 @@ impl Context<'_> {
         if let Some(room) = self.find_direct_room(people)? {
             return Ok(room);
         }
-        let mut names = Vec::new();
-        for user in people {
-            names.push(self.author_name(UserId(*user))?);
-        }
         let name = Name {
-            text: names.join(", "),
+            text: self.name_of_direct_room(people)?,
             folded: room_kind::direct_key(people),
         };
         let room = self.insert_room_at(author, author, at_ms, name, room_kind::DIRECT)?;

@@ -92,6 +92,8 @@ impl Context<'_> {
             }
             left -= edits.len();
         }
+        // A quiet team causes no further entry, so the job for retention does.
+        self.jobs_changed |= left == 0;
         Ok(())
     }
 
@@ -117,11 +119,7 @@ impl Context<'_> {
         seq: Seq,
         change: impl FnOnce(&mut MessageEvent),
     ) -> Result<(), StorageError> {
-        let eid: i64 = self.connection.value(
-            "SELECT eid FROM events WHERE room = ?1 AND seq = ?2",
-            params![room, seq],
-        )?;
-        self.rewrite(eid, |kind| {
+        self.rewrite_event(self.event_id_at(room, seq)?, |kind| {
             if let room_event::Kind::Message(message) = kind {
                 change(message);
             }
@@ -129,14 +127,19 @@ impl Context<'_> {
     }
 
     fn erase_edit(&self, eid: i64) -> Result<(), StorageError> {
-        self.rewrite(eid, |kind| {
+        self.rewrite_event(eid, |kind| {
             if let room_event::Kind::Edited(edited) = kind {
                 edited.body.clear();
             }
         })
     }
 
-    fn rewrite(
+    pub(super) fn event_id_at(&self, room: RoomId, seq: Seq) -> rusqlite::Result<i64> {
+        let query = "SELECT eid FROM events WHERE room = ?1 AND seq = ?2";
+        self.connection.value(query, params![room, seq])
+    }
+
+    pub(super) fn rewrite_event(
         &self,
         eid: i64,
         change: impl FnOnce(&mut room_event::Kind),

@@ -13,8 +13,9 @@ use proto::v1::{
     AccountCreated, AuditAction, AuditRecord, DeleteFile, Import, ImportPerson, ImportPicture,
     ImportRoom, ProfileDetails, RecordTransfer, SetPicture, TeamChanges, outcome,
 };
-use rusqlite::params;
+use rusqlite::{Connection, params};
 
+use crate::commands::erased_accounts::Erased;
 use crate::commands::sign_in::addresses;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
@@ -36,6 +37,21 @@ pub(crate) enum Imported {
     KnownAccount = 2,
     Room = 3,
     Picture = 4,
+}
+
+impl Imported {
+    /// Replaces the name that is remembered for this account or room.
+    pub(crate) fn rename(
+        self,
+        connection: &Connection,
+        id: u64,
+        name: &str,
+    ) -> rusqlite::Result<()> {
+        connection.run(
+            "UPDATE imported_names SET name = ?3 WHERE kind = ?1 AND id = ?2",
+            params![self as i64, to_sql(id), name],
+        )
+    }
 }
 
 impl Context<'_> {
@@ -195,7 +211,9 @@ impl Context<'_> {
         if picture.emoji.is_empty() {
             let query = "SELECT profile FROM accounts WHERE id = ?1";
             let details: Option<ProfileDetails> = encoded::read(self.connection, query, [owner])?;
-            if details.unwrap_or_default().picture == 0 {
+            if details.unwrap_or_default().picture == 0
+                && Erased::of(self.connection, owner)? == Erased::Nothing
+            {
                 self.set_picture(
                     owner,
                     SetPicture {

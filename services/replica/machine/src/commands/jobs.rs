@@ -49,7 +49,9 @@ pub(crate) const fn concerns_jobs(body: &Body) -> bool {
             | Body::SetRoomWishes(_)
             | Body::UsePasswordLink(_)
             | Body::ChangeOwnSignIn(_)
+            // Messages become due.
             | Body::SetRetention(_)
+            | Body::EraseAccount(_)
             // Comparisons with directories, and the end of sessions.
             | Body::ChangeSignIn(_)
             | Body::FinishComparison(_)

@@ -16,6 +16,7 @@ use rusqlite::params;
 
 use crate::commands::audit;
 use crate::commands::calls::Text;
+use crate::commands::import::runs;
 use crate::commands::mentions::{self, WHOLE_ROOM};
 use crate::commands::threads::Reply;
 use crate::context::{Answer, Context};
@@ -174,7 +175,11 @@ impl Context<'_> {
             body: &command.body,
             online: command.online.as_ref(),
         };
-        let mentioned = self.replace_mentions(text, target.seq)?;
+        // A mention would make imported history unread.
+        let mentioned = match runs::contain(self.connection, target.room, target.seq)? {
+            true => Vec::new(),
+            false => self.replace_mentions(text, target.seq)?,
+        };
         let edited = EditedEvent {
             target: target.seq.0,
             body: command.body,

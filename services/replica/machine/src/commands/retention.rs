@@ -4,6 +4,8 @@
 //! at the same slot. One step deletes a bounded number, and reports them in one event. A deleted message
 //! keeps its `seq` and the answer to its command. Tests: tests/suite/commands/retention.rs.
 
+use std::collections::BTreeMap;
+
 use proto::v1::{AuditAction, AuditRecord, DeletedEvent, ExpireMessages, SetRetention, room_event};
 use rusqlite::{Connection, params};
 
@@ -12,7 +14,7 @@ use crate::commands::import::runs;
 use crate::commands::messages::Target;
 use crate::commands::notifications::require_gateway;
 use crate::context::{Answer, Context};
-use crate::error::CommandError;
+use crate::error::{CommandError, StorageError};
 use crate::ids::{RoomId, Seq, UserId, from_sql};
 use crate::limits;
 use crate::refusal::CommandRefusal;
@@ -65,24 +67,49 @@ pub(crate) fn due(
     }
     let mut statement = connection.prepare_cached(
         "SELECT seq, author, ts FROM events INDEXED BY messages_by_room
-         WHERE room = ?1 AND seq > ?2 AND seq <= ?3 AND kind = 1 AND deleted = 0 ORDER BY seq",
+         WHERE room = ?1 AND seq > ?2 AND kind = 1 AND deleted = 0 ORDER BY seq",
     )?;
-    let runs = runs::after(connection, room, Seq(0))?;
-    let ends = runs
-        .iter()
-        .flat_map(|run| [Seq(run.first.0.saturating_sub(1)), run.last]);
-    let mut above = Seq(0);
-    for end in ends.chain([runs::END]) {
-        let mut messages = statement.query(params![room, above, end])?;
+    let mut next = Some(Seq(0));
+    while let Some(above) = next.take() {
+        let mut messages = statement.query(params![room, above])?;
         while due.len() < limit
             && let Some(row) = messages.next()?
-            && from_sql(row.get(2)?) < before_ms
         {
-            due.push((Seq(from_sql(row.get(0)?)), UserId(from_sql(row.get(1)?))));
+            let seq = Seq(from_sql(row.get(0)?));
+            if from_sql(row.get(2)?) >= before_ms {
+                next = runs::ordered_until(connection, room, seq)?;
+                break;
+            }
+            due.push((seq, UserId(from_sql(row.get(1)?))));
         }
-        above = end;
     }
     Ok(due)
+}
+
+/// The messages that one step deletes.
+#[derive(Default)]
+pub(super) struct Portion {
+    /// Each list ascends by `seq`.
+    by_room: BTreeMap<RoomId, Vec<Target>>,
+    messages: usize,
+    files: usize,
+}
+
+impl Portion {
+    pub(super) fn add(&mut self, connection: &Connection, target: Target) -> rusqlite::Result<()> {
+        let query = "SELECT count(*) FROM files WHERE room = ?1 AND seq = ?2 AND room > 0";
+        self.files += connection.value::<u32>(query, params![target.room, target.seq])? as usize;
+        self.messages += 1;
+        self.by_room.entry(target.room).or_default().push(target);
+        Ok(())
+    }
+
+    /// Each room costs an event.
+    pub(super) fn is_full(&self) -> bool {
+        self.messages >= limits::EXPIRED_MESSAGES_MAX
+            || self.files >= limits::EXPIRED_FILES_MAX
+            || self.by_room.len() >= limits::COMMAND_EFFECTS_MAX
+    }
 }
 
 impl Context<'_> {
@@ -104,6 +131,9 @@ impl Context<'_> {
             let room = self.visible_room(author, room)?;
             if room == RoomId::CLUSTER {
                 return Err(CommandRefusal::ClusterRoom.into());
+            }
+            if !hold && RoomRule::of(self.connection, room)?.hold {
+                self.resume_erasures_after_hold()?;
             }
             self.connection
                 .run("DELETE FROM room_retention WHERE room = ?1", [room])?;
@@ -133,37 +163,57 @@ impl Context<'_> {
         command: ExpireMessages,
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
-        let (connection, room) = (self.connection, RoomId(command.room));
-        let team_days = settings::read(connection)?.retention_days;
-        let before_ms = RoomRule::of(connection, room)?.due_before_ms(team_days, self.timestamp.0);
-        let (mut targets, mut files) = (Vec::new(), 0);
-        for (seq, author) in due(connection, room, before_ms, limits::EXPIRED_MESSAGES_MAX)? {
-            targets.push(Target { room, seq, author });
-            let query = "SELECT count(*) FROM files WHERE room = ?1 AND seq = ?2 AND room > 0";
-            files += connection.value::<u32>(query, params![room, seq])? as usize;
-            if files >= limits::EXPIRED_FILES_MAX {
+        let room = RoomId(command.room);
+        if room == RoomId(0) {
+            self.erase_next_traces()?;
+            return Ok(Answer::done());
+        }
+        let (before_ms, mut portion) = (self.due_before_ms(room)?, Portion::default());
+        for (seq, author) in due(
+            self.connection,
+            room,
+            before_ms,
+            limits::EXPIRED_MESSAGES_MAX,
+        )? {
+            portion.add(self.connection, Target { room, seq, author })?;
+            if portion.is_full() {
                 break;
             }
         }
-        let Some(first) = targets.first() else {
-            return Ok(Answer::done());
-        };
-        let deleted = DeletedEvent {
-            target: first.seq.0,
-            expired: targets.iter().map(|target| target.seq.0).collect(),
-        };
-        let rev = self.emit_room_event(room, first.author, room_event::Kind::Deleted(deleted))?;
-        for target in &targets {
-            let none_before = !connection.exists(
-                "SELECT 1 FROM events INDEXED BY messages_by_room
-                 WHERE room = ?1 AND seq < ?2 AND kind = 1 AND deleted = 0",
-                params![room, target.seq],
-            )?;
-            self.erase_texts_and(room, target.seq, |message| {
-                (message.expired, message.none_before) = (true, none_before);
-            })?;
-            self.delete_belongings(target, rev)?;
-        }
+        self.expire(portion)?;
         Ok(Answer::done())
+    }
+
+    /// As [`RoomRule::due_before_ms`], at the time of this entry.
+    pub(super) fn due_before_ms(&self, room: RoomId) -> Result<u64, StorageError> {
+        let team_days = settings::read(self.connection)?.retention_days;
+        Ok(RoomRule::of(self.connection, room)?.due_before_ms(team_days, self.timestamp.0))
+    }
+
+    /// Deletes the messages, with one event for each room.
+    pub(super) fn expire(&mut self, portion: Portion) -> Result<(), CommandError> {
+        for (room, targets) in portion.by_room {
+            let Some(first) = targets.first() else {
+                continue;
+            };
+            let deleted = DeletedEvent {
+                target: first.seq.0,
+                expired: targets.iter().map(|target| target.seq.0).collect(),
+            };
+            let rev =
+                self.emit_room_event(room, first.author, room_event::Kind::Deleted(deleted))?;
+            for target in &targets {
+                let none_before = !self.connection.exists(
+                    "SELECT 1 FROM events INDEXED BY messages_by_room
+                     WHERE room = ?1 AND seq < ?2 AND kind = 1 AND deleted = 0",
+                    params![room, target.seq],
+                )?;
+                self.erase_texts_and(room, target.seq, |message| {
+                    (message.expired, message.none_before) = (true, none_before);
+                })?;
+                self.delete_belongings(target, rev)?;
+            }
+        }
+        Ok(())
     }
 }

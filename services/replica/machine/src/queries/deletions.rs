@@ -3,7 +3,7 @@
 use paxos::ids::Slot;
 
 use crate::Error;
-use crate::ids::{EventId, to_sql_saturating};
+use crate::ids::{EventId, from_sql, to_sql};
 use crate::queries::reader::Reader;
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::schema;
@@ -18,31 +18,36 @@ pub struct Deletions {
 }
 
 impl Reader {
-    /// Searches the slots above `after` for messages that were deleted by `until_ms`. Reads each of
-    /// their events at most once.
+    /// Searches the slots above `after` for messages that were deleted, and accounts that were erased, by
+    /// `until_ms`. Reads each of their events at most once.
     pub fn deletions(&mut self, after: Slot, until_ms: u64) -> Result<Deletions, Error> {
         let view = self.read(|connection| {
-            let mut statement = connection.prepare_cached(
-                "SELECT eid, ts <= ?2 FROM events WHERE eid > ?1 AND kind = ?3 ORDER BY eid",
+            let mut found = Deletions {
+                last: None,
+                searched_to: schema::read_applied(connection)?.slot.max(after),
+            };
+            let mut messages = connection.prepare_cached(
+                "SELECT eid >> 16, ts FROM events WHERE eid > ?1 AND kind = ?2 ORDER BY eid DESC",
             )?;
-            let bounds = (
-                EventId::last_of(after).to_sql(),
-                to_sql_saturating(until_ms),
-                room_event_kind::DELETED,
-            );
-            let mut found = statement.query(bounds)?;
-            let mut last = None;
-            // Imported events have earlier times, so only a deletion tells where the due ones end.
-            while let Some(row) = found.next()? {
-                let slot = EventId::from_sql(row.get(0)?).slot();
-                if !row.get(1)? {
-                    let searched_to = Slot(slot.0 - 1);
-                    return Ok(Deletions { last, searched_to });
+            let mut accounts = connection.prepare_cached(
+                "SELECT changed_slot, changed_ms FROM erased_accounts
+                 WHERE changed_slot > ?1 ORDER BY changed_slot DESC",
+            )?;
+            for mut newest_first in [
+                messages.query([EventId::last_of(after).to_sql(), room_event_kind::DELETED])?,
+                accounts.query([to_sql(after.0)])?,
+            ] {
+                // Imported events have earlier times, so only a deletion tells where the due ones end.
+                while let Some(row) = newest_first.next()? {
+                    let slot = from_sql(row.get(0)?);
+                    if from_sql(row.get(1)?) <= until_ms {
+                        found.last = found.last.max(Some(Slot(slot)));
+                        break;
+                    }
+                    found.searched_to = found.searched_to.min(Slot(slot.saturating_sub(1)));
                 }
-                last = Some(slot);
             }
-            let searched_to = schema::read_applied(connection)?.slot.max(after);
-            Ok(Deletions { last, searched_to })
+            Ok(found)
         })?;
         Ok(view.value)
     }

@@ -52,6 +52,7 @@ const LATER_TABLES: &[&str] = &[
     "imported_entries",
     "imported_runs",
     "room_retention",
+    "erased_accounts",
 ];
 
 /// Splits a column into the values that format 14 has in its place, and the bytes that this format

@@ -119,7 +119,7 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "the cluster events of the last UPKEEP_PAUSE_SLOTS, once per start",
     ),
     (
-        "(?3 IS NULL OR kind = ?3)",
+        "SELECT eid >> 16, ts FROM events",
         "INTEGER PRIMARY KEY (rowid>?)",
         "in the background, the events since the previous search",
     ),
@@ -164,14 +164,44 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "every row is part of the page",
     ),
     (
-        "SELECT CASE WHEN author = ?4",
+        "SELECT seq, author, ts FROM events",
         "messages_by_room",
-        "at most UNREAD_MESSAGES_MAX rows of an index",
+        "up to the first message that is not due",
     ),
     (
-        "SELECT author, ts,",
+        "SELECT 1 FROM events INDEXED BY messages_by_room",
         "messages_by_room",
-        "at most UNREAD_MESSAGES_MAX rows",
+        "takes the first row",
+    ),
+    (
+        "(author = ?2 OR room = ?3)",
+        "INTEGER PRIMARY KEY (rowid>?)",
+        "at most ERASURE_EVENTS_MAX rows",
+    ),
+    (
+        "WHERE after_event IS NOT NULL",
+        "unfinished_erasures",
+        "takes the first row",
+    ),
+    (
+        "WHERE held_event IS NOT NULL",
+        "SCAN erased_accounts",
+        "when an owner ends a hold",
+    ),
+    (
+        "DELETE FROM invitation_addresses",
+        "SCAN invitation_addresses",
+        "once per erased account, a list of what admins made",
+    ),
+    (
+        "SELECT 1 FROM imported_names LIMIT 1",
+        "SCAN imported_names",
+        "takes the first row",
+    ),
+    (
+        "SELECT 1 FROM room_retention",
+        "SCAN room_retention",
+        "up to the first room with a time, past those that are only on hold",
     ),
     (
         "FROM sessions",

@@ -4,6 +4,7 @@ use proto::v1::{GetRetentionRequest, GetRetentionResponse, RoomRetention};
 use rusqlite::{Connection, params};
 
 use crate::commands::accounts::settings;
+use crate::commands::erased_accounts;
 use crate::commands::retention::{RoomRule, due};
 use crate::error::StorageError;
 use crate::ids::{RoomId, UserId, from_sql};
@@ -34,23 +35,29 @@ fn rooms(connection: &Connection) -> rusqlite::Result<Vec<(RoomId, String, i64)>
     )
 }
 
+fn is_on(connection: &Connection, team_days: u32) -> rusqlite::Result<bool> {
+    Ok(team_days > 0
+        || connection.exists("SELECT 1 FROM room_retention WHERE days > 0 LIMIT 1", [])?)
+}
+
 fn due_rooms(connection: &Connection, now_ms: u64) -> Result<GetRetentionResponse, StorageError> {
     let days = settings::read(connection)?.retention_days;
     let mut found = GetRetentionResponse {
-        is_on: days > 0 || connection.exists("SELECT 1 FROM room_retention LIMIT 1", [])?,
+        is_on: is_on(connection, days)?,
         ..GetRetentionResponse::default()
     };
-    if !found.is_on {
-        return Ok(found);
-    }
-    for (room, ..) in rooms(connection)? {
-        let before_ms = RoomRule::of(connection, room)?.due_before_ms(days, now_ms);
-        if !due(connection, room, before_ms, 1)?.is_empty() {
-            found.due_rooms.push(room.0);
+    if found.is_on {
+        for (room, ..) in rooms(connection)? {
+            let before_ms = RoomRule::of(connection, room)?.due_before_ms(days, now_ms);
+            if !due(connection, room, before_ms, 1)?.is_empty() {
+                found.due_rooms.push(room.0);
+            }
         }
     }
     // Each entry erases further edits, and a quiet team causes none.
-    if connection.exists("SELECT 1 FROM texts_to_forget LIMIT 1", [])? {
+    if erased_accounts::are_unfinished(connection)?
+        || connection.exists("SELECT 1 FROM texts_to_forget LIMIT 1", [])?
+    {
         found.due_rooms.push(0);
     }
     Ok(found)
@@ -103,6 +110,7 @@ fn counted(
             });
         }
     }
+    found.is_on = is_on(connection, found.days)?;
     found.has_more = left == 0;
     Ok(found)
 }

@@ -258,6 +258,7 @@ pub(crate) fn add_followers(
 ) -> rusqlite::Result<()> {
     if let Some(id) = ThreadId::of_event(event)
         && let Some(room_event::Kind::Message(message)) = &mut event.kind
+        && !message.imported
     {
         message.followers = id.followers_behind(connection, Seq(event.seq))?;
     }
@@ -276,6 +277,7 @@ pub(crate) fn add_following(
     for event in events {
         if let Some(id) = ThreadId::of_event(event)
             && let Some(room_event::Kind::Message(message)) = &mut event.kind
+            && !message.imported
         {
             message.following = id.is_news_for(connection, user, Seq(event.seq))?;
         }

@@ -9,13 +9,13 @@ use rusqlite::types::ValueRef;
 use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
-use crate::ids::EventId;
+use crate::ids::{EventId, RoomId, Seq, from_sql, to_sql};
 use crate::search::words::indexed;
 use crate::storage::durable::{self, with_suffix};
 use crate::storage::event_kind::room_event_kind;
 use crate::storage::event_rows;
 use crate::storage::sql::Sql as _;
-use crate::storage::{checkpoint, schema};
+use crate::storage::{checkpoint, lookup, schema};
 use crate::{Error, limits};
 
 /// `PRAGMA user_version` of `search.db`. An index with another version is rebuilt.
@@ -231,14 +231,12 @@ impl Index {
                         {
                             for seq in deleted.expired.into_iter().skip(1) {
                                 count += 1;
-                                replace_text(
-                                    &transaction,
-                                    row.get(2)?,
-                                    crate::ids::to_sql(seq),
-                                    "",
-                                )?;
+                                replace_text(&transaction, row.get(2)?, to_sql(seq), "")?;
                             }
                         }
+                    }
+                    room_event_kind::REACTION_REMOVED => {
+                        add_late_files(&transaction, row.get(2)?, row.get_ref(4)?)?;
                     }
                     _ => {}
                 }
@@ -256,11 +254,7 @@ impl Index {
         };
         transaction.run(
             "UPDATE progress SET eid = ?1, slot = ?2, mark = ?3 WHERE id = 1",
-            params![
-                last,
-                crate::ids::to_sql(indexed.0),
-                fingerprint_of(&transaction, last)?
-            ],
+            params![last, to_sql(indexed.0), fingerprint_of(&transaction, last)?],
         )?;
         transaction.commit()?;
         self.last = last;
@@ -320,6 +314,23 @@ fn replace_text(
     let body = if deleted { "" } else { body };
     let files = file_names(connection, room, seq)?;
     set_text(connection, room, message, body, &files, false)
+}
+
+/// An import reports a file that arrives after its message by a removed reaction without an emoji.
+fn add_late_files(
+    connection: &Connection,
+    room: i64,
+    event: ValueRef<'_>,
+) -> Result<(), StorageError> {
+    let Some(room_event::Kind::ReactionRemoved(change)) = event_rows::kind_of(event)? else {
+        return Ok(());
+    };
+    let seq = to_sql(change.target);
+    if !change.emoji.is_empty() || file_names(connection, room, seq)?.is_empty() {
+        return Ok(());
+    }
+    let text = lookup::newest_text(connection, RoomId(from_sql(room)), Seq(change.target))?;
+    replace_text(connection, room, seq, &text.unwrap_or_default())
 }
 
 /// The `eid` of a message, and whether it is deleted.

@@ -50,6 +50,10 @@ const USER_EVENT_VALUES: usize = 4;
 pub(crate) const INSERT_USER_EVENT: &str =
     "INSERT INTO user_events (eid, user, user_seq, event, crc) VALUES (?1, ?2, ?3, ?4, ?5)";
 
+/// For [`write_user_event`], when only the texts differ.
+pub(crate) const UPDATE_USER_EVENT: &str =
+    "UPDATE user_events SET event = ?4, crc = ?5 WHERE eid = ?1";
+
 /// Writes a row with one of the statements above. `event` is the same afterwards.
 pub(crate) fn write_room_event(
     statement: &mut Statement<'_>,
@@ -94,7 +98,7 @@ const fn mentions_of(kind: &mut room_event::Kind) -> Option<&mut Vec<u64>> {
     }
 }
 
-/// Writes a row with [`INSERT_USER_EVENT`].
+/// Writes a row with [`INSERT_USER_EVENT`] or [`UPDATE_USER_EVENT`].
 pub(crate) fn write_user_event(
     statement: &mut Statement<'_>,
     id: EventId,

@@ -678,8 +678,10 @@ CREATE TABLE imported_names (
     source_key TEXT    PRIMARY KEY,
     kind       INTEGER NOT NULL, -- 1 a new account, 2 one that existed, 3 a room, 4 a picture
     id         INTEGER NOT NULL,
-    name       TEXT    NOT NULL  -- at the time of the import
+    name       TEXT    NOT NULL  -- at the time of the import, or of a later erasure
 ) STRICT, WITHOUT ROWID;
+
+CREATE INDEX imported_names_by_id ON imported_names (kind, id);
 
 -- The entries that imports have brought into each room. A key begins with the entry's time, so the rows of a
 -- room grow at their edge.
@@ -705,3 +707,18 @@ CREATE TABLE room_retention (
     days INTEGER NOT NULL, -- 0: as the team
     hold INTEGER NOT NULL  -- 1: nothing expires
 ) STRICT;
+
+-- Erased accounts, and how far their traces are removed (erased_accounts.rs).
+CREATE TABLE erased_accounts (
+    user         INTEGER PRIMARY KEY,
+    messages     INTEGER NOT NULL, -- 1: its messages are deleted, too
+    after_room   INTEGER,          -- its direct rooms up to this one are renamed; NULL: all are
+    after_event  INTEGER,          -- the events up to this `eid` are examined; NULL: all are
+    held_event   INTEGER,          -- the `eid` of its first message that a hold keeps; NULL for none
+    changed_slot INTEGER NOT NULL, -- when its name was last removed from a row
+    changed_ms   INTEGER NOT NULL
+) STRICT;
+
+CREATE INDEX unfinished_erasures ON erased_accounts (user) WHERE after_event IS NOT NULL;
+
+CREATE INDEX erasures_by_change ON erased_accounts (changed_slot);

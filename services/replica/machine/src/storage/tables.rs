@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 67] = [
+pub(crate) const TABLES: [Table; 68] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -375,5 +375,10 @@ pub(crate) const TABLES: [Table; 67] = [
         name: "room_retention",
         columns: "room, days, hold",
         key: &["room"],
+    },
+    Table {
+        name: "erased_accounts",
+        columns: "user, messages, after_room, after_event, held_event, changed_slot, changed_ms",
+        key: &["user"],
     },
 ];

@@ -24,8 +24,10 @@ mod commands {
     mod calls;
     mod cluster_events;
     mod epochs;
+    mod erased_accounts;
     mod files;
     mod groups;
+    mod import;
     mod invitation_terms;
     mod invitations;
     mod jobs;
@@ -41,6 +43,7 @@ mod commands {
     mod producers;
     mod read_markers;
     mod refusals;
+    mod retention;
     mod rooms;
     mod rules;
     mod settings;

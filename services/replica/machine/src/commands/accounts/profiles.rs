@@ -60,6 +60,7 @@ impl Context<'_> {
         if user == author || !actor.may_manage(self.other_account(user)?.role) {
             return Err(CommandRefusal::RoleTooLow.into());
         }
+        self.require_not_erased(user)?;
         self.require_changeable_password(user)?;
         if self.rules.has(Rule::MAIL_ADDRESS_REVOCATION) {
             // The address may be that of an intruder who knew the old password.
@@ -108,6 +109,7 @@ impl Context<'_> {
         if before == role {
             return Ok(Answer::done());
         }
+        self.require_not_erased(user)?;
         self.require_other_owner(user)?;
         self.require_changeable_role(user, role)?;
         self.store_role(user, role)?;
@@ -174,6 +176,7 @@ impl Context<'_> {
         active: bool,
     ) -> Result<(), CommandError> {
         if active {
+            self.require_not_erased(user)?;
             self.skip_messages_of_suspended_hooks()?;
             self.forget_absence(user)?;
         }

@@ -3,21 +3,22 @@
 //! Must hold: all entries of a command are checked before the first one is written. A message stores no
 //! mention and makes no thread unread.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use proto::v1::import_entry::Kind;
 use proto::v1::{
-    ArchivedEvent, EditedEvent, ImportEntries, ImportEntry, ImportedMessage, MessageEvent,
-    PinEvent, ReactionEvent, TopicEvent, room_event,
+    ArchivedEvent, DeleteFile, EditedEvent, ImportEntries, ImportEntry, ImportedMessage,
+    MessageEvent, PinEvent, ReactionEvent, TopicEvent, room_event,
 };
 use rusqlite::params;
 
-use super::runs::Growing;
+use super::runs::{self, Growing};
+use crate::commands::erased_accounts::Erased;
+use crate::commands::files;
 use crate::commands::messages::Target;
-use crate::commands::{files, mentions};
 use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
-use crate::ids::{RoomId, Seq, UserId, from_sql, next};
+use crate::ids::{RoomId, Seq, UserId, from_sql, next, to_sql};
 use crate::queries::thread_states::ThreadId;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
@@ -42,15 +43,17 @@ impl Context<'_> {
         let kind = self.cache.room_kind(self.connection, room)?;
         kind.filter(|kind| *kind != room_kind::SYSTEM)
             .ok_or(CommandRefusal::NoSuchRoom)?;
-        self.require_valid_entries(room, &command.entries)?;
+        let uploads = self.require_valid_entries(room, &command.entries)?;
         let head = Seq(self.cache.known_room(self.connection, room)?.head);
         let mut runs = Growing::at(self.connection, room, head)?;
+        let due_before_ms = self.due_before_ms(room)?;
         for entry in command.entries {
             if self.imported_seq(room, &entry.key)?.is_some() {
                 continue;
             }
             let (key, at_ms) = (entry.key.clone(), self.at_latest_now(entry.at_ms));
             let message_ms = matches!(entry.kind, Some(Kind::Message(_))).then_some(at_ms);
+            self.jobs_changed |= message_ms.is_some_and(|at_ms| at_ms < due_before_ms);
             let seq = self.import_entry(room, at_ms, entry)?;
             seq.into_iter().for_each(|seq| runs.add(seq, message_ms));
             self.connection.run(
@@ -59,19 +62,31 @@ impl Context<'_> {
             )?;
         }
         runs.store(self.connection, room)?;
+        // Those of entries without effect would count against their owner's limit for a day. This does
+        // nothing to the others.
+        for (file, owner) in uploads {
+            self.delete_file(owner, DeleteFile { file })?;
+        }
+        // A webhook that has all earlier messages need not read through the history.
+        let new_head = Seq(self.cache.known_room(self.connection, room)?.head);
+        self.connection.run(
+            "UPDATE outgoing_hooks SET done = ?3 WHERE room = ?1 AND done = ?2",
+            params![room, head, new_head],
+        )?;
         Ok(Answer::room_changed(room))
     }
 
+    /// Returns the uploads of the new entries, each with its owner.
     fn require_valid_entries(
         &mut self,
         room: RoomId,
         entries: &[ImportEntry],
-    ) -> Result<(), CommandError> {
+    ) -> Result<BTreeMap<u64, UserId>, CommandError> {
         let members = entries
             .iter()
             .filter(|one| matches!(one.kind, Some(Kind::Member(_))));
         let mut is_valid = entries.len() + members.count() <= limits::IMPORT_EVENTS_MAX;
-        let mut used = BTreeSet::new();
+        let mut used = BTreeMap::new();
         for entry in entries.iter().take(limits::IMPORT_EVENTS_MAX) {
             let author = UserId(entry.author);
             self.other_account(author)?;
@@ -94,16 +109,27 @@ impl Context<'_> {
                     is_valid &= topic.chars().nth(limits::TOPIC_CHARS_MAX).is_none()
                         && !topic.chars().any(char::is_control);
                 }
-                Kind::Pin(_) | Kind::Member(_) | Kind::Archive(_) => {}
+                // A bot that joins a room in the slot of its creation would pass for a user who has signed up
+                // (permissions/programs.rs).
+                Kind::Member(_) => {
+                    let query =
+                        "SELECT 1 FROM accounts WHERE id = ?1 AND role = 6 AND created_slot = ?2";
+                    is_valid &= !self
+                        .connection
+                        .exists(query, params![author, to_sql(self.slot.0)])?;
+                }
+                Kind::Pin(_) | Kind::Archive(_) => {}
             }
             // The uploads of a repeated entry have their message already.
             if !uploads.is_empty() && self.imported_seq(room, &entry.key)?.is_none() {
                 self.files_to_send(author, uploads)?;
-                is_valid &= uploads.iter().all(|file| used.insert(*file));
+                is_valid &= uploads
+                    .iter()
+                    .all(|file| used.insert(*file, author).is_none());
             }
         }
         Ok(is_valid
-            .then_some(())
+            .then_some(used)
             .ok_or(CommandRefusal::ImportInvalid)?)
     }
 
@@ -125,10 +151,17 @@ impl Context<'_> {
             false => self.imported_seq(room, &entry.target)?,
         };
         let is_direct = self.cache.known_room(self.connection, room)?.kind == room_kind::DIRECT;
+        let erased = Erased::of(self.connection, author)?;
         match entry.kind {
-            Some(Kind::Message(message)) => self
-                .import_message(origin, entry.key, target, message)
-                .map(Some),
+            Some(Kind::Message(_)) if erased == Erased::AccountAndMessages => Ok(None),
+            Some(Kind::Message(mut message)) => {
+                if erased == Erased::Account {
+                    message.shown_name.clear();
+                }
+                self.import_message(origin, entry.key, target, message)
+                    .map(Some)
+            }
+            Some(Kind::Member(_)) if erased != Erased::Nothing => Ok(None),
             Some(Kind::Member(_) | Kind::Topic(_) | Kind::Archive(_)) if is_direct => Ok(None),
             Some(Kind::Member(_)) => Ok(self.import_member(origin)?),
             Some(Kind::Topic(topic)) => Ok(self.import_topic(origin, topic)?),
@@ -191,6 +224,13 @@ impl Context<'_> {
             self.emit_room_event_at(room, author, at_ms, room_event::Kind::Message(message))?;
         self.attach_files(room, seq, &files)?;
         if let Some(thread) = root {
+            if has_followers || also_in_room {
+                self.connection.run(
+                    "INSERT OR IGNORE INTO thread_markers (user, room, thread, seq, following, has_news)
+                     SELECT user, room, ?3, ?4, 1, 0 FROM members WHERE room = ?2 AND user = ?1",
+                    params![author, room, thread, seq],
+                )?;
+            }
             self.connection.run(
                 "UPDATE thread_markers INDEXED BY followers_by_thread SET seq = ?3
                  WHERE room = ?1 AND thread = ?2 AND following = 1 AND has_news = 0",
@@ -214,14 +254,14 @@ impl Context<'_> {
     ) -> Result<Option<Seq>, CommandError> {
         let of = target.seq.0;
         let rev = match change {
-            // What the author has written here since is newer.
-            Kind::Edit(body) if author == target.author && !self.has_own_edit(target)? => {
+            Kind::Edit(body)
+                if author == target.author && !self.has_newer_edit(target, at_ms)? =>
+            {
                 let edited = EditedEvent {
                     target: of,
                     body,
                     mentions: Vec::new(),
                 };
-                mentions::delete(self.connection, room, target.seq)?;
                 let rev =
                     self.emit_room_event_at(room, author, at_ms, room_event::Kind::Edited(edited))?;
                 self.update_state(target, rev, "edit_seq = excluded.rev", Some(rev), None)?;
@@ -358,16 +398,18 @@ impl Context<'_> {
         })
     }
 
-    /// Whether the message's newest text was written in this chat.
-    fn has_own_edit(&self, target: &Target) -> rusqlite::Result<bool> {
-        let edit: Option<Option<i64>> = self.connection.find_value(
-            "SELECT edit_seq FROM message_states WHERE room = ?1 AND seq = ?2",
+    /// Whether the message's newest text is from a later export, or was written in this chat.
+    fn has_newer_edit(&self, target: &Target, at_ms: u64) -> rusqlite::Result<bool> {
+        let edit = self.connection.find_row(
+            "SELECT e.seq, e.ts FROM message_states s
+             CROSS JOIN events e ON e.room = s.room AND e.seq = s.edit_seq
+             WHERE s.room = ?1 AND s.seq = ?2",
             params![target.room, target.seq],
+            |row| Ok((Seq(from_sql(row.get(0)?)), from_sql(row.get(1)?))),
         )?;
-        let Some(edit) = edit.flatten().map(from_sql) else {
+        let Some((edit, edited_ms)) = edit else {
             return Ok(false);
         };
-        let runs = super::runs::after(self.connection, target.room, Seq(edit.saturating_sub(1)))?;
-        Ok(runs.first().is_none_or(|run| run.first.0 > edit))
+        Ok(edited_ms > at_ms || !runs::contain(self.connection, target.room, edit)?)
     }
 }

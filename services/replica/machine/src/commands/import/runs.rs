@@ -10,19 +10,26 @@ use crate::storage::sql::Sql as _;
 
 /// Consecutive imported events whose messages are in the order of their times.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Run {
-    pub(crate) first: Seq,
-    pub(crate) last: Seq,
+struct Run {
+    first: Seq,
+    last: Seq,
     /// The time of its last message.
     last_ms: u64,
 }
 
-/// The runs that end above `seq`, in order.
-pub(crate) fn after(connection: &Connection, room: RoomId, seq: Seq) -> rusqlite::Result<Vec<Run>> {
+/// The runs that end above `seq`, in order. `limit`: -1 for all.
+fn after(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+    limit: i64,
+) -> rusqlite::Result<Vec<Run>> {
     connection.rows(
         "SELECT first_seq, last_seq, last_ms FROM imported_runs
-         WHERE room = ?1 AND last_seq > ?2 ORDER BY first_seq",
-        params![room, seq],
+         WHERE room = ?1 AND last_seq > ?2 AND first_seq >= ifnull(
+           (SELECT max(first_seq) FROM imported_runs WHERE room = ?1 AND first_seq <= ?2), 0)
+         ORDER BY first_seq LIMIT ?3",
+        params![room, seq, limit],
         |row| {
             Ok(Run {
                 first: Seq(from_sql(row.get(0)?)),
@@ -33,8 +40,32 @@ pub(crate) fn after(connection: &Connection, room: RoomId, seq: Seq) -> rusqlite
     )
 }
 
+/// The run with this event, or else the next one.
+fn from(connection: &Connection, room: RoomId, seq: Seq) -> rusqlite::Result<Option<Run>> {
+    Ok(after(connection, room, Seq(seq.0.saturating_sub(1)), 1)?.pop())
+}
+
+/// Whether the event is imported.
+pub(crate) fn contain(connection: &Connection, room: RoomId, seq: Seq) -> rusqlite::Result<bool> {
+    Ok(from(connection, room, seq)?.is_some_and(|run| run.first <= seq))
+}
+
+/// The `seq` up to which no message after this one is older; `None`: none at all is.
+pub(crate) fn ordered_until(
+    connection: &Connection,
+    room: RoomId,
+    seq: Seq,
+) -> rusqlite::Result<Option<Seq>> {
+    Ok(
+        from(connection, room, seq)?.map(|run| match run.first <= seq {
+            true => run.last,
+            false => Seq(run.first.0 - 1),
+        }),
+    )
+}
+
 /// Above every `seq`.
-pub(crate) const END: Seq = Seq(i64::MAX as u64);
+const END: Seq = Seq(i64::MAX as u64);
 
 /// The stretches above `seq` that are not imported, each between two excluded bounds.
 pub(crate) fn gaps(
@@ -43,8 +74,10 @@ pub(crate) fn gaps(
     mut seq: Seq,
 ) -> rusqlite::Result<Vec<(Seq, Seq)>> {
     let mut gaps = Vec::new();
-    for run in after(connection, room, seq)? {
-        gaps.push((seq, run.first));
+    for run in after(connection, room, seq, -1)? {
+        if run.first.0 - 1 > seq.0 {
+            gaps.push((seq, run.first));
+        }
         seq = run.last;
     }
     gaps.push((seq, END));
@@ -57,12 +90,13 @@ pub(crate) fn skipped(
     room: RoomId,
     mut read: Seq,
 ) -> rusqlite::Result<Seq> {
-    for run in after(connection, room, read)? {
-        let has_unread = connection.exists(
-            "SELECT 1 FROM events INDEXED BY messages_by_room
+    for run in after(connection, room, read, -1)? {
+        let has_unread = run.first.0 - 1 > read.0
+            && connection.exists(
+                "SELECT 1 FROM events INDEXED BY messages_by_room
              WHERE room = ?1 AND seq > ?2 AND seq < ?3 AND kind = 1 AND deleted = 0",
-            params![room, read, run.first],
-        )?;
+                params![room, read, run.first],
+            )?;
         if has_unread {
             break;
         }
@@ -76,7 +110,7 @@ pub(super) struct Growing(Vec<Run>);
 
 impl Growing {
     pub(super) fn at(connection: &Connection, room: RoomId, head: Seq) -> rusqlite::Result<Self> {
-        after(connection, room, Seq(head.0.saturating_sub(1))).map(Self)
+        Ok(Self(from(connection, room, head)?.into_iter().collect()))
     }
 
     /// `message_ms`: the time of the event, if it is a message.

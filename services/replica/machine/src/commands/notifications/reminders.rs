@@ -14,7 +14,7 @@ use crate::commands::messages::require_text;
 use crate::commands::notifications::require_gateway;
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
-use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
+use crate::ids::{RoomId, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::queries::later::subject_of;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
@@ -179,14 +179,24 @@ impl Context<'_> {
         self.post_with_note(bot, cid, post, note)
     }
 
+    /// The room in which the user has received reminders, if any.
+    pub(crate) fn reminder_room(&self, user: UserId) -> Result<Option<RoomId>, CommandError> {
+        match self.known_reminder_bot()? {
+            Some(bot) => self.find_direct_room(&[user.min(bot).0, user.max(bot).0]),
+            None => Ok(None),
+        }
+    }
+
+    fn known_reminder_bot(&self) -> rusqlite::Result<Option<UserId>> {
+        let query = "SELECT user FROM service_accounts WHERE purpose = ?1";
+        let known: Option<i64> = self.connection.find_value(query, [REMINDERS])?;
+        Ok(known.map(|known| UserId(from_sql(known))))
+    }
+
     /// Created for the first reminder, with a name that is free.
     fn reminder_bot(&mut self) -> Result<UserId, CommandError> {
-        let known: Option<i64> = self.connection.find_value(
-            "SELECT user FROM service_accounts WHERE purpose = ?1",
-            [REMINDERS],
-        )?;
-        if let Some(known) = known {
-            return Ok(UserId(from_sql(known)));
+        if let Some(known) = self.known_reminder_bot()? {
+            return Ok(known);
         }
         let mut name = names::person("Reminders", self.rules)?;
         let mut number = 1;

@@ -144,8 +144,8 @@ impl Context<'_> {
             is_mailed,
         } = link.ok_or(CommandRefusal::PasswordLinkInvalid)?;
         self.require_changeable_password(user)?;
-        if !is_mailed {
-            // The address may be that of an intruder who knew the old password.
+        // The address may be that of an intruder who knew the old password. An imported account had none.
+        if !is_mailed && self.known_account(user)?.password_slot != 0 {
             self.delete_mail_address(user)?;
             self.store_address(user, "", "")?;
         }

@@ -135,7 +135,7 @@ impl Context<'_> {
         Ok(terms.ok_or(CommandRefusal::DeviceSessionNeeded)?)
     }
 
-    pub(super) fn require_confirmed(
+    pub(crate) fn require_confirmed(
         &self,
         author: UserId,
         session: &[u8],

@@ -20,21 +20,25 @@ pub(super) fn page(
     connection: &Connection,
     request: &ExportMessagesRequest,
 ) -> Result<ExportedMessages, StorageError> {
-    let (room, most) = (RoomId(request.room), limits::EXPORTED_MESSAGES_MAX);
+    let room = RoomId(request.room);
+    let most = match request.author != 0 && !request.with_files {
+        true => limits::EXPORT_SEARCHED_MAX,
+        false => limits::EXPORTED_MESSAGES_MAX,
+    };
     let [after, head] = [request.after, request.head].map(to_sql_saturating);
     let bounds = [to_sql(room.0), after, head, most as i64];
     let seq = |row: &rusqlite::Row<'_>| Ok((row.get::<_, i64>(0)?, row.get::<_, bool>(1)?));
     // Each candidate, and whether it is wanted.
     let candidates = match request.replies_to {
         _ if request.with_files => connection.rows(
-            "SELECT DISTINCT seq, 1 FROM files
-             WHERE room = ?1 AND seq > ?2 AND seq <= ?3 AND room > 0 ORDER BY seq LIMIT ?4",
+            "SELECT seq, 1 FROM files
+             WHERE room = ?1 AND seq > ?2 AND seq <= ?3 AND room > 0 GROUP BY seq ORDER BY seq LIMIT ?4",
             bounds,
             seq,
         )?,
         _ if request.author != 0 => connection.rows(
-            "SELECT seq, kind = 1 AND author = ?5 FROM events
-             WHERE room = ?1 AND seq > ?2 AND seq <= ?3 ORDER BY seq LIMIT ?4",
+            "SELECT seq, author = ?5 FROM events INDEXED BY messages_by_room
+             WHERE room = ?1 AND seq > ?2 AND seq <= ?3 AND kind = 1 AND deleted = 0 ORDER BY seq LIMIT ?4",
             [bounds[0], after, head, bounds[3], to_sql(request.author)],
             seq,
         )?,
@@ -64,7 +68,7 @@ pub(super) fn page(
         page.messages.extend(
             as_of(connection, event, head)?.inspect(|message| bytes += message.encoded_len()),
         );
-        if bytes >= limits::PAGE_BYTES_MAX {
+        if bytes >= limits::PAGE_BYTES_MAX || page.messages.len() >= limits::EXPORTED_MESSAGES_MAX {
             page.next = from_sql(seq);
             break;
         }

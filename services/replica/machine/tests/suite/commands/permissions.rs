@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::support::sign_in::{self, ANN, BEN, OWNER, Team};
 use crate::support::token;
 use crate::support::workspace::{
     ADMIN, ELSEWHERE, FIRST, PHC, Room, RoomCase, SUBJECT, Workspace, device_session, message,
@@ -15,7 +16,9 @@ use machine::{
     AccountKey, Caller, HistoryRange, ReadRefusal, Reader, Related, Role, RoomId, Seq, UserId,
 };
 use prost::Message as _;
-use proto::v1::{Command, CreateSession, RefusalCode, SetActive, SetPassword, command::Body};
+use proto::v1::{
+    Command, CreateSession, EraseAccount, RefusalCode, SetActive, SetPassword, command::Body,
+};
 
 /// The letters in the tables. `all` stands for all of them, `-` for none.
 const ROLES: [(char, Role); 6] = [
@@ -112,6 +115,13 @@ change_team             OA
 delete_hook             OA
 create_bot              OA
 record_test_mail        OA
+import                  O
+record_transfer:import  O
+record_transfer:public  OA
+record_transfer:all     O
+record_transfer:own     all
+set_retention           O
+expire_messages         -
 create_account          -
 post_cluster_event      -
 start_push              -
@@ -330,11 +340,44 @@ fn enforces_permissions_in_the_workspace() {
     }
     // The same: tests/suite/commands/pictures.rs.
     assert!(missing.remove("add_emoji"));
+    // It cannot be undone, so the next test has new accounts for each cell.
+    assert!(missing.remove("erase_account"));
     assert_eq!(
         missing,
         BTreeSet::new(),
         "commands without a row in this test"
     );
+}
+
+/// Property: every role can erase its own account, and another one only if it manages that.
+#[test]
+fn enforces_who_erases_whom() {
+    for (letter, role) in ROLES {
+        let mut team = Team::new();
+        team.send(OWNER, set_role(ANN, role)).unwrap();
+        for (user, letters, allowed) in [
+            (4711, "OA", Err(RefusalCode::NotFound)),
+            (BEN, "OA", Ok(())),
+            (sign_in::ADMIN, "O", Ok(())),
+            (ANN, "OAMmgb", Ok(())),
+        ] {
+            let erase = EraseAccount {
+                user,
+                messages: false,
+                session: token(ANN),
+            };
+            let expected = if letters.contains(letter) {
+                allowed
+            } else {
+                Err(RefusalCode::Forbidden)
+            };
+            assert_eq!(
+                team.send(ANN, Body::EraseAccount(erase)),
+                expected,
+                "{role:?} to {user}"
+            );
+        }
+    }
 }
 
 /// Property: a deactivated account can do and read nothing. When it is activated again, it has its
@@ -391,6 +434,7 @@ fn denies_everything_to_deactivated_accounts() {
                             | Body::UsePasswordLink(_)
                             | Body::FinishComparison(_)
                             | Body::EndExpiredSessions(_)
+                            | Body::ExpireMessages(_)
                     );
                     let answer = workspace.answer(SUBJECT, body.clone());
                     if needs_account {

@@ -2,6 +2,7 @@
 
 #![allow(dead_code, unreachable_pub, reason = "every test uses another part")]
 
+pub mod history;
 pub mod logs;
 pub mod model;
 pub mod sign_in;

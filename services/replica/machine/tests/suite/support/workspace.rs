@@ -3,7 +3,7 @@
 use machine::{Role, RoomId};
 use proto::v1::{RefusalCode, command::Body, outcome, *};
 
-use crate::support::{Fixture, command, elected, post, token};
+use crate::support::{Fixture, command, elected, history, post, token};
 
 /// The accounts: the first owner, the account under test, another member of each room, a member of
 /// `general` only, and an admin.
@@ -544,6 +544,9 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         }),
         Body::FinishComparison(FinishComparison::default()),
         Body::EndExpiredSessions(EndExpiredSessions {}),
+        history::entries(1, Vec::new()),
+        history::retention(0, 0, false),
+        history::expire(1),
         crate::support::sign_up(0, &format!("New {fresh}"), fresh)
             .body
             .unwrap(),
@@ -551,6 +554,18 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
         set_active(SUBJECT),
     ];
     let mut workspace_commands: Vec<_> = own.map(|body| (name(&body).to_owned(), body)).into();
+    for (row, kind) in [
+        ("import", record_transfer::Kind::Import),
+        ("public", record_transfer::Kind::ExportPublic),
+        ("all", record_transfer::Kind::ExportAll),
+        ("own", record_transfer::Kind::ExportOwn),
+    ] {
+        let body = Body::RecordTransfer(RecordTransfer {
+            kind: kind.into(),
+            detail: String::new(),
+        });
+        workspace_commands.push((format!("{}:{row}", name(&body)), body));
+    }
     for (target, user) in [("member", user), ("admin", ADMIN)] {
         for body in [
             set_active(user),
