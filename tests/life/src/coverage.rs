@@ -35,6 +35,8 @@ pub(crate) enum Goal {
     /// An account with a second factor has tried to sign in without it.
     SecondFactorSkipped,
     Identity(Occasion),
+    /// A step that the oracle has judged has deleted a message.
+    Expired,
     FindingAccepted,
     SkippedStepRefused,
     /// A token that another token has created was seen to work.
@@ -67,6 +69,7 @@ impl Coverage {
         let mut goals = vec![Goal::TargetIsAuthor, Goal::Retry, Goal::OutOfOrder];
         goals.extend([
             Goal::LeaseTakenOver,
+            Goal::Expired,
             Goal::FindingAccepted,
             Goal::SkippedStepRefused,
             Goal::ChildWorks,
@@ -169,6 +172,7 @@ impl Coverage {
             Body::SetActive(command) => command.user,
             Body::ResetPassword(command) => command.user,
             Body::RestoreAccess(command) => command.user,
+            Body::EraseAccount(command) => command.user,
             Body::AddMember(command) => command.user,
             Body::RemoveMember(command) => command.user,
             Body::DeleteHook(command) => command.hook,

@@ -6,6 +6,7 @@
 
 mod bodies;
 mod draw;
+mod history;
 mod later;
 mod pictures;
 mod sign_in;
@@ -114,6 +115,11 @@ impl Generator {
             Step::Inspect { seed },
             Step::CheckForDamage,
         ];
+        let mut founding: Vec<Kind> = FOUNDING.into_iter().rev().collect();
+        if random.per_mille(300) {
+            // An empty cluster then has accounts before it has an owner.
+            founding.push(Kind::Import);
+        }
         Self {
             serial: 0,
             kinds,
@@ -121,7 +127,7 @@ impl Generator {
             favourite: random.pick(&Standing::ALL),
             is_thorough: seed.is_multiple_of(5),
             version,
-            founding: FOUNDING.into_iter().rev().collect(),
+            founding,
             steps_left,
             ending,
             sent: Vec::new(),

@@ -10,7 +10,7 @@ use proto::v1::Batch;
 
 use crate::coverage::{Coverage, Goal};
 use crate::oracle::retries::Answers;
-use crate::oracle::{commands, queries, sign_in};
+use crate::oracle::{accepted, commands, history, queries, sign_in};
 use crate::origin::Origin;
 use crate::replica::Replica;
 use crate::step::{Content, Proposal, Step};
@@ -118,6 +118,13 @@ impl Life {
         self.team.version = self.team.version.max(batch.version);
         self.coverage.reach(Goal::Version(self.team.version));
         let now_ms = applied.timestamp.0;
+        history::check_keys(&self.team, &applied.effects)?;
+        if let ([command], [outcome]) = (&batch.commands[..], &applied.outcomes[..])
+            && accepted(outcome).is_some()
+            && history::check_expiry(&self.team, command, &applied.effects, now_ms)?
+        {
+            self.coverage.reach(Goal::Expired);
+        }
         let answers = batch.commands.iter().zip(&applied.outcomes);
         for (index, (command, outcome)) in answers.enumerate() {
             self.answers.check(outcome)?;

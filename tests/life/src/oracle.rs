@@ -1,6 +1,7 @@
 //! Judges the answers to commands and to queries.
 
 pub(crate) mod commands;
+pub(crate) mod history;
 pub(crate) mod queries;
 pub(crate) mod retries;
 pub(crate) mod sign_in;

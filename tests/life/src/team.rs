@@ -5,6 +5,7 @@
 //! machine's answers and predicts none, so it may believe in more than exists: an ended session, or
 //! an active account for a deleted webhook.
 
+mod history;
 mod learn;
 mod read;
 pub(crate) mod sign_in;
@@ -54,6 +55,7 @@ pub(crate) struct Team {
     /// The node and the slot of the latest report of an unreachable voter.
     pub(crate) silence: (u64, u64),
     pub(crate) sign_in: sign_in::SignIn,
+    pub(crate) history: history::History,
 }
 
 #[derive(Debug)]
@@ -87,6 +89,8 @@ pub(crate) struct Message {
     pub(crate) room: u64,
     pub(crate) seq: u64,
     pub(crate) author: u64,
+    pub(crate) at_ms: u64,
+    pub(crate) is_imported: bool,
 }
 
 #[derive(Clone, Copy, Default, Debug)]
@@ -218,6 +222,7 @@ impl Team {
     pub(crate) fn may_see_mark(&self, user: u64, mark: u64) -> bool {
         self.places.of(mark).iter().any(|place| match *place {
             Place::Message { room, seq } if self.deleted.contains(&(room, seq)) => false,
+            Place::Account(owner) if self.history.erased.contains_key(&owner) => false,
             _ if user == GATEWAY => true,
             Place::Message { room, .. } => self.may_read(user, room),
             Place::Room(room) => self.may_see_room(user, room),

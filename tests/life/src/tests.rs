@@ -3,8 +3,8 @@
 use proto::v1::command::Body;
 use proto::v1::proof::First;
 use proto::v1::{
-    Batch, Command, CreateAccount, CreateRoom, Nonce, PostMessage, Proof, Role, SetPassword,
-    StartSession,
+    Batch, Command, CreateAccount, CreateRoom, ExpireMessages, Nonce, PostMessage, Proof, Role,
+    SetPassword, StartSession,
 };
 
 use crate::life::Life;
@@ -129,6 +129,27 @@ fn reports_what_a_query_must_not_show() {
     assert_eq!(violated_with(is_no_admin, &inspect), Some("private"));
     let is_deleted = |life: &mut Life| life.team.deleted.extend([(2, 3)]);
     assert_eq!(violated_with(is_deleted, &inspect), Some("private"));
+}
+
+#[test]
+fn reports_a_wrong_count_a_missed_expiry_and_what_remains_of_an_erased_account() {
+    let inspect = Step::Inspect { seed: 0 };
+    let is_foreign = |life: &mut Life| life.team.messages[0].author = 2;
+    assert_eq!(violated_with(is_foreign, &inspect), Some("unread"));
+    let is_erased = |life: &mut Life| life.team.history.erased.extend([(1, false)]);
+    assert_eq!(violated_with(is_erased, &inspect), Some("erased"));
+
+    let step = command(4, 0, Body::ExpireMessages(ExpireMessages { room: 2 }));
+    let Step::Propose(proposal) = batch(1025, vec![step]) else {
+        unreachable!("a batch is proposed");
+    };
+    let much_later = Step::Propose(Proposal {
+        at_ms: 1 << 40,
+        ..proposal
+    });
+    assert_eq!(violated_with(|_| {}, &much_later), None);
+    let has_rule = |life: &mut Life| life.team.history.rules.entry(0).or_default().days = 1;
+    assert_eq!(violated_with(has_rule, &much_later), Some("as-due"));
 }
 
 #[test]

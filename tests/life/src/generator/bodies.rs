@@ -166,11 +166,6 @@ impl Draw<'_> {
             Kind::ChangeGroup => self.change_group(),
             Kind::DeleteGroup => self.delete_group(),
             Kind::ChangeTeam => self.change_team(),
-            Kind::Import => (GATEWAY, Body::Import(v1::Import::default())),
-            Kind::RecordTransfer => (GATEWAY, Body::RecordTransfer(v1::RecordTransfer::default())),
-            Kind::SetRetention => (GATEWAY, Body::SetRetention(v1::SetRetention::default())),
-            Kind::ExpireMessages => (GATEWAY, Body::ExpireMessages(v1::ExpireMessages::default())),
-            Kind::EraseAccount => (GATEWAY, Body::EraseAccount(v1::EraseAccount::default())),
             Kind::StartSession => self.start_session(),
             Kind::ConfirmSession => self.confirm_session(),
             Kind::IssueTicket => self.issue_ticket(),
@@ -258,14 +253,21 @@ impl Draw<'_> {
             // Messages.
             Kind::PostMessage => self.post(),
             Kind::EditMessage => {
-                let (Message { room, seq, author }, body) = (self.message(), self.text());
+                let (
+                    Message {
+                        room, seq, author, ..
+                    },
+                    body,
+                ) = (self.message(), self.text());
                 (
                     self.or_anybody(author),
                     body!(EditMessage { room, seq, body }),
                 )
             }
             Kind::DeleteMessage => {
-                let Message { room, seq, author } = self.message();
+                let Message {
+                    room, seq, author, ..
+                } = self.message();
                 (self.or_anybody(author), body!(DeleteMessage { room, seq }))
             }
             Kind::TakeAwayMessage => {
@@ -399,6 +401,13 @@ impl Draw<'_> {
                     body!(DeleteFile { file }),
                 )
             }
+
+            // Moving in and out.
+            Kind::Import => self.import(),
+            Kind::RecordTransfer => self.record_transfer(),
+            Kind::SetRetention => self.set_retention(),
+            Kind::ExpireMessages => self.expire_messages(),
+            Kind::EraseAccount => self.erase_account(),
 
             // Notifications.
             Kind::ChangeNotifications => {

@@ -70,7 +70,7 @@ impl Draw<'_> {
     }
 
     /// An owner and a file that has no place yet, or else any of both.
-    fn complete_upload(&mut self) -> (u64, u64) {
+    pub(super) fn complete_upload(&mut self) -> (u64, u64) {
         let files = self.team.files.iter();
         let files = files.filter(|(_, file)| !file.sent && file.received == file.size);
         let uploads: Vec<(u64, u64)> = files.map(|(id, file)| (file.owner, *id)).collect();

@@ -210,7 +210,7 @@ impl Draw<'_> {
     }
 
     /// The latest of the account, or else any session or token.
-    fn session(&mut self, user: u64) -> Vec<u8> {
+    pub(super) fn session(&mut self, user: u64) -> Vec<u8> {
         let team = self.team;
         match team.sign_in.sessions.get(&user) {
             Some(session) if !self.odd() => session.clone(),

@@ -5,6 +5,7 @@
 use machine::UserId;
 use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
+use proto::v1::record_transfer::Kind as Transfer;
 use proto::v1::restore_access::Change;
 use proto::v1::{Command, Outcome, Role};
 
@@ -31,6 +32,10 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
     let is_in = |room: u64| team.may_read(author, room);
     let is_admin = team.is(author, Account::is_admin);
     let is_insider = team.is(author, Account::is_insider);
+    let is_owner = team.is(author, Account::is_owner);
+    let manages = |user: u64| {
+        is_owner || is_admin && team.accounts.get(&user).is_some_and(|one| !one.is_admin())
+    };
     match body {
         Body::PostNotice(_) => author == UserId::REPLICAS.0,
         Body::CreateAccount(_)
@@ -46,17 +51,30 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         | Body::UsePasswordLink(_)
         | Body::FinishComparison(_)
         | Body::EndExpiredSessions(_)
+        | Body::ExpireMessages(_)
         | Body::ReportTokenUse(_) => author == GATEWAY,
-        Body::SetSignUpMode(_) => team.is(author, Account::is_owner),
+        Body::SetSignUpMode(_) => is_owner,
         Body::SetActive(set) => is_admin || (set.user == author && team.is_active(author)),
-        Body::ChangeSignIn(_) => team.is(author, Account::is_owner),
+        Body::ChangeSignIn(_) => is_owner,
         // An operator sends it without an account.
         Body::RestoreAccess(restore) => {
-            let is_below = |account: &Account| !account.is_admin();
-            let manages = team.is(author, Account::is_owner)
-                || is_admin && team.accounts.get(&restore.user).is_some_and(is_below);
             let makes_owner = matches!(restore.change, Some(Change::MakeOwner(_)));
-            author == GATEWAY || manages && restore.user != author && !makes_owner
+            author == GATEWAY || manages(restore.user) && restore.user != author && !makes_owner
+        }
+        Body::EraseAccount(erase) => {
+            manages(erase.user) || erase.user == author && team.is_active(author)
+        }
+        Body::Import(_) => author == GATEWAY || is_owner,
+        Body::RecordTransfer(record) => {
+            author == GATEWAY
+                || match record.kind() {
+                    Transfer::Import | Transfer::ExportAll => is_owner,
+                    Transfer::ExportPublic => is_admin,
+                    Transfer::ExportOwn => team.is_active(author),
+                }
+        }
+        Body::SetRetention(rule) => {
+            is_owner && (rule.room == 0 || team.may_see_room(author, rule.room))
         }
         Body::ApplyIdentity(apply) if apply.occasion() != Occasion::Link => author == GATEWAY,
         Body::SetRole(_)

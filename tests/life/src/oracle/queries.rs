@@ -8,7 +8,10 @@ use std::fmt::Debug;
 
 use machine::search::{Index, Search};
 use machine::{Caller, FileId, HistoryRange, ReadRefusal, Reader, Related, RoomId, Seq, UserId};
-use proto::v1::ListMailAddressesRequest;
+use proto::v1::{
+    ExportMessagesRequest, GetRetentionRequest, ListMailAddressesRequest, OutlineRequest,
+    SetRetention, TransferRequest, transfer_request, transfer_response,
+};
 use simulator::environment::random::Random;
 
 use crate::coverage::{Coverage, Goal};
@@ -20,7 +23,7 @@ use crate::team::{Account, GATEWAY, Purpose, Team};
 use crate::violation::{Checked, require};
 
 /// Queries that must have shown a mark to someone, or the search for leaks in them proves nothing.
-pub(crate) const QUERIES_WITH_MARKS: [&str; 13] = [
+pub(crate) const QUERIES_WITH_MARKS: [&str; 15] = [
     "history",
     "related",
     "threads",
@@ -34,6 +37,8 @@ pub(crate) const QUERIES_WITH_MARKS: [&str; 13] = [
     "hooks",
     "notifications",
     "tail",
+    "export",
+    "retention",
 ];
 
 struct Inspection<'a> {
@@ -69,6 +74,7 @@ pub(crate) fn inspect(
     }
     inspection.descendants()?;
     super::sign_in::compare_accounts(&mut inspection.reader, team)?;
+    inspection.export()?;
     inspection.gateway()
 }
 
@@ -127,6 +133,7 @@ impl Inspection<'_> {
         self.shows(user, "user state", &state)?;
         for joined in state.iter().flat_map(|state| &state.rooms) {
             allow(team.may_read(user, joined.room), user, "user state", joined)?;
+            super::history::check_unread(team, user, joined)?;
         }
         let people = self.reader.people(id)?.value;
         self.shows(user, "people", &people)?;
@@ -208,6 +215,25 @@ impl Inspection<'_> {
         self.shows_admins(user, "audit", audit.as_ref())?;
         let storage = self.reader.storage(id)?.value;
         self.shows_admins(user, "storage", storage.as_ref())?;
+        let request = GetRetentionRequest {
+            user,
+            now_ms: self.random.pick(&EDGES),
+            preview: self.random.per_mille(500).then(|| SetRetention {
+                room: self.random.between(0, 4),
+                days: 1,
+                hold: false,
+            }),
+        };
+        let retention = self.reader.retention(&request)?.value;
+        self.shows_admins(user, "retention", retention.as_ref())?;
+        for listed in retention.iter().flat_map(|found| &found.rooms) {
+            allow(
+                self.team.may_see_room(user, listed.room),
+                user,
+                "retention",
+                listed,
+            )?;
+        }
         let jobs = self.reader.jobs(Caller::User(id))?.value;
         self.shows_admins(user, "jobs", jobs.as_ref())?;
         // Admins see the addresses in it, which have marks.
@@ -251,6 +277,45 @@ impl Inspection<'_> {
                 format!("the token {child:?} outlives its parent {parent:?}")
             })?;
             self.coverage.reach(goal);
+        }
+        Ok(())
+    }
+
+    /// An export has every room, but nothing that is deleted or erased.
+    fn export(&mut self) -> Checked {
+        use transfer_request::Kind as Request;
+        let key_prefix = "s/".to_owned();
+        let mut requests = vec![Request::Outline(OutlineRequest { key_prefix })];
+        for room in self.some_of(
+            self.team.rooms.keys().copied().collect(),
+            INSPECTED_ITEMS_MAX,
+        ) {
+            let messages = self.team.messages.iter().filter(|one| one.room == room);
+            let message = self
+                .random
+                .pick_any(&messages.copied().collect::<Vec<_>>())
+                .unwrap_or_default();
+            requests.push(Request::Messages(ExportMessagesRequest {
+                room,
+                head: self.random.pick(&[message.seq, u64::MAX]),
+                after: self.cursor().unwrap_or(0),
+                replies_to: self.random.pick(&[0, 0, message.seq]),
+                with_files: self.random.per_mille(200),
+                author: self.random.pick(&[0, 0, message.author]),
+            }));
+        }
+        for request in requests {
+            let answer = self.reader.transfer(TransferRequest {
+                kind: Some(request),
+            });
+            require(answer.is_ok(), "no-error", || {
+                format!("an export gets {answer:?}")
+            })?;
+            self.shows(GATEWAY, "export", &answer)?;
+            if let Ok(Some(transfer_response::Kind::Outline(outline))) = answer.map(|one| one.kind)
+            {
+                super::history::check_erased(self.team, &outline)?;
+            }
         }
         Ok(())
     }

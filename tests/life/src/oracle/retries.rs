@@ -21,7 +21,7 @@ impl Answers {
         let key = (outcome.author, outcome.cid.clone());
         if let Some(first) = self.0.get(&key) {
             let holds = if outcome.duplicate {
-                first.slot == outcome.slot && first.result == outcome.result
+                first.slot == outcome.slot && is_same(first, outcome)
             } else {
                 !matches!(first.result, Some(Answer::MessagePosted(_)))
             };
@@ -33,5 +33,17 @@ impl Answers {
             self.0.insert(key, outcome.clone());
         }
         Ok(())
+    }
+}
+
+/// An erased account has lost the name in its first answer.
+fn is_same(first: &Outcome, again: &Outcome) -> bool {
+    match (&first.result, &again.result) {
+        (Some(Answer::AccountCreated(first)), Some(Answer::AccountCreated(again)))
+            if again.name.starts_with("Former member ") =>
+        {
+            first.user == again.user
+        }
+        (first, again) => first == again,
     }
 }

@@ -3,8 +3,8 @@
 use proto::v1::command::Body;
 use proto::v1::outcome::Result as Answer;
 use proto::v1::{
-    AccountCreated, Command, Effect, Outcome, RenewLease, Role, RoomEvent, UserEvent, effect,
-    job_progress, notice, room_event, user_event,
+    AccountCreated, AppendFile, Command, CreateFile, Effect, Import, Outcome, RenewLease, Role,
+    RoomEvent, UserEvent, effect, job_progress, notice, room_event, user_event,
 };
 
 use crate::marks::{Place, mark, marks_in};
@@ -30,6 +30,17 @@ impl Team {
         match (body, answer) {
             // These answer with an account that may have existed.
             (Body::ApplyIdentity(_) | Body::UsePasswordLink(_), _) => {}
+            (
+                Body::Import(Import {
+                    owner,
+                    step: Some(step),
+                }),
+                _,
+            ) => self.learn_import(*owner, step, answer),
+            (Body::SetRetention(rule), _) => {
+                self.history.rules.insert(rule.room, *rule);
+            }
+            (Body::EraseAccount(erase), _) => self.learn_erasure(erase),
             (_, Answer::AccountCreated(created)) => self.learn_account(body, created, outcome.slot),
             (_, Answer::SenderSessionOpened(opened)) => {
                 self.producers.insert(opened.session, (author, 1));
@@ -72,21 +83,9 @@ impl Team {
                     .push((created.invitation, invitation.secret_hash, role));
             }
             (Body::CreateFile(file), Answer::FileCreated(created)) => {
-                let upload = File {
-                    owner: author,
-                    size: file.size,
-                    mark: marks_in(&file.name).next(),
-                    ..File::default()
-                };
-                self.files.insert(created.file, upload);
-                self.places.add(&file.name, own);
+                self.learn_upload(author, created.file, file);
             }
-            (Body::AppendFile(append), _) => {
-                let bytes: u64 = append.chunks.iter().map(|one| u64::from(one.size)).sum();
-                if let Some(file) = self.files.get_mut(&append.file) {
-                    file.received = file.received.max(append.offset.saturating_add(bytes));
-                }
-            }
+            (Body::AppendFile(append), _) => self.learn_content(append),
             (Body::SetPicture(set), _) => self.learn_picture(set.file),
             (Body::AddEmoji(add), _) => self.learn_picture(add.file),
             (Body::AddReminder(reminder), _) => {
@@ -157,7 +156,25 @@ impl Team {
         }
     }
 
-    fn learn_picture(&mut self, file: u64) {
+    pub(super) fn learn_upload(&mut self, owner: u64, id: u64, file: &CreateFile) {
+        let upload = File {
+            owner,
+            size: file.size,
+            mark: marks_in(&file.name).next(),
+            ..File::default()
+        };
+        self.files.insert(id, upload);
+        self.places.add(&file.name, Place::Account(owner));
+    }
+
+    pub(super) fn learn_content(&mut self, append: &AppendFile) {
+        let bytes: u64 = append.chunks.iter().map(|one| u64::from(one.size)).sum();
+        if let Some(file) = self.files.get_mut(&append.file) {
+            file.received = file.received.max(append.offset.saturating_add(bytes));
+        }
+    }
+
+    pub(super) fn learn_picture(&mut self, file: u64) {
         if let Some(file) = self.files.get_mut(&file) {
             file.sent = true;
             let name = file.mark.map(mark).unwrap_or_default();
@@ -214,7 +231,7 @@ impl Team {
                 let used = invitations.find(|(_, hash, _)| *hash == sign_up.invitation);
                 account.purpose = Purpose::Person;
                 account.role = match used {
-                    _ if self.accounts.is_empty() => Role::Owner,
+                    _ if !self.accounts.values().any(Account::is_owner) => Role::Owner,
                     Some((_, _, role)) => *role,
                     None => Role::Member,
                 };
@@ -257,7 +274,21 @@ impl Team {
         match &event.kind {
             Some(room_event::Kind::Message(message)) => {
                 let place = Place::Message { room, seq };
-                self.messages.push(Message { room, seq, author });
+                self.messages.push(Message {
+                    room,
+                    seq,
+                    author,
+                    at_ms: event.timestamp_ms,
+                    is_imported: message.imported,
+                });
+                if message.imported {
+                    self.history
+                        .keys
+                        .insert((room, message.cid.clone()), author);
+                }
+                for missing in &message.missing_files {
+                    self.places.add(&missing.name, place);
+                }
                 self.places.publish(&message.body, place);
                 for file in &message.files {
                     self.places.publish(&file.name, place);
@@ -270,6 +301,8 @@ impl Team {
             }
             Some(room_event::Kind::Deleted(deleted)) => {
                 self.deleted.insert((room, deleted.target));
+                self.deleted
+                    .extend(deleted.expired.iter().map(|seq| (room, *seq)));
             }
             Some(room_event::Kind::Created(new)) => self.places.add(&new.name, Place::Room(room)),
             Some(room_event::Kind::Renamed(new)) => self.places.add(&new.name, Place::Room(room)),

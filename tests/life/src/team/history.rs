@@ -1,0 +1,99 @@
+//! Follows imports, the rules of retention, and erased accounts.
+
+use std::collections::BTreeMap;
+
+use machine::RoomId;
+use proto::v1::import::Step;
+use proto::v1::outcome::Result as Answer;
+use proto::v1::{AccountCreated, EraseAccount, ImportPerson, Role, RoomKind, SetRetention};
+
+use crate::marks::Place;
+use crate::team::{Account, Message, Purpose, Room, Team};
+
+const DAY_MS: u64 = 24 * 60 * 60 * 1000;
+
+#[derive(Default, Debug)]
+pub(crate) struct History {
+    /// The room and the key of each imported message, with its author.
+    pub(crate) keys: BTreeMap<(u64, Vec<u8>), u64>,
+    /// By room; 0 is the team.
+    pub(crate) rules: BTreeMap<u64, SetRetention>,
+    /// The erased accounts, and whether their messages go, too.
+    pub(crate) erased: BTreeMap<u64, bool>,
+}
+
+impl History {
+    pub(crate) fn is_held(&self, room: u64) -> bool {
+        self.rules.get(&room).is_some_and(|rule| rule.hold)
+    }
+
+    pub(crate) fn is_due(&self, message: &Message, now_ms: u64) -> bool {
+        let rules = [message.room, 0].map(|room| self.rules.get(&room));
+        let rule = rules.into_iter().flatten().find(|rule| rule.days > 0);
+        !self.is_held(message.room)
+            && rule.is_some_and(|rule| message.at_ms + u64::from(rule.days) * DAY_MS < now_ms)
+    }
+}
+
+impl Team {
+    /// For an accepted step. `owner`: the account that it names.
+    pub(super) fn learn_import(&mut self, owner: u64, step: &Step, answer: &Answer) {
+        match (step, answer) {
+            (Step::Person(person), Answer::AccountCreated(account)) => {
+                self.learn_imported_person(person, account);
+            }
+            (Step::Room(new), Answer::RoomChanged(changed)) => {
+                let kind = match (new.room, new.people.is_empty(), new.private) {
+                    (0, false, _) => RoomKind::Direct,
+                    (0, true, true) => RoomKind::Private,
+                    _ => RoomKind::Public,
+                };
+                self.learn_empty_room(changed.room, kind);
+            }
+            (Step::CreateFile(file), Answer::FileCreated(created)) => {
+                self.learn_upload(owner, created.file, file);
+            }
+            (Step::AppendFile(append), _) => self.learn_content(append),
+            (Step::Picture(picture), _) => self.learn_picture(picture.file),
+            _ => {}
+        }
+    }
+
+    pub(super) fn learn_erasure(&mut self, erase: &EraseAccount) {
+        *self.history.erased.entry(erase.user).or_default() |= erase.messages;
+        self.sign_in.factors.remove(&erase.user);
+        self.change(erase.user, |account| account.active = false);
+    }
+
+    fn learn_imported_person(&mut self, person: &ImportPerson, found: &AccountCreated) {
+        if self.accounts.contains_key(&found.user) {
+            return;
+        }
+        let role = Role::try_from(person.role).unwrap_or_default();
+        let account = Account {
+            name: found.name.clone(),
+            purpose: if role == Role::Bot {
+                Purpose::Bot
+            } else {
+                Purpose::Person
+            },
+            role,
+            active: person.active,
+            password_slot: 0,
+        };
+        self.accounts.insert(found.user, account);
+        self.places.add(&person.address, Place::Account(found.user));
+        self.sign_in
+            .addresses
+            .insert(found.user, person.address.clone());
+        self.learn_empty_room(RoomId::GENERAL.0, RoomKind::Public);
+    }
+
+    /// Only the event of a member names the kind of a room.
+    fn learn_empty_room(&mut self, room: u64, kind: RoomKind) {
+        self.rooms.entry(room).or_insert_with(|| Room {
+            kind,
+            ..Room::default()
+        });
+    }
+}
