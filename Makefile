@@ -161,7 +161,7 @@ chaos: ## Break a cluster of its own under load and check it: MODE=local|compose
 
 .PHONY: bench
 bench: ## Compare with ejabberd, etcd and others: SERIES=goals, QUICK=1, PROGRAM=FILE, PUBLISH=1
-	@QUICK='$(QUICK)' SERIES='$(SERIES)' SYSTEMS='$(SYSTEMS)' ROUNDS='$(ROUNDS)' OUT='$(OUT)' \
+	@QUICK='$(QUICK)' SERIES='$(SERIES)' SYSTEMS='$(SYSTEMS)' ROUNDS='$(ROUNDS)' OUT='$(OUT)' MESSAGES='$(MESSAGES)' \
 		LOADS='$(LOADS)' WINDOW='$(WINDOW)' PROGRAM='$(PROGRAM)' KEEP='$(KEEP)' PUBLISH='$(PUBLISH)' tests/bench.sh
 
 .PHONY: verify

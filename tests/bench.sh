@@ -3,6 +3,8 @@
 #
 # SERIES=goals         fills the table of goals
 # SERIES=chat,commit   runs only these series (see `load run --help`)
+# SERIES=import        measures imports, without another system
+# MESSAGES=1000,5000   the sizes of these imports
 # SYSTEMS=etcd,nats    runs only these systems
 # LOADS=alone,idle     runs only these loads of the chat
 # WINDOW=20            seconds of the load `slow`
@@ -17,6 +19,34 @@ set -eu
 cd "$(dirname "$0")/.."
 . tests/tools.sh
 
+OUT=${OUT:-target/bench}
+
+build_program() {
+    [ -z "${PROGRAM:-}" ] || return 0
+    ${MAKE:-make} --no-print-directory dist
+    PROGRAM=target/dist/chatterbox
+}
+
+measure_imports() {
+    docker/cluster.sh need node npm || exit 1
+    build_program
+    npm_packages tests/browser
+    [ -z "${QUICK:-}" ] || MESSAGES=${MESSAGES:-10000,100000}
+    # shellcheck disable=SC2046 # Each size is an argument.
+    node --experimental-websocket tests/bench-import.mjs "$PROGRAM" "$OUT" \
+        $(print "${MESSAGES:-10000,100000,1000000}" | tr , ' ')
+}
+
+# `load` measures all other series.
+case ,${SERIES:-}, in
+    ,,) measure_imports ;;
+    *,import,*)
+        measure_imports
+        SERIES=$(print ",$SERIES," | sed 's/,import,/,/; s/^,//; s/,$//')
+        [ -n "$SERIES" ] || exit 0
+        ;;
+esac
+
 docker/cluster.sh need cargo cc || exit 1
 # The other systems, and protoc, with which etcd's client is generated.
 if [ "$(id -u)" = 0 ] || ! has_protoc; then
@@ -24,15 +54,10 @@ if [ "$(id -u)" = 0 ] || ! has_protoc; then
 fi
 print "A system that is not installed is left out; 'make setup FOR=bench' installs them all."
 
-OUT=${OUT:-target/bench}
-
 # Ten thousand connections need ten thousand open files, here and in the server.
 ulimit -n "$(ulimit -H -n)" || print "the limit of open files stays at $(ulimit -n)"
 
-if [ -z "${PROGRAM:-}" ]; then
-    ${MAKE:-make} --no-print-directory dist
-    PROGRAM=target/dist/chatterbox
-fi
+build_program
 # The tests of the tool run here, where its release build is needed anyway. A build for them alone
 # would be the slowest step of `make test`.
 # shellcheck disable=SC2086
