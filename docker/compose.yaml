@@ -95,7 +95,8 @@ x-replica: &replica
 x-gateway: &gateway
   <<: *service
   command: ["/usr/local/bin/gateway"]
-  volumes: ["tls-gateway:/tls/own:ro"]
+  # /data has nothing but an export while the page imports it.
+  volumes: ["tls-gateway:/tls/own:ro", "/data"]
   healthcheck:
     <<: *probe
     test: ["CMD", "/usr/local/bin/chatterbox", "health", "http://127.0.0.1:1050/health/ready"]
@@ -107,6 +108,7 @@ x-gateway-environment: &gateway-environment
   CHATTERBOX_GATEWAY_MEMBERSHIP: http://membership:1051
   CHATTERBOX_GATEWAY_METRICS: 0.0.0.0:1090
   CHATTERBOX_GATEWAY_TLS: *certificate
+  CHATTERBOX_GATEWAY_SCRATCH_DIR: /data
   CHATTERBOX_GATEWAY_DEMO: "${CHATTERBOX_DEMO:-false}"
   CHATTERBOX_GATEWAY_PUBLIC_URL:
   CHATTERBOX_GATEWAY_OUTGOING_NETWORKS:
@@ -149,6 +151,8 @@ services:
       <<: *environment
       CHATTERBOX_GATEWAY_MEMBERSHIP: http://membership:1051
       CHATTERBOX_GATEWAY_PUBLIC_URL:
+      # An import needs more than /tmp has.
+      TMPDIR: /data
     volumes: ["operator:/data", "tls-operator:/tls/own:ro"]
 
   membership:

@@ -75,6 +75,7 @@ spec:
           env:
             - name: CHATTERBOX_GATEWAY_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - {name: CHATTERBOX_GATEWAY_SCRATCH_DIR, value: /data}
           ports:
             - {name: http, containerPort: 1050}
             - {name: metrics, containerPort: 1090}
@@ -98,6 +99,10 @@ spec:
               sleep: {seconds: 5}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
+            - {name: scratch, mountPath: /data}
       volumes:
         - name: tmp
           emptyDir: {medium: Memory, sizeLimit: 16Mi}
+        # Has nothing but an export while the page imports it.
+        - name: scratch
+          emptyDir: {}

@@ -57,6 +57,7 @@ spec:
           env:
             - name: CHATTERBOX_GATEWAY_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - {name: CHATTERBOX_GATEWAY_SCRATCH_DIR, value: /data}
             {{- if $hasTls }}
             - {name: CHATTERBOX_GATEWAY_TLS, value: /tls/own}
             {{- end }}
@@ -84,6 +85,7 @@ spec:
               sleep: {seconds: 5}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
+            - {name: scratch, mountPath: /data}
             {{- if $hasTls }}
             - {name: tls, mountPath: /tls/own, readOnly: true}
             {{- end }}
@@ -91,6 +93,9 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {medium: Memory, sizeLimit: 16Mi}
+        # Has nothing but an export while the page imports it.
+        - name: scratch
+          emptyDir: {}
         {{- if $hasTls }}
         - name: tls
           {{ include "chatterbox.certificate" (list . "gateway") }}

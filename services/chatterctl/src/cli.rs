@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use clap::{Arg, Args, Parser, Subcommand};
 
 use crate::Services;
+use crate::moving::args::{ExportArgs, ImportCommand};
 
 /// Operates a Chatterbox cluster from the terminal.
 #[derive(Debug, Parser)]
@@ -66,6 +67,11 @@ pub(crate) enum Command {
     /// List the accounts, and help a person who cannot sign in.
     #[command(subcommand)]
     User(UserCommand),
+    /// Bring the history of Slack or Mattermost into a running cluster.
+    #[command(subcommand)]
+    Import(ImportCommand),
+    /// Write the chat into a ZIP in Mattermost's bulk format, or one room into a page of HTML.
+    Export(ExportArgs),
     /// Compare the logs and states of all replicas. Exits with 1 if one differs.
     Verify(VerifyArgs),
     /// Show the entries of the replicated log, which are the commands that the replicas agreed on.

@@ -1,7 +1,7 @@
 //! The list of commands in `--help`, in groups. clap itself can only list them all in a row.
 
 /// Each heading with its commands. A test fails if a command is missing.
-const GROUPS: [(&str, &[&str]); 7] = [
+const GROUPS: [(&str, &[&str]); 8] = [
     (
         "Run a cluster on this machine",
         &["up", "down", "logs", "purge"],
@@ -12,6 +12,7 @@ const GROUPS: [(&str, &[&str]); 7] = [
         &["status", "health", "verify", "log"],
     ),
     ("Maintain it", &["node", "ca", "user"]),
+    ("Move in and out", &["import", "export"]),
     ("Back up and recover", &["backup", "restore", "rescue"]),
     ("Try out failures", &["kill", "pause", "resume"]),
     ("Run one service", &["replica", "gateway", "membership"]),

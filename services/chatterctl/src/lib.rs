@@ -10,6 +10,7 @@ mod help;
 mod http;
 mod local;
 mod log;
+mod moving;
 mod new_cluster;
 mod node;
 mod output;
@@ -114,6 +115,8 @@ async fn run(
         Command::Restore(args) => restore::run(&args, output),
         Command::Rescue(args) => rescue::run(args, &mut std::io::stdin().lock(), output).await,
         Command::User(command) => user::run(command, output).await,
+        Command::Import(command) => moving::import::run(command, output),
+        Command::Export(args) => moving::export::run(&args, output),
         Command::Verify(args) => verify::run(args, output).await,
         Command::Log(args) => log::run(args, output).await,
         Command::Logs(args) => local::logs::run(args, output).await,

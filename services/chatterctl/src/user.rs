@@ -32,25 +32,33 @@ pub(crate) async fn run(command: UserCommand, output: &mut Output) -> anyhow::Re
     Ok(ExitCode::SUCCESS)
 }
 
-/// The cluster gets only the hash of the link's secret.
-async fn reset_password(args: &ResetPasswordArgs) -> anyhow::Result<String> {
+/// The address of the page, and whether it is only a guess.
+pub(crate) fn page_of(url: Option<&str>, cluster: &ClusterArgs) -> anyhow::Result<(String, bool)> {
     let public_url = std::env::var("CHATTERBOX_GATEWAY_PUBLIC_URL").ok();
-    let mut named = [args.url.clone(), public_url].into_iter().flatten();
-    let named = named.find(|url| !url.is_empty());
-    let page = page(
-        &named
-            .clone()
-            .unwrap_or_else(|| local_url(&args.user.cluster)),
-    )?;
+    let named = [url, public_url.as_deref()]
+        .into_iter()
+        .flatten()
+        .find(|url| !url.is_empty());
+    Ok((page(named.unwrap_or(&local_url(cluster)))?, named.is_none()))
+}
+
+/// A new link, and the hash of its secret, which is all that the cluster gets.
+pub(crate) fn password_link(page: &str) -> (String, Vec<u8>) {
     let secret = BASE64URL_NOPAD.encode(&rand::random::<[u8; SECRET_BYTES]>());
     let hash = Sha256::digest(format!("{HASH_PREFIX}{secret}")).to_vec();
+    (format!("{page}#/password/{secret}"), hash)
+}
+
+async fn reset_password(args: &ResetPasswordArgs) -> anyhow::Result<String> {
+    let (page, is_guessed) = page_of(args.url.as_deref(), &args.user.cluster)?;
+    let (link, hash) = password_link(&page);
     let before = restore(&args.user, Change::PasswordLink(hash)).await?;
     let name = &before.name;
     let mut text = format!(
         "With this link {name} sets a new password. It works once, within three days:\n\
-         {page}#/password/{secret}"
+         {link}"
     );
-    if named.is_none() {
+    if is_guessed {
         text.push_str(
             "\nIf the chat has another address, put that before the #, or name it with --url.",
         );
@@ -102,7 +110,7 @@ async fn restore(args: &PersonArgs, change: Change) -> anyhow::Result<SignInSumm
     before.context("the leader has not named the account")
 }
 
-fn explain(status: Status) -> anyhow::Error {
+pub(crate) fn explain(status: Status) -> anyhow::Error {
     match status.code() {
         // A release without the method also lets no role call it.
         Code::Unimplemented | Code::PermissionDenied => anyhow!(

@@ -14,10 +14,11 @@ use crate::features::notifications::http::Senders;
 use crate::features::notifications::mail::mailer::Mailer;
 use crate::features::presence::PresenceService;
 use crate::features::sign_in::SignIn;
+use crate::features::transfer::Transfers;
 use crate::shared::auth::Auth;
 use crate::shared::config::Options;
 use crate::shared::jobs::Jobs;
-use crate::shared::outgoing::Outgoing;
+use crate::shared::outgoing;
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::channels::Channels;
 use crate::shared::replicas::cluster::Cluster;
@@ -45,6 +46,8 @@ pub(crate) struct App {
     /// Stores and reads the content of files. Holds no state of its own besides the memory that it
     /// may use.
     pub(crate) files: Files,
+    /// Imports and exports.
+    pub(crate) transfers: Transfers,
     /// The ways out, for mails and for requests to other servers.
     pub(crate) senders: Senders,
     /// Second factors, providers and the ways back in.
@@ -85,7 +88,7 @@ impl App {
         let hub = Arc::new(Hub::new(seen, Arc::clone(&auth.sessions)));
 
         let presence = PresenceService::start(&replicas, hub.clone());
-        let outgoing = Outgoing::new(&options).inspect_err(|error| {
+        let outgoing = outgoing::guard(&options).inspect_err(|error| {
             tracing::warn!(%error, "no notifications for closed pages: TLS is not possible");
         });
         let outgoing = outgoing.ok();
@@ -108,6 +111,7 @@ impl App {
             .run(),
         );
         Arc::new(Self {
+            transfers: Transfers::new(&auth, &options, &files),
             files,
             integrations: Integrations::new(&auth, options.clone(), senders.outgoing.clone()),
             senders,
@@ -185,5 +189,11 @@ impl FromRef<Arc<App>> for Senders {
 impl FromRef<Arc<App>> for SignIn {
     fn from_ref(app: &Arc<App>) -> Self {
         app.sign_in.clone()
+    }
+}
+
+impl FromRef<Arc<App>> for Transfers {
+    fn from_ref(app: &Arc<App>) -> Self {
+        app.transfers.clone()
     }
 }

@@ -10,12 +10,13 @@ use crate::features::notifications::job::PushJob;
 use crate::features::notifications::mail::MailJob;
 use crate::features::presence::PresenceService;
 use crate::features::reminders::job::ReminderJob;
+use crate::features::retention::job::RetentionJob;
 use crate::features::sign_in::SignIn;
 use crate::features::sign_in::directory::comparison::ComparisonJob;
 use crate::features::sign_in::expiry::ExpiryJob;
 use crate::shared::config::Options;
 use crate::shared::jobs::Jobs;
-use crate::shared::outgoing::Outgoing;
+use crate::shared::outgoing::for_link_previews;
 use crate::shared::replicas::Replicas;
 
 /// Starts the runner. Without `outgoing` or `mailer`, the kinds that need it are left out.
@@ -30,11 +31,12 @@ pub(crate) fn start(
     let mut jobs = Jobs::start(replicas.clone());
     jobs.add(ReminderJob::new(replicas));
     jobs.add(ExpiryJob::new(replicas));
+    jobs.add(RetentionJob(replicas.clone()));
     jobs.add(ComparisonJob(sign_in.clone()));
     if let Some(outgoing) = outgoing {
         jobs.add(PushJob::new(replicas, presence, outgoing, options));
         jobs.add(WebhookJob::new(replicas, outgoing));
-        match Outgoing::for_link_previews(options) {
+        match for_link_previews(options) {
             Ok(outgoing) => jobs.add(LinkPreviewJob::new(replicas, files, outgoing, options)),
             Err(error) => tracing::warn!(%error, "no previews of links: TLS is not possible"),
         }

@@ -1,4 +1,4 @@
-// Slack's names of emoji that gemoji lacks. Generated: UPDATE=1 cargo test -p gateway --lib emoji
+// Slack's names of emoji that gemoji lacks. Generated: UPDATE=1 cargo test -p content emoji
 
 export const SLACK_NAMES: readonly (readonly [string, string])[] = [
   ["thinking_face", "🤔"],

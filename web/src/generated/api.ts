@@ -113,7 +113,7 @@ export interface components {
          * @description What an entry of the audit log is about. `other`: A later version of the replicas has recorded it.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "other";
         /** @description Answers `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description The newest first. Can be empty although there are older ones. */
@@ -125,10 +125,12 @@ export interface components {
             action: components["schemas"]["AuditAction"];
             /** @description The IP address of the client. Left out if it is unknown. */
             address?: string;
-            /** @description Who did it, with the name of today. The id 0 and no name: a visitor, a provider or an operator. */
+            /** @description The account that did it, with its name of today. The id 0 and no name: a visitor, a provider or an operator. */
             author: components["schemas"]["Person"];
             /** @description An operator did it, with the command line. */
             by_operator?: boolean;
+            /** @description The source of an import, the SHA-256 of an export's manifest, or the days of retention or `hold`. */
+            detail?: string;
             /** @description The name of the custom emoji that it concerned. */
             emoji?: string;
             /** @description The name of the group that it concerned, at that time. */
@@ -312,6 +314,21 @@ export interface components {
         };
         /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
         Cid: string;
+        /** @description An imported, active account that has no way to sign in yet. */
+        ClaimLink: {
+            email?: string;
+            /** @description Why there is no link, or why it was not mailed. */
+            error?: string;
+            id: components["schemas"]["UserId"];
+            mailed: boolean;
+            name: string;
+            /** @description The link is the page's address with `#/password/SECRET`. Left out if it was mailed. */
+            secret?: string;
+        };
+        /** @description Answers `POST /api/v1/unclaimed/links`. */
+        ClaimLinksAnswer: {
+            links: components["schemas"]["ClaimLink"][];
+        };
         /** @description A frame from a client. */
         ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["ReadThreadClientFrame"] | components["schemas"]["FollowClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["SlotsClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
         Cluster: {
@@ -575,6 +592,8 @@ export interface components {
         DeletedEvent: {
             /** @description The user who caused it. Cluster events have the id 0 and no name. */
             author: components["schemas"]["Person"];
+            /** @description All these messages have expired; `of` is the first of them. */
+            expired?: components["schemas"]["Seq"][];
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
@@ -719,6 +738,13 @@ export interface components {
             cid: string;
             enabled: boolean;
         };
+        /** @description `POST /api/v1/people/{id}/erase`. */
+        EraseAccount: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description Also deletes the account's messages and files, except in rooms on hold. */
+            messages?: boolean;
+        };
         /** @description A request failed. */
         ErrServerFrame: {
             code: components["schemas"]["ErrorCode"];
@@ -805,6 +831,8 @@ export interface components {
              */
             what: "finding";
         };
+        /** @enum {string} */
+        FindingReason: "event" | "not_a_message" | "unknown_room" | "malformed" | "limit" | "picture_unusable" | "file_not_included" | "file_deleted" | "file_withheld" | "file_too_large" | "fetch_failed" | "missing" | "differs" | "shortened";
         /** @description Follows or leaves a thread. */
         FollowClientFrame: {
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
@@ -934,6 +962,78 @@ export interface components {
             /** @description The newest first. */
             hooks: components["schemas"]["HookEntry"][];
         };
+        ImportFailure: {
+            code: components["schemas"]["ErrorCode"];
+            message: string;
+        };
+        /** @description An entry of an export that is not in the chat as it is there. */
+        ImportFinding: {
+            /** @description An explanation in English; may be empty. */
+            detail: string;
+            /** @description The place of the entry in the export. */
+            entry: string;
+            reason: components["schemas"]["FindingReason"];
+            /** @description Empty if the entry belongs to no room. */
+            room: string;
+        };
+        ImportMatched: {
+            /** @description The name in the export. */
+            from: string;
+            /** @description The name of the account. */
+            to: string;
+        };
+        ImportProgress: {
+            /** @description The finished part of `total`, in a unit that depends on the step. */
+            done: number;
+            /** @description The estimated rest of this step. */
+            seconds_left?: number;
+            step: components["schemas"]["ImportStep"];
+            total: number;
+        };
+        ImportRenamed: {
+            from: string;
+            kind: components["schemas"]["RenamedKind"];
+            to: string;
+        };
+        /** @description The counts at its top level are those of the whole export, whether new or not. */
+        ImportReport: {
+            /** @description What this run has added, or what an import would add. */
+            added: components["schemas"]["TransferCounts"];
+            by_room: components["schemas"]["ImportRoomReport"][];
+            files: number;
+            /** @description The files of which the chat has only the name. */
+            files_without_content: number;
+            /** @description The first 1,000. */
+            findings: components["schemas"]["ImportFinding"][];
+            findings_total: number;
+            /** @description The people who had an account already. */
+            matched: components["schemas"]["ImportMatched"][];
+            /** @description Replies are included. */
+            messages: number;
+            /** @description The entries that a check has not found, or that differ. */
+            missing: number;
+            people: number;
+            reactions: number;
+            renamed: components["schemas"]["ImportRenamed"][];
+            replies: number;
+            rooms: number;
+            /** @description The entries that are left out. */
+            skipped: number;
+        };
+        ImportRoomReport: {
+            messages: number;
+            missing: number;
+            name: string;
+            skipped: number;
+        };
+        /** @enum {string} */
+        ImportStep: "reading" | "people" | "rooms" | "history" | "checking";
+        /** @description A line of the answer to `POST /api/v1/import`. The last one has `report` or `error`. */
+        ImportUpdate: {
+            error?: components["schemas"]["ImportFailure"];
+            progress?: components["schemas"]["ImportProgress"];
+            report?: components["schemas"]["ImportReport"];
+        };
         /** @description `POST /api/v1/demo/{node}`: breaks a replica on purpose. */
         InjectFault: {
             /**
@@ -1013,7 +1113,7 @@ export interface components {
          * @description Work that one gateway does for all.
          * @enum {string}
          */
-        JobKind: "push" | "mail" | "webhook" | "reminder" | "link_preview";
+        JobKind: "push" | "mail" | "webhook" | "reminder" | "link_preview" | "retention";
         /** @description Answers `GET /api/v1/jobs`. */
         JobsAnswer: {
             jobs: components["schemas"]["JobEntry"][];
@@ -1216,6 +1316,14 @@ export interface components {
             /** @description Whether the mail server has taken the mail. If not, the invitation is revoked. */
             sent: boolean;
         };
+        /** @description `POST /api/v1/unclaimed/links`. */
+        MakeClaimLinks: {
+            /** @description The language of the mails, such as `de`. */
+            language?: string;
+            /** @description People with an address get their link by mail. */
+            mail?: boolean;
+            people: number[];
+        };
         /** @description `POST /api/v1/rooms/{room}/messages/{seq}/read`. */
         MarkThreadRead: {
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
@@ -1277,10 +1385,14 @@ export interface components {
             deleted?: boolean;
             /** @description The edit that `body` comes from. */
             edited?: components["schemas"]["Edit"];
+            /** @description Retention, or the erasure of its author, has deleted the message. */
+            expired?: boolean;
             /** @description In the order in which its author attached them. */
             files?: components["schemas"]["File"][];
             /** @description The receiving user follows the thread of this reply, and has not read it up to here. */
             following?: boolean;
+            /** @description The message is history from another chat, with its original `ts`. It is never unread. */
+            imported?: boolean;
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
@@ -1290,8 +1402,12 @@ export interface components {
             later?: components["schemas"]["LaterNote"];
             /** @description The mentioned users; 0 stands for the whole room. */
             mentions?: components["schemas"]["UserId"][];
+            /** @description The files whose content the import did not have. */
+            missing_files?: components["schemas"]["MissingFile"][];
             /** @description Its number among the room's messages. */
             msg_no: components["schemas"]["MsgNo"];
+            /** @description With `expired`: all earlier messages of the room are deleted, too. */
+            none_before?: boolean;
             /** @description The event that pinned it. */
             pinned?: components["schemas"]["Seq"];
             /** @description The previews of its links as of `rev`, in their order. */
@@ -1335,6 +1451,16 @@ export interface components {
             /** @description With replies: the caller's view of the thread. Absent until all replicas are upgraded. */
             thread?: components["schemas"]["ThreadState"];
         };
+        /** @description A file that an imported message names. */
+        MissingFile: {
+            name: string;
+            reason: components["schemas"]["MissingFileReason"];
+        };
+        /**
+         * @description Why a file has no content.
+         * @enum {string}
+         */
+        MissingFileReason: "not_included" | "deleted" | "withheld" | "too_large";
         /** @description `PATCH /api/v1/later/reminders/{id}`. */
         MoveReminder: {
             /** @description Milliseconds since 1970, in the future. */
@@ -1722,7 +1848,7 @@ export interface components {
             /** @description The leader's clock in milliseconds since 1970, for display only. */
             ts: number;
         };
-        /** @description `author` removed a reaction. With an empty `emoji`: the previews of the message have changed. */
+        /** @description `author` removed a reaction. With an empty `emoji`: the previews or files of the message have changed. */
         ReactionRemovedEvent: {
             /** @description The user who caused it. Cluster events have the id 0 and no name. */
             author: components["schemas"]["Person"];
@@ -1901,6 +2027,8 @@ export interface components {
             /** @description The leader's clock in milliseconds since 1970, for display only. */
             ts: number;
         };
+        /** @enum {string} */
+        RenamedKind: "person" | "room";
         Replica: {
             /** @description The last slot that its state machine has applied. */
             applied?: components["schemas"]["Slot"];
@@ -1966,6 +2094,17 @@ export interface components {
              */
             t: "resume";
         };
+        /** @description Answers `GET /api/v1/retention`. */
+        RetentionAnswer: {
+            /** @description The days for which the team keeps messages; 0: for ever. */
+            days: number;
+            /** @description The messages that are due in the other rooms. */
+            due_elsewhere: number;
+            /** @description Counting has stopped at its limit, so more messages are due. */
+            has_more: boolean;
+            /** @description The rooms that the caller can see, if they have a rule or messages that are due. */
+            rooms: components["schemas"]["RoomRetention"][];
+        };
         /**
          * @description The role of a replica, as far as this gateway knows. `leader`: It orders all commands. `follower`: It follows a leader, or waits for one. `candidate`: It is trying to become the leader. `unreachable`: It does not answer this gateway.
          * @enum {string}
@@ -1984,6 +2123,17 @@ export interface components {
          * @enum {string}
          */
         RoomKind: "public" | "private" | "direct";
+        RoomRetention: {
+            /** @description 0: as the team. */
+            days: number;
+            /** @description The messages that are past their time. */
+            due: number;
+            /** @description Nothing in the room expires. */
+            hold: boolean;
+            id: components["schemas"]["RoomId"];
+            /** @description Empty for a direct room. */
+            name: string;
+        };
         /** @description A `seq` per room. JSON has only strings as keys. */
         RoomSeqs: {
             [key: string]: components["schemas"]["Seq"];
@@ -2232,6 +2382,22 @@ export interface components {
             email: string;
             /** @description Of the mails: `en` or `de`. */
             language?: string;
+        };
+        /** @description `PUT /api/v1/retention`. */
+        SetRetention: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description 0: for ever. */
+            days: number;
+        };
+        /** @description `PUT /api/v1/rooms/{id}/retention`. */
+        SetRoomRetention: {
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+            /** @description 0: as the team. */
+            days?: number;
+            /** @description Nothing in the room expires. */
+            hold?: boolean;
         };
         /** @description `PUT /api/v1/sign-in/policy`. */
         SetSignInPolicy: {
@@ -2659,6 +2825,15 @@ export interface components {
             /** @description The `otpauth:` address. */
             url: components["schemas"]["Password"];
         };
+        TransferCounts: {
+            files: number;
+            /** @description Replies are included. */
+            messages: number;
+            people: number;
+            reactions: number;
+            replies: number;
+            rooms: number;
+        };
         /** @description The user is typing. There is no answer. */
         TypingClientFrame: {
             /** @description The id of a room. */
@@ -2703,6 +2878,16 @@ export interface components {
             useq: components["schemas"]["UserSeq"];
             /** @description The user's notification settings for a room changed. */
             wishes?: components["schemas"]["NotificationSettings"];
+        };
+        /** @description Answers `GET /api/v1/unclaimed`. */
+        UnclaimedAnswer: {
+            people: components["schemas"]["UnclaimedPerson"][];
+        };
+        /** @description An imported, active account that has no way to sign in yet. */
+        UnclaimedPerson: {
+            email?: string;
+            id: components["schemas"]["UserId"];
+            name: string;
         };
         UnpinnedEvent: {
             /** @description The user who caused it. Cluster events have the id 0 and no name. */
@@ -2853,6 +3038,8 @@ export type ChangedServerFrame = components["schemas"]["ChangedServerFrame"];
 export type CheckInvitation = components["schemas"]["CheckInvitation"];
 export type CheckPasswordLink = components["schemas"]["CheckPasswordLink"];
 export type Cid = components["schemas"]["Cid"];
+export type ClaimLink = components["schemas"]["ClaimLink"];
+export type ClaimLinksAnswer = components["schemas"]["ClaimLinksAnswer"];
 export type ClientFrame = components["schemas"]["ClientFrame"];
 export type Cluster = components["schemas"]["Cluster"];
 export type ClusterEvent = components["schemas"]["ClusterEvent"];
@@ -2884,6 +3071,7 @@ export type ElectedClusterEvent = components["schemas"]["ElectedClusterEvent"];
 export type EmojiAnswer = components["schemas"]["EmojiAnswer"];
 export type EmojiEntry = components["schemas"]["EmojiEntry"];
 export type EnableLinkPreviews = components["schemas"]["EnableLinkPreviews"];
+export type EraseAccount = components["schemas"]["EraseAccount"];
 export type ErrServerFrame = components["schemas"]["ErrServerFrame"];
 export type ErrorAnswer = components["schemas"]["ErrorAnswer"];
 export type ErrorBody = components["schemas"]["ErrorBody"];
@@ -2895,6 +3083,7 @@ export type File = components["schemas"]["File"];
 export type FileAnswer = components["schemas"]["FileAnswer"];
 export type FileId = components["schemas"]["FileId"];
 export type FindingClusterEvent = components["schemas"]["FindingClusterEvent"];
+export type FindingReason = components["schemas"]["FindingReason"];
 export type FollowClientFrame = components["schemas"]["FollowClientFrame"];
 export type FollowThread = components["schemas"]["FollowThread"];
 export type ForgotPassword = components["schemas"]["ForgotPassword"];
@@ -2908,6 +3097,15 @@ export type HelloServerFrame = components["schemas"]["HelloServerFrame"];
 export type HookAnswer = components["schemas"]["HookAnswer"];
 export type HookEntry = components["schemas"]["HookEntry"];
 export type HooksAnswer = components["schemas"]["HooksAnswer"];
+export type ImportFailure = components["schemas"]["ImportFailure"];
+export type ImportFinding = components["schemas"]["ImportFinding"];
+export type ImportMatched = components["schemas"]["ImportMatched"];
+export type ImportProgress = components["schemas"]["ImportProgress"];
+export type ImportRenamed = components["schemas"]["ImportRenamed"];
+export type ImportReport = components["schemas"]["ImportReport"];
+export type ImportRoomReport = components["schemas"]["ImportRoomReport"];
+export type ImportStep = components["schemas"]["ImportStep"];
+export type ImportUpdate = components["schemas"]["ImportUpdate"];
 export type InjectFault = components["schemas"]["InjectFault"];
 export type InvitationAnswer = components["schemas"]["InvitationAnswer"];
 export type InvitationCheck = components["schemas"]["InvitationCheck"];
@@ -2935,6 +3133,7 @@ export type LinkPreviewsAnswer = components["schemas"]["LinkPreviewsAnswer"];
 export type LiveServerFrame = components["schemas"]["LiveServerFrame"];
 export type MailInvitation = components["schemas"]["MailInvitation"];
 export type MailInvitationAnswer = components["schemas"]["MailInvitationAnswer"];
+export type MakeClaimLinks = components["schemas"]["MakeClaimLinks"];
 export type MarkThreadRead = components["schemas"]["MarkThreadRead"];
 export type Me = components["schemas"]["Me"];
 export type MeAnswer = components["schemas"]["MeAnswer"];
@@ -2943,6 +3142,8 @@ export type MentionsAnswer = components["schemas"]["MentionsAnswer"];
 export type MessageEvent = components["schemas"]["MessageEvent"];
 export type MessageReference = components["schemas"]["MessageReference"];
 export type MessagesAnswer = components["schemas"]["MessagesAnswer"];
+export type MissingFile = components["schemas"]["MissingFile"];
+export type MissingFileReason = components["schemas"]["MissingFileReason"];
 export type MoveReminder = components["schemas"]["MoveReminder"];
 export type MsgNo = components["schemas"]["MsgNo"];
 export type MySignIn = components["schemas"]["MySignIn"];
@@ -3001,15 +3202,18 @@ export type RemoveLinkPreview = components["schemas"]["RemoveLinkPreview"];
 export type RemovedEvent = components["schemas"]["RemovedEvent"];
 export type RenameClientFrame = components["schemas"]["RenameClientFrame"];
 export type RenamedEvent = components["schemas"]["RenamedEvent"];
+export type RenamedKind = components["schemas"]["RenamedKind"];
 export type Replica = components["schemas"]["Replica"];
 export type RequestPasskeyChallenge = components["schemas"]["RequestPasskeyChallenge"];
 export type ResetPassword = components["schemas"]["ResetPassword"];
 export type RestoredEvent = components["schemas"]["RestoredEvent"];
 export type ResumeClientFrame = components["schemas"]["ResumeClientFrame"];
+export type RetentionAnswer = components["schemas"]["RetentionAnswer"];
 export type Role = components["schemas"]["Role"];
 export type RoleMapping = components["schemas"]["RoleMapping"];
 export type RoomId = components["schemas"]["RoomId"];
 export type RoomKind = components["schemas"]["RoomKind"];
+export type RoomRetention = components["schemas"]["RoomRetention"];
 export type RoomSeqs = components["schemas"]["RoomSeqs"];
 export type RoomSummary = components["schemas"]["RoomSummary"];
 export type RoomsAnswer = components["schemas"]["RoomsAnswer"];
@@ -3030,6 +3234,8 @@ export type ServerFrame = components["schemas"]["ServerFrame"];
 export type SessionEntry = components["schemas"]["SessionEntry"];
 export type SessionsAnswer = components["schemas"]["SessionsAnswer"];
 export type SetEmail = components["schemas"]["SetEmail"];
+export type SetRetention = components["schemas"]["SetRetention"];
+export type SetRoomRetention = components["schemas"]["SetRoomRetention"];
 export type SetSignInPolicy = components["schemas"]["SetSignInPolicy"];
 export type SettingsAnswer = components["schemas"]["SettingsAnswer"];
 export type SignIn = components["schemas"]["SignIn"];
@@ -3064,9 +3270,12 @@ export type TokenScope = components["schemas"]["TokenScope"];
 export type TopicClientFrame = components["schemas"]["TopicClientFrame"];
 export type TopicEvent = components["schemas"]["TopicEvent"];
 export type TotpOffer = components["schemas"]["TotpOffer"];
+export type TransferCounts = components["schemas"]["TransferCounts"];
 export type TypingClientFrame = components["schemas"]["TypingClientFrame"];
 export type TypingServerFrame = components["schemas"]["TypingServerFrame"];
 export type UevServerFrame = components["schemas"]["UevServerFrame"];
+export type UnclaimedAnswer = components["schemas"]["UnclaimedAnswer"];
+export type UnclaimedPerson = components["schemas"]["UnclaimedPerson"];
 export type UnpinnedEvent = components["schemas"]["UnpinnedEvent"];
 export type UnreadAnswer = components["schemas"]["UnreadAnswer"];
 export type UnreadCounts = components["schemas"]["UnreadCounts"];

@@ -10,7 +10,6 @@ pub(crate) mod storage;
 mod tus;
 
 pub(crate) mod download;
-pub(crate) mod media_type;
 pub(crate) mod metadata;
 pub(crate) mod names;
 mod pictures;
@@ -18,12 +17,13 @@ pub(crate) mod preview;
 #[cfg(any(test, fuzzing))]
 pub(crate) mod properties;
 pub(crate) mod range;
-mod shares;
+pub(crate) mod shares;
 pub(crate) mod upload;
 
 use std::sync::Arc;
 
 use bytes::Bytes;
+use content::media_type;
 use proto::v1::files_client::FilesClient;
 use proto::v1::{FileChunk, GetChunkRequest, PutChunkRequest, PutChunkResponse};
 use ring::digest::{SHA256, digest};
@@ -73,7 +73,7 @@ impl Files {
 
     /// Stores a chunk on a majority of the voters. Tries again for some time, because the same
     /// replicas may be back in a moment.
-    async fn store(&self, file: FileId, data: Bytes) -> Result<FileChunk, Error> {
+    pub(crate) async fn store(&self, file: FileId, data: Bytes) -> Result<FileChunk, Error> {
         // Before the hash, so that the replicas notice memory that changes meanwhile.
         let mut crc32 = crc32fast::Hasher::new();
         crc32.update(&data);
@@ -177,7 +177,7 @@ impl Files {
 
     /// Reads a chunk from any replica that has it. Tries again while one that may have it does not
     /// answer: the response has begun, so an error would leave the client with half a file.
-    async fn read(&self, file: FileId, sha256: &[u8]) -> Result<Bytes, Error> {
+    pub(crate) async fn read(&self, file: FileId, sha256: &[u8]) -> Result<Bytes, Error> {
         let request = GetChunkRequest {
             file: file.0,
             sha256: sha256.to_vec(),

@@ -47,20 +47,31 @@ async fn list(
     Caller(caller): Caller<READ>,
     Params(params): Params<ListParams>,
 ) -> Result<Json<LaterAnswer>, Error> {
+    of(&replicas, caller.user.id, params.messages, params.min_slot)
+        .await
+        .map(Json)
+}
+
+pub(crate) async fn of(
+    replicas: &Replicas,
+    user: UserId,
+    with_messages: bool,
+    min_slot: Slot,
+) -> Result<LaterAnswer, Error> {
     let request = GetLaterRequest {
-        user: caller.user.id.0,
-        with_messages: params.messages,
+        user: user.0,
+        with_messages,
     };
-    let found = replicas.reads.query_at(params.min_slot, request).await?;
+    let found = replicas.reads.query_at(min_slot, request).await?;
     let saved = found.saved.into_iter().map(reference);
     let reminders = found.reminders.into_iter().map(reminder);
     let scheduled = found.scheduled.into_iter().map(scheduled::from_wire);
-    Ok(Json(LaterAnswer {
+    Ok(LaterAnswer {
         saved: saved.collect::<Result<_, _>>()?,
         reminders: reminders.collect::<Result<_, _>>()?,
         scheduled: scheduled.collect::<Result<_, _>>()?,
         slot: Slot(found.applied),
-    }))
+    })
 }
 
 fn reference(found: v1::MessageReference) -> Result<MessageReference, Error> {

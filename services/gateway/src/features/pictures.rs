@@ -13,13 +13,13 @@ use uuid::Uuid;
 
 use crate::features::files::Files;
 use crate::features::files::preview::conversion::Purpose;
-use crate::features::integrations::incoming::emoji::is_standard_name;
 use crate::shared::auth::Auth;
 use crate::shared::describe::{Describe as _, api_routes};
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, Freshness, Params, READ, TrustedOrigin, WRITE, path_id};
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
+use content::emoji::is_standard_name;
 use frames::ErrorCode::{Forbidden, NameTaken, Overloaded, TooLarge};
 use frames::ids::{Cid, FileId, UserId};
 use frames::limits::{EMOJI_NAME_BYTES_MAX, is_emoji_name};

@@ -6,6 +6,7 @@
 //! (docs/adr/0027). Tests: `product::sign_in` of the quick scenarios, and tests/browser/sign-in.
 
 mod admission;
+mod claims;
 mod clients;
 mod codes;
 mod confirmation;
@@ -53,6 +54,7 @@ where
     SignIn: FromRef<S>,
 {
     ApiRouter::new()
+        .merge(claims::routes())
         .merge(confirmation::routes())
         .merge(invitations::routes())
         .merge(openid::routes())

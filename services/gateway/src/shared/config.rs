@@ -1,12 +1,11 @@
 //! The settings of `gateway`.
 
-use std::net::IpAddr;
 use std::path::PathBuf;
 
 use axum::http::HeaderName;
-use ipnet::IpNet;
 use lettre::message::Mailbox;
 use ops::config::{ConfigErrors, Settings};
+pub(crate) use outgoing::parse_network;
 use reqwest::Url;
 
 ops::settings! {
@@ -117,6 +116,12 @@ ops::settings! {
         /// Size of all files in MiB; 0: as much as the replicas' disks can hold.
         #[range(0..=1_000_000_000)]
         pub files_mib: u32 = 0,
+        /// Size in MiB of an export that an owner imports on the page; 0: only operators can import.
+        #[range(0..=1_000_000)]
+        pub import_mib: u32 = 4096,
+        /// Directory for that export and its sorted messages while the import runs; the system's for
+        /// temporary files when empty.
+        pub scratch_dir: String = String::new(),
         /// How push services reach the operator, `mailto:…` or `https://…`. Apple's service requires it.
         pub push_contact: String = String::new(),
         /// Mail server for invitations, new passwords and unread messages, such as smtps://USER:PASSWORD@mail.example.org
@@ -299,16 +304,6 @@ impl Settings for Options {
 fn web_url(text: &str) -> Option<Url> {
     let is_web = text.starts_with("http://") || text.starts_with("https://");
     text.parse().ok().filter(|_| is_web)
-}
-
-/// Parses a network such as `10.0.0.0/8`, or a single address.
-pub(crate) fn parse_network(text: &str) -> Option<IpNet> {
-    let text = text.trim();
-    let single = || {
-        let address: IpAddr = text.parse().ok()?;
-        Some(IpNet::from(address.to_canonical()))
-    };
-    text.parse().ok().or_else(single)
 }
 
 pub(crate) fn parse_header(name: &str) -> Option<HeaderName> {

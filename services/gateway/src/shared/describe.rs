@@ -123,6 +123,16 @@ pub(crate) trait Describe: Sized {
         self
     }
 
+    /// A response with a `T` in each line.
+    fn responds_in_lines<T: JsonSchema>(self, description: &str, media_type: &str) -> Self {
+        in_context(|context| context.schema.subschema_for::<T>());
+        self.responds(
+            200,
+            &format!("{description}: an `{}` in each line", T::schema_name()),
+            &[media_type],
+        )
+    }
+
     /// A response of a handler that returns a plain [`Response`].
     fn responds(mut self, status: u16, description: &str, media_types: &[&str]) -> Self {
         let content = media_types.iter().map(|media_type| {

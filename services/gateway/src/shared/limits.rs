@@ -216,8 +216,6 @@ pub(crate) const FILE_RETRY_DELAY: Duration = Duration::from_millis(250);
 pub(crate) const FILE_STORE_REST_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long an upload waits for its message, as in `machine::limits`.
 pub(crate) const UPLOAD_KEPT_FOR: Duration = Duration::from_secs(24 * 60 * 60);
-/// The name of a file in UTF-8, as file systems allow it.
-pub(crate) const FILE_NAME_BYTES_MAX: usize = 255;
 
 /// Between two attempts for a command that must succeed.
 pub(crate) const COMMAND_RETRY_PAUSE: Duration = Duration::from_millis(200);
@@ -370,9 +368,6 @@ const _: () = assert!(REPLAY_NEWEST <= REPLAY_PAGE as u64);
 const _: () = assert!(SUBMIT_TIMEOUT.as_millis() < 5000);
 const _: () = assert!(READ_LEADER_TIMEOUT.as_millis() + READ_LAST_TIMEOUT.as_millis() < 5000);
 
-/// For a request to an address that a user has chosen.
-pub(crate) const OUTGOING_TIMEOUT: Duration = Duration::from_secs(10);
-pub(crate) const OUTGOING_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How long the lease for jobs runs. After a crash, another gateway continues after this time.
 pub(crate) const JOB_LEASE: Duration = Duration::from_secs(6);
@@ -525,3 +520,27 @@ mod tests {
         assert!(DRAIN_TIMEOUT + CLOSE_TIMEOUT <= Duration::from_secs(4));
     }
 }
+
+/// Downloads of the chat, of a room or of a person's data. Each has a thread.
+pub(crate) const EXPORTS_MAX: usize = 4;
+pub(crate) const EXPORTS_PER_USER_MAX: usize = 1;
+/// How long an export waits for the user's previous one to end.
+pub(crate) const EXPORT_WAIT_TIMEOUT: Duration = Duration::from_secs(2);
+/// The pieces in which an export is sent.
+pub(crate) const EXPORT_PIECE_BYTES: usize = 64 << 10;
+/// An import or an export ends this long after its caller's session or role, at the latest.
+pub(crate) const TRANSFER_RIGHT_KEPT_FOR: Duration = Duration::from_secs(1);
+/// Between two lines of progress.
+pub(crate) const IMPORT_PROGRESS_PAUSE: Duration = Duration::from_secs(1);
+/// The findings in the report of an import.
+pub(crate) const IMPORT_FINDINGS_MAX: usize = 1000;
+/// Links for imported people that are made and mailed at the same time.
+pub(crate) const CLAIM_LINKS_PARALLEL: usize = 8;
+/// How often retention looks for messages that have become due.
+pub(crate) const RETENTION_INTERVAL: Duration = Duration::from_secs(60 * 60);
+/// Before steps are submitted again that were not due by the leader's clock.
+pub(crate) const RETENTION_CLOCK_PAUSE: Duration = Duration::from_secs(60);
+/// Between two steps, so that live messages get most of the replicas' time.
+pub(crate) const RETENTION_STEP_PAUSE: Duration = Duration::from_millis(50);
+/// The rooms of one attempt, which must end within the job's timeout.
+pub(crate) const RETENTION_ROOMS_MAX: usize = 50;

@@ -120,6 +120,12 @@ fn dependencies_point_one_way() -> Result<()> {
         ("ops", &["allocator"]),
         ("tls", &[]),
         ("bucket", &[]),
+        ("content", &["proto"]),
+        ("outgoing", &[]),
+        (
+            "transfer",
+            &["content", "outgoing", "frames", "proto", "sqlite"],
+        ),
         ("sqlite", &[]),
         ("wal", &["paxos", "sqlite"]),
         ("machine", &["paxos", "proto", "sqlite"]),
@@ -132,11 +138,19 @@ fn dependencies_point_one_way() -> Result<()> {
             ],
         ),
         ("frames", &["proto"]),
-        ("gateway", &["frames", "proto", "ops", "tls"]),
+        (
+            "gateway",
+            &[
+                "frames", "proto", "ops", "tls", "content", "outgoing", "transfer",
+            ],
+        ),
         ("membership", &["proto", "ops", "tls"]),
         (
             "chatterctl",
-            &["frames", "proto", "ops", "tls", "bucket", "archive"],
+            &[
+                "frames", "proto", "ops", "tls", "bucket", "archive", "content", "outgoing",
+                "transfer",
+            ],
         ),
         (
             "chatterbox",

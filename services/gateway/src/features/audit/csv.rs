@@ -1,14 +1,13 @@
 //! The audit log as a table for spreadsheets.
-//!
-//! Must hold: no name becomes a formula, whatever separator the program expects.
 
+use content::csv::{quoted, text};
 use jiff::Timestamp;
 use serde::Serialize;
 
 use frames::AuditEntry;
 
 /// The byte order mark tells Excel that names are in UTF-8.
-pub(super) const HEAD: &str = "\u{feff}time,author,author_id,action,user,user_id,room,role,address,method,provider,reason\r\n";
+pub(super) const HEAD: &str = "\u{feff}time,author,author_id,action,user,user_id,room,role,address,method,provider,reason,detail\r\n";
 
 pub(super) fn row(entry: &AuditEntry) -> String {
     let time = i64::try_from(entry.ts).unwrap_or(i64::MAX);
@@ -38,8 +37,9 @@ pub(super) fn row(entry: &AuditEntry) -> String {
         entry.method.as_ref().map_or(String::new(), word),
         entry.provider.as_deref().map_or(String::new(), text),
         entry.reason.as_deref().map_or(String::new(), text),
+        entry.detail.as_deref().map_or(String::new(), text),
     ];
-    let cells = cells.map(|cell| format!("\"{}\"", cell.replace('"', "\"\"")));
+    let cells = cells.map(|cell| quoted(&cell));
     format!("{}\r\n", cells.join(","))
 }
 
@@ -47,22 +47,6 @@ pub(super) fn row(entry: &AuditEntry) -> String {
 fn word(value: &impl Serialize) -> String {
     let value = serde_json::to_value(value).unwrap_or_default();
     value.as_str().unwrap_or_default().to_owned()
-}
-
-/// What a person wrote. An apostrophe keeps a spreadsheet from calculating. It is also needed after a
-/// semicolon: a German Excel begins a cell there.
-fn text(written: &str) -> String {
-    let mut safe = String::with_capacity(written.len());
-    let mut begins = true;
-    for letter in written.chars() {
-        let is_formula = matches!(letter, '=' | '+' | '-' | '@' | '＝' | '＋' | '－' | '＠');
-        if begins && is_formula {
-            safe.push('\'');
-        }
-        begins = matches!(letter, ';' | ',' | '"' | '\t') || begins && letter.is_whitespace();
-        safe.push(letter);
-    }
-    safe
 }
 
 #[cfg(test)]
@@ -99,23 +83,7 @@ mod tests {
             detail: None,
         };
         let expected = "\"2026-12-20T21:06:02Z\",\"Łukasz \"\"Luk\"\" 山田\",\"1\",\"role_changed\",\
-                        \"'=1+1\",\"2\",\"(private)\",\"admin\",\"192.0.2.7\",\"\",\"'=Id\",\"\"\r\n";
+                        \"'=1+1\",\"2\",\"(private)\",\"admin\",\"192.0.2.7\",\"\",\"'=Id\",\"\",\"\"\r\n";
         assert_eq!(row(&entry), expected);
-    }
-
-    #[test]
-    fn keeps_names_from_becoming_formulas() {
-        for (written, safe) in [
-            ("Ann-Marie", "Ann-Marie"),
-            ("ann@home", "ann@home"),
-            ("-1", "'-1"),
-            ("@SUM(A1)", "'@SUM(A1)"),
-            ("＝1", "'＝1"),
-            (" =1", " '=1"),
-            ("Ann;=1", "Ann;'=1"),
-            ("Ann\"=1", "Ann\"'=1"),
-        ] {
-            assert_eq!(text(written), safe);
-        }
     }
 }

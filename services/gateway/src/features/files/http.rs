@@ -17,7 +17,7 @@ use crate::features::files::Files;
 use crate::features::files::metadata::Metadata;
 use crate::features::files::tus;
 use crate::features::files::upload::{Position, receive};
-use crate::features::files::{names, no_space, no_such_file};
+use crate::features::files::{no_space, no_such_file};
 use crate::shared::auth::Identity;
 use crate::shared::convert;
 use crate::shared::describe::{ANY_TEXT, Created, Describe as _, LONG_ID, api_routes};
@@ -183,7 +183,7 @@ pub(super) async fn create(
         return Err(no_space());
     }
     let create = CreateFile {
-        name: names::tidy(&new.name),
+        name: content::file_name::tidy(&new.name),
         size,
         width: new.width,
         height: new.height,

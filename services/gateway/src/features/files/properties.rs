@@ -5,9 +5,10 @@ use base64::engine::general_purpose::STANDARD;
 use percent_encoding::percent_decode_str;
 
 use super::metadata::parse_metadata;
-use super::names::{disposition, is_reserved, tidy, turns_text};
+use super::names::disposition;
 use super::range::{Part, parse_range};
-use crate::shared::limits::FILE_NAME_BYTES_MAX;
+use content::file_name::{is_reserved, tidy, turns_text};
+use proto::limits::FILE_NAME_BYTES_MAX;
 
 /// A part lies within the file, and a client that asks for exactly that part gets it again.
 pub(crate) fn check_range(header: &str, size: u64) {

@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use frames::ids::UserId;
 
 #[derive(Debug)]
-pub(super) struct Shares {
+pub(crate) struct Shares {
     all: Arc<Semaphore>,
     per_user: usize,
     /// Permits and waiting requests keep a user's semaphore alive.
@@ -22,13 +22,13 @@ pub(super) struct Shares {
 
 /// Dropping it frees the place. No semaphore is ever closed, so both parts are present.
 #[derive(Debug)]
-pub(super) struct Permit {
+pub(crate) struct Permit {
     _of_all: Option<OwnedSemaphorePermit>,
     _of_user: Option<OwnedSemaphorePermit>,
 }
 
 impl Shares {
-    pub(super) fn new(total: usize, per_user: usize) -> Self {
+    pub(crate) fn new(total: usize, per_user: usize) -> Self {
         Self {
             all: Arc::new(Semaphore::new(total)),
             per_user,
@@ -36,7 +36,7 @@ impl Shares {
         }
     }
 
-    pub(super) async fn acquire(&self, user: UserId) -> Permit {
+    pub(crate) async fn acquire(&self, user: UserId) -> Permit {
         let of_user = self.share_of(user).acquire_owned().await.ok();
         let of_all = Arc::clone(&self.all).acquire_owned().await.ok();
         Permit {
@@ -46,7 +46,7 @@ impl Shares {
     }
 
     /// `None`: no place became free in time.
-    pub(super) async fn acquire_within(&self, user: UserId, wait: Duration) -> Option<Permit> {
+    pub(crate) async fn acquire_within(&self, user: UserId, wait: Duration) -> Option<Permit> {
         timeout(wait, self.acquire(user)).await.ok()
     }
 

@@ -140,7 +140,7 @@ async fn post(
     let mut path = path.iter().map(|(_, value)| value.as_str());
     let secret = path.next().unwrap_or_default();
     let dialect = match path.next() {
-        None => Some(Dialect::for_client(&headers)),
+        None => Some(super::incoming::dialect_of_client(&headers)),
         Some("markdown") => Some(Dialect::Markdown),
         Some(_) => None,
     };

@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use super::openid::discovery::Published;
 use super::trouble::Trouble;
 use crate::shared::limits::sign_in::{PROVIDER_TIMEOUT, PROVIDER_WAITING_MAX};
-use crate::shared::outgoing::Outgoing;
+use crate::shared::outgoing::{Outgoing, trusting};
 use crate::shared::state::Config;
 use frames::ProviderProblem;
 use frames::limits::PROVIDERS_MAX;
@@ -82,7 +82,7 @@ impl Clients {
         } else {
             let (config, pem) = (self.config.clone(), provider.certificate.clone());
             // It reads the certificates of the system.
-            let made = tokio::task::spawn_blocking(move || Outgoing::trusting(&config, &pem).ok());
+            let made = tokio::task::spawn_blocking(move || trusting(&config, &pem).ok());
             made.await.ok().flatten()
         };
         let unusable = || {

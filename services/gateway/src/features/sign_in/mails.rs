@@ -42,3 +42,24 @@ pub(super) fn invitation(language: &str, team: &str, inviter: &str, link: &str) 
         ),
     }
 }
+
+pub(super) fn claim(language: &str, team: &str, name: &str, link: &str) -> Mail {
+    match language.starts_with("de") {
+        true => (
+            format!("Dein Konto in {team}"),
+            format!(
+                "Der Chat von {team} ist umgezogen, mit deinen Nachrichten. Dein Konto heißt {name}.\n\nMit diesem \
+                 Link wählst du dein Passwort. Er gilt drei Tage und nur einmal, gib ihn also nicht \
+                 weiter:\n{link}\n"
+            ),
+        ),
+        false => (
+            format!("Your account in {team}"),
+            format!(
+                "The chat of {team} has moved, with your messages. Your account is called {name}.\n\nThis link \
+                 lets you choose your password. It works once, within three days, so do not pass it \
+                 on:\n{link}\n"
+            ),
+        ),
+    }
+}

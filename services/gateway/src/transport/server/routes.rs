@@ -19,7 +19,7 @@ use tracing::Level;
 use crate::app::App;
 use crate::features::{
     accounts, activity, audit, cluster, files, integrations, jobs, later, link_previews,
-    notifications, pictures, reminders, rooms, search, sign_in, team, tokens,
+    notifications, pictures, reminders, retention, rooms, search, sign_in, team, tokens, transfer,
 };
 use crate::shared::errors::Error;
 use crate::shared::extract::{Encrypted, peer};
@@ -101,6 +101,7 @@ pub(crate) fn json_routes() -> ApiRouter<Arc<App>> {
         .merge(later::routes())
         .merge(pictures::routes())
         .merge(reminders::routes())
+        .merge(retention::routes())
         .merge(rooms::routes())
         .merge(search::routes())
         .merge(sign_in::routes())
@@ -111,7 +112,9 @@ pub(crate) fn json_routes() -> ApiRouter<Arc<App>> {
 
 /// The routes of the API that carry the content of files.
 pub(crate) fn file_routes() -> ApiRouter<Arc<App>> {
-    files::http::routes().merge(pictures::upload_routes())
+    files::http::routes()
+        .merge(pictures::upload_routes())
+        .merge(transfer::routes())
 }
 
 fn api(app: &Arc<App>) -> Router<Arc<App>> {

@@ -143,13 +143,13 @@ async fn filters_pages_and_exports_the_log_for_admins_only() -> Result<()> {
     let file = ada.get(&path).await?;
     let lines: Vec<&str> = file.as_str().context("text")?.split("\r\n").collect();
     assert_eq!(lines.len(), 3, "{file}");
-    let head = "\u{feff}time,author,author_id,action,user,user_id,room,role,address,method,provider,reason";
+    let head = "\u{feff}time,author,author_id,action,user,user_id,room,role,address,method,provider,reason,detail";
     assert_eq!([lines[0], lines[2]], [head, ""]);
     let (time, row) = lines[1].split_once(',').context("cells")?;
     assert!(time.contains('T') && time.ends_with("Z\""), "{time}");
     assert_eq!(
         row,
-        r#""'=1+1","3","signed_up","","","","","127.0.0.1","","","""#
+        r#""'=1+1","3","signed_up","","","","","127.0.0.1","","","","""#
     );
 
     chat.require_admin_for(&[("GET audit", NO_BODY), ("GET audit.csv", NO_BODY)])

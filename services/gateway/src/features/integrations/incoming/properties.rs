@@ -2,11 +2,11 @@
 
 use serde_json::Value;
 
-use super::links::{address_end, host, with_hosts};
-use super::markup::{ATOM, to_markdown};
 use super::{Dialect, Message, body, read};
 use crate::shared::limits::{EMOJI_BYTES_MAX, HOOK_MESSAGES_MAX};
 use crate::shared::validate;
+use content::links::{address_end, host, with_hosts};
+use content::markup::{ATOM, to_markdown};
 
 const DIALECTS: [Dialect; 3] = [Dialect::Mrkdwn, Dialect::Markdown, Dialect::Plain];
 /// The Markdown of a text is at most this many times as long, so the size of a body bounds the memory.

@@ -68,6 +68,9 @@ const fn is_recorded(body: &Body) -> bool {
             | Body::UsePasswordLink(_)
             | Body::ChangeSignIn(_)
             | Body::ApplyIdentity(_)
+            | Body::RecordTransfer(_)
+            | Body::SetRetention(_)
+            | Body::EraseAccount(_)
     )
 }
 

@@ -4,7 +4,7 @@ use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
 use serde_json::Value;
 
 /// `None`: there is no JSON object in it.
-pub(crate) fn json(content_type: &str, body: &[u8]) -> Option<Value> {
+pub fn json(content_type: &str, body: &[u8]) -> Option<Value> {
     let body = text(content_type, body);
     let body = body.trim();
     // What `curl -d` sends is called a form, whatever it is.
@@ -21,7 +21,7 @@ pub(crate) fn json(content_type: &str, body: &[u8]) -> Option<Value> {
 
 /// Decodes a body. A byte order mark decides first. Valid UTF-8 counts before the declared character
 /// set, because some clients declare Latin-1 whatever they send.
-pub(crate) fn text(content_type: &str, body: &[u8]) -> String {
+pub fn text(content_type: &str, body: &[u8]) -> String {
     let encoding = match declared_encoding(content_type) {
         Some(declared) if declared != UTF_8 && str::from_utf8(body).is_err() => declared,
         _ if is_mostly_utf8(body) => UTF_8,
@@ -54,8 +54,12 @@ fn is_mostly_utf8(body: &[u8]) -> bool {
 }
 
 fn parsed(json: &str) -> Option<Value> {
-    let parsed = serde_json::from_str(json).or_else(|_| serde_json::from_str(&mended(json)));
-    parsed.ok().filter(Value::is_object)
+    lenient_json(json).ok().filter(Value::is_object)
+}
+
+/// Also takes the faults within strings that [`mended`] knows.
+pub fn lenient_json(json: &str) -> serde_json::Result<Value> {
+    serde_json::from_str(json).or_else(|_| serde_json::from_str(&mended(json)))
 }
 
 /// A field of `multipart/form-data`, as `curl -F` and PHP send it.

@@ -1,8 +1,8 @@
 //! From the markup of Slack, and the links and mentions that Mattermost shares with it, to Markdown.
 
-use super::Dialect;
-use super::emoji::with_emoji;
-use super::links::link;
+use crate::Dialect;
+use crate::emoji::with_emoji;
+use crate::links::link;
 
 /// Slack escapes these three characters, and no others.
 const ENTITIES: [(&str, &str); 3] = [("&lt;", "<"), ("&gt;", ">"), ("&amp;", "&")];
@@ -10,9 +10,9 @@ const MARKS: [(char, &str); 3] = [('*', "**"), ('_', "*"), ('~', "~~")];
 const FENCE: &str = "```";
 /// Stands for code, an address or a mention while the text around it is formatted. Unicode
 /// guarantees that it is no character.
-pub(super) const ATOM: char = '\u{fdd0}';
+pub const ATOM: char = '\u{fdd0}';
 
-pub(super) fn to_markdown(text: &str, dialect: Dialect) -> String {
+pub fn to_markdown(text: &str, dialect: Dialect) -> String {
     let (text, atoms) = without_atoms(&text.replace(ATOM, ""), dialect);
     let mut atoms = atoms.iter();
     if dialect != Dialect::Mrkdwn {
@@ -44,7 +44,7 @@ pub(super) fn to_markdown(text: &str, dialect: Dialect) -> String {
 }
 
 /// Text without formatting, as in titles. Links and mentions count there, too.
-pub(super) fn plain(text: &str) -> String {
+pub fn plain(text: &str) -> String {
     to_markdown(text, Dialect::Markdown)
 }
 
@@ -66,7 +66,7 @@ fn unformatted(text: &str) -> String {
 }
 
 /// Whether a text has, outside of code and addresses, formatting that only Markdown has.
-pub(super) fn is_markdown(text: &str) -> bool {
+pub fn is_markdown(text: &str) -> bool {
     let (text, _) = without_atoms(text, Dialect::Markdown);
     let encloses = |sign: &str| {
         text.match_indices(sign).any(|(at, _)| {
@@ -283,8 +283,8 @@ fn unescaped(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::super::links::with_hosts;
     use super::*;
+    use crate::links::with_hosts;
 
     #[test]
     fn converts_the_markup_of_slack() {

@@ -6,11 +6,11 @@
 use html5gum::{Token, Tokenizer};
 
 /// The type of a file that can only be saved.
-pub(crate) const UNKNOWN: &str = "application/octet-stream";
+pub const UNKNOWN: &str = "application/octet-stream";
 /// Any text, also the source of a page.
 const TEXT: &str = "text/plain";
-pub(crate) const PDF: &str = "application/pdf";
-pub(crate) const SVG: &str = "image/svg+xml";
+pub const PDF: &str = "application/pdf";
+pub const SVG: &str = "image/svg+xml";
 
 /// Enough for the licence and the declarations before the first element.
 const SVG_PROLOG_BYTES_MAX: usize = 16 << 10;
@@ -39,7 +39,7 @@ const KNOWN: &[(&str, &str)] = &[
 ];
 
 /// `start`: the first chunk, or the whole file.
-pub(crate) fn of(start: &[u8]) -> &'static str {
+pub fn of(start: &[u8]) -> &'static str {
     // A PDF can consist of letters alone.
     if start.starts_with(b"%PDF-") {
         return PDF;
@@ -60,7 +60,7 @@ pub(crate) fn of(start: &[u8]) -> &'static str {
 
 /// Whether a browser may show it in a tab. SVG can contain scripts, so it is saved instead. An
 /// `<img>` shows it nevertheless, and never runs them.
-pub(crate) fn is_shown(media_type: &str) -> bool {
+pub fn is_shown(media_type: &str) -> bool {
     let kinds = ["image/", "audio/", "video/", PDF];
     media_type != SVG && kinds.iter().any(|kind| media_type.starts_with(kind))
 }

@@ -2,7 +2,7 @@
 
 use reqwest::Url;
 
-pub(super) fn link(text: &str, url: &str) -> String {
+pub fn link(text: &str, url: &str) -> String {
     let (text, url) = (text.trim().replace('\n', " "), url.trim());
     if !url.starts_with("https://") && !url.starts_with("http://") {
         return [&text, url].join(" ").trim().to_owned();
@@ -35,7 +35,7 @@ fn is_balanced(text: &str) -> bool {
 
 /// Adds the host to each link that the page shows by another text. The rules are those of
 /// web/src/markdown/inline.ts.
-pub(super) fn with_hosts(text: &str) -> String {
+pub fn with_hosts(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
     while let Some((before, after)) = rest.split_once("](") {
@@ -72,7 +72,7 @@ pub(super) fn with_hosts(text: &str) -> String {
 }
 
 /// Where the parenthesis closes. An address contains pairs of them, but no nested ones.
-pub(super) fn address_end(text: &str) -> Option<usize> {
+pub fn address_end(text: &str) -> Option<usize> {
     let mut is_inner = false;
     for (at, c) in text.char_indices() {
         match c {
@@ -90,7 +90,7 @@ pub(super) fn address_end(text: &str) -> Option<usize> {
 }
 
 /// Browsers read `https:evil.example` and `https:/\evil.example` as addresses, too.
-pub(super) fn host(address: &str) -> Option<String> {
+pub fn host(address: &str) -> Option<String> {
     let url = Url::parse(address).ok()?;
     match url.scheme() {
         "http" | "https" => url.host_str().map(str::to_owned),

@@ -1,7 +1,30 @@
 //! Names of emoji in colons, as programs write them: `:fire:`.
 
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
 /// More than the longest name has.
-const NAME_BYTES_MAX: usize = 48;
+const NAME_BYTES_MAX: usize = 64;
+
+/// The table of Slack and Mattermost: in each line an emoji and its names, the usual one first.
+const TABLE: &str = include_str!("../emoji/names.txt");
+
+static BY_NAME: LazyLock<HashMap<&str, &str>> = LazyLock::new(|| {
+    let rows = TABLE.lines().filter_map(|line| line.split_once(' '));
+    rows.flat_map(|(emoji, names)| names.split(' ').map(move |name| (name, emoji)))
+        .collect()
+});
+
+static BY_EMOJI: LazyLock<HashMap<String, &str>> = LazyLock::new(|| {
+    let rows = TABLE.lines().filter_map(|line| line.split_once(' '));
+    rows.filter_map(|(emoji, names)| {
+        Some((emoji.replace(AS_PICTURE, ""), names.split(' ').next()?))
+    })
+    .collect()
+});
+
+/// The variation selector, in which keyboards differ.
+const AS_PICTURE: char = '\u{fe0f}';
 
 /// Names that programs written for Slack use, and that GitHub's table (gemoji) lacks. A test writes
 /// them into the page's sources.
@@ -36,19 +59,33 @@ const SLACK_NAMES: &[(&str, &str)] = &[
     ("skin-tone-6", "🏿"),
 ];
 
-fn by_name(name: &str) -> Option<&'static str> {
+pub fn by_name(name: &str) -> Option<&'static str> {
+    let retired = || (name == "simple_smile").then_some("🙂");
+    BY_NAME
+        .get(name)
+        .copied()
+        .or_else(|| on_the_page(name))
+        .or_else(retired)
+}
+
+/// The name that Slack and Mattermost have for an emoji without a skin tone.
+pub fn name_of(emoji: &str) -> Option<&'static str> {
+    BY_EMOJI.get(&emoji.replace(AS_PICTURE, "")).copied()
+}
+
+fn on_the_page(name: &str) -> Option<&'static str> {
     let in_slack = || Some(SLACK_NAMES.iter().find(|(known, _)| *known == name)?.1);
     let in_gemoji = emojis::get_by_shortcode(name).map(emojis::Emoji::as_str);
     in_gemoji.or_else(in_slack)
 }
 
-/// Whether texts use this name for a standard emoji, so that no custom one can have it.
-pub(crate) fn is_standard_name(name: &str) -> bool {
-    by_name(name).is_some()
+/// Whether the page uses this name for a standard emoji, so that no custom one can have it.
+pub fn is_standard_name(name: &str) -> bool {
+    on_the_page(name).is_some()
 }
 
 /// Replaces the names outside of words and addresses.
-pub(super) fn with_emoji(text: &str) -> String {
+pub fn with_emoji(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
     while let Some((before, after)) = rest.split_once(':') {
@@ -82,7 +119,7 @@ mod tests {
     #[test]
     fn gives_the_page_the_names_of_slack() -> std::io::Result<()> {
         const PAGE: &str = "../../web/src/composer/slack-emoji.ts";
-        const UPDATE: &str = "UPDATE=1 cargo test -p gateway --lib emoji";
+        const UPDATE: &str = "UPDATE=1 cargo test -p content emoji";
         let mut wanted = format!(
             "// Slack's names of emoji that gemoji lacks. Generated: {UPDATE}\n\n\
              export const SLACK_NAMES: readonly (readonly [string, string])[] = [\n"
@@ -107,6 +144,7 @@ mod tests {
         for (theirs, ours) in [
             (":fire: on :x:", "🔥 on ❌"),
             (":otter: :south_georgia_south_sandwich_islands:", "🦦 🇬🇸"),
+            (":face_palm: :flag-de: :satellite:", "🤦 🇩🇪 🛰️"),
             (":wave::skin-tone-4:", "👋🏽"),
             (
                 "12:100:30 a:x:b http://a/:x:",

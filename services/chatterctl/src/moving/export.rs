@@ -1,0 +1,103 @@
+//! `chatterbox export`.
+
+use std::io::{BufWriter, Write as _};
+use std::path::Path;
+use std::process::ExitCode;
+
+use anyhow::{Context as _, bail, ensure};
+use proto::v1::{Outline, OutlineRoom, RoomKind};
+use tempfile::NamedTempFile;
+use tokio::task::block_in_place;
+use transfer::export::{self, Team};
+
+use super::args::ExportArgs;
+use super::operator::Operator;
+use super::report::counts;
+use crate::output::Output;
+
+pub(crate) fn run(args: &ExportArgs, output: &mut Output) -> anyhow::Result<ExitCode> {
+    let name = args.file.display();
+    ensure!(
+        !args.file.exists(),
+        "{name} exists already: name a new file"
+    );
+    // The file gets its name only when it is whole, and only its owner can read it.
+    let folder = args
+        .file
+        .parent()
+        .filter(|folder| !folder.as_os_str().is_empty());
+    let file = NamedTempFile::with_prefix_in(
+        "unfinished-export-",
+        folder.unwrap_or_else(|| Path::new(".")),
+    );
+    let file = file.with_context(|| format!("cannot write {name}"))?;
+    let text = block_in_place(|| write(args, &file))?;
+    file.as_file()
+        .sync_all()
+        .with_context(|| format!("cannot write {name}"))?;
+    file.persist_noclobber(&args.file)
+        .with_context(|| format!("cannot write {name}"))?;
+    output.line(&text)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+fn write(args: &ExportArgs, file: &NamedTempFile) -> anyhow::Result<String> {
+    let (cluster, name) = (Operator::connect(&args.cluster)?, args.file.display());
+    let mut out = BufWriter::new(file.as_file());
+    if let Some(wanted) = &args.room {
+        let outline = transfer::outline(&cluster, "")?;
+        let room = find_room(&outline, wanted, args.private)?;
+        export::room_for_operator(&cluster, &outline, room, &args.language, &mut out)?;
+        out.flush()
+            .with_context(|| format!("cannot write {name}"))?;
+        return Ok(format!("{name} has the room {wanted}."));
+    }
+    let exported = Team::begin(&cluster, args.private)?.write(&cluster, &mut out)?;
+    let hint = if args.private {
+        ""
+    } else {
+        "\nPrivate and direct rooms are left out; --private includes them."
+    };
+    Ok(match args.json {
+        true => serde_json::to_string(&exported)?,
+        false => format!(
+            "{name} has {}.{hint}\nThe SHA-256 of its manifest is {}, as the audit log says.",
+            counts(exported.counts),
+            exported.manifest_sha256
+        ),
+    })
+}
+
+/// A name counts before an id, because it can be a number.
+fn find_room<'o>(
+    outline: &'o Outline,
+    wanted: &str,
+    with_private: bool,
+) -> anyhow::Result<&'o OutlineRoom> {
+    let name = wanted.trim_start_matches('#').to_lowercase();
+    let rooms = || {
+        outline
+            .rooms
+            .iter()
+            .filter(|room| with_private || room.kind() == RoomKind::Public)
+    };
+    let mut found: Vec<&OutlineRoom> = rooms()
+        .filter(|room| !name.is_empty() && room.name.to_lowercase() == name)
+        .collect();
+    if found.is_empty() {
+        found.extend(rooms().find(|room| room.room.to_string() == wanted));
+    }
+    match found.as_slice() {
+        [room] => Ok(room),
+        [] if with_private => bail!(
+            "there is no room {wanted:?}: write its name, or the id from its address in the browser"
+        ),
+        [] => {
+            bail!("there is no public room {wanted:?}: for a private or direct one, add --private")
+        }
+        _ => bail!(
+            "several rooms are called {wanted:?}: write one of the ids {:?}",
+            found.iter().map(|room| room.room).collect::<Vec<u64>>()
+        ),
+    }
+}

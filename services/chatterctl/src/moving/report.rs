@@ -1,0 +1,158 @@
+//! The result of an import, for people and for programs.
+
+use frames::{FindingReason, ImportFinding, ImportReport, RenamedKind, TransferCounts};
+use transfer::Error;
+use transfer::import::{Finished, Mode, Options};
+
+use crate::output::{Output, table};
+
+/// One object in one line. The findings are written one by one, because there can be millions.
+pub(super) fn json(finished: &Finished, output: &mut Output) -> Result<(), Error> {
+    let report = serde_json::to_string(&finished.report).map_err(std::io::Error::from)?;
+    // `findings` is the last field, and empty.
+    output.prompt(report.trim_end_matches("]}"))?;
+    let mut comma = "";
+    finished.each_finding(|finding| {
+        let finding = serde_json::to_string(&finding).map_err(std::io::Error::from)?;
+        Ok(output.prompt(&format!("{}{finding}", std::mem::replace(&mut comma, ",")))?)
+    })?;
+    Ok(output.line("]}")?)
+}
+
+/// The summary comes last, where it stays on the screen.
+pub(super) fn text(
+    finished: &Finished,
+    options: &Options,
+    output: &mut Output,
+) -> Result<(), Error> {
+    let report = &finished.report;
+    finished.each_finding(|finding| {
+        // Only those who ask what is left out want to read every join and every link.
+        let is_usual = matches!(
+            finding.reason,
+            FindingReason::Event | FindingReason::FileNotIncluded
+        );
+        match is_usual && options.mode == Mode::Import {
+            true => Ok(()),
+            false => Ok(output.line(&describe(&finding))?),
+        }
+    })?;
+    for one in &report.matched {
+        output.line(&visible(&format!(
+            "{} has the account {}",
+            one.from, one.to
+        )))?;
+    }
+    for one in &report.renamed {
+        let kind = if one.kind == RenamedKind::Person {
+            "person"
+        } else {
+            "room"
+        };
+        output.line(&visible(&format!(
+            "the {kind} {} is called {} here: its name is taken or not possible",
+            one.from, one.to
+        )))?;
+    }
+    if options.mode == Mode::Check {
+        let rows = report.by_room.iter().map(|room| {
+            [visible(&room.name)]
+                .into_iter()
+                .chain([room.messages, room.missing, room.skipped].map(|count| count.to_string()))
+                .collect()
+        });
+        output.line(&table(
+            &["ROOM", "MESSAGES", "MISSING", "SKIPPED"],
+            &rows.collect::<Vec<_>>(),
+            &[1, 2, 3],
+        ))?;
+    }
+    output.line(&format!("The export has {}.", counts(report.contents)))?;
+    Ok(summary(report, options)
+        .iter()
+        .try_for_each(|line| output.line(line))?)
+}
+
+fn summary(report: &ImportReport, options: &Options) -> Vec<String> {
+    let mut lines = Vec::new();
+    if report.skipped > 0 {
+        let hint = if options.mode == Mode::Import {
+            " --check names each."
+        } else {
+            ""
+        };
+        lines.push(format!(
+            "Skipped entries, such as joins: {}.{hint}",
+            report.skipped
+        ));
+    }
+    if report.files_without_content > 0 {
+        let can_fetch = options.fetcher.is_none() && options.format == transfer::Format::Slack;
+        let hint = if can_fetch {
+            " --fetch-files downloads those that the export links to."
+        } else {
+            ""
+        };
+        lines.push(format!(
+            "Files without content: {}.{hint}",
+            report.files_without_content
+        ));
+    }
+    lines.push(match options.mode {
+        Mode::Import => format!("Added: {}.", counts(report.added)),
+        Mode::DryRun => format!("Nothing was changed. An import would add {}.", counts(report.added)),
+        Mode::Check if report.missing == 0 => "The check has passed: nothing is missing.".to_owned(),
+        Mode::Check => format!("The check has failed. Entries that are missing or differ: {}. An import adds the missing ones.", report.missing),
+    });
+    if options.mode == Mode::Import && report.added.people > 0 {
+        lines.push("`chatterbox import links` prints the links with which the new people claim their accounts.".to_owned());
+    }
+    lines
+}
+
+pub(super) fn counts(counts: TransferCounts) -> String {
+    let some = |count: u64, one: &str, many: &str| {
+        format!("{count} {}", if count == 1 { one } else { many })
+    };
+    format!(
+        "{}, {}, {} ({}), {} and {}",
+        some(counts.people, "person", "people"),
+        some(counts.rooms, "room", "rooms"),
+        some(counts.messages, "message", "messages"),
+        some(counts.replies, "reply", "replies"),
+        some(counts.reactions, "reaction", "reactions"),
+        some(counts.files, "file", "files"),
+    )
+}
+
+fn describe(finding: &ImportFinding) -> String {
+    let what = match finding.reason {
+        FindingReason::Event => "skipped, an event",
+        FindingReason::NotAMessage => "skipped, not a message",
+        FindingReason::UnknownRoom => "skipped, in no known room",
+        FindingReason::Malformed => "skipped, malformed",
+        FindingReason::Limit => "skipped, past a limit",
+        FindingReason::PictureUnusable => "skipped, an unusable picture",
+        FindingReason::FileNotIncluded => "the export lacks the content of a file",
+        FindingReason::FileDeleted => "a file was deleted",
+        FindingReason::FileWithheld => "a file is withheld",
+        FindingReason::FileTooLarge => "a file is larger than --file-mib",
+        FindingReason::FetchFailed => "cannot fetch a file",
+        FindingReason::Missing => "missing",
+        FindingReason::Differs => "differs",
+        FindingReason::Shortened => "shortened",
+    };
+    let parts = [finding.room.as_str(), &finding.entry, what, &finding.detail];
+    visible(
+        &parts
+            .into_iter()
+            .filter(|part| !part.is_empty())
+            .collect::<Vec<&str>>()
+            .join(": "),
+    )
+}
+
+/// An export's text must not steer the terminal.
+fn visible(text: &str) -> String {
+    text.replace(char::is_control, "\u{fffd}")
+}

@@ -1,0 +1,96 @@
+//! Imports and exports for the page. The crate `transfer` does the work, on a thread for each request.
+//!
+//! Must hold: the work ends soon after its connection, and soon after its caller's session or role.
+
+mod export;
+mod import;
+mod link;
+
+use std::sync::Arc;
+
+use aide::axum::ApiRouter;
+use axum::body::Body;
+use axum::extract::FromRef;
+use axum::http::{HeaderName, header};
+use axum::response::{IntoResponse as _, Response};
+use bytes::Bytes;
+use tokio::sync::{Semaphore, mpsc};
+use tokio_stream::wrappers::ReceiverStream;
+
+use crate::features::files::Files;
+use crate::features::files::shares::Shares;
+use crate::shared::auth::Auth;
+use crate::shared::errors::Error;
+use crate::shared::limits::{EXPORTS_MAX, EXPORTS_PER_USER_MAX};
+use crate::shared::state::{Config, SharedState};
+use frames::ErrorCode;
+
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
+where
+    Transfers: FromRef<S>,
+{
+    import::routes().merge(export::routes())
+}
+
+/// What the routes of this feature share. Clones share everything.
+#[derive(Clone, Debug)]
+pub(crate) struct Transfers {
+    auth: Auth,
+    config: Config,
+    files: Files,
+    /// One import at a time bounds the scratch directory.
+    import: Arc<Semaphore>,
+    exports: Arc<Shares>,
+}
+
+impl Transfers {
+    pub(crate) fn new(auth: &Auth, config: &Config, files: &Files) -> Self {
+        Self {
+            auth: auth.clone(),
+            config: config.clone(),
+            files: files.clone(),
+            import: Arc::new(Semaphore::new(1)),
+            exports: Arc::new(Shares::new(EXPORTS_MAX, EXPORTS_PER_USER_MAX)),
+        }
+    }
+}
+
+/// An error ends the connection, so that the client sees an incomplete answer.
+type Pieces = mpsc::Sender<std::io::Result<Bytes>>;
+
+/// An answer whose pieces reach the client as they are sent: neither we nor a proxy collect them to compress.
+fn streamed(media_type: &'static str) -> (Pieces, Response) {
+    let (pieces, receiver) = mpsc::channel(2);
+    let headers = [
+        (header::CONTENT_TYPE, media_type),
+        (header::CACHE_CONTROL, "no-store"),
+        (header::ACCEPT_RANGES, "none"),
+        (HeaderName::from_static("x-accel-buffering"), "no"),
+    ];
+    (
+        pieces,
+        (headers, Body::from_stream(ReceiverStream::new(receiver))).into_response(),
+    )
+}
+
+impl From<transfer::Error> for Error {
+    fn from(error: transfer::Error) -> Self {
+        match error {
+            transfer::Error::Refused(refusal) => Self::from_refusal(&refusal),
+            transfer::Error::Input(message) => Self::bad_request(message),
+            transfer::Error::Cluster(message) => Self::new(ErrorCode::NoQuorum, message),
+            transfer::Error::Scratch(why) => {
+                tracing::warn!(why, "cannot use the scratch directory of an import");
+                Self::new(
+                    ErrorCode::NoSpace,
+                    format!(
+                        "the gateway cannot store the export: {why}; an operator must give scratch_dir more space"
+                    ),
+                )
+            }
+            transfer::Error::Output(_) | transfer::Error::Stopped => {
+                Self::internal(error.to_string())
+            }
+        }
+    }
+}

@@ -1,0 +1,237 @@
+//! Downloads of the whole chat, of one's own data, and of a room.
+
+use std::io::{self, BufWriter, Write};
+
+use aide::axum::ApiRouter;
+use axum::extract::{FromRef, Path, State};
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::response::{IntoResponse as _, Response};
+use bytes::Bytes;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::json;
+use transfer::export::{self, Own, Team};
+
+use super::link::{ADMINS, EVERYONE, Link, OWNERS};
+use super::{Pieces, Transfers, streamed};
+use crate::features::files::names::disposition;
+use crate::features::later;
+use crate::shared::auth::Identity;
+use crate::shared::describe::{Describe as _, api_routes};
+use crate::shared::errors::Error;
+use crate::shared::extract::{Admin, Caller, Params, READ, TrustedOrigin, path_id};
+use crate::shared::limits::{EXPORT_PIECE_BYTES, EXPORT_WAIT_TIMEOUT};
+use crate::shared::proxies::ClientAddress;
+use crate::shared::replicas::reads::Page;
+use crate::shared::state::SharedState;
+use frames::ErrorCode::{ConfirmationNeeded, NotFound, NotMember, Overloaded};
+use frames::ids::{RoomId, Seq, Slot};
+
+const ZIP: &str = "application/zip";
+const PROBED: &str = "With `probe`: the caller can download it";
+
+pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
+where
+    Transfers: FromRef<S>,
+{
+    api_routes! {
+        tag "workspace";
+        get "/api/v1/export" => team, "export", "The chat with its files, in Mattermost's bulk format",
+            |op| op.responds(200, "A ZIP", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, Overloaded]);
+        get "/api/v1/me/export" => own, "exportOwnData", "The caller's profile, messages and files",
+            |op| op.without(&["private"]).responds(200, "A ZIP", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, Overloaded]);
+        get "/api/v1/rooms/{id}/export" => room, "exportRoom", "A room as one page to read",
+            |op| op.responds(200, "A file of HTML", &["text/html"]).fails(&[NotFound, NotMember, Overloaded]);
+    }
+}
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct ExportParams {
+    /// Adds private and direct rooms. Only for owners.
+    private: bool,
+    /// Only asks whether the caller can download it.
+    probe: bool,
+}
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+struct RoomParams {
+    /// The language of the page's own words, `en` or `de`.
+    language: String,
+}
+
+async fn team(
+    State(transfers): State<Transfers>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    client: ClientAddress,
+    Params(params): Params<ExportParams>,
+) -> Result<Response, Error> {
+    let link = Link::open(
+        &transfers,
+        &admin,
+        client,
+        if params.private { OWNERS } else { ADMINS },
+    )
+    .await?;
+    transfers.auth.require_confirmed(&admin).await?;
+    if params.probe {
+        return transfers.probe(&admin).await;
+    }
+    let begin = move |link: &Link| {
+        Ok((
+            "chatterbox-export.zip".to_owned(),
+            Team::begin(link, params.private)?,
+        ))
+    };
+    transfers
+        .download(&admin, link, ZIP, begin, |team, link, out| {
+            team.write(link, out).map(drop)
+        })
+        .await
+}
+
+async fn own(
+    State(transfers): State<Transfers>,
+    _: TrustedOrigin,
+    Caller(caller): Caller,
+    client: ClientAddress,
+    Params(params): Params<ExportParams>,
+) -> Result<Response, Error> {
+    let link = Link::open(&transfers, &caller, client, EVERYONE).await?;
+    transfers.auth.require_confirmed(&caller).await?;
+    if params.probe {
+        return transfers.probe(&caller).await;
+    }
+    let user = caller.user.id;
+    let later = later::of(&transfers.auth.replicas, user, false, Slot(0)).await?;
+    let profile =
+        json!({"saved": later.saved, "reminders": later.reminders, "scheduled": later.scheduled});
+    let begin = move |link: &Link| Ok(("my-data.zip".to_owned(), Own::begin(link, user.0)?));
+    transfers
+        .download(&caller, link, ZIP, begin, |own, link, out| {
+            own.write(link, profile, out)
+        })
+        .await
+}
+
+async fn room(
+    State(transfers): State<Transfers>,
+    Caller(caller): Caller<READ>,
+    client: ClientAddress,
+    Path(id): Path<String>,
+    Params(params): Params<RoomParams>,
+) -> Result<Response, Error> {
+    let id = path_id(&id, "room")?;
+    let link = Link::open(&transfers, &caller, client, EVERYONE).await?;
+    let user = caller.user.id;
+    let reads = transfers.auth.replicas.reads.clone();
+    // The caller may save what the caller may read, and nothing that is written after this check.
+    let head = reads
+        .history(user, RoomId(id), Page::After(Seq(0)), 1, Slot(0))
+        .await?
+        .head;
+    let begin = move |link: &Link| {
+        let outline = transfer::outline(link, "")?;
+        let room = outline.rooms.iter().find(|room| room.room == id).cloned();
+        let room = room
+            .ok_or_else(|| transfer::Error::Input("the cluster room cannot be saved".to_owned()))?;
+        let name = format!(
+            "{}.html",
+            if room.name.is_empty() {
+                "conversation"
+            } else {
+                &room.name
+            }
+        );
+        Ok((
+            name,
+            (
+                outline,
+                proto::v1::OutlineRoom {
+                    head: head.0,
+                    ..room
+                },
+            ),
+        ))
+    };
+    let write = move |(outline, room), link: &Link, out: &mut dyn Write| {
+        export::room(link, &outline, &room, &params.language, out)
+    };
+    transfers
+        .download(&caller, link, "text/html; charset=utf-8", begin, write)
+        .await
+}
+
+impl Transfers {
+    async fn probe(&self, caller: &Identity) -> Result<Response, Error> {
+        let place = self
+            .exports
+            .acquire_within(caller.user.id, EXPORT_WAIT_TIMEOUT)
+            .await;
+        place
+            .map(|_| StatusCode::NO_CONTENT.into_response())
+            .ok_or_else(busy)
+    }
+
+    /// `begin` returns the name of the file, and its errors still have a status. `write` runs while the client reads.
+    async fn download<T: Send + 'static>(
+        &self,
+        caller: &Identity,
+        link: Link,
+        media_type: &'static str,
+        begin: impl FnOnce(&Link) -> Result<(String, T), transfer::Error> + Send + 'static,
+        write: impl FnOnce(T, &Link, &mut dyn Write) -> Result<(), transfer::Error> + Send + 'static,
+    ) -> Result<Response, Error> {
+        let place = self
+            .exports
+            .acquire_within(caller.user.id, EXPORT_WAIT_TIMEOUT)
+            .await
+            .ok_or_else(busy)?;
+        let begun =
+            tokio::task::spawn_blocking(move || begin(&link).map(|begun| (begun, link, place)))
+                .await;
+        let ((name, begun), link, place) =
+            begun.map_err(|_| Error::internal("the export has failed"))??;
+        let (pieces, mut response) = streamed(media_type);
+        if let Ok(value) = HeaderValue::try_from(disposition(&name, false)) {
+            response
+                .headers_mut()
+                .insert(header::CONTENT_DISPOSITION, value);
+        }
+        tokio::task::spawn_blocking(move || {
+            let mut out = BufWriter::with_capacity(EXPORT_PIECE_BYTES, Sending(&pieces));
+            let written = write(begun, &link, &mut out).and_then(|()| Ok(out.flush()?));
+            drop((out.into_parts(), place));
+            if let Err(error) = written {
+                tracing::info!(%error, "an export has ended early");
+                pieces
+                    .blocking_send(Err(io::Error::other(error)))
+                    .unwrap_or_default();
+            }
+        });
+        Ok(response)
+    }
+}
+
+fn busy() -> Error {
+    Error::overloaded(
+        "another export is being downloaded: wait until it has ended",
+        5000,
+    )
+}
+
+struct Sending<'a>(&'a Pieces);
+
+impl Write for Sending<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let sent = self.0.blocking_send(Ok(Bytes::copy_from_slice(bytes)));
+        sent.map(|()| bytes.len())
+            .map_err(|_| io::Error::other("the client has left"))
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}

@@ -1,0 +1,168 @@
+//! The cluster as a blocking thread sees it, in the name of a caller.
+
+use std::cell::Cell;
+
+use bytes::Bytes;
+use proto::v1::command::Body;
+use proto::v1::{
+    FileChunk, Refusal, RefusalCode, TransferRequest, outcome, transfer_request, transfer_response,
+};
+use tokio::runtime::Handle;
+use tokio::time::{Instant, sleep};
+use transfer::limits::OUTAGE_MAX;
+use uuid::Uuid;
+
+use super::Transfers;
+use crate::shared::auth::Identity;
+use crate::shared::errors::Error;
+use crate::shared::limits::{COMMAND_RETRY_PAUSE, TRANSFER_RIGHT_KEPT_FOR};
+use crate::shared::proxies::ClientAddress;
+use crate::shared::replicas::router::for_client;
+use frames::AccountRole;
+use frames::ids::{Cid, FileId, Slot, UserId};
+
+/// Whether a role is enough for the work.
+pub(super) type Right = fn(AccountRole) -> bool;
+
+pub(super) const OWNERS: Right = |role| matches!(role, AccountRole::Owner);
+pub(super) const ADMINS: Right = |role| matches!(role, AccountRole::Owner | AccountRole::Admin);
+pub(super) const EVERYONE: Right = |_| true;
+
+pub(super) struct Link {
+    transfers: Transfers,
+    runtime: Handle,
+    user: UserId,
+    session: [u8; 32],
+    client: ClientAddress,
+    right: Right,
+    checked: Cell<Instant>,
+}
+
+impl Link {
+    pub(super) async fn open(
+        transfers: &Transfers,
+        caller: &Identity,
+        client: ClientAddress,
+        right: Right,
+    ) -> Result<Self, Error> {
+        require(transfers, caller.token_hash, right)
+            .await?
+            .map_or(Ok(()), |refusal| Err(Error::from_refusal(&refusal)))?;
+        Ok(Self {
+            transfers: transfers.clone(),
+            runtime: Handle::current(),
+            user: caller.user.id,
+            session: caller.token_hash,
+            client,
+            right,
+            checked: Cell::new(Instant::now()),
+        })
+    }
+
+    /// Repeats the work through an outage. It is a task of the runtime, so a shutdown only drops it.
+    fn wait<T: Send + 'static, F>(
+        &self,
+        work: impl Fn(Transfers) -> F + Send + 'static,
+    ) -> Result<T, transfer::Error>
+    where
+        F: Future<Output = Result<T, Error>> + Send,
+    {
+        let (transfers, (reply, result)) = (self.transfers.clone(), std::sync::mpsc::channel());
+        self.runtime.spawn(for_client(self.client, async move {
+            let until = Instant::now() + OUTAGE_MAX;
+            loop {
+                let attempt = work(transfers.clone());
+                match attempt.await {
+                    Err(error) if error.is_temporary() && Instant::now() < until => {
+                        sleep(COMMAND_RETRY_PAUSE).await
+                    }
+                    result => return reply.send(result).unwrap_or_default(),
+                }
+            }
+        }));
+        let result = result.recv().map_err(|_| transfer::Error::Stopped)?;
+        result.map_err(|error| transfer::Error::Cluster(error.message.into_owned()))
+    }
+
+    fn require_right(&self) -> Result<(), transfer::Error> {
+        if self.checked.get().elapsed() < TRANSFER_RIGHT_KEPT_FOR {
+            return Ok(());
+        }
+        let (session, right) = (self.session, self.right);
+        let refusal =
+            self.wait(move |transfers| async move { require(&transfers, session, right).await })?;
+        self.checked.set(Instant::now());
+        refusal.map_or(Ok(()), |refusal| Err(transfer::Error::Refused(refusal)))
+    }
+}
+
+/// Asks a replica, because the cache of sessions may not know of a new role yet.
+async fn require(
+    transfers: &Transfers,
+    session: [u8; 32],
+    right: Right,
+) -> Result<Option<Refusal>, Error> {
+    let (code, error) = match transfers.auth.find_session(session, Slot(0)).await? {
+        Some(user) if right(user.role) => return Ok(None),
+        Some(_) => (RefusalCode::Forbidden, Error::role_too_low()),
+        None => (RefusalCode::Unauthenticated, Error::unauthenticated()),
+    };
+    Ok(Some(Refusal {
+        code: code.into(),
+        message: error.message.into_owned(),
+        ..Refusal::default()
+    }))
+}
+
+impl transfer::Cluster for Link {
+    fn submit(&self, body: Body) -> Result<outcome::Result, transfer::Error> {
+        self.require_right()?;
+        let (user, cid) = (self.user, Cid(Uuid::now_v7()));
+        let outcome = self.wait(move |transfers| {
+            let body = body.clone();
+            async move {
+                transfers
+                    .auth
+                    .replicas
+                    .router
+                    .execute(user, cid, body)
+                    .await
+            }
+        })?;
+        transfer::accepted(outcome)
+    }
+
+    fn read(
+        &self,
+        request: transfer_request::Kind,
+    ) -> Result<transfer_response::Kind, transfer::Error> {
+        self.require_right()?;
+        self.wait(move |transfers| {
+            let request = TransferRequest {
+                kind: Some(request.clone()),
+            };
+            async move {
+                let response = transfers.auth.replicas.reads.query_leader(request).await?;
+                response
+                    .and_then(|response| response.kind)
+                    .ok_or_else(Error::behind)
+            }
+        })
+    }
+
+    fn store_chunk(&self, file: u64, data: Bytes) -> Result<FileChunk, transfer::Error> {
+        self.wait(move |transfers| {
+            let data = data.clone();
+            async move { transfers.files.store(FileId(file), data).await }
+        })
+    }
+
+    fn read_chunk(&self, file: u64, sha256: &[u8]) -> Result<Bytes, transfer::Error> {
+        self.require_right()?;
+        let sha256 = sha256.to_vec();
+        self.wait(move |transfers| {
+            let sha256 = sha256.clone();
+            async move { transfers.files.read(FileId(file), &sha256).await }
+        })
+    }
+}

@@ -1,0 +1,38 @@
+//! Why an import or an export has ended early.
+
+use std::io;
+
+use proto::v1::Refusal;
+
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The text names the input and the remedy.
+    #[error("{0}")]
+    Input(String),
+    #[error("the cluster refuses: {}", .0.message)]
+    Refused(Refusal),
+    #[error("{0}")]
+    Cluster(String),
+    #[error("cannot use the scratch directory: {0}; name one with more space")]
+    Scratch(String),
+    #[error("cannot write the export: {0}")]
+    Output(#[from] io::Error),
+    #[error("stopped on request")]
+    Stopped,
+}
+
+impl Error {
+    pub(crate) fn scratch(error: impl std::fmt::Display) -> Self {
+        Self::Scratch(error.to_string())
+    }
+
+    pub(crate) fn wrong_answer() -> Self {
+        Self::Cluster("a replica has answered with another kind of result".to_owned())
+    }
+}
+
+impl From<rusqlite::Error> for Error {
+    fn from(error: rusqlite::Error) -> Self {
+        Self::scratch(error)
+    }
+}

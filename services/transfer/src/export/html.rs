@@ -1,0 +1,321 @@
+//! A room as one page of HTML that needs no server.
+//!
+//! Must hold: what people wrote stays text, and the page loads and runs nothing.
+
+use std::collections::{BTreeMap, HashMap};
+use std::io::{self, Write};
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use proto::v1::{ExportedMessage, File, Outline, OutlineRoom, RoomKind};
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd, html};
+
+use super::packer::Hashing;
+use super::{messages, time};
+use crate::cluster::record;
+use crate::limits::EMBEDDED_PICTURE_BYTES_MAX;
+use crate::{Cluster, Error};
+use proto::v1::record_transfer::Kind;
+
+const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'";
+const STYLE: &str = ":root{color-scheme:light dark}\
+    body{font:16px/1.45 system-ui,sans-serif;max-width:50rem;margin:auto;padding:1rem;overflow-wrap:anywhere}\
+    article{margin:1rem 0}article article,blockquote{margin-left:.5rem;padding-left:.75rem;border-left:2px solid #8888}\
+    p,ul,ol,pre{margin:.25rem 0}pre{overflow:auto;padding:.5rem;background:#8882}small{opacity:.75}\
+    img{display:block;max-width:100%;max-height:24rem}td,th{padding:0 .5rem;text-align:start}";
+const EMBEDDED: [&str; 4] = ["image/png", "image/jpeg", "image/gif", "image/webp"];
+
+struct Words {
+    language: &'static str,
+    saved: &'static str,
+    edited: &'static str,
+    pinned: &'static str,
+    deleted: &'static str,
+    file: &'static str,
+}
+
+const ENGLISH: Words = Words {
+    language: "en",
+    saved: "Saved on",
+    edited: "edited",
+    pinned: "pinned",
+    deleted: "This message was deleted.",
+    file: "File",
+};
+const GERMAN: Words = Words {
+    language: "de",
+    saved: "Gespeichert am",
+    edited: "bearbeitet",
+    pinned: "angeheftet",
+    deleted: "Diese Nachricht wurde gelöscht.",
+    file: "Datei",
+};
+
+struct Page<'a> {
+    cluster: &'a dyn Cluster,
+    names: HashMap<u64, &'a str>,
+    words: &'a Words,
+    out: &'a mut dyn Write,
+}
+
+/// The caller has checked who may read the room.
+pub fn room(
+    cluster: &dyn Cluster,
+    outline: &Outline,
+    room: &OutlineRoom,
+    language: &str,
+    out: &mut dyn Write,
+) -> Result<(), Error> {
+    let words = if language.starts_with("de") {
+        &GERMAN
+    } else {
+        &ENGLISH
+    };
+    let title = escaped(&if room.kind() == RoomKind::Direct {
+        people_of(outline, room)
+    } else {
+        format!("#{}", room.name)
+    });
+    writeln!(
+        out,
+        "<!doctype html>\n<html lang=\"{}\"><head><meta charset=\"utf-8\">\
+         <meta http-equiv=\"Content-Security-Policy\" content=\"{POLICY}\"><meta name=\"referrer\" content=\"no-referrer\">\
+         <meta name=\"viewport\" content=\"width=device-width\"><title>{title}</title><style>{STYLE}</style></head>\n\
+         <body><main><h1>{title}</h1><p dir=\"auto\">{}</p><p><small>{} {}</small></p>",
+        words.language,
+        escaped(&room.topic),
+        words.saved,
+        shown_time(outline.at_ms)
+    )?;
+    let names = outline
+        .people
+        .iter()
+        .map(|one| (one.user, one.name.as_str()))
+        .collect();
+    let mut page = Page {
+        cluster,
+        names,
+        words,
+        out,
+    };
+    messages::each(cluster, messages::of_room(room), |root| {
+        // A deleted message is shown only above its replies.
+        let mut is_open = !root.deleted;
+        if is_open {
+            page.open(&root)?;
+        }
+        messages::each_reply(cluster, room, &root, |reply| {
+            if !std::mem::replace(&mut is_open, true) {
+                write!(page.out, "<article><p><small>{}</small></p>", words.deleted)?;
+            }
+            page.open(&reply)?;
+            Ok(writeln!(page.out, "</article>")?)
+        })?;
+        Ok(page
+            .out
+            .write_all(if is_open { b"</article>\n" } else { b"" })?)
+    })?;
+    Ok(writeln!(page.out, "</main></body></html>")?)
+}
+
+/// As [`room`], and with entries in the audit log, because an operator is no member. Their hash is that of the page.
+pub fn room_for_operator(
+    cluster: &dyn Cluster,
+    outline: &Outline,
+    saved: &OutlineRoom,
+    language: &str,
+    out: &mut dyn Write,
+) -> Result<(), Error> {
+    let kind = if saved.kind() == RoomKind::Public {
+        Kind::ExportPublic
+    } else {
+        Kind::ExportAll
+    };
+    record(cluster, kind, "")?;
+    let mut hashing = Hashing::new(out);
+    room(cluster, outline, saved, language, &mut hashing)?;
+    record(cluster, kind, &hashing.listed("").sha256)
+}
+
+pub(super) fn people_of(outline: &Outline, room: &OutlineRoom) -> String {
+    let people = outline
+        .people
+        .iter()
+        .filter(|one| room.members.contains(&one.user));
+    people
+        .map(|one| one.name.as_str())
+        .collect::<Vec<&str>>()
+        .join(", ")
+}
+
+impl Page<'_> {
+    /// Writes a message without the end of its element, so that its replies can follow.
+    fn open(&mut self, message: &ExportedMessage) -> Result<(), Error> {
+        let author = match (self.name(message.author), message.shown_name.as_str()) {
+            (name, shown) if shown.is_empty() || shown == name => escaped(name),
+            (name, shown) => escaped(&format!("{shown} ({name})")),
+        };
+        let marks = [
+            (message.edited_ms > 0, self.words.edited),
+            (message.pinned, self.words.pinned),
+        ];
+        let marks: String = marks
+            .iter()
+            .filter(|(has, _)| *has)
+            .flat_map(|(_, mark)| [" · ", mark])
+            .collect();
+        write!(
+            self.out,
+            "<article><header><b><bdi>{author}</bdi></b> <small>{}{marks}</small></header><div dir=\"auto\">{}</div>",
+            shown_time(message.at_ms),
+            rendered(&message.body)
+        )?;
+        for file in &message.files {
+            self.picture(file)?;
+            self.file_name(&file.name)?;
+        }
+        message
+            .missing_files
+            .iter()
+            .try_for_each(|file| self.file_name(&file.name))?;
+        let mut reactions: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+        message.reactions.iter().for_each(|one| {
+            reactions
+                .entry(&one.emoji)
+                .or_default()
+                .push(self.name(one.user))
+        });
+        let reactions: Vec<String> = reactions
+            .iter()
+            .map(|(emoji, people)| format!("{emoji} {}", people.join(", ")))
+            .collect();
+        if !reactions.is_empty() {
+            write!(
+                self.out,
+                "<p><small>{}</small></p>",
+                escaped(&reactions.join(" · "))
+            )?;
+        }
+        Ok(())
+    }
+
+    fn picture(&mut self, file: &File) -> Result<(), Error> {
+        if file.size > EMBEDDED_PICTURE_BYTES_MAX || !EMBEDDED.contains(&file.media_type.as_str()) {
+            return Ok(());
+        }
+        let mut bytes = Vec::new();
+        if let Some(found) = messages::content(self.cluster, file.file)?
+            && messages::copy(self.cluster, file.file, &found, &mut bytes)?
+        {
+            write!(
+                self.out,
+                "<img alt=\"{}\" src=\"data:{};base64,{}\">",
+                escaped(&file.name),
+                file.media_type,
+                STANDARD.encode(bytes)
+            )?;
+        }
+        Ok(())
+    }
+
+    fn file_name(&mut self, name: &str) -> io::Result<()> {
+        write!(
+            self.out,
+            "<p><small>{}: <bdi>{}</bdi></small></p>",
+            self.words.file,
+            escaped(name)
+        )
+    }
+
+    fn name(&self, user: u64) -> &str {
+        self.names.get(&user).copied().unwrap_or_default()
+    }
+}
+
+fn shown_time(at_ms: u64) -> String {
+    let time = time(at_ms);
+    format!(
+        "<time datetime=\"{time}\">{} UTC</time>",
+        time.chars()
+            .take("2026-01-01T00:00".len())
+            .collect::<String>()
+            .replace('T', " ")
+    )
+}
+
+fn escaped(text: &str) -> String {
+    text.replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;")
+        .replace('"', "&quot;")
+}
+
+/// Markup of HTML stays text, a picture becomes a link, and a link leads only to the web or to a mail.
+fn rendered(markdown: &str) -> String {
+    let mut are_links = Vec::new();
+    let events = Parser::new_ext(
+        markdown,
+        Options::ENABLE_STRIKETHROUGH | Options::ENABLE_TABLES,
+    )
+    .filter_map(|event| match event {
+        Event::Html(text) | Event::InlineHtml(text) => Some(Event::Text(text)),
+        Event::Start(Tag::HtmlBlock) => Some(Event::Start(Tag::Paragraph)),
+        Event::End(TagEnd::HtmlBlock) => Some(Event::End(TagEnd::Paragraph)),
+        Event::SoftBreak => Some(Event::HardBreak),
+        Event::Start(
+            Tag::Link {
+                link_type,
+                dest_url,
+                title,
+                id,
+            }
+            | Tag::Image {
+                link_type,
+                dest_url,
+                title,
+                id,
+            },
+        ) => {
+            let is_link = ["https://", "http://", "mailto:"]
+                .iter()
+                .any(|scheme| dest_url.starts_with(scheme));
+            are_links.push(is_link);
+            is_link.then_some(Event::Start(Tag::Link {
+                link_type,
+                dest_url,
+                title,
+                id,
+            }))
+        }
+        Event::End(TagEnd::Link | TagEnd::Image) => {
+            are_links.pop()?.then_some(Event::End(TagEnd::Link))
+        }
+        other => Some(other),
+    });
+    let mut out = String::new();
+    html::push_html(&mut out, events);
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::rendered;
+
+    #[test]
+    fn keeps_what_people_wrote_as_text() {
+        for (written, shown) in [
+            ("**a**\nb", "<p><strong>a</strong><br />\nb</p>\n"),
+            (
+                "<script>x</script>",
+                "<p>&lt;script&gt;x&lt;/script&gt;</p>\n",
+            ),
+            ("[a](javascript:x)", "<p>a</p>\n"),
+            (
+                "![a](https://a.example/b.png)",
+                "<p><a href=\"https://a.example/b.png\">a</a></p>\n",
+            ),
+        ] {
+            assert_eq!(rendered(written), shown);
+        }
+    }
+}

@@ -1,0 +1,236 @@
+//! Imports an export, tries that, or checks it. All three walk the same entries, so they cannot disagree.
+
+mod entries;
+mod fetch;
+mod history;
+mod mapping;
+mod pictures;
+mod plan;
+mod uploads;
+
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+use frames::{FindingReason, ImportFinding, ImportReport, ImportRoomReport, ImportStep};
+use proto::v1::command::Body;
+use proto::v1::import::Step;
+use proto::v1::record_transfer::Kind;
+use proto::v1::{Import, outcome};
+
+pub use fetch::Fetcher;
+
+use crate::limits::SOURCE_BYTES_MAX;
+use crate::progress::Progress;
+use crate::source::Contents;
+use crate::source::archive::Archive;
+use crate::{Cluster, Error, Format, Watcher, cluster};
+use plan::Plan;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    Import,
+    /// Changes nothing.
+    DryRun,
+    /// As a dry run, and names what the cluster lacks.
+    Check,
+}
+
+#[derive(Debug)]
+pub enum Input<'p> {
+    Path(&'p Path),
+    /// A ZIP or JSON lines.
+    File(File),
+}
+
+#[derive(Debug)]
+pub struct Options {
+    pub format: Format,
+    pub mode: Mode,
+    /// Tells exports of different servers apart; empty: the name of the format.
+    pub source: String,
+    /// The bytes of a mapping file; may be empty.
+    pub mapping: Vec<u8>,
+    /// Admins stay admins, and creators manage their rooms.
+    pub keep_roles: bool,
+    /// `None`: no link is followed.
+    pub fetcher: Option<Fetcher>,
+    pub file_bytes_max: u64,
+    /// The limit for all files of the team; 0: none.
+    pub total_bytes_max: u64,
+    pub scratch: PathBuf,
+}
+
+impl Options {
+    /// The source as the keys and the audit log have it.
+    pub fn valid_source(&self) -> Result<&str, Error> {
+        let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-' | '_');
+        match self.source.as_str() {
+            "" => Ok(self.format.name()),
+            name if name.len() <= SOURCE_BYTES_MAX && name.chars().all(is_plain) => Ok(name),
+            _ => Err(Error::Input(format!(
+                "source: use at most {SOURCE_BYTES_MAX} Latin letters, digits, dots, dashes and underscores"
+            ))),
+        }
+    }
+}
+
+/// The result of [`run`].
+pub struct Finished {
+    /// Without `findings`, of which there can be millions.
+    pub report: ImportReport,
+    contents: Contents,
+}
+
+impl Finished {
+    pub fn each_finding(
+        &self,
+        mut take: impl FnMut(ImportFinding) -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        self.contents.spool.each_finding(|_, finding| take(finding))
+    }
+}
+
+/// What the steps of one import share.
+struct Run<'a> {
+    cluster: &'a dyn Cluster,
+    options: &'a Options,
+    archive: &'a Archive,
+    contents: &'a Contents,
+    plan: Plan,
+    report: ImportReport,
+    progress: Progress<'a>,
+}
+
+pub fn run(
+    cluster: &dyn Cluster,
+    input: Input<'_>,
+    options: &Options,
+    watcher: Watcher<'_>,
+) -> Result<Finished, Error> {
+    let source = options.valid_source()?;
+    let archive = match input {
+        Input::Path(path) => Archive::open(path)?,
+        Input::File(file) => Archive::of_file(file, "export")?,
+    };
+    let mut watcher = |progress| watcher(progress);
+    let mut progress = Progress::new(&mut watcher);
+    let contents = Contents::read(options.format, &archive, &options.scratch, &mut progress)?;
+    let plan = Plan::make(cluster, &contents, options)?;
+    let report = plan.report(&contents);
+    let mut run = Run {
+        cluster,
+        options,
+        archive: &archive,
+        contents: &contents,
+        plan,
+        report,
+        progress,
+    };
+    // The keys of a room that this run creates need no lookup.
+    let are_new: Vec<bool> = run.plan.rooms.iter().map(|room| !room.is_known).collect();
+    match options.mode {
+        Mode::Import => {
+            cluster::record(cluster, Kind::Import, source)?;
+            run.create_people_and_rooms()?;
+        }
+        Mode::Check => run.note_missing_people_and_rooms()?,
+        Mode::DryRun => {}
+    }
+    run.pictures()?;
+    let step = if options.mode == Mode::Import {
+        ImportStep::History
+    } else {
+        ImportStep::Checking
+    };
+    run.progress.begin(step, contents.spool.messages)?;
+    for (room, is_new) in are_new.into_iter().enumerate() {
+        let name = run.plan.shown_name(&contents, room).to_owned();
+        run.report.by_room.push(ImportRoomReport {
+            name,
+            ..ImportRoomReport::default()
+        });
+        run.history(room, is_new)?;
+    }
+    let report = counted(run.report, &contents)?;
+    Ok(Finished { report, contents })
+}
+
+impl Run<'_> {
+    fn submit(&self, owner: u64, step: Step) -> Result<outcome::Result, Error> {
+        self.cluster.submit(Body::Import(Import {
+            owner,
+            step: Some(step),
+        }))
+    }
+
+    fn create_people_and_rooms(&mut self) -> Result<(), Error> {
+        let people = self.plan.new_people(self.contents, self.options);
+        self.submit_all(ImportStep::People, people)?;
+        // The state has the last word on names and ids, because people may sign up meanwhile.
+        self.plan = Plan::make(self.cluster, self.contents, self.options)?;
+        let rooms = self.plan.new_rooms(self.contents, self.options);
+        self.submit_all(ImportStep::Rooms, rooms)?;
+        self.plan = Plan::make(self.cluster, self.contents, self.options)?;
+        self.report.renamed = self.plan.renamed(self.contents, &self.report.matched);
+        Ok(())
+    }
+
+    fn submit_all(&mut self, name: ImportStep, steps: Vec<Step>) -> Result<(), Error> {
+        self.progress.begin(name, steps.len() as u64)?;
+        steps
+            .into_iter()
+            .try_for_each(|step| self.submit(0, step).and_then(|_| self.progress.advance(1)))
+    }
+
+    fn note_missing_people_and_rooms(&self) -> Result<(), Error> {
+        for (person, _) in self
+            .contents
+            .people
+            .iter()
+            .zip(&self.plan.people)
+            .filter(|(person, planned)| person.needs_account && !planned.is_known)
+        {
+            self.contents
+                .note(None, &person.name, FindingReason::Missing, "person")?;
+        }
+        for (index, _) in self
+            .plan
+            .rooms
+            .iter()
+            .enumerate()
+            .filter(|(_, planned)| !planned.is_known)
+        {
+            self.contents.note(
+                Some(index),
+                &self.contents.rooms[index].name,
+                FindingReason::Missing,
+                "room",
+            )?;
+        }
+        Ok(())
+    }
+}
+
+fn counted(mut report: ImportReport, contents: &Contents) -> Result<ImportReport, Error> {
+    use FindingReason::*;
+    contents.spool.each_finding(|room, finding| {
+        let is_skipped = matches!(
+            finding.reason,
+            Event | NotAMessage | UnknownRoom | Malformed | Limit | PictureUnusable
+        );
+        let is_missing = matches!(finding.reason, Missing | Differs);
+        report.findings_total += 1;
+        report.skipped += u64::from(is_skipped);
+        report.missing += u64::from(is_missing);
+        report.files_without_content += u64::from(matches!(
+            finding.reason,
+            FileNotIncluded | FileDeleted | FileWithheld | FileTooLarge | FetchFailed
+        ));
+        if let Some(room) = room.map(|room| &mut report.by_room[room]) {
+            room.skipped += u64::from(is_skipped);
+            room.missing += u64::from(is_missing);
+        }
+        Ok(())
+    })?;
+    Ok(report)
+}

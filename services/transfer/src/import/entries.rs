@@ -1,0 +1,223 @@
+//! The entries of import.proto that a message or a room of an export stands for.
+
+use content::parts::split;
+use frames::FindingReason;
+use proto::limits::{
+    FILES_PER_MESSAGE_MAX, MESSAGE_BYTES_MAX, PERSON_NAME_CHARS_MAX, PINS_PER_ROOM_MAX,
+    REACTIONS_PER_MESSAGE_MAX, TOPIC_CHARS_MAX,
+};
+use proto::v1::import_entry::Kind;
+use proto::v1::{ImportEntry, ImportedMessage};
+
+use super::Run;
+use super::plan::line;
+use crate::Error;
+use crate::source::keys::Key;
+use crate::source::{Access, Attachment, Message, RoomIndex, mentions};
+
+/// An entry, with what its files and its findings need.
+pub(super) struct Item<'m> {
+    pub(super) key: Key,
+    pub(super) entry: ImportEntry,
+    /// Its place in the export.
+    pub(super) place: &'m str,
+    pub(super) files: &'m [Attachment],
+    /// It continues a message that is too long for one.
+    pub(super) is_continuation: bool,
+    /// An earlier export may have had another text, which an edit replaces.
+    pub(super) is_edited: bool,
+}
+
+impl<'m> Item<'m> {
+    pub(super) fn new(
+        key: Key,
+        author: u64,
+        at_ms: u64,
+        target: Option<Key>,
+        kind: Kind,
+        place: &'m str,
+    ) -> Self {
+        let target = target.map(Key::to_vec).unwrap_or_default();
+        let entry = ImportEntry {
+            key: key.to_vec(),
+            author,
+            at_ms,
+            target,
+            kind: Some(kind),
+        };
+        Self {
+            key,
+            entry,
+            place,
+            files: &[],
+            is_continuation: false,
+            is_edited: false,
+        }
+    }
+}
+
+impl<'a> Run<'a> {
+    /// The entry that comes before the messages of a room.
+    pub(super) fn topic(&self, index: RoomIndex) -> Result<Option<Item<'a>>, Error> {
+        let room = &self.contents.rooms[index];
+        let mut topic = line(&room.topic, usize::MAX);
+        if topic.chars().count() > TOPIC_CHARS_MAX {
+            self.contents
+                .note(Some(index), "topic", FindingReason::Shortened, &topic)?;
+            topic = format!("{}…", line(&topic, TOPIC_CHARS_MAX - 1));
+        }
+        let (author, at_ms) = (self.plan.creator(room), room.created_ms.unwrap_or(u64::MAX));
+        Ok((!topic.is_empty()).then(|| {
+            Item::new(
+                Key::new(0, &[b"topic"]),
+                author,
+                at_ms,
+                None,
+                Kind::Topic(topic),
+                "topic",
+            )
+        }))
+    }
+
+    /// The entries that come after the messages, so that no page has to follow the history as it arrives.
+    pub(super) fn members_and_archiving(&self, index: RoomIndex) -> Vec<Item<'a>> {
+        let room = &self.contents.rooms[index];
+        let members = room
+            .members
+            .iter()
+            .filter(|_| self.plan.access[index] != Access::Direct)
+            .map(|member| {
+                let (target, name) = (
+                    &self.plan.people[*member],
+                    &self.contents.people[*member].name,
+                );
+                Item::new(
+                    Key::new(0, &[b"member", target.key.as_bytes()]),
+                    target.id,
+                    0,
+                    None,
+                    Kind::Member(true),
+                    name,
+                )
+            });
+        let archiving = Item::new(
+            Key::new(0, &[b"archive"]),
+            self.plan.creator(room),
+            0,
+            None,
+            Kind::Archive(true),
+            "room",
+        );
+        members
+            .chain(room.is_archived.then_some(archiving))
+            .collect()
+    }
+
+    /// `pins`: those of the room so far.
+    pub(super) fn add_items<'m>(
+        &self,
+        room: RoomIndex,
+        message: &'m Message,
+        pins: &mut u64,
+        items: &mut Vec<Item<'m>>,
+    ) -> Result<(), Error> {
+        let (author, place) = (self.plan.people[message.author].id, message.entry.as_str());
+        let text = mentions::with_names(
+            &message.text,
+            &self.plan.person_names,
+            &self.plan.room_names,
+        );
+        let texts = if text.len() > MESSAGE_BYTES_MAX {
+            split(&text, usize::MAX)
+        } else {
+            vec![text]
+        };
+        let (mut texts, mut files) = (
+            texts.into_iter(),
+            message.files.chunks(FILES_PER_MESSAGE_MAX),
+        );
+        for part in 0..texts.len().max(files.len()).max(1) as u64 {
+            let key = if part == 0 {
+                message.key
+            } else {
+                message.key.child(&[b"part", &part.to_be_bytes()])
+            };
+            let body = texts.next().unwrap_or_default();
+            let edit = message.edited_ms.map(|at_ms| {
+                Item::new(
+                    key.child(&[b"edit", &at_ms.to_be_bytes()]),
+                    author,
+                    at_ms,
+                    Some(key),
+                    Kind::Edit(body.clone()),
+                    place,
+                )
+            });
+            let shown_name = line(&message.shown_name, PERSON_NAME_CHARS_MAX);
+            let new = ImportedMessage {
+                body,
+                also_in_room: message.also_in_room,
+                shown_name,
+                ..ImportedMessage::default()
+            };
+            items.push(Item {
+                files: files.next().unwrap_or_default(),
+                is_continuation: part > 0,
+                is_edited: edit.is_some(),
+                ..Item::new(
+                    key,
+                    author,
+                    message.at_ms,
+                    message.root,
+                    Kind::Message(new),
+                    place,
+                )
+            });
+            items.extend(edit);
+        }
+        for (count, reaction) in (0..).zip(&message.reactions) {
+            if count >= REACTIONS_PER_MESSAGE_MAX {
+                self.contents.note(
+                    Some(room),
+                    place,
+                    FindingReason::Limit,
+                    "a message has at most 500 reactions",
+                )?;
+                continue;
+            }
+            let person = &self.plan.people[reaction.person];
+            let key = message.key.child(&[
+                b"reaction",
+                person.key.as_bytes(),
+                reaction.emoji.as_bytes(),
+            ]);
+            items.push(Item::new(
+                key,
+                person.id,
+                reaction.at_ms,
+                Some(message.key),
+                Kind::Reaction(reaction.emoji.clone()),
+                place,
+            ));
+        }
+        *pins += u64::from(message.is_pinned);
+        if message.is_pinned && *pins > PINS_PER_ROOM_MAX {
+            self.contents.note(
+                Some(room),
+                place,
+                FindingReason::Limit,
+                "a room has at most 100 pins",
+            )?;
+        } else if message.is_pinned {
+            items.push(Item::new(
+                message.key.child(&[b"pin"]),
+                author,
+                message.at_ms,
+                Some(message.key),
+                Kind::Pin(true),
+                place,
+            ));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,305 @@
+//! Compares the entries of a room with the cluster, and submits those that it lacks.
+//!
+//! Must hold: a step is submitted only when the one before it has its result. That keeps the order through every
+//! failure, and a live message waits behind one step at most.
+
+use std::collections::BTreeSet;
+
+use frames::FindingReason;
+use proto::limits::{IMPORT_EVENTS_MAX, IMPORT_KEYS_REQUESTED_MAX};
+use proto::v1::import::Step;
+use proto::v1::import_entry::Kind;
+use proto::v1::missing_file::Reason;
+use proto::v1::transfer_request::Kind as Request;
+use proto::v1::transfer_response::Kind as Response;
+use proto::v1::{FindImportedRequest, FoundEntry, ImportEntries, ImportEntry, MissingFile};
+use ring::digest::{SHA256, digest};
+
+use super::entries::Item;
+use super::uploads::Lack;
+use super::{Mode, Run};
+use crate::Error;
+use crate::limits::STEP_BYTES_MAX;
+use crate::source::spool::Cursor;
+use crate::source::{Attachment, RoomIndex};
+
+/// The entries of the next step.
+#[derive(Default)]
+struct Pending {
+    room: RoomIndex,
+    entries: Vec<ImportEntry>,
+    events: usize,
+    bytes: usize,
+}
+
+impl Run<'_> {
+    pub(super) fn history(&mut self, room: RoomIndex, is_new: bool) -> Result<(), Error> {
+        let mut pending = Pending {
+            room,
+            ..Pending::default()
+        };
+        self.settle(
+            &mut pending,
+            is_new,
+            self.topic(room)?.into_iter().collect(),
+        )?;
+        let (mut cursor, mut pins) = (Cursor::default(), 0);
+        loop {
+            let (page, mut items) = (self.contents.spool.page(room, &mut cursor)?, Vec::new());
+            if page.is_empty() {
+                break;
+            }
+            for message in &page {
+                self.add_items(room, message, &mut pins, &mut items)?;
+                self.report.by_room[room].messages += 1;
+                let all = &mut self.report.contents;
+                all.messages += 1;
+                all.replies += u64::from(message.root.is_some());
+                all.reactions += message.reactions.len() as u64;
+                all.files += message.files.len() as u64;
+            }
+            self.settle(&mut pending, is_new, items)?;
+        }
+        self.settle(&mut pending, is_new, self.members_and_archiving(room))?;
+        self.flush(&mut pending)
+    }
+
+    fn settle(
+        &mut self,
+        pending: &mut Pending,
+        is_new: bool,
+        items: Vec<Item<'_>>,
+    ) -> Result<(), Error> {
+        let mut found = Vec::new();
+        for some in items.chunks(IMPORT_KEYS_REQUESTED_MAX).filter(|_| !is_new) {
+            let (room, keys) = (
+                self.plan.rooms[pending.room].id,
+                some.iter().map(|item| item.key.to_vec()).collect(),
+            );
+            match self
+                .cluster
+                .read(Request::FindImported(FindImportedRequest { room, keys }))?
+            {
+                Response::FindImported(answer) if answer.entries.len() == some.len() => {
+                    found.extend(answer.entries)
+                }
+                _ => return Err(Error::wrong_answer()),
+            }
+        }
+        found.resize_with(items.len(), FoundEntry::default);
+        for (item, found) in items.into_iter().zip(found) {
+            let messages = u64::from(
+                matches!(item.entry.kind, Some(Kind::Message(_))) && !item.is_continuation,
+            );
+            if !found.is_known {
+                self.add(pending, item)?;
+                self.progress.advance(messages)?;
+                continue;
+            }
+            self.compare(pending, &item, found)?;
+            match self.options.mode {
+                Mode::Import => self.progress.pass(messages)?,
+                Mode::DryRun | Mode::Check => self.progress.advance(messages)?,
+            }
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, pending: &mut Pending, mut item: Item<'_>) -> Result<(), Error> {
+        let added = &mut self.report.added;
+        added.files += item.files.len() as u64;
+        let what = match &item.entry.kind {
+            Some(Kind::Message(_)) if item.is_continuation => "part of a message",
+            Some(Kind::Message(_)) => {
+                added.messages += 1;
+                added.replies += u64::from(!item.entry.target.is_empty());
+                "message"
+            }
+            Some(Kind::Reaction(_)) => {
+                added.reactions += 1;
+                "reaction"
+            }
+            Some(Kind::Edit(_)) => "edit",
+            Some(Kind::Pin(_)) => "pin",
+            Some(Kind::Member(_)) => "member",
+            Some(Kind::Topic(_)) => "topic",
+            Some(Kind::Archive(_)) => "archiving",
+            Some(Kind::File(_)) | None => "file",
+        };
+        self.note_missing(pending.room, item.place, what)?;
+        let mut failed = BTreeSet::new();
+        for file in item.files {
+            let stored = self.store(
+                pending.room,
+                item.entry.author,
+                item.place,
+                file,
+                &mut failed,
+            )?;
+            match (&mut item.entry.kind, stored) {
+                (Some(Kind::Message(message)), Ok(id)) => message.files.push(id),
+                (Some(Kind::Message(message)), Err(reason)) => {
+                    message.missing_files.push(MissingFile {
+                        name: file.name.clone(),
+                        reason: reason.into(),
+                    })
+                }
+                _ => {}
+            }
+        }
+        self.push(pending, item.entry)
+    }
+
+    /// Handles an entry that an earlier run has imported. One that was deleted since has no text.
+    fn compare(
+        &mut self,
+        pending: &mut Pending,
+        item: &Item<'_>,
+        found: FoundEntry,
+    ) -> Result<(), Error> {
+        let text = match &item.entry.kind {
+            Some(Kind::Message(message)) if !item.is_edited => Some(&message.body),
+            Some(Kind::Edit(body)) => Some(body),
+            _ => None,
+        };
+        let differs = |text: &String| {
+            found.author != item.entry.author
+                || digest(&SHA256, text.as_bytes()).as_ref() != found.text_sha256
+        };
+        if self.options.mode == Mode::Check && found.has_text && text.is_some_and(differs) {
+            self.contents.note(
+                Some(pending.room),
+                item.place,
+                FindingReason::Differs,
+                "an earlier export had another text or author",
+            )?;
+        }
+        // Of files with one name, the last ones are those that lack their content: see `store`.
+        let mut missing = found.missing_files;
+        let mut lacking: Vec<(usize, &Attachment)> = item
+            .files
+            .iter()
+            .enumerate()
+            .rev()
+            .filter(|(_, file)| {
+                let at = missing.iter().position(|one| one.name == file.name);
+                at.map(|at| missing.swap_remove(at)).is_some()
+            })
+            .collect();
+        let mut failed = BTreeSet::new();
+        while let Some((at, file)) = lacking.pop() {
+            if let Ok(id) = self.store(
+                pending.room,
+                item.entry.author,
+                item.place,
+                file,
+                &mut failed,
+            )? {
+                self.report.added.files += 1;
+                self.note_missing(
+                    pending.room,
+                    item.place,
+                    &format!("the content of {}", file.name),
+                )?;
+                let key = item.key.child(&[b"file", &(at as u64).to_be_bytes()]);
+                let late = Item::new(
+                    key,
+                    item.entry.author,
+                    item.entry.at_ms,
+                    Some(item.key),
+                    Kind::File(id),
+                    item.place,
+                );
+                self.push(pending, late.entry)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the upload, which is 0 unless the mode changes something. After a failed download, the message's later
+    /// files of that name wait for the next run, too, because the state knows a missing file only by its name.
+    fn store<'f>(
+        &mut self,
+        room: RoomIndex,
+        author: u64,
+        place: &str,
+        file: &'f Attachment,
+        failed: &mut BTreeSet<&'f str>,
+    ) -> Result<Result<u64, Reason>, Error> {
+        let stored = match self.lack(&file.content, self.options.file_bytes_max) {
+            Some(lack) => Err(lack),
+            None if self.options.mode != Mode::Import => Ok(0),
+            None if failed.contains(file.name.as_str()) => Err(Lack::FetchFailed(
+                "it waits for another file of this name".to_owned(),
+            )),
+            None => self
+                .upload_attachment(author, file)?
+                .inspect_err(|_| failed.extend([file.name.as_str()])),
+        };
+        let Err(lack) = stored else {
+            return Ok(stored.map_err(|lack| lack.reason()));
+        };
+        let (reason, detail) = lack.finding(&file.name);
+        self.contents.note(Some(room), place, reason, &detail)?;
+        Ok(Err(lack.reason()))
+    }
+
+    fn note_missing(&self, room: RoomIndex, place: &str, what: &str) -> Result<(), Error> {
+        match self.options.mode {
+            Mode::Check => self
+                .contents
+                .note(Some(room), place, FindingReason::Missing, what),
+            Mode::Import | Mode::DryRun => Ok(()),
+        }
+    }
+
+    fn push(&self, pending: &mut Pending, entry: ImportEntry) -> Result<(), Error> {
+        let (events, bytes, has_uploads) = match &entry.kind {
+            Some(Kind::Message(message)) => (
+                1,
+                message.body.len()
+                    + message
+                        .missing_files
+                        .iter()
+                        .map(|file| file.name.len())
+                        .sum::<usize>(),
+                !message.files.is_empty(),
+            ),
+            Some(Kind::Edit(body)) => (1, body.len(), false),
+            Some(Kind::Member(_)) => (2, 0, false),
+            kind => (1, 0, matches!(kind, Some(Kind::File(_)))),
+        };
+        if pending.events + events > IMPORT_EVENTS_MAX || pending.bytes + bytes > STEP_BYTES_MAX {
+            self.flush(pending)?;
+        }
+        pending.entries.push(entry);
+        (pending.events, pending.bytes) = (pending.events + events, pending.bytes + bytes);
+        // An account can have only a few uploads without a message.
+        if has_uploads {
+            self.flush(pending)
+        } else {
+            Ok(())
+        }
+    }
+
+    fn flush(&self, pending: &mut Pending) -> Result<(), Error> {
+        let Pending { room, entries, .. } = std::mem::replace(
+            pending,
+            Pending {
+                room: pending.room,
+                ..Pending::default()
+            },
+        );
+        if self.options.mode != Mode::Import || entries.is_empty() {
+            return Ok(());
+        }
+        self.submit(
+            0,
+            Step::Entries(ImportEntries {
+                room: self.plan.rooms[room].id,
+                entries,
+            }),
+        )
+        .map(drop)
+    }
+}

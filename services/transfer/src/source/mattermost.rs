@@ -1,0 +1,310 @@
+//! The lines of Mattermost's bulk format: teams, rooms, people and emoji. [`post`] reads the messages.
+
+mod post;
+
+use std::collections::{BTreeSet, HashMap};
+
+use content::payload::list;
+use frames::{FindingReason, ImportStep};
+use proto::v1::Role;
+use proto::v1::missing_file::Reason;
+use serde_json::Value;
+
+use super::archive::Archive;
+use super::json::{self, Layout, first, string};
+use super::keys::Key;
+use super::{
+    Access, Content, Contents, Emoji, Person, PersonIndex, Room, RoomIndex, manifest, mentions,
+    paths,
+};
+use crate::Error;
+use crate::export::{GENERATOR, NO_ADDRESS};
+use crate::progress::Progress;
+
+/// Mattermost names a room by such an id if its title has no Latin letters.
+const ID_BYTES: usize = 26;
+
+struct Reader<'a> {
+    archive: &'a Archive,
+    contents: &'a mut Contents,
+    /// The folder of the lines, with its slash.
+    folder: &'a str,
+    /// Chatterbox has written the export, so it has the names as they were.
+    is_ours: bool,
+    /// The key and time of the latest post, whose thread the next line may continue.
+    last_root: Option<(Key, u64)>,
+}
+
+pub(super) fn read(
+    archive: &Archive,
+    contents: &mut Contents,
+    progress: &mut Progress<'_>,
+) -> Result<(), Error> {
+    let entry = find_lines(archive)?;
+    let (folder, name) = paths::split(archive.entries[entry].path());
+    let mut reader = Reader {
+        archive,
+        contents,
+        folder,
+        is_ours: false,
+        last_root: None,
+    };
+    progress.begin(
+        ImportStep::Reading,
+        archive.entries[entry].size.saturating_mul(2),
+    )?;
+    // Posts come in a second pass, because other programs write people after the posts that name them.
+    let (mut has_version, mut memberships) = (false, Vec::new());
+    json::each(archive, entry, Layout::Lines, |found| {
+        if !std::mem::replace(&mut has_version, true) {
+            reader.version(name, &found.value)?;
+        }
+        reader.list(
+            &format!("{name}, line {}", found.line),
+            &found.value,
+            &mut memberships,
+        )?;
+        progress.advance(found.bytes)
+    })?;
+    if !has_version {
+        reader.version(name, &Value::Null)?;
+    }
+    if reader.is_ours {
+        manifest::verify(archive, folder)?;
+    }
+    for (person, id) in memberships {
+        if let Some(room) = reader.contents.rooms_by_id.get(&id) {
+            reader.contents.rooms[*room].members.insert(person);
+        }
+    }
+    reader.tell_teams_apart();
+    json::each(archive, entry, Layout::Lines, |found| {
+        reader.conversation(&format!("{name}, line {}", found.line), &found.value)?;
+        progress.advance(found.bytes)
+    })
+}
+
+/// The `.jsonl` that is nearest to the top; one further down is an attachment.
+fn find_lines(archive: &Archive) -> Result<usize, Error> {
+    let all = archive
+        .entries
+        .iter()
+        .enumerate()
+        .filter(|(_, entry)| entry.path().to_lowercase().ends_with(".jsonl"));
+    let mut all: Vec<_> = all
+        .map(|(index, entry)| (entry.path().matches('/').count(), entry.path(), index))
+        .collect();
+    all.sort_unstable();
+    match all.as_slice() {
+        [] => Err(archive.foreign("Mattermost", "a .jsonl file")),
+        [one, other, ..] if one.0 == other.0 => Err(Error::Input(format!(
+            "the export has both {:?} and {:?}: name one of them",
+            one.1, other.1
+        ))),
+        [one, ..] => Ok(one.2),
+    }
+}
+
+fn room_id(team: &str, name: &str) -> String {
+    format!("{team}/{name}").to_lowercase()
+}
+
+impl Reader<'_> {
+    fn version(&mut self, name: &str, line: &Value) -> Result<(), Error> {
+        self.is_ours = line["info"]["generator"] == GENERATOR;
+        match (string(line, "type"), &line["version"]) {
+            ("version", version) if json::number(version) == Some(1) => Ok(()),
+            ("version", version) => Err(Error::Input(format!(
+                "{name} has version {version} of Mattermost's bulk format, and only version 1 is known"
+            ))),
+            _ => Err(Error::Input(format!(
+                "{name} is no export of Mattermost, because its first line is not the version; name the file of `mmctl export`"
+            ))),
+        }
+    }
+
+    /// Reads a line unless it belongs to a conversation.
+    fn list(
+        &mut self,
+        place: &str,
+        line: &Value,
+        memberships: &mut Vec<(PersonIndex, String)>,
+    ) -> Result<(), Error> {
+        let kind = string(line, "type");
+        let value = &line[kind];
+        let name = first([string(value, "username"), string(value, "name")]);
+        match kind {
+            "version" | "team" | "post" | "direct_channel" | "direct_post" => {}
+            "channel" | "user" | "bot" | "emoji" if name.is_empty() => {
+                self.contents
+                    .note(None, place, FindingReason::Malformed, "it has no name")?
+            }
+            "channel" => self.channel(name, value),
+            "user" | "bot" => {
+                let person = self.person(name, kind == "bot", value)?;
+                for team in list(value, "teams") {
+                    let rooms = list(team, "channels").iter();
+                    memberships.extend(
+                        rooms.map(|room| {
+                            (person, room_id(string(team, "name"), string(room, "name")))
+                        }),
+                    );
+                }
+            }
+            "emoji" => {
+                let picture = self.content(string(value, "image"))?;
+                self.contents.emoji.push(Emoji {
+                    name: name.to_owned(),
+                    picture,
+                });
+            }
+            _ => self
+                .contents
+                .note(None, place, FindingReason::NotAMessage, kind)?,
+        }
+        Ok(())
+    }
+
+    fn channel(&mut self, name: &str, value: &Value) {
+        let is_id = name.len() == ID_BYTES && name.bytes().all(|byte| byte.is_ascii_alphanumeric());
+        let title = if self.is_ours || is_id {
+            string(value, "display_name")
+        } else {
+            ""
+        };
+        self.contents.list_room(Room {
+            id: room_id(string(value, "team"), name),
+            name: first([title, name]).to_owned(),
+            access: if value["type"] == "O" {
+                Access::Public
+            } else {
+                Access::Private
+            },
+            topic: mentions::cleaned(first([string(value, "header"), string(value, "purpose")])),
+            is_archived: json::number(&value["deleted_at"]).is_some_and(|at| at > 0),
+            ..Room::default()
+        });
+    }
+
+    fn person(
+        &mut self,
+        username: &str,
+        is_bot: bool,
+        value: &Value,
+    ) -> Result<PersonIndex, Error> {
+        let has_role = |role| string(value, "roles").split(' ').any(|one| one == role);
+        let shown = first([string(value, "nickname"), string(value, "display_name")]);
+        let address = string(value, "email").trim();
+        let person = Person {
+            id: username.to_lowercase(),
+            name: first([if self.is_ours { shown } else { "" }, username]).to_owned(),
+            aliases: vec![
+                shown.to_owned(),
+                format!(
+                    "{} {}",
+                    string(value, "first_name"),
+                    string(value, "last_name")
+                ),
+            ],
+            address: if address.ends_with(NO_ADDRESS) {
+                ""
+            } else {
+                address
+            }
+            .to_owned(),
+            title: string(value, "position").to_owned(),
+            role: match () {
+                () if is_bot => Role::Bot,
+                () if has_role("system_guest") => Role::Guest,
+                () if has_role("system_admin") => Role::Admin,
+                () => Role::Member,
+            },
+            is_active: json::number(&value["delete_at"]).is_none_or(|at| at == 0),
+            picture: match string(value, "profile_image") {
+                "" => None,
+                path => Some(self.content(path)?),
+            },
+            ..Person::default()
+        };
+        Ok(self.contents.list_person(person))
+    }
+
+    /// Puts the team before each name that several teams have.
+    fn tell_teams_apart(&mut self) {
+        let team = |room: &Room| room.id.split('/').next().unwrap_or_default().to_owned();
+        let mut teams: HashMap<String, BTreeSet<String>> = HashMap::new();
+        for room in &self.contents.rooms {
+            teams
+                .entry(room.name.clone())
+                .or_default()
+                .insert(team(room));
+        }
+        for room in self
+            .contents
+            .rooms
+            .iter_mut()
+            .filter(|room| teams[&room.name].len() > 1)
+        {
+            room.name = format!("{}-{}", team(room), room.name);
+        }
+    }
+
+    fn conversation(&mut self, place: &str, line: &Value) -> Result<(), Error> {
+        let kind = string(line, "type");
+        let value = &line[kind];
+        let room = match kind {
+            "post" => self
+                .contents
+                .rooms_by_id
+                .get(&room_id(string(value, "team"), string(value, "channel")))
+                .copied(),
+            "direct_channel" | "direct_post" => self.direct_room(value),
+            _ => return Ok(()),
+        };
+        match room {
+            None => self.contents.note(
+                None,
+                place,
+                FindingReason::UnknownRoom,
+                string(value, "channel"),
+            ),
+            Some(_) if kind == "direct_channel" => Ok(()),
+            Some(room) => self.thread(room, place, value),
+        }
+    }
+
+    fn direct_room(&mut self, value: &Value) -> Option<RoomIndex> {
+        let people = ["members", "participants", "channel_members"]
+            .into_iter()
+            .flat_map(|field| list(value, field));
+        let names =
+            people.filter_map(|person| person.as_str().or_else(|| person["username"].as_str()));
+        let members: BTreeSet<PersonIndex> = names.map(|name| self.user(name)).collect();
+        (!members.is_empty()).then(|| self.contents.direct_room(members))
+    }
+
+    fn user(&mut self, username: &str) -> PersonIndex {
+        self.contents
+            .person(&username.to_lowercase(), || username.to_owned())
+    }
+
+    /// Mattermost writes the path of a file without the folder `data`, and other programs with it.
+    fn content(&self, path: &str) -> Result<Content, Error> {
+        let normal = paths::normal(path);
+        if paths::leaves_the_archive(&normal) {
+            return Err(Error::Input(format!(
+                "the path {path:?} leaves the export: put the file into its folder `data`, and name it from there"
+            )));
+        }
+        let found = ["data/", ""]
+            .into_iter()
+            .find_map(|data| self.archive.find(&format!("{}{data}{normal}", self.folder)));
+        match found {
+            Some(entry) => self
+                .archive
+                .verify(entry)
+                .map(|()| Content::Included(entry)),
+            None => Ok(Content::Absent(Reason::NotIncluded.into())),
+        }
+    }
+}

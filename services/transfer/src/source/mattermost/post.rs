@@ -1,0 +1,183 @@
+//! A post of Mattermost with its replies.
+
+use content::Dialect;
+use content::emoji::with_emoji;
+use content::file_name::tidy;
+use content::payload::{self, list};
+use frames::FindingReason;
+use serde_json::{Value, json};
+
+use super::{Reader, room_id};
+use crate::source::json::{number, string};
+use crate::source::keys::Key;
+use crate::source::{Attachment, Content, Message, Reaction, RoomIndex, mentions};
+use crate::{Error, tones};
+
+/// A key has 48 bits for the time.
+const TIME_MS_MAX: u64 = (1 << 48) - 1;
+/// Of a person or a room in Mattermost.
+const NAME_BYTES_MAX: usize = 64;
+
+impl Reader<'_> {
+    pub(super) fn thread(
+        &mut self,
+        room: RoomIndex,
+        place: &str,
+        post: &Value,
+    ) -> Result<(), Error> {
+        let team = string(post, "team");
+        if !self.is_ours || post["props"]["continued"] != true {
+            self.last_root = self.post(room, team, place, post, None)?;
+        }
+        for (index, reply) in list(post, "replies").iter().enumerate() {
+            self.post(
+                room,
+                team,
+                &format!("{place}, reply {}", index + 1),
+                reply,
+                self.last_root,
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Returns the key and the time of the message, unless it is skipped.
+    fn post(
+        &mut self,
+        room: RoomIndex,
+        team: &str,
+        place: &str,
+        post: &Value,
+        root: Option<(Key, u64)>,
+    ) -> Result<Option<(Key, u64)>, Error> {
+        let (user, kind, props) = (string(post, "user"), string(post, "type"), &post["props"]);
+        let at_ms = number(&post["create_at"])
+            .filter(|at_ms| (1..=TIME_MS_MAX).contains(at_ms) && !user.is_empty());
+        let skip = |reason, detail| {
+            self.contents
+                .note(Some(room), place, reason, detail)
+                .map(|()| None)
+        };
+        let Some(at_ms) = at_ms else {
+            return skip(FindingReason::Malformed, "it lacks user or create_at");
+        };
+        if kind.starts_with("system_") {
+            return skip(FindingReason::Event, kind);
+        }
+        // A post has no id, and its text can change. So posts of one author and one millisecond are numbered.
+        let first = Key::new(at_ms, &[b"post", user.to_lowercase().as_bytes()]);
+        let key = first.child(&[&self.contents.spool.repetitions(room, first)?.to_be_bytes()]);
+        let mut files = Vec::new();
+        for path in list(post, "attachments")
+            .iter()
+            .map(|file| string(file, "path"))
+        {
+            files.push(Attachment {
+                name: tidy(path),
+                content: self.content(path)?,
+            });
+        }
+        files.extend(
+            list(props, "missing_files")
+                .iter()
+                .filter(|_| self.is_ours)
+                .map(missing_file),
+        );
+        let reactions = list(post, "reactions")
+            .iter()
+            .filter(|one| !string(one, "user").is_empty())
+            .filter_map(|one| {
+                let emoji = tones::reaction(string(one, "emoji_name"))?;
+                Some(Reaction {
+                    person: self.user(string(one, "user")),
+                    emoji,
+                    at_ms: number(&one["create_at"]).unwrap_or(at_ms),
+                })
+            });
+        let message = Message {
+            reactions: reactions.collect(),
+            key,
+            entry: place.to_owned(),
+            author: self.user(user),
+            at_ms,
+            text: self.text(team, post),
+            root: root.map(|(key, _)| key),
+            also_in_room: props["also_in_room"] == true,
+            edited_ms: number(&post["edit_at"]).filter(|at_ms| *at_ms > 0),
+            is_pinned: post["is_pinned"] == true,
+            shown_name: string(props, "override_username").trim().to_owned(),
+            files,
+        };
+        let order_ms = root.map_or(at_ms, |(_, root_ms)| root_ms.max(at_ms));
+        self.contents.add_message(room, order_ms * 1000, message)?;
+        Ok(Some((key, at_ms)))
+    }
+
+    fn text(&self, team: &str, post: &Value) -> String {
+        let mut text = mentions::cleaned(string(post, "message"));
+        if !self.is_ours {
+            let stretches = mentions::stretches(&text).into_iter();
+            text = stretches
+                .map(|(text, is_code)| {
+                    if is_code {
+                        text.to_owned()
+                    } else {
+                        with_emoji(text)
+                    }
+                })
+                .collect();
+            let attachments = payload::shown(
+                &json!({"attachments": post["props"]["attachments"]}),
+                Dialect::Markdown,
+            );
+            text = format!("{text}\n{}", mentions::cleaned(&attachments))
+                .trim()
+                .to_owned();
+            text = mentions::replace_after(&text, '~', |rest| {
+                names(rest).find_map(|name| {
+                    Some((
+                        name.len(),
+                        format!(
+                            "#{}",
+                            mentions::room(*self.contents.rooms_by_id.get(&room_id(team, name))?)
+                        ),
+                    ))
+                })
+            });
+        }
+        mentions::replace_after(&text, '@', |rest| {
+            names(rest).find_map(|name| {
+                let found = self
+                    .contents
+                    .people_by_id
+                    .get(&name.to_lowercase())
+                    .filter(|person| self.contents.people[**person].is_listed);
+                let is_everyone = name == "channel" || name == "all" && !self.is_ours;
+                let meant = found
+                    .map(|person| mentions::person(*person))
+                    .or_else(|| is_everyone.then(|| "room".to_owned()))?;
+                Some((name.len(), format!("@{meant}")))
+            })
+        })
+    }
+}
+
+/// The names with which a text may begin, the longest first: the dot in `@ann.` can end the sentence.
+fn names(text: &str) -> impl Iterator<Item = &str> {
+    let is_sign = |c: char| matches!(c, '.' | '-' | '_');
+    let letters = text
+        .chars()
+        .take(NAME_BYTES_MAX + 1)
+        .take_while(|c| c.is_alphanumeric() || is_sign(*c));
+    let word = &text[..letters.map(char::len_utf8).sum()];
+    std::iter::successors(Some(word), move |word| word.strip_suffix(is_sign))
+}
+
+fn missing_file(file: &Value) -> Attachment {
+    let reason =
+        proto::v1::missing_file::Reason::from_str_name(string(file, "reason")).unwrap_or_default();
+    Attachment {
+        name: tidy(string(file, "name")),
+        content: Content::Absent(reason.into()),
+    }
+}

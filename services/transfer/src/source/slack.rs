@@ -1,0 +1,349 @@
+//! The layout of an export of Slack: its lists of people, rooms and emoji, and a folder for each room.
+
+mod message;
+mod text;
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use content::payload::list;
+use frames::{FindingReason, ImportStep};
+use proto::v1::Role;
+use serde_json::Value;
+
+use super::archive::Archive;
+use super::json::{self, Layout, first, string};
+use super::{Access, Content, Contents, Emoji, Person, PersonIndex, Room, RoomIndex, paths};
+use crate::Error;
+use crate::progress::Progress;
+
+const PEOPLE: [&str; 2] = ["org_users.json", "users.json"];
+const ROOMS: [(&str, Access); 4] = [
+    ("channels.json", Access::Public),
+    ("groups.json", Access::Private),
+    ("dms.json", Access::Direct),
+    ("mpims.json", Access::Direct),
+];
+/// The folder in which tools put the bytes of files, as `__uploads/ID/NAME`.
+const UPLOADS: &str = "__uploads";
+/// Slack writes `created: 1` where it has no time.
+const CREATED_MIN: u64 = 1_000_000_000;
+
+/// A conversation of Slack. Several of them can be one direct room.
+#[derive(Clone)]
+struct Channel {
+    id: String,
+    room: RoomIndex,
+}
+
+struct Reader<'a> {
+    archive: &'a Archive,
+    contents: &'a mut Contents,
+    /// By the id of the channel.
+    rooms: HashMap<String, RoomIndex>,
+    /// By the path of the folder, also in lower case.
+    folders: HashMap<String, Channel>,
+    /// The id of a channel and the `ts` of a message.
+    pins: HashSet<(String, String)>,
+    /// By `bot_id`.
+    bots: HashMap<String, PersonIndex>,
+    /// The entry of the archive, by the id of a file.
+    uploads: HashMap<&'a str, usize>,
+}
+
+pub(super) fn read(
+    archive: &Archive,
+    contents: &mut Contents,
+    progress: &mut Progress<'_>,
+) -> Result<(), Error> {
+    // Enterprise Grid has several workspaces, each in a folder with lists of its own.
+    let paths = archive
+        .entries
+        .iter()
+        .map(|entry| paths::split(entry.path()));
+    let lists = paths.filter(|(folder, name)| {
+        !folder.contains(UPLOADS) && ROOMS.iter().any(|(list, _)| list == name)
+    });
+    let workspaces: BTreeSet<&str> = lists.map(|(folder, _)| folder).collect();
+    if workspaces.is_empty() {
+        return Err(archive.foreign("Slack", "channels.json"));
+    }
+    progress.begin(
+        ImportStep::Reading,
+        archive.entries.iter().map(|entry| entry.size).sum(),
+    )?;
+    let uploads = archive
+        .entries
+        .iter()
+        .enumerate()
+        .filter_map(|(index, entry)| {
+            let mut parts = entry.path().rsplit('/').skip(1);
+            parts
+                .next()
+                .filter(|_| parts.next() == Some(UPLOADS))
+                .map(|id| (id, index))
+        });
+    let mut reader = Reader {
+        archive,
+        contents,
+        rooms: HashMap::new(),
+        folders: HashMap::new(),
+        pins: HashSet::new(),
+        bots: HashMap::new(),
+        uploads: uploads.collect(),
+    };
+    for workspace in &workspaces {
+        for name in PEOPLE {
+            reader.each_listed(&format!("{workspace}{name}"), Reader::person)?;
+        }
+    }
+    let mut members = Vec::new();
+    for workspace in &workspaces {
+        for (name, access) in ROOMS {
+            reader.each_listed(&format!("{workspace}{name}"), |reader, value| {
+                members.push(reader.room(workspace, access, value))
+            })?;
+        }
+        reader.emoji(workspace)?;
+    }
+    for index in 0..archive.entries.len() {
+        reader.entry(index, progress)?;
+    }
+    // A member who is not listed and has written nothing gets no account.
+    for (room, ids) in members {
+        let known = ids
+            .iter()
+            .filter_map(|id| contents.people_by_id.get(id).copied());
+        contents.rooms[room]
+            .members
+            .extend(known.filter(|person| contents.people[*person].needs_account));
+    }
+    Ok(())
+}
+
+impl Reader<'_> {
+    /// Reads a list, if the export has it.
+    fn each_listed(
+        &mut self,
+        path: &str,
+        mut take: impl FnMut(&mut Self, &Value),
+    ) -> Result<(), Error> {
+        let Some(entry) = self.archive.find(path) else {
+            return Ok(());
+        };
+        json::each(self.archive, entry, Layout::Array, |found| {
+            if string(&found.value, "id").is_empty() {
+                return self.contents.note(
+                    None,
+                    &format!("{path}, line {}", found.line),
+                    FindingReason::Malformed,
+                    "it has no id",
+                );
+            }
+            take(self, &found.value);
+            Ok(())
+        })
+    }
+
+    fn person(&mut self, value: &Value) {
+        let (id, profile) = (string(value, "id"), &value["profile"]);
+        let is = |flags: &[&str]| flags.iter().any(|flag| value[*flag] == true);
+        let names = [
+            string(profile, "display_name"),
+            string(profile, "real_name"),
+            string(value, "real_name"),
+            string(value, "name"),
+            id,
+        ];
+        // Slack links to a drawn picture for everyone who has none.
+        let has_own = profile["is_custom_image"] == true || profile["image_original"].is_string();
+        let picture = first(["image_192", "image_72"].map(|size| string(profile, size)));
+        let is_drawn =
+            !has_own && (picture.contains("gravatar.com/") || picture.contains("/img/avatars"));
+        let index = self.contents.list_person(Person {
+            id: id.to_owned(),
+            name: first(names).to_owned(),
+            aliases: names.map(str::to_owned).into(),
+            address: string(profile, "email").trim().to_owned(),
+            title: string(profile, "title").to_owned(),
+            role: match () {
+                () if is(&["is_bot", "is_app_user"]) || id == "USLACKBOT" => Role::Bot,
+                () if is(&["is_restricted", "is_ultra_restricted"]) => Role::Guest,
+                () if is(&["is_admin", "is_owner", "is_primary_owner"]) => Role::Admin,
+                () => Role::Member,
+            },
+            is_active: !is(&["deleted"]),
+            picture: (!picture.is_empty() && !is_drawn).then(|| linked(picture)),
+            ..Person::default()
+        });
+        if let Some(bot) = profile["bot_id"].as_str().filter(|bot| !bot.is_empty()) {
+            self.bots.insert(bot.to_owned(), index);
+        }
+    }
+
+    /// Returns the ids of the members.
+    fn room(&mut self, workspace: &str, access: Access, value: &Value) -> (RoomIndex, Vec<String>) {
+        let (id, name) = (
+            string(value, "id"),
+            first([string(value, "name"), string(value, "id")]),
+        );
+        let members: Vec<String> = list(value, "members")
+            .iter()
+            .filter_map(|id| Some(id.as_str()?.to_owned()))
+            .collect();
+        let room = match access {
+            Access::Direct if !members.is_empty() => {
+                let people = members.iter().map(|id| self.user(id, "")).collect();
+                self.contents.direct_room(people)
+            }
+            _ => self.contents.list_room(Room {
+                id: id.to_owned(),
+                name: name.to_owned(),
+                access: if access == Access::Public && value["is_private"] != true {
+                    access
+                } else {
+                    Access::Private
+                },
+                topic: text::topic(first(
+                    ["topic", "purpose"].map(|field| string(&value[field], "value")),
+                )),
+                is_archived: value["is_archived"] == true,
+                creator: self
+                    .contents
+                    .people_by_id
+                    .get(string(value, "creator"))
+                    .copied(),
+                created_ms: json::number(&value["created"])
+                    .filter(|at| *at >= CREATED_MIN)
+                    .map(|at| at.saturating_mul(1000)),
+                members: BTreeSet::new(),
+            }),
+        };
+        self.rooms.insert(id.to_owned(), room);
+        self.pins.extend(
+            list(value, "pins")
+                .iter()
+                .map(|pin| (id.to_owned(), string(pin, "id").to_owned())),
+        );
+        let channel = Channel {
+            id: id.to_owned(),
+            room,
+        };
+        for folder in [id, name].map(|folder| paths::normal(&format!("{workspace}{folder}")) + "/")
+        {
+            self.folders
+                .entry(folder.to_lowercase())
+                .or_insert_with(|| channel.clone());
+            self.folders.insert(folder, channel.clone());
+        }
+        (room, members)
+    }
+
+    /// The person with this id. `name`: what a message calls someone who is not listed.
+    fn user(&mut self, id: &str, name: &str) -> PersonIndex {
+        let unknown = format!("Former member {id}");
+        let index = self.contents.person(id, || unknown.clone());
+        let person = &mut self.contents.people[index];
+        if !name.is_empty() && !person.is_listed && person.name == unknown {
+            name.clone_into(&mut person.name);
+        }
+        if id == "USLACKBOT" && !person.is_listed {
+            (person.name, person.role) = ("Slackbot".to_owned(), Role::Bot);
+        }
+        index
+    }
+
+    /// Slack exports no emoji. Tools add the answer of `emoji.list`, or a folder with the pictures.
+    fn emoji(&mut self, workspace: &str) -> Result<(), Error> {
+        let mut pictures = std::collections::BTreeMap::new();
+        let folder = format!("{workspace}emoji/");
+        for (index, entry) in self.archive.entries.iter().enumerate() {
+            if let Some((name, end)) = entry
+                .path()
+                .strip_prefix(&folder)
+                .and_then(|name| name.rsplit_once('.'))
+                && end != "json"
+            {
+                self.archive.verify(index)?;
+                pictures.insert(name.to_owned(), Content::Included(index));
+            }
+        }
+        if let Some(entry) = self.archive.find(&format!("{workspace}emoji.json")) {
+            json::each(self.archive, entry, Layout::Lines, |found| {
+                let all = found.value["emoji"]
+                    .as_object()
+                    .or_else(|| found.value.as_object());
+                let all = all
+                    .into_iter()
+                    .flatten()
+                    .filter_map(|(name, target)| Some((name, target.as_str()?)));
+                let (aliases, links): (Vec<_>, Vec<_>) =
+                    all.partition(|(_, target)| target.starts_with("alias:"));
+                for (name, url) in links {
+                    pictures.entry(name.clone()).or_insert_with(|| linked(url));
+                }
+                for (name, target) in aliases {
+                    let picture = pictures.get(target.trim_start_matches("alias:")).cloned();
+                    pictures.extend(picture.map(|picture| (name.clone(), picture)));
+                }
+                Ok(())
+            })?;
+        }
+        self.contents.emoji.extend(
+            pictures
+                .into_iter()
+                .map(|(name, picture)| Emoji { name, picture }),
+        );
+        Ok(())
+    }
+
+    /// Reads an entry of the archive if it has the messages of a day.
+    fn entry(&mut self, index: usize, progress: &mut Progress<'_>) -> Result<(), Error> {
+        let entry = &self.archive.entries[index];
+        let (folder, name) = paths::split(entry.path());
+        let folders = || entry.readings.iter().map(|path| paths::split(path).0);
+        let channel = folders().find_map(|folder| self.folders.get(folder));
+        let channel = channel
+            .or_else(|| folders().find_map(|folder| self.folders.get(&folder.to_lowercase())))
+            .cloned();
+        let is_day = name
+            .strip_suffix(".json")
+            .is_some_and(|day| day.len() == 10 && day.parse::<jiff::civil::Date>().is_ok());
+        match channel {
+            _ if folder.contains(UPLOADS) => self.archive.verify(index)?,
+            Some(channel) if is_day => {
+                let place = &entry.path()[paths::split(folder.trim_end_matches('/')).0.len()..];
+                let mut rest = entry.size;
+                json::each(self.archive, index, Layout::Array, |found| {
+                    rest = rest.saturating_sub(found.bytes);
+                    self.message(&channel, place, found.line, found.value)?;
+                    progress.advance(found.bytes)
+                })?;
+                return progress.advance(rest);
+            }
+            Some(channel) if name.ends_with(".json") => {
+                self.contents.note(
+                    Some(channel.room),
+                    entry.path(),
+                    FindingReason::NotAMessage,
+                    "the file is not that of a day",
+                )?;
+            }
+            None if is_day => self.contents.note(
+                None,
+                entry.path(),
+                FindingReason::UnknownRoom,
+                "no list of rooms names its folder",
+            )?,
+            _ => {}
+        }
+        progress.advance(entry.size)
+    }
+}
+
+fn linked(url: &str) -> Content {
+    Content::Linked {
+        url: url.to_owned(),
+        size: 0,
+        media_type: String::new(),
+    }
+}

@@ -1,0 +1,194 @@
+//! An entry of a day in an export of Slack.
+
+use content::file_name::tidy;
+use content::payload::{list, text};
+use frames::FindingReason;
+use proto::v1::Role;
+use proto::v1::missing_file::Reason;
+use serde_json::Value;
+
+use super::{Channel, Reader};
+use crate::source::json::{self, first, string};
+use crate::source::keys::Key;
+use crate::source::{Attachment, Content, Message, PersonIndex, Reaction};
+use crate::{Error, tones};
+
+/// The subtypes that are messages. A person's has none.
+const MESSAGES: [&str; 9] = [
+    "",
+    "thread_broadcast",
+    "reply_broadcast",
+    "file_share",
+    "me_message",
+    "bot_message",
+    "file_comment",
+    "huddle_thread",
+    "slackbot_response",
+];
+
+impl Reader<'_> {
+    pub(super) fn message(
+        &mut self,
+        channel: &Channel,
+        place: &str,
+        line: u64,
+        mut value: Value,
+    ) -> Result<(), Error> {
+        let (ts, subtype) = (text(&value, "ts"), text(&value, "subtype"));
+        let skip = |entry: &str, reason, detail| {
+            self.contents
+                .note(Some(channel.room), entry, reason, detail)
+        };
+        let Some(at_us) = microseconds(&ts) else {
+            return skip(
+                &format!("{place}, line {line}"),
+                FindingReason::NotAMessage,
+                "it has no valid ts",
+            );
+        };
+        let entry = format!("{place} {ts}");
+        if subtype.starts_with("channel_") || subtype.starts_with("group_") {
+            return skip(&entry, FindingReason::Event, &subtype);
+        }
+        if !MESSAGES.contains(&subtype.as_str()) {
+            return skip(&entry, FindingReason::NotAMessage, &subtype);
+        }
+        let key_at =
+            |at_us: u64| Key::new(at_us / 1000, &[channel.id.as_bytes(), &at_us.to_be_bytes()]);
+        // Tools write the first message of a thread again for each day with a reply.
+        if self
+            .contents
+            .spool
+            .repetitions(channel.room, key_at(at_us))?
+            > 0
+        {
+            return Ok(());
+        }
+        if subtype == "file_comment" && value["comment"].is_object() {
+            let comment = value["comment"].take();
+            (value["user"], value["text"], value["file"]) = (
+                comment["user"].clone(),
+                comment["comment"].clone(),
+                Value::Null,
+            );
+        }
+        let (author, at_ms) = (self.author(&value), at_us / 1000);
+        let is_bot = self.contents.people[author].role == Role::Bot;
+        let root_us = microseconds(&text(&value, "thread_ts")).filter(|root_us| *root_us != at_us);
+        let files = match list(&value, "files") {
+            [] => list(&value, "file"),
+            files => files,
+        };
+        let message = Message {
+            key: key_at(at_us),
+            author,
+            at_ms,
+            root: root_us.map(key_at),
+            also_in_room: subtype.ends_with("_broadcast"),
+            edited_ms: value["edited"]
+                .is_object()
+                .then(|| microseconds(&text(&value["edited"], "ts")).unwrap_or(at_us) / 1000),
+            is_pinned: value["pinned_to"]
+                .as_array()
+                .is_some_and(|rooms| !rooms.is_empty())
+                || self.pins.contains(&(channel.id.clone(), ts)),
+            shown_name: if is_bot {
+                string(&value, "username").trim().to_owned()
+            } else {
+                String::new()
+            },
+            reactions: self.reactions(&value, at_ms),
+            files: files.iter().map(|file| self.attachment(file)).collect(),
+            text: self.text(value, is_bot),
+            entry,
+        };
+        let order_us = root_us.map_or(at_us, |root_us| at_us.max(root_us + 1));
+        self.contents.add_message(channel.room, order_us, message)
+    }
+
+    fn author(&mut self, value: &Value) -> PersonIndex {
+        let (user, bot) = (string(value, "user"), string(value, "bot_id"));
+        let is_listed = self
+            .contents
+            .people_by_id
+            .get(user)
+            .is_some_and(|person| self.contents.people[*person].is_listed);
+        if let Some(listed) = self.bots.get(bot).filter(|_| !is_listed) {
+            return *listed;
+        }
+        if is_listed || !user.is_empty() && bot.is_empty() {
+            let names = ["display_name", "real_name", "name"]
+                .map(|name| string(&value["user_profile"], name));
+            return self.user(user, first(names));
+        }
+        let name = first([
+            string(&value["bot_profile"], "name"),
+            string(value, "username"),
+            "Bot",
+        ]);
+        let index = self
+            .contents
+            .person(&format!("bot {}", first([bot, name])), || name.to_owned());
+        self.contents.people[index].role = Role::Bot;
+        index
+    }
+
+    /// Slack does not say when someone reacted.
+    fn reactions(&mut self, value: &Value, at_ms: u64) -> Vec<Reaction> {
+        let mut reactions = Vec::new();
+        for reaction in list(value, "reactions") {
+            let Some(emoji) = tones::reaction(string(reaction, "name")) else {
+                continue;
+            };
+            for id in list(reaction, "users").iter().filter_map(Value::as_str) {
+                reactions.push(Reaction {
+                    person: self.user(id, ""),
+                    emoji: emoji.clone(),
+                    at_ms,
+                });
+            }
+        }
+        reactions
+    }
+
+    fn attachment(&self, file: &Value) -> Attachment {
+        // `url_private` redirects for some types.
+        let url = first([
+            string(file, "url_private_download"),
+            string(file, "url_private"),
+        ]);
+        let content = match (
+            self.uploads.get(string(file, "id")),
+            string(file, "mode"),
+            string(file, "file_access"),
+        ) {
+            (Some(entry), ..) => Content::Included(*entry),
+            (_, "tombstone", _) | (.., "file_not_found") => Content::Absent(Reason::Deleted.into()),
+            (_, "hidden_by_limit", _) | (.., "access_denied") => {
+                Content::Absent(Reason::Withheld.into())
+            }
+            (_, mode, _) if mode == "external" || url.is_empty() => {
+                Content::Absent(Reason::NotIncluded.into())
+            }
+            _ => Content::Linked {
+                url: url.to_owned(),
+                size: json::number(&file["size"]).unwrap_or_default(),
+                media_type: string(file, "mimetype").to_owned(),
+            },
+        };
+        Attachment {
+            name: tidy(first([string(file, "name"), string(file, "title")])),
+            content,
+        }
+    }
+}
+
+/// A `ts` has more digits than a float.
+fn microseconds(ts: &str) -> Option<u64> {
+    let (seconds, fraction) = ts.split_once('.').unwrap_or((ts, ""));
+    let seconds = seconds
+        .parse::<u64>()
+        .ok()
+        .filter(|seconds| *seconds < 1 << 36)?;
+    Some(seconds * 1_000_000 + format!("{fraction:0<6}").get(..6)?.parse::<u64>().ok()?)
+}
