@@ -116,6 +116,14 @@ pub fn run(
     let mut progress = Progress::new(&mut watcher);
     let contents = Contents::read(options.format, &archive, &options.scratch, &mut progress)?;
     let plan = Plan::make(cluster, &contents, options)?;
+    let has_no_one = plan.outline.people.is_empty()
+        && !contents.people.iter().any(|person| person.needs_account);
+    if has_no_one && !(contents.rooms.is_empty() && contents.emoji.is_empty()) {
+        return Err(Error::Input(
+            "the export has no people who could create its rooms: sign up first, then import it"
+                .to_owned(),
+        ));
+    }
     let report = plan.report(&contents);
     let mut run = Run {
         cluster,

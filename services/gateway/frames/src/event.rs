@@ -13,7 +13,8 @@ pub struct Event {
     pub seq: Seq,
     /// Its position in the replicated log.
     pub slot: Slot,
-    /// The leader's clock in milliseconds since 1970, for display only.
+    /// The leader's clock in milliseconds since 1970, or the original time of imported history. For display
+    /// only.
     pub ts: u64,
     /// The user who caused it. Cluster events have the id 0 and no name.
     pub author: Author,

@@ -368,7 +368,6 @@ const _: () = assert!(REPLAY_NEWEST <= REPLAY_PAGE as u64);
 const _: () = assert!(SUBMIT_TIMEOUT.as_millis() < 5000);
 const _: () = assert!(READ_LEADER_TIMEOUT.as_millis() + READ_LAST_TIMEOUT.as_millis() < 5000);
 
-
 /// How long the lease for jobs runs. After a crash, another gateway continues after this time.
 pub(crate) const JOB_LEASE: Duration = Duration::from_secs(6);
 /// Between two renewals without urgent progress. Each takes a slot, and the other half of the lease
