@@ -75,12 +75,14 @@ test("has the public rooms, a manifest of all files, and the manifest's hash in 
   assert.deepEqual(countsOf(report), {
     people: bulk.user.length + bulk.bot.length,
     rooms: 6,
-    messages: 16,
+    // One is the empty post that holds the thread of a deleted message.
+    messages: 17,
     replies: bulk.post.flatMap((post) => post.replies ?? []).length,
     reactions: 7,
-    files: 5,
+    // Two of these have no content.
+    files: 7,
   });
-  assert.equal(bulk.texts.length, 16);
+  assert.equal(bulk.texts.length, 17);
   assert.deepEqual([bulk.channel.map((one) => one.type), bulk.direct_channel], [Array(6).fill("O"), []]);
   for (const text of [...SECRETS, "Regretted", "First wording", "argon2"])
     assert.ok(!contains(files, text), text);
@@ -139,8 +141,16 @@ test("a new cluster that imports it has the same chat, and exports the same agai
   assert.deepEqual(contents(second), contents(first));
 
   const reader = await next.signUp("Reader");
-  for (const { name } of (await owner.rooms()).filter((room) => room.kind === "public"))
-    assert.deepEqual(await reader.history(name), await owner.history(name));
+  for (const { name } of (await owner.rooms()).filter((room) => room.kind === "public")) {
+    const expected = await owner.history(name);
+    // The deleted message arrives as an empty one above its reply.
+    const at = expected.findIndex((one) => one.body === "An answer that stays");
+    if (at >= 0) {
+      const { author, ts } = (await owner.events(name)).find((event) => event.deleted);
+      expected.splice(at, 1, { author: author.name, ts, body: "" }, { ...expected[at], root: "" });
+    }
+    assert.deepEqual(await reader.history(name), expected);
+  }
 });
 
 test("an import refuses an export that differs from its manifest", async () => {

@@ -56,13 +56,13 @@ test("fetches profile pictures and custom emoji", async (t) => {
   slack.user("Faceless", { profile: { image_72: `${server.url}/gone.png` } });
   slack.extra.set(
     "emoji.json",
-    JSON.stringify({ lantern: server.serve("lantern.png", png("red"), "image/png") }),
+    JSON.stringify({ foghorn: server.serve("foghorn.png", png("red"), "image/png") }),
   );
   await team.import(slack, ...FETCH);
   const { emoji } = await owner.ok("GET", "/emoji");
   for (const id of [
     (await owner.person("Portrayed")).picture,
-    emoji.find((one) => one.name === "lantern").picture,
+    emoji.find((one) => one.name === "foghorn").picture,
   ])
     assert.match((await owner.fetch(`/files/${id}`)).headers.get("content-type"), /^image\//);
   assert.equal((await owner.person("Faceless")).picture, undefined);

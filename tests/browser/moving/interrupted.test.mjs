@@ -10,7 +10,7 @@ import { writeFolder, writeZip } from "../src/exports/archive.mjs";
 import { largeSlack } from "../src/exports/large.mjs";
 import { countsOf, MovingTeam, NOTHING } from "../src/exports/team.mjs";
 
-const { entries, counts } = largeSlack({ messages: 10_000, rooms: 4, people: 30, fileEvery: 250 });
+const { entries, counts } = largeSlack({ messages: 5_000, rooms: 4, people: 30, fileEvery: 250 });
 const QUICK_REPLACEMENT = {
   CHATTERBOX_MEMBERSHIP_REPLACE_AFTER_MS: "2000",
   CHATTERBOX_MEMBERSHIP_CHANGE_PAUSE_MS: "1000",

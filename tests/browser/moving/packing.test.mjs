@@ -115,12 +115,16 @@ before(async () => {
   }
 });
 
+/** Empty lines move the entries to other lines. @param {object} report */
+const withoutLines = (report) => JSON.parse(JSON.stringify(report).replace(/line \d+/g, "line"));
+
 // A check compares each text of the copy with the cluster, and counts the files whose content it finds.
 for (const [name, copy] of Object.entries(COPIES)) {
   test(name, async () => {
     for (const [format, source] of Object.entries(ORIGINALS)) {
       const place = await copy([...source.entries()]);
-      assert.deepEqual(await team.run("import", format, place, "--check", "--json").report(), checks[format]);
+      const check = await team.run("import", format, place, "--check", "--json").report();
+      assert.deepEqual(withoutLines(check), withoutLines(checks[format]));
     }
   });
 }

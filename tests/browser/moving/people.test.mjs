@@ -194,20 +194,25 @@ test("after an import into an empty cluster, the next to sign up is the owner", 
         .split(/\r?\n/);
     const lines = await list();
     const shown = lines.map((line) =>
-      line.replace(/https:\/\/chat\.example\.org\/team\/#\/password\/[\w-]+$/, "LINK"),
+      line.replace(/https:\/\/chat\.example\.org\/team\/#\/password\/[\w-]+/, "LINK"),
     );
     // A spreadsheet must not take a name for a formula.
     assert.deepEqual(
       shown.sort(),
-      ["name,email,link", "Fred,fred@example.org,LINK", '"Fritz, the Second",,LINK', "'=1+1,,LINK"].sort(),
+      [
+        "name,email,link",
+        '"Fred","fred@example.org","LINK"',
+        '"Fritz, the Second","","LINK"',
+        `"'=1+1","","LINK"`,
+      ].sort(),
     );
-    const link = secretIn(lines.find((line) => line.startsWith("Fred")));
+    const link = secretIn(lines.find((line) => line.startsWith('"Fred"')));
     const visitor = empty.visitor();
     await visitor.ok("POST", "/sign-in/password", { link, password: PASSWORD });
     assert.equal(await visitor.signIn("Fred", PASSWORD), "signed_in");
     assert.equal((await visitor.me()).role, "member");
     assert.deepEqual(
-      (await list()).filter((line) => line.startsWith("Fred")),
+      (await list()).filter((line) => line.startsWith('"Fred"')),
       [],
     );
   });
@@ -240,7 +245,7 @@ test("a link by mail or from the list claims an account once, and a new one repl
   const [newer] = await makeLinks([links.Listed]);
   assert.equal(await useLink(links.Listed.secret), 404);
   for (const secret of [secretIn(letter), newer.secret])
-    assert.deepEqual([await useLink(secret), await useLink(secret)], [204, 404]);
+    assert.deepEqual([await useLink(secret), await useLink(secret)], [200, 404]);
   assert.equal(await team.visitor().signIn("mailed@example.org", PASSWORD), "signed_in");
   assert.deepEqual(await unclaimed(), []);
 });
@@ -250,6 +255,6 @@ test("a person with an address claims the account alone, as if the password were
   slack.user("Solo", { email: "solo@example.org" });
   await team.move(slack);
   await team.visitor().ok("POST", "/sign-in/forgot", { name: "solo@example.org" });
-  assert.equal(await useLink(secretIn(await mail.next())), 204);
+  assert.equal(await useLink(secretIn(await mail.next())), 200);
   assert.equal(await team.visitor().signIn("Solo", PASSWORD), "signed_in");
 });

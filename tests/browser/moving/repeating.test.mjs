@@ -186,13 +186,8 @@ test("what people have changed here stays so", async () => {
   slack.edit(regretted, "Regretted, and edited in Slack");
   slack.post(room, author, "New");
   await team.move(slack);
-  assert.deepEqual(
-    (await owner.history("tidy")).map((one) => [one.author, one.body]),
-    [
-      ["Tia", "Mended"],
-      ["Tia", "New"],
-    ],
-  );
+  assert.deepEqual(await owner.texts("tidy"), ["Mended", "New"]);
+  assert.deepEqual((await owner.messages("tidy")).at(-1).author, { id: first.author.id, name: "Tia" });
 });
 
 test("two imports of one export at the same time double nothing", async () => {

@@ -43,8 +43,8 @@ test("shows authors, times, threads, reactions and the names of files", async ()
     "Berth 4 & 5 are",
     "👍",
     "I take the fourth.",
-    "The crane comes at 9",
     "edited",
+    "The crane comes at 9",
     "plan.pdf",
     "survey.pdf",
     "Tide",
@@ -54,7 +54,7 @@ test("shows authors, times, threads, reactions and the names of files", async ()
   assert.equal(await page.locator("html").getAttribute("lang"), "en");
   const german = await open(await save(String((await owner.room("berths")).id), "--language", "de"));
   assert.equal(await german.locator("html").getAttribute("lang"), "de");
-  assert.match(await german.locator("body").innerText(), /The crane comes at 9.*bearbeitet/s);
+  assert.match(await german.locator("body").innerText(), /bearbeitet.*The crane comes at 9/s);
 });
 
 test("what people wrote stays text, and opening the file loads nothing", async (t) => {
@@ -68,6 +68,7 @@ test("what people wrote stays text, and opening the file loads nothing", async (
     `<script id="planted">document.title = "ran"</script>`,
     `<img id="planted" src="${server.url}/picture"> &amp; <!--`,
     `</div></main><iframe id="planted" src="${server.url}/frame">`,
+    String.raw`\\server\_new has 2*3*4 files`,
   ];
   for (const text of texts) await author.post(room, text);
   const file = `"><b id="planted">.txt`;

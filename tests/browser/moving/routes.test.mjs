@@ -125,13 +125,11 @@ test("runs one import at a time, stops it with its connection, and goes on when 
   const server = await FileServer.start(t);
   const slack = new SlackExport("stopped");
   const stu = slack.user("Stu");
-  const files = [
-    slack.link(
-      "slow.pdf",
-      PLAN.length,
-      server.answer("slow", () => {}),
-    ),
-  ];
+  const trickle = (response) => {
+    const timer = setInterval(() => response.write("%"), 100);
+    response.on("close", () => clearInterval(timer));
+  };
+  const files = [slack.link("slow.pdf", PLAN.length, server.answer("slow", trickle))];
   slack.post(slack.channel("stopped", [stu]), stu, "Slow", { files });
   const [query, body, leaving] = [
     "format=slack&mode=import&fetch_files=true",

@@ -68,16 +68,19 @@ test("keeps threads, also with a reply that was shown in the channel or has lost
 
 test("keeps reactions, without skin tones and by Slack's own names", async () => {
   const { slack, ann, ben, room } = exportOf("reactions");
-  slack.emoji("knot", png("lime"));
-  const message = slack.post(room, ann, "Done :knot:");
+  slack.emoji("bowline", png("lime"));
+  const message = slack.post(room, ann, "Done :bowline:");
   slack.react(message, "+1::skin-tone-3", ann, ben);
   slack.react(message, "+1::skin-tone-5", ben);
   slack.react(message, "thinking_face", ben);
-  slack.react(message, "knot", ann);
+  slack.react(message, "bowline", ann);
   slack.react(message, "long_forgotten", ben);
   assert.equal((await team.move(slack)).reactions, 5);
   assert.deepEqual(await read("reactions", "body", "reactions"), [
-    ["Done :knot:", { "👍": ["Ann", "Ben"], "🤔": ["Ben"], ":knot:": ["Ann"], ":long_forgotten:": ["Ben"] }],
+    [
+      "Done :bowline:",
+      { "👍": ["Ann", "Ben"], "🤔": ["Ben"], ":bowline:": ["Ann"], ":long_forgotten:": ["Ben"] },
+    ],
   ]);
 });
 
@@ -250,7 +253,8 @@ test("converts markup, links and mentions", async (t) => {
     ["1 &lt; 2 &amp;&amp; 3 &gt; 2, &amp;lt; &quot;", "1 < 2 && 3 > 2, &lt; &quot;"],
     ["<https://example.org/a_b_c?x=1&amp;y=2>", "https://example.org/a_b_c?x=1&y=2"],
     ["<https://example.org/plan|the plan>", "[the plan](https://example.org/plan)"],
-    ["<https://example.org/|a] | b>", "[a\\] | b](https://example.org/)"],
+    // Our markup has no escapes, so the bracket has to go.
+    ["<https://example.org/|a] | b>", /^\[a +\| b\]\(https:\/\/example\.org\/\)$/],
     [
       "<https://example.org/1>\nbetween | them\n<https://example.org/2|two>",
       "https://example.org/1\nbetween | them\n[two](https://example.org/2)",
@@ -261,7 +265,7 @@ test("converts markup, links and mentions", async (t) => {
     [`&lt;@${ben.id}&gt;`, `<@${ben.id}>`],
     [`<#${room.id}> <#${room.id}|old-name> <#${taken.id}|taken>`, "#markup #markup #taken-2"],
     ["<#C0ELSEWHERE|elsewhere>", "#elsewhere"],
-    ["<!here> <!channel> <!everyone> <!here|here>", "@room @room @room @room"],
+    ["<!here> <!channel> <!everyone> <!here|here>", "@here @room @room @here"],
     ["<!subteam^S0CREW01|@crew>", "@crew"],
     ["<!date^1773052800^{date_short}|9 March>", "9 March"],
     [":ship: :robot_face: :own_emoji: at 10:30:15", "🚢 🤖 :own_emoji: at 10:30:15"],
