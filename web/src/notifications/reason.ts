@@ -19,7 +19,7 @@ export function notifies(
   preferences: NotificationPreferences,
   now: Date,
 ): event is MessageEvent {
-  if (event.kind !== "message" || event.author.id === own_id || room.is_system) return false;
+  if (event.kind !== "message" || event.author.id === own_id || event.imported || room.is_system) return false;
   if (room.level === "nothing" || room.muted_until_ms > now.getTime()) return false;
   if (isQuiet(preferences, now)) return false;
   if (event.following) return true;

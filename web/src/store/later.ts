@@ -6,7 +6,7 @@ import { batch, computed, effect, type ReadonlySignal, signal, untracked } from 
 import type { LaterAnswer, MessageReference } from "../generated/api.ts";
 import { lists } from "../http/later.ts";
 import { backoffMs } from "../socket/backoff.ts";
-import { changesOf } from "../sync/current-message.ts";
+import { changesOf, isExpired } from "../sync/current-message.ts";
 import type { RoomId, Seq } from "../sync/event.ts";
 import type { Workspace } from "./workspace.ts";
 
@@ -110,7 +110,8 @@ function withoutDeleted(workspace: Workspace, all: readonly MessageReference[]):
   const rooms = new Map(workspace.rooms.value.map((room) => [room.id, room]));
   return all.filter(({ room, seq }) => {
     const pieces = rooms.get(room)?.log.pieces;
-    const changes = pieces === undefined ? undefined : changesOf(pieces).get(seq);
-    return pieces !== undefined && changes?.some(({ kind }) => kind === "deleted") !== true;
+    if (pieces === undefined) return false;
+    const changes = changesOf(pieces);
+    return !isExpired({ seq }, changes) && changes.get(seq)?.some(({ kind }) => kind === "deleted") !== true;
   });
 }

@@ -3,7 +3,7 @@
 //
 // Tests: test/store/row-window.test.ts
 
-import { isHidden } from "../sync/current-message.ts";
+import { changesOf, currentMessage, isExpired, isHidden } from "../sync/current-message.ts";
 import type { MessageEvent, RoomEvent, Seq } from "../sync/event.ts";
 import { perLog } from "../sync/per-log.ts";
 
@@ -44,6 +44,7 @@ export type Direction = "up" | "down";
 
 export const items = perLog((pieces): readonly Item[] => {
   const result: Item[] = [];
+  const changes = changesOf(pieces);
   for (const piece of pieces) {
     if (piece.kind === "gap") {
       result.push(piece);
@@ -51,6 +52,8 @@ export const items = perLog((pieces): readonly Item[] => {
     }
     for (const event of piece.events) {
       if (isHidden(event)) continue;
+      // An expired message stays only as the way into its thread.
+      if (event.kind === "message" && isExpired(event, changes) && !currentMessage(event, changes).replies) continue;
       if (event.kind === "message" && event.reply_to !== undefined && !event.also_in_room) {
         const original = piece.events[event.reply_to - piece.from];
         if (!isNear(event, original)) addReply(result, event, event.reply_to);

@@ -60,7 +60,8 @@ export function timeline(query: TimelineQuery): Row[] {
       heading !== undefined &&
       heading.author === author &&
       heading.name === name &&
-      ts - heading.ts < GROUP_MS_MAX;
+      // Imported history may be older than the message before it.
+      Math.abs(ts - heading.ts) < GROUP_MS_MAX;
     heading = { author, name, ts };
     return grouped;
   };

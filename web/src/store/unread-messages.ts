@@ -32,7 +32,7 @@ export function excerptOf({ messages, changes, ownId, limit, missing = Infinity 
   for (const message of messages) {
     const { deleted, mentions } = currentMessage(message, changes);
     const isOwn = message.author.id === ownId;
-    if (deleted || (isOwn && excerpt.first.length === 0)) continue;
+    if (deleted || message.imported || (isOwn && excerpt.first.length === 0)) continue;
     const isMention = !isOwn && mentions.some((user) => user === ownId || user === ROOM_MENTION);
     if (excerpt.first.length < limit && message.seq < missing) excerpt.first.push(message);
     else if (isMention) excerpt.mentions.push(message);

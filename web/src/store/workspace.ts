@@ -15,6 +15,7 @@ import { webSocketTransport } from "../socket/websocket.ts";
 import { type Attachment, Attachments } from "../files/attachments.ts";
 import { upload } from "../files/upload.ts";
 import * as uploads from "../http/uploads.ts";
+import { isBulk } from "../sync/current-message.ts";
 import { Engine } from "../sync/engine.ts";
 import type { MessageEvent, RoomEvent, RoomId, Seq } from "../sync/event.ts";
 import type { RequestFrame } from "../sync/requests.ts";
@@ -38,10 +39,13 @@ import type { Threads } from "./threads.ts";
  */
 const changesDelay = (rooms: number) => 16 + rooms / 10;
 
+/** While an import or retention sends thousands of events, views hear of a room only this often. */
+const BULK_DELAY_MS = 250;
+
 export interface WorkspaceEvents {
   /** The session expired or was revoked, or another account replaced it. */
   ended(): void;
-  /** An event happened while the page was connected. */
+  /** An event happened while the page was connected. Not called for imported and expired messages. */
   newEvent(room: RoomSync, event: RoomEvent): void;
   /** After each connect. `name`: empty for none. */
   team(name: string): void;
@@ -109,6 +113,8 @@ export class Workspace {
   private readonly observed = new WeakMap<RoomSync, ObservedRoom>();
   private readonly unread_counts = new WeakMap<RoomSync, { revision: number; unread: Unread }>();
   private readonly latest: Map<RoomId, number>;
+  /** The rooms whose changes wait for `BULK_DELAY_MS`. */
+  private readonly delayed = new Set<RoomSync>();
   private readonly lacks_quorum = signal(false);
   private was_ready = false;
   private cancelChanges: Cancel | undefined;
@@ -171,7 +177,7 @@ export class Workspace {
       events: {
         connection: (status) => this.connectionChanged(status, events),
         rooms: () => this.roomsChanged([...engine.rooms.values()]),
-        room: (room) => this.roomChanged(room),
+        room: (room) => this.delayed.has(room) || this.roomChanged(room),
         outbox: () => {
           this.outbox.value = [...this.engine.outbox.entries].map((entry) => ({ ...entry }));
           for (const { stored } of this.engine.outbox.entries) this.unsent.add(stored.cid);
@@ -191,6 +197,7 @@ export class Workspace {
         event: (room, event, live) => {
           if (!room.is_system) addKnownPeople([event.author]);
           this.latest.set(room.id, Math.max(event.ts, this.latest.get(room.id) ?? 0));
+          if (isBulk(event)) return live && this.delayChanges(room);
           if (event.kind === "message" && event.author.id === user.id) {
             const isNew = this.unsent.delete(event.cid) || live;
             if (isNew && event.body.includes("@")) this.unchecked.value = [...this.unchecked.peek(), [room.id, event]];
@@ -476,6 +483,15 @@ export class Workspace {
         favourite: room.favourite,
       })),
     );
+  }
+
+  private delayChanges(room: RoomSync): void {
+    if (this.delayed.has(room)) return;
+    this.delayed.add(room);
+    browserClock.after(BULK_DELAY_MS, () => {
+      this.delayed.delete(room);
+      this.roomChanged(room);
+    });
   }
 
   private roomChanged(room: RoomSync): void {

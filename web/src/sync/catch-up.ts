@@ -13,7 +13,7 @@ export class CatchUp {
 
   /** A replayed event. `own`: sent from this device, so it was not missed. */
   event(room: RoomId, event: RoomEvent, own: boolean): void {
-    if (event.kind === "message" && !own && this.replaying.has(room)) this.missed += 1;
+    if (event.kind === "message" && !own && !event.imported && this.replaying.has(room)) this.missed += 1;
   }
 
   gap(room: RoomId, events: number): void {

@@ -17,7 +17,7 @@ export interface CurrentMessage {
   removed_by_moderator: boolean;
   edited: Edit | undefined;
   pinned: boolean;
-  /** The number of replies. */
+  /** The number of replies, without the loaded ones that have expired. */
   replies: number;
   /** The replies that the page has loaded. */
   loaded_replies: readonly MessageEvent[];
@@ -25,6 +25,12 @@ export interface CurrentMessage {
   mentions: readonly UserId[];
   files: readonly File[];
 }
+
+/**
+ * In `Changes`, the place of the deletions that have `expired`. Each names hundreds of messages, and a
+ * log may hold thousands of them, so they are not listed for each message.
+ */
+export const EXPIRIES = 0;
 
 /** The changes and replies of each message, by its `seq`, in order. */
 export type Changes = ReadonlyMap<Seq, readonly RoomEvent[]>;
@@ -38,12 +44,26 @@ export function isHidden(event: RoomEvent): boolean {
   return isChange(event) && event.kind !== "pinned";
 }
 
+/** Events that come by the thousand: those of an import, and those of retention. */
+export function isBulk(event: RoomEvent | undefined): boolean {
+  return event?.kind === "message" ? !!event.imported : event?.kind === "deleted" && !!event.expired?.length;
+}
+
+/** Whether retention, or the erasure of its author's account, has deleted the message. */
+export function isExpired({ seq, expired }: Pick<MessageEvent, "seq" | "expired">, changes: Changes): boolean {
+  const names = (event: RoomEvent) =>
+    // The list ascends, so its ends rule out most messages.
+    event.kind === "deleted" && seq >= event.of && seq <= (event.expired?.at(-1) ?? 0) && event.expired?.includes(seq);
+  return !!(expired || changes.get(EXPIRIES)?.some(names));
+}
+
 export const changesOf = perLog((pieces): Changes => {
   const changes = new Map<Seq, RoomEvent[]>();
   for (const piece of pieces) {
     if (piece.kind === "gap") continue;
     for (const event of piece.events) {
-      const of = isChange(event) ? event.of : event.kind === "message" ? event.reply_to : undefined;
+      const of =
+        event.kind === "message" ? event.reply_to : isBulk(event) ? EXPIRIES : isChange(event) ? event.of : undefined;
       if (of === undefined) continue;
       const known = changes.get(of);
       if (known === undefined) changes.set(of, [event]);
@@ -56,29 +76,32 @@ export const changesOf = perLog((pieces): Changes => {
 /** Changes are only added and removed, so their number and the last one identify them. */
 const results = new WeakMap<
   MessageEvent,
-  { count: number; last: RoomEvent | undefined; current: CurrentMessage }
+  { count: number; last: RoomEvent | undefined; expiry: RoomEvent | undefined; current: CurrentMessage }
 >();
 
 /** Returns the same object until the message changes. */
 export function currentMessage(message: MessageEvent, changes: Changes): CurrentMessage {
   const events = changes.get(message.seq) ?? [];
   const last = events.at(-1);
+  const expiry = changes.get(EXPIRIES)?.at(-1);
   const known = results.get(message);
-  if (known?.count === events.length && known.last === last) return known.current;
-  const current = computed(message, events);
-  results.set(message, { count: events.length, last, current });
+  if (known?.count === events.length && known.last === last && known.expiry === expiry) return known.current;
+  const current = computed(message, events, changes);
+  results.set(message, { count: events.length, last, expiry, current });
   return current;
 }
 
-function computed(message: MessageEvent, events: readonly RoomEvent[]): CurrentMessage {
+function computed(message: MessageEvent, events: readonly RoomEvent[], changes: Changes): CurrentMessage {
+  const replies = events.filter((event) => event.kind === "message");
+  const loaded_replies = replies.filter((reply) => !isExpired(reply, changes));
   let current: CurrentMessage = {
     body: message.body,
     deleted: message.deleted ?? false,
     removed_by_moderator: message.taken_away_by !== undefined,
     edited: message.edited,
     pinned: message.pinned !== undefined,
-    replies: message.replies ?? 0,
-    loaded_replies: events.filter((event) => event.kind === "message"),
+    replies: (message.replies ?? 0) - replies.length + loaded_replies.length,
+    loaded_replies,
     reactions: message.reactions ?? [],
     mentions: message.mentions ?? [],
     files: message.files ?? [],
@@ -86,7 +109,21 @@ function computed(message: MessageEvent, events: readonly RoomEvent[]): CurrentM
   for (const event of events) {
     if (event.seq > (message.rev ?? 0)) current = applyEvent(current, event, message.author.id);
   }
-  return current;
+  return isExpired(message, changes) ? asDeleted(current, false) : current;
+}
+
+function asDeleted(current: CurrentMessage, removed_by_moderator: boolean): CurrentMessage {
+  return {
+    ...current,
+    body: "",
+    deleted: true,
+    removed_by_moderator,
+    edited: undefined,
+    pinned: false,
+    reactions: [],
+    mentions: [],
+    files: [],
+  };
 }
 
 function applyEvent(current: CurrentMessage, event: RoomEvent, author: UserId): CurrentMessage {
@@ -102,18 +139,7 @@ function applyEvent(current: CurrentMessage, event: RoomEvent, author: UserId): 
         mentions: event.mentions ?? [],
       };
     case "deleted":
-      return {
-        body: "",
-        deleted: true,
-        removed_by_moderator: event.author.id !== author,
-        edited: undefined,
-        pinned: false,
-        replies: current.replies,
-        loaded_replies: current.loaded_replies,
-        reactions: [],
-        mentions: [],
-        files: [],
-      };
+      return asDeleted(current, event.author.id !== author);
     case "reaction_added":
       return { ...current, reactions: withReaction(current.reactions, event.emoji, event.author) };
     case "reaction_removed":

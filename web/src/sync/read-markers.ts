@@ -7,6 +7,7 @@
 
 import type { Cancel, Clock } from "../clock/clock.ts";
 import type { Joined } from "../generated/api.ts";
+import { isBulk } from "./current-message.ts";
 import type { RoomId, Seq } from "./event.ts";
 import { READ_INTERVAL_MS } from "./limits.ts";
 import type { RoomSync } from "./room-sync.ts";
@@ -45,6 +46,8 @@ export class ReadMarkers {
   private readonly markers = new Map<RoomId, Marker>();
   private cancelSend: Cancel | undefined;
   private cancelLoad: Cancel | undefined;
+  /** Whether a marker was set back since the counts were requested, whose markers may then be too high. */
+  private wasSetBack = false;
 
   constructor(options: ReadMarkersOptions) {
     this.options = options;
@@ -79,6 +82,7 @@ export class ReadMarkers {
     const known = this.markers.get(room);
     if (known === undefined) return;
     const before = known.read;
+    this.wasSetBack ||= unread;
     setCommitted(known, unread ? seq : Math.max(known.committed, seq));
     if (known.read !== before) this.options.changed(room);
   }
@@ -123,7 +127,9 @@ export class ReadMarkers {
     if (unread !== undefined)
       return room.kind === "direct" ? { ...unread, mentions: unread.count } : unread;
     this.scheduleLoad();
-    return { count: gateway_count?.count ?? 0, more: true, mentions: gateway_count?.mentions ?? 0 };
+    // During an import the count is unknown again and again, although nothing becomes unread.
+    const more = !isBulk(room.log.find(room.log.last));
+    return { count: gateway_count?.count ?? 0, more, mentions: gateway_count?.mentions ?? 0 };
   }
 
   /** Sends all markers at once, because the page is being closed. */
@@ -190,11 +196,16 @@ export class ReadMarkers {
   private scheduleLoad(): void {
     if (this.cancelLoad !== undefined) return;
     this.cancelLoad = this.options.clock.after(READ_INTERVAL_MS, () => {
+      this.wasSetBack = false;
       void this.options
         .loadCounts()
         .then((rooms) => {
           this.cancelLoad = undefined;
-          for (const joined of rooms) this.counted(joined);
+          for (const joined of rooms) {
+            // The cluster counts from a marker that it has moved past imported history, and sends no event for that.
+            if (!this.wasSetBack) this.markerMoved(joined.id, joined.read ?? 0);
+            this.counted(joined);
+          }
         })
         // Without a connection the next `ready` brings the counts.
         .catch(() => {

@@ -3,7 +3,7 @@
 // Tests: test/sync/threads.test.ts
 
 import type { ThreadState, UserId } from "../generated/api.ts";
-import { changesOf, currentMessage } from "./current-message.ts";
+import { changesOf, currentMessage, EXPIRIES } from "./current-message.ts";
 import type { Seq } from "./event.ts";
 import type { RoomSync } from "./room-sync.ts";
 import { UNREAD_MAX } from "./unread.ts";
@@ -55,7 +55,7 @@ export function countThreads(query: ThreadQuery): ThreadCounts {
       isOutdated ||= hasChangedSince(room, state);
     }
     for (const reply of changes.get(root) ?? []) {
-      if (reply.kind !== "message" || (reply.seq <= head && !isOvertaken)) continue;
+      if (reply.kind !== "message" || reply.imported || (reply.seq <= head && !isOvertaken)) continue;
       const isOwn = reply.author.id === ownId;
       // The cluster sends no state when a reply makes the user follow.
       if (state !== undefined && (isOwn || reply.following)) thread.following = true;
@@ -75,7 +75,7 @@ export function countThreads(query: ThreadQuery): ThreadCounts {
 /** Whether a message that may be among the counted replies was edited or deleted afterwards. */
 function hasChangedSince({ log }: ThreadQuery["room"], { thread, read, head }: ThreadState): boolean {
   for (const [of, events] of changesOf(log.pieces)) {
-    if (of <= read || of > head) continue;
+    if (of !== EXPIRIES && (of <= read || of > head)) continue;
     const changed = log.find(of);
     if (changed?.kind === "message" && changed.reply_to !== thread) continue;
     if (events.some(({ seq, kind }) => seq > head && (kind === "edited" || kind === "deleted"))) return true;

@@ -3,7 +3,7 @@
 // the gateway's count is used. Tests: test/sync/unread.test.ts
 
 import type { NotificationLevel } from "../generated/api.ts";
-import { changesOf, currentMessage } from "./current-message.ts";
+import { changesOf, currentMessage, EXPIRIES } from "./current-message.ts";
 import type { RoomEvent, Seq } from "./event.ts";
 import type { Piece } from "./room-log.ts";
 
@@ -37,9 +37,9 @@ export interface UnreadQuery {
 
 const NOTHING: Unread = { count: 0, more: false, mentions: 0 };
 
-/** Only messages of others count, not joining, leaving and other events. Threads count their replies. */
+/** Only messages of others count, neither imported ones nor other events. Threads count their replies. */
 export function countsAsUnread(event: RoomEvent, own_id: number): boolean {
-  return event.kind === "message" && event.author.id !== own_id && !event.thread_only;
+  return event.kind === "message" && event.author.id !== own_id && !event.thread_only && !event.imported;
 }
 
 /** Returns `undefined` if the count must be loaded from the gateway. */
@@ -87,10 +87,10 @@ function loadedFrom(pieces: readonly Piece[]): Seq | undefined {
   return end?.kind === "loaded" ? end.from : undefined;
 }
 
-/** Whether a message in the gateway's count was edited or deleted after counting. */
+/** Whether a message in the gateway's count may have been edited or deleted after counting. */
 function hasChangedSince(pieces: readonly Piece[], gateway_count: GatewayCount): boolean {
   for (const [of, events] of changesOf(pieces)) {
-    if (of <= gateway_count.read || of > gateway_count.head) continue;
+    if (of !== EXPIRIES && (of <= gateway_count.read || of > gateway_count.head)) continue;
     const matters = (event: RoomEvent) =>
       event.seq > gateway_count.head && (event.kind === "deleted" || event.kind === "edited");
     if (events.some(matters)) return true;

@@ -12,4 +12,10 @@ export const de: typeof en = {
   stoppedWithRest: "Hochladen abgebrochen. Der Rest deiner Nachricht steht wieder im Eingabefeld.",
   noField: "Öffne einen Raum, in dem du schreiben kannst, um eine Datei zu senden.",
   addedToRoom: "Zu deiner Nachricht im Raum hinzugefügt",
+  missing: {
+    not_included: "Nicht im Import enthalten",
+    deleted: "Vor dem Import gelöscht",
+    withheld: "Vom alten Chat zurückgehalten",
+    too_large: "Zu groß für den Import",
+  },
 };

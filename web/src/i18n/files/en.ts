@@ -10,4 +10,10 @@ export const en = {
   stoppedWithRest: "Upload cancelled. The rest of your message is back in the message field.",
   noField: "To send a file, open a room that you can write in.",
   addedToRoom: "Added to your message in the room",
+  missing: {
+    not_included: "Not included in the import",
+    deleted: "Deleted before the import",
+    withheld: "Withheld by the previous chat",
+    too_large: "Too large to import",
+  },
 };

@@ -6,6 +6,8 @@ import type { OnDemandWords } from "./en.ts";
 const many = counter("de");
 
 export const de: OnDemandWords = {
+  olderDeleted: "Ältere Nachrichten wurden gelöscht.",
+  saveRoom: "Als HTML speichern",
   people: {
     typing: (names) => {
       const [one, two, more] = names;

@@ -5,6 +5,8 @@ import { counter } from "../counter.ts";
 const many = counter("en");
 
 export const en = {
+  olderDeleted: "Older messages have been deleted.",
+  saveRoom: "Save as HTML",
   people: {
     typing: (names: readonly string[]) => {
       const [one, two, more] = names;

@@ -15,6 +15,7 @@ import { pictureBox, type Size, videoBox } from "./picture-box.ts";
 import { TextPreview } from "./text-preview.tsx";
 import "../styles/on-demand/files.css";
 
+export { MissingFiles } from "./missing-files.tsx";
 export { WaitingFiles } from "./waiting-files.tsx";
 
 export function MessageFiles({ files }: { files: readonly File[] }) {

@@ -7,6 +7,7 @@ import { zoneOffset } from "../elements/dates.ts";
 import { watchMentions } from "../mentions/watch.ts";
 import { askForConfirmations } from "../sign-in/confirmations.tsx";
 import { reportProviderReturn } from "../sign-in/provider-return.ts";
+import { announceEvents } from "./announcements.ts";
 import { forgetUsers } from "./forget-user.ts";
 import { warnBeforeLoss } from "./loss-warning.ts";
 import { noticeProxySignIn } from "./proxy-sign-in.ts";
@@ -17,6 +18,7 @@ import "../styles/on-demand/screen-keyboard.css";
 import "../styles/on-demand/print.css";
 
 export function afterStart(): void {
+  announceEvents();
   registerServiceWorker();
   warnBeforeLoss();
   noticeProxySignIn();

@@ -21,6 +21,7 @@ export const GapRow = onDemand(actions, "GapRow");
 export const LateReplies = onDemand(actions, "LateReplies");
 const files = () => import("../files/message-files.tsx");
 export const MessageFiles = onDemand(files, "MessageFiles");
+export const MissingFiles = onDemand(files, "MissingFiles");
 export const WaitingFiles = onDemand(files, "WaitingFiles");
 export const LinkCards = onDemand(() => import("../links/link-cards.tsx"), "LinkCards");
 export const PictureOffer = onDemand(() => import("../pictures/picture-offer.tsx"), "PictureOffer");

@@ -5,22 +5,16 @@ import { useComputed } from "@preact/signals";
 import { Suspense } from "preact/compat";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 
-import type { UserId } from "../../generated/api.ts";
 import { words } from "../../i18n/language.ts";
-import { plainText } from "../../markdown/plain-text.ts";
 import { openList } from "../../store/open-list.ts";
 import { inSidebar } from "../../store/overview.ts";
 import { openRoom, showRoom } from "../../store/route.ts";
-import { newEvents, team } from "../../store/session.ts";
+import { team } from "../../store/session.ts";
 import { closeDialog, dialog, inspecting, openDialog, panel, shown_image } from "../../store/view-state.ts";
-import type { Workspace } from "../../store/workspace.ts";
-import type { RoomEvent } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
-import { ROOM_MENTION } from "../../sync/unread.ts";
 import { ClusterPanel } from "../cluster/cluster-panel.tsx";
 import { summary } from "../cluster/summary.ts";
 import { Dialog } from "../dialogs/dialog.tsx";
-import { announce } from "../elements/announcer.tsx";
 import { Logo } from "../elements/icons.tsx";
 import { loadAll, onDemand } from "../elements/on-demand.ts";
 import { Sidebar } from "../sidebar/sidebar.tsx";
@@ -91,12 +85,6 @@ export function Shell() {
   useDefaultRoom();
   useTitle(room);
   useIconBadge();
-  useEffect(() => {
-    newEvents.listener = (event_room, event) => {
-      if (event_room.id === openRoom.value) announceEvent(event_room, event, workspace.user.id);
-      else announceCall(workspace, event_room, event);
-    };
-  }, [workspace]);
   useEffect(() => {
     workspace.engine.setFocus(room?.id);
     if (room !== undefined) workspace.storage.lastRoom = room.id;
@@ -169,30 +157,6 @@ export function Shell() {
       </Suspense>
     </div>
   );
-}
-
-/** What happens in the open room: new messages, own reactions and those to own messages. */
-function announceEvent({ log }: RoomSync, event: RoomEvent, own_id: UserId): void {
-  const is_own = event.author.id === own_id;
-  const { name } = event.author;
-  if (event.kind === "message" && !is_own) announce(`${name}: ${plainText(event.body)}`);
-  if (event.kind !== "reaction_added") return;
-  const of = log.find(event.of);
-  const text = words.value.timeline;
-  if (is_own) announce(text.reactedYourself(event.emoji));
-  else if (of?.kind === "message" && of.author.id === own_id)
-    announce(text.reacted(name, event.emoji, plainText(of.body)));
-}
-
-/** Messages in other rooms that the sidebar counts in colour: direct ones and mentions. */
-function announceCall(workspace: Workspace, room: RoomSync, event: RoomEvent): void {
-  const own_id = workspace.user.id;
-  if (event.kind !== "message" || event.author.id === own_id || room.level === "nothing") return;
-  const is_direct = room.kind === "direct";
-  if (!is_direct && event.mentions?.some((user) => user === own_id || user === ROOM_MENTION) !== true)
-    return;
-  const where = is_direct ? words.value.people.direct.title : workspace.titleOf(room);
-  announce(`${where}, ${event.author.name}: ${plainText(event.body)}`);
 }
 
 /** Shown while no room is open. */

@@ -1,7 +1,6 @@
 // The card of a link to a message. It is made from what the reader may load, and follows edits and
 // the deletion.
 
-import { history } from "../../http/api.ts";
 import { words } from "../../i18n/language.ts";
 import { linkWords } from "../../i18n/links/words.ts";
 import { plainText } from "../../markdown/plain-text.ts";
@@ -14,15 +13,9 @@ import { FileIcon } from "../elements/icons.tsx";
 import { withEmojiPictures } from "../elements/pictures.tsx";
 import { Link } from "../messages/message-body.tsx";
 import { useWorkspace } from "../use-workspace.ts";
-import { copyHook } from "./use-copy.ts";
+import { useEventCopy } from "./use-copy.ts";
 
 const TEXT_MAX = 300;
-
-/** The event is not added to the room's log, where it would stand alone between two gaps. */
-const useEventCopy = copyHook(async (room, seq, minSlot) => {
-  const { events } = await history.page(room, { after: seq - 1 }, 1, minSlot);
-  return events.find((event) => event.seq === seq);
-});
 
 function useEvent(room: RoomSync, seq: Seq): RoomEvent | undefined {
   const inLog = room.log.find(seq);

@@ -1,8 +1,9 @@
-// Gives the cards of links what they load about a message, shared by all cards of that message.
+// Gives the cards of links and files what they load about a message, shared by all cards of that message.
 
 import { useEffect } from "preact/hooks";
 
 import { browserClock } from "../../clock/clock.ts";
+import { history } from "../../http/api.ts";
 import { type Copy, LoadedCopy } from "../../store/loaded-copy.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import type { RoomId, Seq } from "../../sync/event.ts";
@@ -28,3 +29,9 @@ export function copyHook<Value>(load: (room: RoomId, seq: Seq, minSlot: number) 
     return loaded.copy.value;
   };
 }
+
+/** The event is not added to the room's log, where it would stand alone between two gaps. */
+export const useEventCopy = copyHook(async (room, seq, minSlot) => {
+  const { events } = await history.page(room, { after: seq - 1 }, 1, minSlot);
+  return events.find((event) => event.seq === seq);
+});

@@ -25,7 +25,9 @@ export function useListVersion(isListed: (message: MessageEvent) => boolean): st
   );
   const [lastIn] = useState(() => {
     const matters = (event: RoomEvent) =>
-      event.kind === "message" ? isListed(event) : event.kind === "edited" || event.kind === "deleted";
+      event.kind === "message"
+        ? !event.imported && isListed(event)
+        : event.kind === "edited" || event.kind === "deleted";
     return perLog((pieces: readonly Piece[]) =>
       Math.max(
         0,

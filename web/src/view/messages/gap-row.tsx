@@ -1,16 +1,21 @@
 // "12 messages not loaded": a row for a gap in the history. Loads a page when it is scrolled into
-// view, and on a click after an error.
+// view, and on a click after an error. A gap of deleted messages only says so.
 
 import { useSignal } from "@preact/signals";
 import type { RefObject } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
 import { words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
+import { GapPaging, holdsNoMessage } from "../../store/gap-paging.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 
 /** Loading starts this far before the row is visible. */
 const ROOT_MARGIN = "200px 0px";
+
+/** By room, because each page replaces the row of its gap. */
+const pagings = new WeakMap<RoomSync, GapPaging>();
 
 interface GapRowProps {
   room: RoomSync;
@@ -19,7 +24,18 @@ interface GapRowProps {
   scroller: RefObject<HTMLDivElement | null>;
 }
 
-export function GapRow({ room, from, to, scroller }: GapRowProps) {
+export function GapRow(props: GapRowProps) {
+  if (!holdsNoMessage(props.room.log.pieces, props.to)) return <LoadingGap {...props} />;
+  return (
+    <p class="beginning" data-testid="older-deleted">
+      {allWords.value.olderDeleted}
+    </p>
+  );
+}
+
+function LoadingGap({ room, from, to, scroller }: GapRowProps) {
+  const paging = pagings.get(room) ?? new GapPaging();
+  pagings.set(room, paging);
   const row = useRef<HTMLDivElement>(null);
   const is_loading = useSignal(false);
   const has_failed = useSignal(false);
@@ -43,7 +59,7 @@ export function GapRow({ room, from, to, scroller }: GapRowProps) {
     const observer = new IntersectionObserver(
       ([entry]) => {
         if (entry?.isIntersecting !== true || has_failed.value) return;
-        void load(sideOf(entry));
+        if (paging.mayLoad(room.log.pieces)) void load(sideOf(entry));
       },
       { root: scroller.current, rootMargin: ROOT_MARGIN },
     );
@@ -54,7 +70,13 @@ export function GapRow({ room, from, to, scroller }: GapRowProps) {
   const text = words.value.timeline;
   return (
     <div ref={row} class="gap" data-testid="gap" data-from={from} data-to={to}>
-      <button type="button" onClick={() => void load("before")}>
+      <button
+        type="button"
+        onClick={() => {
+          paging.reset();
+          void load("before");
+        }}
+      >
         {is_loading.value
           ? words.value.loading
           : has_failed.value

@@ -13,5 +13,8 @@ export function gistOf(message: RoomEvent | undefined, room: RoomSync | undefine
   if (message?.kind !== "message") return "";
   const { body, deleted, files } = currentMessage(message, changesOf(room?.log.pieces ?? []));
   if (deleted) return words.value.actions.deleted;
-  return plainText(body, GIST_CHARS_MAX) || files.map(({ name }) => name).join(", ");
+  return (
+    plainText(body, GIST_CHARS_MAX) ||
+    [...files, ...(message.missing_files ?? [])].map(({ name }) => name).join(", ")
+  );
 }

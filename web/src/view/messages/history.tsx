@@ -23,7 +23,7 @@ import {
 import { reused, type Row, timeline } from "../../store/timeline.ts";
 import { deleting, menu, panel, profile } from "../../store/view-state.ts";
 import type { Workspace } from "../../store/workspace.ts";
-import { changesOf, currentMessage } from "../../sync/current-message.ts";
+import { changesOf, currentMessage, isExpired } from "../../sync/current-message.ts";
 import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { dayOf, zoneOffset } from "../elements/dates.ts";
@@ -234,6 +234,7 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
     if (!scroller.current?.isConnected) return;
     const event = room.log.find(seq);
     const thread = event?.kind === "message" ? event.reply_to : undefined;
+    if (event?.kind === "message" && isExpired(event, changesOf(room.log.pieces))) tell(words.value.actions.deleted);
     if (thread !== undefined) {
       // Back from the thread must lead to the room: the address of the reply would open it again.
       showRoom(room.id, "replace");

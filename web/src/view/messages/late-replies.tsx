@@ -23,6 +23,7 @@ export function LateReplies({ room, row, read }: LateRepliesProps) {
   const ownId = workspace.user.id;
   const unread = events
     .filter(({ seq, author, thread_only }) => thread?.unread && thread_only && seq > thread.read && author.id !== ownId)
+    .filter(({ imported }) => !imported)
     .map((reply) => currentMessage(reply, changesOf(room.log.pieces)))
     .filter(({ deleted }) => !deleted);
   const mentions = unread.filter((reply) => reply.mentions.includes(ownId)).length;

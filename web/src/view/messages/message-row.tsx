@@ -14,7 +14,7 @@ import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { fullDate, timeOfDay } from "../elements/dates.ts";
-import { ActionBar, CallCard, EditBox, FailedMessage, LaterNote, MessageFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
+import { ActionBar, CallCard, EditBox, FailedMessage, LaterNote, MessageFiles, MissingFiles, UserStatus, WaitingFiles } from "../layout/deferred-parts.ts";
 import { CallsMe, callsMe } from "../mentions/mention.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { Body } from "./message-body.tsx";
@@ -103,6 +103,11 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
       {current.files.length > 0 && (
         <Suspense fallback={null}>
           <MessageFiles files={current.files} />
+        </Suspense>
+      )}
+      {event.missing_files && (
+        <Suspense fallback={null}>
+          <MissingFiles {...of_message} />
         </Suspense>
       )}
       <Links {...of_message} />

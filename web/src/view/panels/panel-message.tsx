@@ -8,7 +8,7 @@ import type { MessageEvent } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Avatar } from "../elements/avatar.tsx";
 import { dayOf, fullDate, shortDate, timeOfDay } from "../elements/dates.ts";
-import { MessageFiles } from "../layout/deferred-parts.ts";
+import { MessageFiles, MissingFiles } from "../layout/deferred-parts.ts";
 import { panelCoversRoom } from "../layout/widths.ts";
 import { CallsMe, callsMe } from "../mentions/mention.tsx";
 import { Body } from "../messages/message-body.tsx";
@@ -47,6 +47,7 @@ export function PanelMessage({ room, event }: { room: RoomSync; event: MessageEv
         <Edited current={current} />
       </div>
       {current.files.length > 0 && <MessageFiles files={current.files} />}
+      {event.missing_files && <MissingFiles room={room.id} event={event} current={current} />}
       <Links room={room.id} event={event} current={current} />
       <Extras room={room.id} event={event} current={current} />
     </section>

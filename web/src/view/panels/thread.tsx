@@ -7,7 +7,7 @@ import { words } from "../../i18n/language.ts";
 import { panelWords } from "../../i18n/panels/words.ts";
 import { reused, type Row, timeline } from "../../store/timeline.ts";
 import { type Panel, panel } from "../../store/view-state.ts";
-import { changesOf, currentMessage } from "../../sync/current-message.ts";
+import { changesOf, currentMessage, isBulk } from "../../sync/current-message.ts";
 import type { MessageEvent, Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { Composer } from "../composer/composer.tsx";
@@ -45,7 +45,7 @@ export function Thread({ room, shown }: ThreadProps) {
       pending,
       own_id: workspace.user.id,
       read,
-      isNew: ({ author }, ownId) => author.id !== ownId,
+      isNew: (event, ownId) => event.author.id !== ownId && !isBulk(event),
       dayOf,
     });
 
@@ -69,7 +69,7 @@ export function Thread({ room, shown }: ThreadProps) {
   const caughtUp = useRef<Seq | undefined>(undefined);
   if (isLoaded && (isAtEnd || caughtUp.current === undefined)) caughtUp.current = replies.at(-1)?.seq ?? root;
   const arrived = replies.filter(
-    ({ seq, author }) => seq > (caughtUp.current ?? seq) && author.id !== workspace.user.id,
+    ({ seq, author, imported }) => seq > (caughtUp.current ?? seq) && author.id !== workspace.user.id && !imported,
   );
   const newCount = Math.max(arrived.length, state?.unread ?? 0);
 

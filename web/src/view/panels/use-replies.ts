@@ -5,7 +5,7 @@ import { useEffect, useRef } from "preact/hooks";
 
 import * as api from "../../http/api.ts";
 import { backoffMs } from "../../socket/backoff.ts";
-import { changesOf } from "../../sync/current-message.ts";
+import { changesOf, isExpired } from "../../sync/current-message.ts";
 import type { MessageEvent, RoomEvent, Seq } from "../../sync/event.ts";
 import { RequestFailed } from "../../sync/history.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
@@ -16,7 +16,7 @@ import { useWorkspace } from "../use-workspace.ts";
 const BACKOFF_STEPS_MAX = 3;
 
 interface Replies {
-  /** Ascending. Until they are loaded, only those of the log. */
+  /** Ascending, without expired ones. Until they are loaded, only those of the log. */
   replies: readonly MessageEvent[];
   isLoaded: boolean;
   hasFailed: boolean;
@@ -77,9 +77,10 @@ export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
     ].join(),
   );
   const known = new Map<Seq, MessageEvent>();
-  for (const event of [...(events ?? []), ...(changesOf(room.log.pieces).get(root) ?? [])]) {
+  const changes = changesOf(room.log.pieces);
+  for (const event of [...(events ?? []), ...(changes.get(root) ?? [])]) {
     const newest = room.log.find(event.seq) ?? event;
-    if (newest.kind === "message") known.set(event.seq, newest);
+    if (newest.kind === "message" && !isExpired(newest, changes)) known.set(event.seq, newest);
   }
   return {
     replies: [...known.values()].sort((a, b) => a.seq - b.seq),

@@ -92,8 +92,8 @@ export function actionsOf(workspace: Workspace, message: MessageProps, inThread:
       icon: <PinIcon />,
       run: () => void pin(),
     },
-    // Own messages are never unread.
-    !is_own && {
+    // Own and imported messages are never unread.
+    !is_own && !event.imported && {
       name: "unread",
       label: text.markUnread,
       icon: <MarkUnreadIcon />,
