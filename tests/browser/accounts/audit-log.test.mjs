@@ -8,7 +8,7 @@ import { expect } from "../src/expect.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 
-const SECTIONS = ["people", "groups", "invitations", "providers", "rooms", "hooks", "bots", "storage", "previews", "delivery", "audit", "settings"];
+const SECTIONS = ["people", "groups", "invitations", "providers", "rooms", "hooks", "bots", "storage", "previews", "delivery", "import", "export", "retention", "audit", "settings"];
 const SIZES = { phone: [360, 740], desktop: [1280, 800] };
 
 const { users } = await setUp({ users: ["Olga", "Ada", "=1+1"] });

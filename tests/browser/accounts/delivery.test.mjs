@@ -29,7 +29,7 @@ async function sendTestMail(email) {
 
 test("lists every kind of job", async () => {
   await olga.id("open-delivery").click();
-  for (const kind of ["push", "webhook", "reminder"]) await olga.id(`job-${kind}`).waitFor();
+  for (const kind of ["push", "webhook", "reminder", "retention"]) await olga.id(`job-${kind}`).waitFor();
   await expect(olga.id("job-mail")).toContainText("Nothing sent yet");
 });
 

@@ -83,7 +83,7 @@ test("asks before unsaved changes are lost, and has accessible sections", async 
   assert.equal((await saved).postDataJSON().preferences.quiet_from, 22 * 60);
   await (await saved).response();
   assert.deepEqual(await findings(ada.page), []);
-  for (const section of ["appearance", "security", "tokens"]) {
+  for (const section of ["appearance", "security", "tokens", "data"]) {
     await ada.id(`open-${section}`).click();
     await expect(ada.id(`open-${section}`)).toHaveAttribute("aria-current", "page");
     assert.deepEqual(await findings(ada.page), []);

@@ -15,6 +15,7 @@
 // banner                       data-kind: offline, loading, reconnecting, no-quorum, back or stopped
 // cluster-chip                 data-state: good, degraded or paused; data-up, data-voters, data-quorum
 // replica                      data-node, data-role
+// import-run                   data-state: running, finished, failed or stopped
 // commit-latency               data-count
 // xray (message details)       data-slot, data-seq
 
@@ -44,6 +45,7 @@ export const IN_MENU = {
   "open-security": "account",
   "open-tokens": "account",
   "open-sign-in": "account",
+  "open-data": "account",
   "set-status": "open-account-menu",
   "clear-status": "open-account-menu",
   notifications: "open-account-menu",
@@ -55,9 +57,13 @@ export const IN_MENU = {
   "open-audit": "administration",
   "open-delivery": "administration",
   "open-storage": "administration",
+  "open-import": "administration",
+  "open-export": "administration",
+  "open-retention": "administration",
   "open-help": "open-account-menu",
   "sign-out": "open-account-menu",
   "copy-room-link": "open-room-menu",
+  "save-room": "open-room-menu",
   "room-settings": "open-room-menu",
   "safety-details": "cluster-chip",
   "cluster-room": "safety-details",

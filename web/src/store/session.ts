@@ -119,12 +119,13 @@ export function enter(user: Me): void {
   else openWorkspace(createWorkspace(user));
 }
 
-export async function signOut(workspace: Workspace): Promise<void> {
+/** `end`: a request that ends the session in another way, and that fails if the session has ended before. */
+export async function signOut(workspace: Workspace, end?: () => Promise<void>): Promise<void> {
   signing_out = workspace;
   try {
-    await api.signOut();
+    await (end ?? api.signOut)();
   } catch (error) {
-    const has_ended = error instanceof RequestFailed && error.code === "unauthenticated";
+    const has_ended = !end && error instanceof RequestFailed && error.code === "unauthenticated";
     if (!has_ended) {
       signing_out = undefined;
       throw error;

@@ -37,6 +37,13 @@ const way = ({ method, provider }: Subjects) => {
   return `${provider === undefined ? "" : ` über ${provider}`}${means === undefined ? "" : ` mit ${means}`}`;
 };
 
+function retentionChange({ author, room, detail = "0" }: Subjects): string {
+  if (detail === "hold") return `${author} hat für ${nameOf(room)} eine Löschsperre gesetzt`;
+  const subject = `${author} hat festgelegt, dass Nachrichten${place("in", room)}`;
+  if (detail !== "0") return `${subject} nach ${many(Number(detail), { one: "Tag", other: "Tagen" })} gelöscht werden`;
+  return `${subject} ${room === undefined ? "für immer" : "so lange wie im ganzen Team"} bleiben`;
+}
+
 const sentences: Record<AuditAction, (names: Subjects) => string> = {
   signed_up: (names) => `${names.author} hat${way(names)} ein Konto erstellt`,
   signed_in: (names) => `${names.author} hat sich${way(names)} angemeldet`,
@@ -100,6 +107,14 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
   message_removed: ({ author, user, room }) =>
     `${author} hat eine Nachricht von ${user}${place("in", room)} entfernt`,
   test_mail_sent: ({ author }) => `${author} hat eine Test-E-Mail gesendet`,
+  import_started: ({ author, detail }) => `${author} hat einen Import${detail ? ` aus ${detail}` : ""} begonnen`,
+  export_started: ({ author }) => `${author} hat einen Export begonnen`,
+  exported_public: ({ author }) => `${author} hat die öffentlichen Räume exportiert`,
+  exported_all: ({ author }) => `${author} hat alle Räume exportiert, auch private Räume und Direktnachrichten`,
+  exported_own: ({ author }) => `${author} hat die eigenen Daten heruntergeladen`,
+  retention_changed: retentionChange,
+  account_erased: ({ author, user, is_own }) =>
+    `${author} hat ${is_own ? "das eigene Konto" : `das Konto von ${user}`} gelöscht`,
   other: ({ author }) =>
     `${author} hat etwas geändert, das diese Seite nicht kennt. Lade sie neu.`,
 };
@@ -117,6 +132,9 @@ export const de: AdministrationWords = {
     storage: "Speicherplatz",
     previews: "Linkvorschau",
     delivery: "Zustellung",
+    import: "Import",
+    export: "Export",
+    retention: "Aufbewahrung",
     audit: "Protokoll",
     settings: "Team-Einstellungen",
   },
@@ -195,6 +213,12 @@ export const de: AdministrationWords = {
       webhook: "Ausgehende Webhooks",
       reminder: "Erinnerungen",
       link_preview: "Linkvorschau",
+      retention: "Aufbewahrung",
+    },
+    retention: {
+      states: { off: "Nicht eingerichtet", idle: "Noch nichts gelöscht", working: "Funktioniert", failing: "Gestört" },
+      offHint: "Ein Hauptadmin kann im Bereich Aufbewahrung Regeln festlegen.",
+      succeeded: (date) => `Letzter Lauf: ${date}`,
     },
     states: {
       off: "Nicht eingerichtet",
@@ -223,6 +247,7 @@ export const de: AdministrationWords = {
       role_changed: "Rollen",
       deactivated: "Deaktivierungen",
       reactivated: "Wieder aktivierte Konten",
+      account_erased: "Gelöschte Konten",
       password_changed: "Geänderte Passwörter",
       password_reset: "Zurückgesetzte Passwörter",
       password_link_created: "Links für ein neues Passwort",
@@ -256,6 +281,12 @@ export const de: AdministrationWords = {
       bot_created: "Neue Bots",
       token_created: "Neue Zugriffstokens",
       token_revoked: "Widerrufene Tokens",
+      import_started: "Importe",
+      export_started: "Begonnene Exporte",
+      exported_public: "Exporte der öffentlichen Räume",
+      exported_all: "Exporte aller Räume",
+      exported_own: "Heruntergeladene eigene Daten",
+      retention_changed: "Regeln der Aufbewahrung",
       settings_changed: "Team-Einstellungen",
       test_mail_sent: "Test-E-Mails",
       other: "Andere Änderungen",
@@ -267,6 +298,7 @@ export const de: AdministrationWords = {
     download: "Als CSV herunterladen",
     none: "Nichts gefunden.",
     end: "Das sind alle Einträge. Sie bleiben ein Jahr lang.",
+    manifest: (hash) => `SHA-256 des Manifests: ${hash}`,
     zone: (zone) => `Uhrzeiten: ${zone}`,
   },
   settings: {

@@ -24,6 +24,8 @@ export interface Subjects {
   group?: string;
   method?: SignInMethod | undefined;
   provider?: string | undefined;
+  /** The source of an import; the days of a rule of retention, or `hold`. */
+  detail?: string | undefined;
   /** The author's own account. */
   is_own: boolean;
   /** Someone who was not signed in did it. */
@@ -48,6 +50,15 @@ const way = ({ method, provider }: Subjects) => {
   const means = method && METHODS[method];
   return `${provider === undefined ? "" : ` through ${provider}`}${means === undefined ? "" : ` with ${means}`}`;
 };
+
+function retentionChange({ author, room, detail = "0" }: Subjects): string {
+  if (detail === "hold") return `${author} put ${nameOf(room)} on hold`;
+  if (detail !== "0")
+    return `${author} set messages${place("in", room)} to be deleted after ${many(Number(detail), { one: "day", other: "days" })}`;
+  return room === undefined
+    ? `${author} set messages to be kept for ever`
+    : `${author} set ${nameOf(room)} to keep messages as long as the team does`;
+}
 
 const sentences: Record<AuditAction, Sentence> = {
   signed_up: (names) => `${names.author} created an account${way(names)}`,
@@ -107,6 +118,14 @@ const sentences: Record<AuditAction, Sentence> = {
   message_removed: ({ author, user, room }) =>
     `${author} removed a message of ${user}${place("in", room)}`,
   test_mail_sent: ({ author }) => `${author} sent a test email`,
+  import_started: ({ author, detail }) => `${author} started an import${detail ? ` from ${detail}` : ""}`,
+  export_started: ({ author }) => `${author} started an export`,
+  exported_public: ({ author }) => `${author} exported the public rooms`,
+  exported_all: ({ author }) => `${author} exported all rooms, including private rooms and direct messages`,
+  exported_own: ({ author }) => `${author} downloaded their own data`,
+  retention_changed: retentionChange,
+  account_erased: ({ author, user, is_own }) =>
+    is_own ? `${author} erased their own account` : `${author} erased the account of ${user}`,
   other: ({ author }) => `${author} made a change that this page doesn't know. Reload it.`,
 };
 
@@ -117,6 +136,7 @@ const actions: Record<AuditAction, string> = {
   role_changed: "Roles",
   deactivated: "Deactivations",
   reactivated: "Reactivations",
+  account_erased: "Erased accounts",
   password_changed: "Changed passwords",
   password_reset: "Reset passwords",
   password_link_created: "Links for a new password",
@@ -150,6 +170,12 @@ const actions: Record<AuditAction, string> = {
   bot_created: "New bots",
   token_created: "New access tokens",
   token_revoked: "Revoked access tokens",
+  import_started: "Imports",
+  export_started: "Started exports",
+  exported_public: "Exports of public rooms",
+  exported_all: "Exports of all rooms",
+  exported_own: "Downloads of own data",
+  retention_changed: "Rules of retention",
   settings_changed: "Team settings",
   test_mail_sent: "Test emails",
   other: "Other changes",
@@ -168,6 +194,9 @@ export const en = {
     storage: "Storage",
     previews: "Link previews",
     delivery: "Delivery",
+    import: "Import",
+    export: "Export",
+    retention: "Retention",
     audit: "Audit log",
     settings: "Team settings",
   },
@@ -247,6 +276,12 @@ export const en = {
       webhook: "Outgoing webhooks",
       reminder: "Reminders",
       link_preview: "Link previews",
+      retention: "Retention",
+    },
+    retention: {
+      states: { off: "Not set up", idle: "Nothing deleted yet", working: "Working", failing: "Failing" },
+      offHint: "An owner can set rules in the section Retention.",
+      succeeded: (date: string) => `Last run: ${date}`,
     },
     states: { off: "Not set up", idle: "Nothing sent yet", working: "Working", failing: "Failing" },
     offHint: "The person who runs this chat can set it up in the gateway's settings.",
@@ -271,6 +306,7 @@ export const en = {
     download: "Download as CSV",
     none: "Nothing found.",
     end: "These are all entries. They are kept for a year.",
+    manifest: (hash: string) => `SHA-256 of the manifest: ${hash}`,
     zone: (zone: string) => `Times: ${zone}`,
   },
   settings: {

@@ -12,6 +12,7 @@ export const de: SettingsWords = {
     "sign-in": "Anmeldung",
     security: "Sicherheit",
     tokens: "Tokens",
+    data: "Deine Daten",
   },
   role: (role) => `Deine Rolle in diesem Team: ${role}`,
   thisDevice: "Das gilt sofort und nur für dieses Gerät.",

@@ -10,6 +10,7 @@ export const en = {
     "sign-in": "Sign-in",
     security: "Security",
     tokens: "Tokens",
+    data: "Your data",
   },
   role: (role: string) => `Your role in this team: ${role}`,
   thisDevice: "Changes apply at once, and only to this device.",

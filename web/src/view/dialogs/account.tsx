@@ -8,6 +8,7 @@ import { AppearanceSwitch } from "../elements/appearance-switch.tsx";
 import { LanguageSwitch } from "../elements/language-switch.tsx";
 import { SignInSettings } from "../sign-in/account/section.tsx";
 import "../styles/on-demand/settings.css";
+import { OwnData } from "./moving/own-data.tsx";
 import { NotificationSettings } from "./notifications.tsx";
 import { Sessions } from "./programs/sessions.tsx";
 import { SectionsDialog } from "./sections-dialog.tsx";
@@ -23,6 +24,7 @@ const SECTIONS = {
   "sign-in": SignInSettings,
   security: Security,
   tokens: Tokens,
+  data: OwnData,
 };
 
 type SectionName = keyof typeof SECTIONS;

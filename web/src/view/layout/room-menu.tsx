@@ -1,11 +1,14 @@
 // The menu of the open room. On a phone it also has what stands in the header elsewhere.
 
-import { words } from "../../i18n/language.ts";
+import { roomExport } from "../../http/moving.ts";
+import { language, words } from "../../i18n/language.ts";
+import { allWords } from "../../i18n/on-demand/words.ts";
 import { roomLink } from "../../store/open-list.ts";
 import { openDialog, panel } from "../../store/view-state.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
-import { BellIcon, FileIcon, LinkIcon, PeopleIcon, PinIcon, SettingsIcon } from "../elements/icons.tsx";
+import { BellIcon, DownIcon, FileIcon, LinkIcon, PeopleIcon, PinIcon, SettingsIcon } from "../elements/icons.tsx";
 import { copy } from "../elements/clipboard.ts";
+import { download } from "../elements/download.ts";
 import { Menu, MenuItem } from "../elements/menu.tsx";
 import { StarIcon, useFavourite } from "./favourite.tsx";
 
@@ -54,6 +57,9 @@ export function RoomMenu({ room }: { room: RoomSync }) {
       </MenuItem>
       <MenuItem icon={LinkIcon} testid="copy-room-link" run={() => void copy(roomLink(room.id))}>
         {text.header.copyLink}
+      </MenuItem>
+      <MenuItem icon={DownIcon} testid="save-room" run={() => download(roomExport(room.id, language.value))}>
+        {allWords.value.saveRoom}
       </MenuItem>
       <MenuItem icon={SettingsIcon} testid="room-settings" run={() => openDialog("room-settings")}>
         {text.header.settings}

@@ -10,6 +10,9 @@ import { tell } from "../../elements/toast.tsx";
 import "../../styles/on-demand/administration.css";
 import "../../styles/on-demand/lists.css";
 import { useWorkspace } from "../../use-workspace.ts";
+import { Export } from "../moving/export.tsx";
+import { Import } from "../moving/import.tsx";
+import { Retention } from "../moving/retention.tsx";
 import { Hooks } from "../programs/hooks.tsx";
 import { RoomList } from "../rooms/browse-rooms.tsx";
 import { SectionsDialog } from "../sections-dialog.tsx";
@@ -41,6 +44,9 @@ const SECTIONS = {
   storage: Storage,
   previews: LinkPreviews,
   delivery: Delivery,
+  import: Import,
+  export: Export,
+  retention: Retention,
   audit: AuditLog,
   settings: Settings,
 } satisfies Record<string, ComponentType<AdministrationProps>>;

@@ -85,6 +85,9 @@ function Entry({ entry }: { entry: AuditEntry }) {
           {timeOfDay(entry.ts)}
         </time>
       </span>
+      {entry.action.startsWith("exported_") && (
+        <span class="hint audit-reason">{administration.value.audit.manifest(entry.detail ?? "")}</span>
+      )}
       {entry.reason !== undefined && (
         <span class="hint audit-reason" lang="en">
           {entry.reason}

@@ -16,6 +16,7 @@ export function sentenceOf(entry: AuditEntry): string {
     group: isolated(group ?? ""),
     emoji,
     method,
+    detail: entry.detail,
     provider: provider && isolated(provider),
     is_own: user?.id === author.id,
     is_visitor: isVisitor(entry),

@@ -1,4 +1,4 @@
-// Shows whether mails, pushes, webhook calls, reminders and link previews work, and sends a test mail.
+// Shows whether mails, pushes, webhook calls, reminders, link previews and retention work, and sends a test mail.
 
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
@@ -48,14 +48,16 @@ function Job({ job }: { job: JobEntry }) {
   const text = administration.value.delivery;
   const { kind, succeeded_ms, failed_ms, error } = job;
   const state = stateOf(job);
-  const { offHint } = kind === "link_preview" ? linkWords.value.setting : text;
+  // Retention sends nothing, so the words for deliveries do not fit it.
+  const { states, succeeded, offHint: generalHint } = kind === "retention" ? text.retention : text;
+  const offHint = kind === "link_preview" ? linkWords.value.setting.offHint : generalHint;
   return (
     <li data-testid={`job-${kind}`} data-state={state}>
       {/* The gateway may be newer than this page, and know more kinds. */}
       <b>{text.kinds[kind] ?? kind}</b>
-      <span class={state === "failing" ? "hint-error" : undefined}>{text.states[state]}</span>
+      <span class={state === "failing" ? "hint-error" : undefined}>{states[state]}</span>
       {state === "off" && <p class="hint">{offHint}</p>}
-      {succeeded_ms !== undefined && <p class="hint">{text.succeeded(fullDate(succeeded_ms))}</p>}
+      {succeeded_ms !== undefined && <p class="hint">{succeeded(fullDate(succeeded_ms))}</p>}
       {failed_ms !== undefined && <p class="hint">{text.failed(fullDate(failed_ms))}</p>}
       {error !== undefined && (
         <p class={state === "failing" ? "hint hint-error" : "hint"} data-testid="job-error" lang="en">

@@ -1,4 +1,4 @@
-// A person in the list of the administration: role, deactivation, sign-in, picture.
+// A person in the list of the administration: role, deactivation, sign-in, picture, erasure.
 
 import { useSignal } from "@preact/signals";
 
@@ -6,6 +6,7 @@ import type { AccountRole, PersonEntry } from "../../../generated/api.ts";
 import * as accounts from "../../../http/accounts.ts";
 import { removePicture } from "../../../http/pictures.ts";
 import { administration } from "../../../i18n/administration/words.ts";
+import { movingWords } from "../../../i18n/moving/words.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
 import { pictureWords } from "../../../i18n/pictures/words.ts";
 import { newCid } from "../../../store/session.ts";
@@ -15,6 +16,7 @@ import { isPhone } from "../../layout/widths.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { Confirm, ConfirmButton } from "../confirm.tsx";
 import { Failure } from "../failure.tsx";
+import { EraseAccount } from "../moving/erase-account.tsx";
 import { useRequest } from "../use-request.ts";
 import { PersonSignIn } from "./person-sign-in.tsx";
 
@@ -35,6 +37,8 @@ export function PersonRow({ person, is_only_owner }: PersonRowProps) {
   /** The user's own new role, until it is confirmed. */
   const askedRole = useSignal<AccountRole | undefined>(undefined);
   const showsSignIn = useSignal(false);
+  const showsErasure = useSignal(false);
+  const { erasure } = movingWords.value;
   const me = workspace.me.value;
   const { id, name, active, role } = person;
   const may_manage = me.role === "owner" || (me.role === "admin" && rank(role) > rank("admin"));
@@ -113,6 +117,19 @@ export function PersonRow({ person, is_only_owner }: PersonRowProps) {
             isBusy={busy.value}
             run={() => void change({ active: !active })}
           />
+          {!is_bot && (
+            <button
+              type="button"
+              class="button button-small"
+              data-testid="account-erase"
+              aria-label={`${erasure.open}, ${name}`}
+              onClick={() => {
+                showsErasure.value = true;
+              }}
+            >
+              {erasure.open}
+            </button>
+          )}
         </span>
       )}
       <Failure of={failure} />
@@ -121,6 +138,14 @@ export function PersonRow({ person, is_only_owner }: PersonRowProps) {
           person={person}
           close={() => {
             showsSignIn.value = false;
+          }}
+        />
+      )}
+      {showsErasure.value && (
+        <EraseAccount
+          person={person}
+          close={() => {
+            showsErasure.value = false;
           }}
         />
       )}

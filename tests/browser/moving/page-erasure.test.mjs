@@ -1,0 +1,65 @@
+// An account is erased by an admin or by its person, with or without its messages.
+
+import assert from "node:assert/strict";
+import { before, test } from "node:test";
+
+import { expect } from "../src/expect.mjs";
+import { closeDialog, SIZES } from "../src/moving-page.mjs";
+import { checkScreen } from "../src/screens.mjs";
+import { setUp } from "../src/setup.mjs";
+
+const { users } = await setUp({ users: ["Olga", "Ben", "Cem"] });
+const [olga, ben, cem] = users;
+
+const person = (name) => olga.id("accounts").locator(`li[data-person="${name}"]`);
+
+before(async () => {
+  await ben.send("Words that stay");
+  await cem.send("Words that go");
+  await olga.committed(2);
+});
+
+test("the only owner is told why they cannot erase their account", async () => {
+  await olga.id("open-data").click();
+  await expect(olga.id("own-erase")).toBeDisabled();
+  await olga.page.getByText("Make someone else an owner first.").waitFor();
+  await closeDialog(olga);
+});
+
+test("an admin must say what happens to the messages, which then stay without the name", async () => {
+  await olga.id("administration").click();
+  await person("Ben").getByTestId("account-erase").press("Enter");
+  await expect(olga.page.getByRole("button", { name: "Cancel" })).toBeFocused();
+  await olga.id("erase-confirm").click();
+  await expect(olga.page.locator("dialog dialog .hint-error")).toHaveText(
+    "Choose what happens to the messages.",
+  );
+  await checkScreen(olga.page, "erase-account", SIZES);
+  await olga.id("erase-keep").check();
+  await olga.id("erase-confirm").click();
+  await expect(person("Ben")).toHaveCount(0);
+  await expect(olga.id("accounts")).toContainText(/Former member \d+/);
+  await checkScreen(olga.page, "erased-account", SIZES);
+  await ben.id("sign-in-name").waitFor();
+
+  await olga.id("open-audit").click();
+  await olga.id("audit-action").selectOption("account_erased");
+  await expect(olga.id("audit-entry")).toHaveText([/Olga erased the account of Former member \d+/]);
+  await closeDialog(olga);
+  await expect(olga.message("Words that stay")).toHaveAttribute("data-author", /^Former member \d+$/);
+  await expect(olga.id("history")).not.toContainText("Ben");
+});
+
+test("a person erases their account with its messages, and leaves no draft on the device", async () => {
+  const stored = () => cem.page.evaluate(() => JSON.stringify(localStorage));
+  await cem.id("composer").fill("An unsent draft");
+  await expect.poll(stored).toContain("An unsent draft");
+  await cem.id("open-data").click();
+  await cem.id("own-erase").click();
+  await cem.id("erase-remove").check();
+  await cem.id("erase-confirm").click();
+  await cem.id("sign-up-turn").waitFor();
+  await expect(cem.id("toast")).toHaveText("Account erased");
+  assert.doesNotMatch(await stored(), /An unsent draft|Cem/);
+  await expect(olga.id("message")).toHaveText([/Words that stay/], { timeout: 120_000 });
+});

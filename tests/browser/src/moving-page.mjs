@@ -1,0 +1,46 @@
+// What the tests of import, export and retention do on the page.
+
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+
+import { expect } from "./expect.mjs";
+
+/** @typedef {import("./page.mjs").Person} Person */
+/** @typedef {import("./cluster.mjs").Cluster} Cluster */
+
+export const SIZES = { phone: [360, 740], desktop: [1280, 800] };
+
+/**
+ * Imports as an operator does. `source` is a builder of `exports/`.
+ * @type {(cluster: Cluster, source: {writeZip(file: string): Promise<string>}, ...options: string[]) => Promise<string>}
+ */
+export async function importSlack(cluster, source, ...options) {
+  return cluster.ctl(
+    "import",
+    "slack",
+    await source.writeZip(path.join(cluster.data, "slack.zip")),
+    ...options,
+  );
+}
+
+/** Returns the file that `act` makes the browser save. @type {(person: Person, act: () => Promise<void>) => Promise<{name: string, bytes: Buffer}>} */
+export async function downloaded({ page }, act) {
+  const [download] = await Promise.all([page.waitForEvent("download"), act()]);
+  return { name: download.suggestedFilename(), bytes: await readFile(await download.path()) };
+}
+
+/** Closes the topmost dialog. @type {(person: Person) => Promise<void>} */
+export async function closeDialog({ page }) {
+  const open = page.locator("dialog[open]");
+  const count = await open.count();
+  await page.keyboard.press("Escape");
+  await expect(open).toHaveCount(count - 1);
+}
+
+/** Leaves the administration open. @type {(owner: Person, name: string) => Promise<void>} */
+export async function makeAdmin(owner, name) {
+  await owner.id("administration").click();
+  const role = owner.id("accounts").locator(`li[data-person="${name}"]`).getByTestId("account-role");
+  await role.selectOption("admin");
+  await expect(role).toHaveValue("admin");
+}

@@ -1,0 +1,68 @@
+// The user's own data: its download, and the erasure of the account.
+
+import { useSignal } from "@preact/signals";
+import type { VNode } from "preact";
+
+import { ownExport } from "../../../http/moving.ts";
+import { movingWords } from "../../../i18n/moving/words.ts";
+import { download } from "../../elements/download.ts";
+import { tell } from "../../elements/toast.tsx";
+import { useWorkspace } from "../../use-workspace.ts";
+import { Failure } from "../failure.tsx";
+import { useRequest } from "../use-request.ts";
+import { EraseAccount } from "./erase-account.tsx";
+
+export function OwnData(): VNode {
+  const workspace = useWorkspace();
+  const { own: text, exporting } = movingWords.value;
+  const { busy, failure, send } = useRequest();
+  const isAsking = useSignal(false);
+  const me = workspace.me.value;
+  const isOnlyOwner =
+    me.role === "owner" &&
+    !workspace.people.value.some(({ id, role, active }) => role === "owner" && active && id !== me.id);
+  const save = (address: string): void => {
+    download(address);
+    tell(exporting.started);
+  };
+  return (
+    <>
+      <div class="dialog-part">
+        <p class="hint">{text.downloadLead}</p>
+        <button
+          type="button"
+          class="button button-small"
+          data-testid="own-download"
+          aria-disabled={busy.value}
+          onClick={() => void send(ownExport, save)}
+        >
+          {text.download}
+        </button>
+        <Failure of={failure} />
+      </div>
+      <div class="dialog-part">
+        <p class="hint">{text.eraseLead}</p>
+        {isOnlyOwner && <p class="hint">{text.onlyOwner}</p>}
+        <button
+          type="button"
+          class="button button-small"
+          data-testid="own-erase"
+          disabled={isOnlyOwner}
+          onClick={() => {
+            isAsking.value = true;
+          }}
+        >
+          {text.erase}
+        </button>
+      </div>
+      {isAsking.value && (
+        <EraseAccount
+          person={me}
+          close={() => {
+            isAsking.value = false;
+          }}
+        />
+      )}
+    </>
+  );
+}
