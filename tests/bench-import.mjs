@@ -68,12 +68,16 @@ async function measure(program, data, messages) {
 
   const checkStart = performance.now();
   await begin("--check").report();
+  const checked = secondsSince(checkStart);
+  const exportStart = performance.now();
+  await new Command(program, ["export", path.join(data, "again.zip"), "--data", data]).output();
   return {
     "import, s": seconds,
     "messages per second": messages / seconds,
     "until the search finds all, s": searchable,
-    "`--check`, s": secondsSince(checkStart),
-    "most resident memory of the command, MiB": command.peakBytes / 2 ** 20,
+    "`--check`, s": checked,
+    "export of the same, s": secondsSince(exportStart),
+    "most resident memory of the import's command, MiB": command.peakBytes / 2 ** 20,
     "a live message before: median, ms": quantile(before, 0.5),
     "during the import: median, ms": quantile(during, 0.5),
     "ratio of the medians": quantile(during, 0.5) / quantile(before, 0.5),

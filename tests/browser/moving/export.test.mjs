@@ -178,11 +178,18 @@ test("overwrites no file", async () => {
   assert.equal(await readFile(file, "utf8"), "precious");
 });
 
-test("a message of the greatest length fits Mattermost's limit", async (t) => {
+test("a message of the greatest length is split for Mattermost, and comes back whole", async (t) => {
   const small = await MovingTeam.start({ t });
   await small.owner.post(await small.owner.room("general"), LONGEST);
-  const { texts } = readBulk((await small.export()).files);
-  assert.equal(texts.map((one) => one.message).join(""), LONGEST);
+  const { file, files } = await small.export();
+  assert.equal(
+    readBulk(files)
+      .texts.map((one) => one.message)
+      .join(""),
+    LONGEST,
+  );
+  await small.run("import", "mattermost", file).output();
+  assert.deepEqual(await small.owner.texts("general-2"), [LONGEST]);
 });
 
 test("is one instant while people write, and has its name only when it is whole", async (t) => {

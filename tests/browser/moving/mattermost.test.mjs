@@ -213,7 +213,8 @@ test("keeps two servers apart by --source", async () => {
 test("names the line of a post whose channel is not listed", async () => {
   const source = new MattermostExport("gaps");
   source.post({ team: "gaps", name: "unlisted" }, source.user("gus"), "Where am I?");
-  const report = await team.move(source);
+  const report = await team.import(source);
   assert.deepEqual([report.messages, report.skipped, reasonsOf(report)], [0, 1, ["unknown_room"]]);
+  assert.equal((await (await team.begin(source, "--check", "--json")).report(1)).missing, 1);
   assert.match(report.findings[0].entry, /\b4\b/);
 });

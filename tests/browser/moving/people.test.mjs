@@ -81,6 +81,7 @@ test("reads a mapping file as spreadsheets save it", async (t) => {
     "a line that names the separator": "sep=;\r\nJürgen;Jörg Müller\r\nannie;Lee, Ann\r\n",
     "empty rows and columns, spaces and quotes": ',,\n Jürgen , Jörg Müller ,\n\n"annie","Lee, Ann",""\n,,\n',
     "the line ends of an old Mac": plain.replaceAll("\n", "\r"),
+    "no-break spaces": 'Jürgen,Jörg\u00a0Müller\nannie,"Lee, Ann"\u00a0\n',
     "decomposed accents": 'Jürgen,Jörg Müller\nannie,"Lee, Ann"\n'.normalize("NFD"),
   };
   for (const [name, content] of Object.entries(files)) {

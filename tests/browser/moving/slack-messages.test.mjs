@@ -265,7 +265,7 @@ test("converts markup, links and mentions", async (t) => {
     [`&lt;@${ben.id}&gt;`, `<@${ben.id}>`],
     [`<#${room.id}> <#${room.id}|old-name> <#${taken.id}|taken>`, "#markup #markup #taken-2"],
     ["<#C0ELSEWHERE|elsewhere>", "#elsewhere"],
-    ["<!here> <!channel> <!everyone> <!here|here>", "@here @room @room @here"],
+    ["<!here> <!channel> <!everyone> <!here|here> <!group>", "@here @room @room @here @room"],
     ["<!subteam^S0CREW01|@crew>", "@crew"],
     ["<!date^1773052800^{date_short}|9 March>", "9 March"],
     [":ship: :robot_face: :own_emoji: at 10:30:15", "🚢 🤖 :own_emoji: at 10:30:15"],

@@ -247,7 +247,8 @@ test("makes private rooms of notes to oneself and of a group message of nine", a
 test("reports the messages in a folder that no list of rooms names", async () => {
   const slack = new SlackExport("orphans");
   slack.post({ name: "unlisted" }, slack.user("Uli"), "Where am I?");
-  const report = await team.move(slack);
+  const report = await team.import(slack);
   assert.deepEqual([report.messages, report.skipped, reasonsOf(report)], [0, 1, ["unknown_room"]]);
+  assert.equal((await (await team.begin(slack, "--check", "--json")).report(1)).missing, 1);
   assert.match(JSON.stringify(report.findings), /unlisted/);
 });
