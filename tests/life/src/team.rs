@@ -32,6 +32,8 @@ pub(crate) struct Team {
     pub(crate) deleted: BTreeSet<(u64, u64)>,
     /// The bots of deleted webhooks. A second deletion does not deactivate them again.
     pub(crate) deleted_hooks: BTreeSet<u64>,
+    /// The bot of each slash command.
+    pub(crate) slash_commands: BTreeMap<String, u64>,
     pub(crate) places: Places,
     /// The account and the hash of each session, token and incoming webhook.
     pub(crate) secrets: Vec<(u64, Vec<u8>)>,

@@ -370,6 +370,9 @@ pub struct PersonEntry {
     pub colour: u32,
     /// `false` if the account is deactivated.
     pub active: bool,
+    /// The account is erased, and cannot be activated again.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub erased: bool,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub status: Option<UserStatus>,
     #[serde(flatten)]
@@ -384,6 +387,7 @@ impl PersonEntry {
             name: person.name,
             colour: person.colour,
             active: person.active,
+            erased: person.erased,
             status: person.status.map(UserStatus::from),
             details: person.details.unwrap_or_default().into(),
         }
@@ -399,6 +403,7 @@ impl From<Me> for PersonEntry {
             role: me.role,
             colour: me.colour,
             active: true,
+            erased: false,
             status: me.status,
             details: me.details,
         }

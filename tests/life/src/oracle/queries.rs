@@ -311,11 +311,16 @@ impl Inspection<'_> {
             require(answer.is_ok(), "no-error", || {
                 format!("an export gets {answer:?}")
             })?;
-            self.shows(GATEWAY, "export", &answer)?;
-            if let Ok(Some(transfer_response::Kind::Outline(outline))) = answer.map(|one| one.kind)
-            {
-                super::history::check_erased(self.team, &outline)?;
+            let mut answer = answer.unwrap_or_default();
+            if let Some(transfer_response::Kind::Outline(outline)) = &mut answer.kind {
+                super::history::check_erased(self.team, outline)?;
+                // A provider can give any account the address that another one had.
+                outline
+                    .people
+                    .iter_mut()
+                    .for_each(|one| one.address.clear());
             }
+            self.shows(GATEWAY, "export", &answer)?;
         }
         Ok(())
     }

@@ -244,6 +244,11 @@ impl Team {
                 self.secrets.push((user, bot.token_hash.clone()));
             }
             Body::CreateHook(hook) => self.secrets.push((user, hook.secret_hash.clone())),
+            // It replaces the command of a deactivated bot.
+            Body::CreateOutgoingHook(hook) if !hook.command.is_empty() => {
+                let replaced = self.slash_commands.insert(hook.command.clone(), user);
+                self.deleted_hooks.extend(replaced);
+            }
             _ => {}
         }
         self.accounts.insert(user, account);

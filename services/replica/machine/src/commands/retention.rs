@@ -164,9 +164,15 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         require_gateway(author)?;
         let room = RoomId(command.room);
+        let answer = |has_work| match has_work {
+            true => Answer::room_changed(room),
+            false => Answer::done(),
+        };
         if room == RoomId(0) {
-            self.erase_next_traces()?;
-            return Ok(Answer::done());
+            // The entry itself erases further edits.
+            let has_work =
+                self.erase_next_traces()? || self.cache.has_texts_to_forget(self.connection)?;
+            return Ok(answer(has_work));
         }
         let (before_ms, mut portion) = (self.due_before_ms(room)?, Portion::default());
         for (seq, author) in due(
@@ -180,8 +186,9 @@ impl Context<'_> {
                 break;
             }
         }
+        let has_work = portion.messages > 0;
         self.expire(portion)?;
-        Ok(Answer::done())
+        Ok(answer(has_work))
     }
 
     /// As [`RoomRule::due_before_ms`], at the time of this entry.

@@ -11,6 +11,7 @@ use proto::v1::{
 use rusqlite::{Connection, Row, params};
 
 use crate::commands::accounts::{invitations, settings};
+use crate::commands::erased_accounts::Erased;
 use crate::commands::sign_in::{addresses, terms};
 use crate::error::StorageError;
 use crate::ids::{UserId, from_sql, to_sql};
@@ -64,12 +65,14 @@ pub(crate) fn profile_of(row: &Row<'_>, first: usize) -> Result<Profile, Storage
 }
 
 /// From a row with id, name, whether the account is active, and [`PROFILE_COLUMNS`].
-fn person_of(row: &Row<'_>) -> Result<PersonInfo, StorageError> {
+fn person_of(connection: &Connection, row: &Row<'_>) -> Result<PersonInfo, StorageError> {
+    let (user, active): (u64, bool) = (from_sql(row.get(0)?), row.get(2)?);
     let profile = profile_of(row, 3)?;
     Ok(PersonInfo {
-        user: from_sql(row.get(0)?),
+        user,
         name: row.get(1)?,
-        active: row.get(2)?,
+        active,
+        erased: !active && Erased::of(connection, UserId(user))? != Erased::Nothing,
         role: profile.role,
         colour: profile.colour,
         status: profile.status,
@@ -229,7 +232,7 @@ impl Reader {
             let mut found = statement.query(params![caller, limit])?;
             let mut people = Vec::new();
             while let Some(row) = found.next()? {
-                people.push(person_of(row)?);
+                people.push(person_of(connection, row)?);
             }
             Ok(people)
         })
@@ -264,7 +267,7 @@ impl Reader {
                     _ => true,
                 };
                 if is_visible {
-                    people.push(person_of(row)?);
+                    people.push(person_of(connection, row)?);
                 }
             }
             Ok(people)

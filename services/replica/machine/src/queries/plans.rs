@@ -174,7 +174,7 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "takes the first row",
     ),
     (
-        "(author = ?2 OR room = ?3)",
+        "(author = ?2 OR room = ?3 AND author = ?4)",
         "INTEGER PRIMARY KEY (rowid>?)",
         "at most ERASURE_EVENTS_MAX rows",
     ),

@@ -32,8 +32,8 @@ struct Found {
 }
 
 impl Context<'_> {
-    /// Takes the next step for one erased account, if any has steps left.
-    pub(crate) fn erase_next_traces(&mut self) -> Result<(), CommandError> {
+    /// Takes the next step for one erased account, and returns whether any had steps left.
+    pub(crate) fn erase_next_traces(&mut self) -> Result<bool, CommandError> {
         let next: Option<(i64, bool, Option<i64>, i64)> = self.connection.find_row(
             "SELECT user, messages, after_room, after_event FROM erased_accounts
              WHERE after_event IS NOT NULL ORDER BY user LIMIT 1",
@@ -41,13 +41,14 @@ impl Context<'_> {
             |row| Ok((row.get(0)?, row.get(1)?, row.get(2)?, row.get(3)?)),
         )?;
         let Some((user, messages, after_room, after_event)) = next else {
-            return Ok(());
+            return Ok(false);
         };
         let user = UserId(from_sql(user));
         match after_room {
-            Some(after_room) => Ok(self.erase_next_names(user, after_room)?),
-            None => self.erase_next_messages(user, messages, after_event),
+            Some(after_room) => self.erase_next_names(user, after_room)?,
+            None => self.erase_next_messages(user, messages, after_event)?,
         }
+        Ok(true)
     }
 
     /// Lets the steps return to the messages that they had to leave. Those of other holds stay again.
@@ -170,12 +171,12 @@ impl Context<'_> {
         messages: bool,
         after_event: i64,
     ) -> Result<Found, CommandError> {
-        let reminders = self.reminder_room(user)?.unwrap_or(RoomId(0));
+        let (reminders, bot) = self.reminder_room(user)?.unwrap_or((RoomId(0), UserId(0)));
         let mut statement = self.connection.prepare_cached(
-            "SELECT eid, kind = 1 AND (author = ?2 OR room = ?3), room, seq, author, event FROM events
-             WHERE eid > ?1 ORDER BY eid",
+            "SELECT eid, kind = 1 AND (author = ?2 OR room = ?3 AND author = ?4), room, seq, author, event
+             FROM events WHERE eid > ?1 ORDER BY eid",
         )?;
-        let mut events = statement.query(params![after_event, user, reminders])?;
+        let mut events = statement.query(params![after_event, user, reminders, bot])?;
         let (mut found, mut holds) = (Found::default(), BTreeMap::new());
         for _ in 0..limits::ERASURE_EVENTS_MAX {
             let Some(row) = events.next()? else {

@@ -179,12 +179,16 @@ impl Context<'_> {
         self.post_with_note(bot, cid, post, note)
     }
 
-    /// The room in which the user has received reminders, if any.
-    pub(crate) fn reminder_room(&self, user: UserId) -> Result<Option<RoomId>, CommandError> {
-        match self.known_reminder_bot()? {
-            Some(bot) => self.find_direct_room(&[user.min(bot).0, user.max(bot).0]),
-            None => Ok(None),
-        }
+    /// The room in which the user has received reminders, if any, and their author.
+    pub(crate) fn reminder_room(
+        &self,
+        user: UserId,
+    ) -> Result<Option<(RoomId, UserId)>, CommandError> {
+        let Some(bot) = self.known_reminder_bot()? else {
+            return Ok(None);
+        };
+        let room = self.find_direct_room(&[user.min(bot).0, user.max(bot).0])?;
+        Ok(room.map(|room| (room, bot)))
     }
 
     fn known_reminder_bot(&self) -> rusqlite::Result<Option<UserId>> {

@@ -134,7 +134,12 @@ fn leaves_no_way_back() {
         Ok(5),
         "a new account"
     );
-    assert!(!team.outline("").people[2].active);
+    team.set_active(BEN, false);
+    let people = team.reader().people(UserId(OWNER)).unwrap().value;
+    let states = [ADMIN, ANN, BEN]
+        .map(|user| &people[user as usize - 1])
+        .map(|one| (one.active, one.erased));
+    assert_eq!(states, [(true, false), (false, true), (false, false)]);
 }
 
 #[test]

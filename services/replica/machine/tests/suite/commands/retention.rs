@@ -15,6 +15,8 @@ const NOTHING: [&str; 0] = [];
 /// The messages that the step has deleted.
 fn step(team: &mut Team, room: u64) -> Vec<u64> {
     let applied = team.applied(NO_ONE, expire(room));
+    let is_idle = matches!(applied.outcomes[0].result, Some(outcome::Result::Done(_)));
+    assert_eq!(is_idle, applied.effects.is_empty());
     match &room_effects(&applied.effects)[..] {
         [] => Vec::new(),
         [

@@ -253,7 +253,7 @@ impl Team {
             let Some(room) = self.due_rooms().pop() else {
                 return steps;
             };
-            self.applied(NO_ONE, expire(room));
+            assert_eq!(self.room_of(NO_ONE, expire(room)), Ok(room));
         }
         panic!("the steps do not end");
     }
