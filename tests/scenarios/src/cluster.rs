@@ -394,6 +394,16 @@ impl Cluster {
         chatterctl(&[args, &place].concat()).await
     }
 
+    /// As [`Self::ctl`] with `--json`. Leaves out what the command prints after its JSON, such as progress.
+    pub async fn ctl_json(&self, args: &[&str]) -> Result<(serde_json::Value, bool)> {
+        let (said, is_done) = self.ctl(&[args, &["--json"]].concat()).await?;
+        let first = serde_json::Deserializer::from_str(&said).into_iter().next();
+        let json = first
+            .and_then(Result::ok)
+            .with_context(|| format!("{args:?}: {said}"))?;
+        Ok((json, is_done))
+    }
+
     /// Waits until the output of `chatterbox status` contains all these texts.
     pub async fn until_shown(&self, within: Duration, texts: &[&str]) -> Result<()> {
         let deadline = Instant::now() + within;

@@ -6,6 +6,7 @@
 //! its files.
 
 mod conversation;
+mod history;
 mod integrations;
 mod make;
 mod pictures;
@@ -38,6 +39,8 @@ pub const REPLICAS: usize = 3;
 const SEEN: &str = "seen.json";
 /// A backup, beside the directories.
 pub const BACKUP: &str = "backup";
+/// The export of Slack that was imported, beside the directories. Formats before state 19 have none.
+pub const EXPORT: &str = "export";
 const SOON: Duration = Duration::from_secs(20);
 
 /// What the people of a fixture saw before everything was stopped.
@@ -50,7 +53,7 @@ pub struct Seen {
     pub files: Vec<(String, String)>,
     /// Formats before state 14 have none.
     pub integrations: Option<Integrations>,
-    /// Formats before state 18 have none.
+    /// Formats before state 19 have none.
     pub protected: Option<Protected>,
 }
 

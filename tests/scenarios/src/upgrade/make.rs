@@ -11,8 +11,8 @@ use wire::Account;
 
 use super::conversation::{NAMES, PASSWORD, arrive, live, live_on};
 use super::{
-    BACKUP, Formats, Person, REPLICAS, SEEN, SOON, Seen, answer, integrations, pictures, sign_in,
-    working_day,
+    BACKUP, Formats, Person, REPLICAS, SEEN, SOON, Seen, answer, history, integrations, pictures,
+    sign_in, working_day,
 };
 use crate::client::GENERAL;
 use crate::released::Outside;
@@ -51,8 +51,10 @@ const OWNER_PATHS: &[&str] = &[
     "hooks",
     "invitations",
     "outgoing-hooks",
+    "retention",
     "sign-in/settings",
     "storage",
+    "unclaimed",
 ];
 
 /// Has a new cluster of these programs (`None`: those of the workspace) live through one of
@@ -80,6 +82,7 @@ pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
     let integrations = integrations::add(&base, &people, &mut outside).await?;
     rooms[0].push(integrations.reminder_room);
     working_day::add(&base, &people).await?;
+    rooms[0].extend(history::add(&cluster, &people[0].1).await?);
     let mut seen = Seen {
         people: Vec::new(),
         files,

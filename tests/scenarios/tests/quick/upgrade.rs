@@ -13,7 +13,7 @@ use anyhow::{Context, Result, ensure};
 use scenarios::process::chatterctl;
 use scenarios::released::Outside;
 use scenarios::upgrade::{self, Formats, Seen};
-use scenarios::{Cluster, ports};
+use scenarios::{Cluster, ports, slack_export};
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -42,7 +42,7 @@ fixtures! {
     revives_the_condemned_cluster_of_2925fb2b: revives("state14-log2-condemned"),
     revives_the_quarantined_cluster_of_2925fb2b: revives("state14-log2-quarantined"),
     // No release has the present format yet.
-    opens_state_18: migrates("state18-log2"),
+    opens_state_19: migrates("state19-log2"),
 }
 
 #[test]
@@ -135,6 +135,15 @@ async fn uses_everything(cluster: &mut Cluster, seen: &Seen) -> Result<Option<Ou
     }
     people::go_on(&base, seen).await?;
     sign_in::works(&base, seen).await?;
+    let export = cluster.directory().join(upgrade::EXPORT);
+    if export.exists() {
+        let (report, is_done) = slack_export::import(cluster, "slack", &export, &[]).await?;
+        let added = report["added"].as_object().context("what was added")?;
+        ensure!(
+            is_done && added.values().all(|count| *count == 0),
+            "the import has forgotten its keys: {report}"
+        );
+    }
     Ok(outside)
 }
 

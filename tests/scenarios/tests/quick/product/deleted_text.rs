@@ -1,37 +1,14 @@
 //! The text of a deleted message leaves every file of a replica.
 
-use std::fs;
-use std::path::{Path, PathBuf};
-
 use anyhow::{Result, ensure};
 use scenarios::client::GENERAL;
 use serde_json::json;
 
 use super::support::chat::Chat;
-use super::support::clock::MINUTE_MS;
+use super::support::disk::files_with;
 use super::support::wait::Deadline;
 
 const WORD: &str = "xylophonist";
-
-/// The files below this directory that contain the word.
-fn files_with(word: &str, directory: &Path) -> Result<Vec<PathBuf>> {
-    let mut found = Vec::new();
-    for entry in fs::read_dir(directory)? {
-        let path = entry?.path();
-        if path.is_dir() {
-            found.extend(files_with(word, &path)?);
-        } else if !path.ends_with("log.ballast") {
-            // The replica may delete a file meanwhile.
-            let bytes = fs::read(&path).unwrap_or_default();
-            found.extend(
-                String::from_utf8_lossy(&bytes)
-                    .contains(word)
-                    .then_some(path),
-            );
-        }
-    }
-    Ok(found)
-}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn removes_a_deleted_text_from_all_files_within_seventy_minutes() -> Result<()> {
@@ -54,20 +31,12 @@ async fn removes_a_deleted_text_from_all_files_within_seventy_minutes() -> Resul
     ensure!(is_made, "{said}");
     let delete = json!({"t": "delete", "room": GENERAL, "seq": seq});
     chat.owner.connect().await?.change(delete).await?;
-    let before = format!("{:?}", files_with(WORD, &data)?);
+    let before = format!("{:?}", files_with(&[WORD], &data)?);
     for file in ["log.db", "state.db", "search.db", "snapshot.db"] {
         ensure!(before.contains(file), "{file} is not among {before}");
     }
 
-    chat.clock.advance(70 * MINUTE_MS)?;
-    let deadline = Deadline::start();
-    loop {
-        let left = files_with(WORD, &data)?;
-        if left.is_empty() {
-            break;
-        }
-        deadline.retry(&format!("the text is in {left:?}")).await?;
-    }
+    chat.until_wiped(&[WORD]).await?;
     chat.crash().await?;
     chat.owner.wait_for_message(GENERAL, "kept").await?;
     Ok(())

@@ -3,6 +3,7 @@
 pub(crate) mod browser;
 pub(crate) mod chat;
 pub(crate) mod clock;
+pub(crate) mod disk;
 pub(crate) mod program;
 pub(crate) mod receiver;
 pub(crate) mod smtp;

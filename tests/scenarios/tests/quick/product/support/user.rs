@@ -188,6 +188,16 @@ impl User {
         }
     }
 
+    /// The id of the entry with this name in the list `rooms` or `people`.
+    pub(crate) async fn id_of(&self, list: &str, name: &str) -> Result<u64> {
+        let answer = self.get(list).await?;
+        let mut entries = answer[list].as_array().into_iter().flatten();
+        let id = entries
+            .find(|entry| entry["name"] == name)
+            .and_then(|entry| entry["id"].as_u64());
+        id.with_context(|| format!("{name} in {answer}"))
+    }
+
     /// The direct room with the account of this name, if there is one.
     pub(crate) async fn direct_room(&self, with: &str) -> Result<Option<u64>> {
         let list = self.get("rooms").await?;
