@@ -12,6 +12,7 @@ pub mod markup;
 pub mod media_type;
 pub mod parts;
 pub mod payload;
+pub mod picture_size;
 
 use serde_json::Value;
 

@@ -188,7 +188,7 @@ fn reference(tag: &str) -> Option<String> {
     Some(match target.chars().next()? {
         '!' => match target {
             "!here" => "@here".to_owned(),
-            "!channel" | "!everyone" | "!all" => "@room".to_owned(),
+            "!channel" | "!group" | "!everyone" | "!all" => "@room".to_owned(),
             _ if target.contains('^') => label,
             _ => return None,
         },

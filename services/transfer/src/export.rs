@@ -5,6 +5,7 @@
 
 mod bulk;
 mod html;
+mod markdown;
 mod messages;
 mod own;
 pub(crate) mod packer;

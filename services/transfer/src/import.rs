@@ -159,7 +159,7 @@ pub fn run(
         });
         run.history(room, is_new)?;
     }
-    let report = counted(run.report, &contents)?;
+    let report = counted(run.report, &contents, options.mode)?;
     Ok(Finished { report, contents })
 }
 
@@ -219,14 +219,20 @@ impl Run<'_> {
     }
 }
 
-fn counted(mut report: ImportReport, contents: &Contents) -> Result<ImportReport, Error> {
+fn counted(
+    mut report: ImportReport,
+    contents: &Contents,
+    mode: Mode,
+) -> Result<ImportReport, Error> {
     use FindingReason::*;
     contents.spool.each_finding(|room, finding| {
         let is_skipped = matches!(
             finding.reason,
             Event | NotAMessage | UnknownRoom | Malformed | Limit | PictureUnusable
         );
-        let is_missing = matches!(finding.reason, Missing | Differs);
+        // These two may be messages that people wrote, so a check must not pass with them.
+        let is_lost = matches!(finding.reason, UnknownRoom | Malformed) && mode == Mode::Check;
+        let is_missing = is_lost || matches!(finding.reason, Missing | Differs);
         report.findings_total += 1;
         report.skipped += u64::from(is_skipped);
         report.missing += u64::from(is_missing);

@@ -33,7 +33,7 @@ pub(crate) const FETCH_STALL_TIMEOUT: Duration = Duration::from_secs(30);
 pub(crate) const FETCH_TIMEOUT: Duration = Duration::from_secs(60 * 60);
 /// Requests for one file while its server answers 429.
 pub(crate) const FETCH_ATTEMPTS: u32 = 3;
-pub(crate) const FETCH_PAUSE_MAX: Duration = Duration::from_secs(30);
+pub(crate) const FETCH_PAUSE_MAX: Duration = Duration::from_secs(25);
 pub(crate) const PROGRESS_PAUSE: Duration = Duration::from_millis(250);
 /// The replies in one line of an export; a longer thread continues in the next. JSON can make a text six times
 /// as long.

@@ -102,7 +102,7 @@ fn summary(report: &ImportReport, options: &Options) -> Vec<String> {
         Mode::Import => format!("Added: {}.", counts(report.added)),
         Mode::DryRun => format!("Nothing was changed. An import would add {}.", counts(report.added)),
         Mode::Check if report.missing == 0 => "The check has passed: nothing is missing.".to_owned(),
-        Mode::Check => format!("The check has failed. Entries that are missing or differ: {}. An import adds the missing ones.", report.missing),
+        Mode::Check => format!("The check has failed. Entries that are missing or differ: {}. An import adds the missing ones; a skipped one needs a mended export.", report.missing),
     });
     if options.mode == Mode::Import && report.added.people > 0 {
         lines.push("`chatterbox import links` prints the links with which the new people claim their accounts.".to_owned());

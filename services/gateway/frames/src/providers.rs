@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, number};
 use crate::{AccountRole, Password, limits};
 
-/// Who must have a second factor.
+/// The people who must have a second factor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SecondFactorRule {
@@ -27,7 +27,7 @@ pub struct SignInPolicy {
     /// It also ends after this long without activity: 0 for never, or at least 5.
     #[schemars(range(max = *limits::SIGN_IN_MINUTES.end()))]
     pub idle_minutes: u32,
-    /// Whom to ask for help. Every visitor can read it.
+    /// The contact for help. Every visitor can read it.
     #[schemars(length(max = limits::SIGN_IN_HELP_CHARS_MAX))]
     pub help: String,
 }
@@ -87,7 +87,7 @@ pub struct ProviderSettings {
     #[serde(default)]
     #[schemars(length(max = limits::PROVIDER_LIST_MAX))]
     pub allowed_groups: Vec<String>,
-    /// Of people to whom `roles` gives none.
+    /// The role of people to whom `roles` gives none.
     #[schemars(extend("enum" = ["member", "guest"]))]
     pub default_role: AccountRole,
     /// The highest one that matches counts. Owners keep their role.

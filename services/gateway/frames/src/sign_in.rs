@@ -16,9 +16,9 @@ pub struct SignInMethods {
     pub passkeys: bool,
     /// Whether this chat sends mails.
     pub mail: bool,
-    /// Whom to ask for help; may be empty.
+    /// The contact for help; may be empty.
     pub help: String,
-    /// Those that are enabled.
+    /// The providers that are enabled.
     pub providers: Vec<ProviderName>,
 }
 
@@ -290,7 +290,7 @@ pub struct MailInvitation {
     pub cid: Cid,
     #[schemars(length(max = limits::MAIL_ADDRESS_BYTES_MAX))]
     pub email: String,
-    /// Of the mail, such as `de`.
+    /// The language of the mail, such as `de`.
     #[serde(default)]
     #[schemars(length(max = limits::LANGUAGE_BYTES_MAX))]
     pub language: String,

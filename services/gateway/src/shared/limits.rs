@@ -503,23 +503,6 @@ pub(crate) const DELIVERY_RETRIED_FOR: Duration = Duration::from_secs(60 * 60);
 /// Events that are read to find the next message. If it is not among them, more follow at once.
 pub(crate) const DELIVERY_PAGE: u32 = 20;
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// tests/faults shows that these timers end the waits. It cannot assert the durations, which
-    /// depend on the machine.
-    #[test]
-    fn timers_fit_the_promised_bounds() {
-        // A client gets an answer to every command.
-        assert!(SUBMIT_TIMEOUT + ROUTER_TICK < Duration::from_secs(5));
-        // The gateway leaves a paused leader of a release after another one was elected.
-        assert!(POLL_INTERVAL + POLL_TIMEOUT < Duration::from_secs(1));
-        // A shutdown closes all sockets.
-        assert!(DRAIN_TIMEOUT + CLOSE_TIMEOUT <= Duration::from_secs(4));
-    }
-}
-
 /// Downloads of the chat, of a room or of a person's data. Each has a thread.
 pub(crate) const EXPORTS_MAX: usize = 4;
 pub(crate) const EXPORTS_PER_USER_MAX: usize = 1;
@@ -543,3 +526,20 @@ pub(crate) const RETENTION_CLOCK_PAUSE: Duration = Duration::from_secs(60);
 pub(crate) const RETENTION_STEP_PAUSE: Duration = Duration::from_millis(50);
 /// The rooms of one attempt, which must end within the job's timeout.
 pub(crate) const RETENTION_ROOMS_MAX: usize = 50;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// tests/faults shows that these timers end the waits. It cannot assert the durations, which
+    /// depend on the machine.
+    #[test]
+    fn timers_fit_the_promised_bounds() {
+        // A client gets an answer to every command.
+        assert!(SUBMIT_TIMEOUT + ROUTER_TICK < Duration::from_secs(5));
+        // The gateway leaves a paused leader of a release after another one was elected.
+        assert!(POLL_INTERVAL + POLL_TIMEOUT < Duration::from_secs(1));
+        // A shutdown closes all sockets.
+        assert!(DRAIN_TIMEOUT + CLOSE_TIMEOUT <= Duration::from_secs(4));
+    }
+}

@@ -21,6 +21,9 @@ use crate::{Cluster, Error, cluster, outline, tones};
 /// Mattermost refuses these as names of people.
 const RESERVED: [&str; 5] = ["all", "channel", "here", "matterbot", "system"];
 
+/// Mattermost stops its import at a longer post.
+const POST_CHARS_MAX: usize = 16_383;
+
 #[derive(Debug, Serialize)]
 pub struct Exported {
     #[serde(flatten)]
@@ -308,14 +311,14 @@ impl Team {
         place: &Value,
         counts: &mut TransferCounts,
     ) -> Result<(), Error> {
-        messages::each(cluster, messages::of_room(room), |root| {
+        messages::each(cluster, messages::threads(room), |root| {
             let mut post = self.post(&root, counts);
             place
                 .as_object()
                 .into_iter()
                 .flatten()
                 .for_each(|(name, value)| post[name] = value.clone());
-            let (mut replies, mut bytes, before) = (Vec::new(), 0, counts.replies);
+            let (mut replies, mut bytes, before) = (cut_long_text(&mut post), 0, counts.replies);
             messages::each_reply(cluster, room, &root, |reply| {
                 if bytes > THREAD_LINE_BYTES_MAX {
                     // Mattermost knows a post again by its time and text, and adds the replies.
@@ -323,10 +326,13 @@ impl Team {
                     line(out, kind, &post)?;
                     post["props"]["continued"] = true.into();
                 }
-                let reply = self.post(&reply, counts);
+                let mut reply = self.post(&reply, counts);
+                let rest = cut_long_text(&mut reply);
                 counts.replies += 1;
-                bytes += reply.to_string().len();
-                replies.push(reply);
+                for part in [reply].into_iter().chain(rest) {
+                    bytes += part.to_string().len();
+                    replies.push(part);
+                }
                 Ok(())
             })?;
             if root.deleted && counts.replies == before {
@@ -407,6 +413,21 @@ impl Team {
 
 /// Stands for the time of a deactivation or an archiving, of which Mattermost only asks whether it is 0.
 const UNKNOWN_TIME: u64 = 1;
+
+/// Returns the part of a text that is too long for Mattermost, as replies. Our own import skips those, and takes the
+/// whole text from `props`.
+fn cut_long_text(post: &mut Value) -> Vec<Value> {
+    let whole = post["message"]
+        .as_str()
+        .filter(|text| text.chars().nth(POST_CHARS_MAX).is_some());
+    let Some(letters) = whole.map(|text| text.chars().collect::<Vec<char>>()) else {
+        return Vec::new();
+    };
+    let mut parts = letters.chunks(POST_CHARS_MAX).map(String::from_iter);
+    post["props"]["whole_message"] = std::mem::replace(&mut post["message"], parts.next().into());
+    let rest = |part| json!({"user": post["user"], "message": part, "create_at": post["create_at"], "props": {"rest_of_message": true}});
+    parts.map(rest).collect()
+}
 
 fn team_name(outline: &Outline) -> &str {
     if outline.team.is_empty() {

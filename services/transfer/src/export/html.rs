@@ -8,8 +8,8 @@ use std::io::{self, Write};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use proto::v1::{ExportedMessage, File, Outline, OutlineRoom, RoomKind};
-use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd, html};
 
+use super::markdown::rendered;
 use super::packer::Hashing;
 use super::{messages, time};
 use crate::cluster::record;
@@ -98,7 +98,7 @@ pub fn room(
         words,
         out,
     };
-    messages::each(cluster, messages::of_room(room), |root| {
+    messages::each(cluster, messages::threads(room), |root| {
         // A deleted message is shown only above its replies.
         let mut is_open = !root.deleted;
         if is_open {
@@ -248,74 +248,4 @@ fn escaped(text: &str) -> String {
         .replace('<', "&lt;")
         .replace('>', "&gt;")
         .replace('"', "&quot;")
-}
-
-/// Markup of HTML stays text, a picture becomes a link, and a link leads only to the web or to a mail.
-fn rendered(markdown: &str) -> String {
-    let mut are_links = Vec::new();
-    let events = Parser::new_ext(
-        markdown,
-        Options::ENABLE_STRIKETHROUGH | Options::ENABLE_TABLES,
-    )
-    .filter_map(|event| match event {
-        Event::Html(text) | Event::InlineHtml(text) => Some(Event::Text(text)),
-        Event::Start(Tag::HtmlBlock) => Some(Event::Start(Tag::Paragraph)),
-        Event::End(TagEnd::HtmlBlock) => Some(Event::End(TagEnd::Paragraph)),
-        Event::SoftBreak => Some(Event::HardBreak),
-        Event::Start(
-            Tag::Link {
-                link_type,
-                dest_url,
-                title,
-                id,
-            }
-            | Tag::Image {
-                link_type,
-                dest_url,
-                title,
-                id,
-            },
-        ) => {
-            let is_link = ["https://", "http://", "mailto:"]
-                .iter()
-                .any(|scheme| dest_url.starts_with(scheme));
-            are_links.push(is_link);
-            is_link.then_some(Event::Start(Tag::Link {
-                link_type,
-                dest_url,
-                title,
-                id,
-            }))
-        }
-        Event::End(TagEnd::Link | TagEnd::Image) => {
-            are_links.pop()?.then_some(Event::End(TagEnd::Link))
-        }
-        other => Some(other),
-    });
-    let mut out = String::new();
-    html::push_html(&mut out, events);
-    out
-}
-
-#[cfg(test)]
-mod tests {
-    use super::rendered;
-
-    #[test]
-    fn keeps_what_people_wrote_as_text() {
-        for (written, shown) in [
-            ("**a**\nb", "<p><strong>a</strong><br />\nb</p>\n"),
-            (
-                "<script>x</script>",
-                "<p>&lt;script&gt;x&lt;/script&gt;</p>\n",
-            ),
-            ("[a](javascript:x)", "<p>a</p>\n"),
-            (
-                "![a](https://a.example/b.png)",
-                "<p><a href=\"https://a.example/b.png\">a</a></p>\n",
-            ),
-        ] {
-            assert_eq!(rendered(written), shown);
-        }
-    }
 }

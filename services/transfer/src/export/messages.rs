@@ -8,7 +8,14 @@ use proto::v1::{ExportMessagesRequest, ExportedMessage, FileContent, OutlineRoom
 
 use crate::{Cluster, Error};
 
-/// The request for the messages that are no reply.
+/// The request for the messages that are no reply, as [`each_reply`] needs them.
+pub(super) fn threads(room: &OutlineRoom) -> ExportMessagesRequest {
+    ExportMessagesRequest {
+        with_replies: true,
+        ..of_room(room)
+    }
+}
+
 pub(super) fn of_room(room: &OutlineRoom) -> ExportMessagesRequest {
     ExportMessagesRequest {
         room: room.room,
@@ -41,19 +48,24 @@ pub(super) fn each_reply(
     root: &ExportedMessage,
     mut take: impl FnMut(ExportedMessage) -> Result<(), Error>,
 ) -> Result<(), Error> {
-    let mut answered = Vec::from_iter(root.has_replies.then_some(root.seq));
-    while let Some(replies_to) = answered.pop() {
-        each(
-            cluster,
-            ExportMessagesRequest {
-                replies_to,
-                ..of_room(room)
-            },
-            |reply| {
-                answered.extend(reply.has_replies.then_some(reply.seq));
-                if reply.deleted { Ok(()) } else { take(reply) }
-            },
-        )?;
+    let mut answered = Vec::new();
+    let mut take = |reply: ExportedMessage, answered: &mut Vec<(u64, u64)>| {
+        answered.extend(reply.has_replies.then_some((reply.seq, 0)));
+        if reply.deleted { Ok(()) } else { take(reply) }
+    };
+    let first = root.replies.clone().unwrap_or_default();
+    first
+        .messages
+        .into_iter()
+        .try_for_each(|reply| take(reply, &mut answered))?;
+    answered.extend((first.next > 0).then_some((root.seq, first.next)));
+    while let Some((replies_to, after)) = answered.pop() {
+        let request = ExportMessagesRequest {
+            replies_to,
+            after,
+            ..of_room(room)
+        };
+        each(cluster, request, |reply| take(reply, &mut answered))?;
     }
     Ok(())
 }

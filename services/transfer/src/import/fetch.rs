@@ -6,18 +6,25 @@
 use std::fs::File;
 use std::io::{Seek as _, Write as _};
 use std::path::Path;
-use std::time::Duration;
+use std::pin::pin;
+use std::time::{Duration, Instant};
 
 use outgoing::Outgoing;
 use proto::v1::missing_file::Reason;
-use reqwest::header::{CONTENT_TYPE, RETRY_AFTER};
+use reqwest::header::{CONTENT_TYPE, HeaderName, RETRY_AFTER};
 use reqwest::{Response, StatusCode, Url};
 use tokio::runtime::{Builder, Runtime};
+use tokio::time::{sleep, timeout};
 
 use super::uploads::Lack;
 use crate::Error;
-use crate::limits::{FETCH_ATTEMPTS, FETCH_PAUSE_MAX, FETCH_STALL_TIMEOUT, FETCH_TIMEOUT};
+use crate::limits::{
+    FETCH_ATTEMPTS, FETCH_PAUSE_MAX, FETCH_STALL_TIMEOUT, FETCH_TIMEOUT, PROGRESS_PAUSE,
+};
 use crate::progress::Progress;
+
+/// Enough for the first tag of a page.
+const PAGE_START_BYTES: usize = 64;
 
 #[derive(Debug)]
 pub struct Fetcher {
@@ -55,95 +62,146 @@ impl Fetcher {
         scratch: &Path,
         progress: &mut Progress<'_>,
     ) -> Result<Result<(u64, File), Lack>, Error> {
-        let failed = |why| Ok(Err(Lack::FetchFailed(why)));
-        let mut response = match self.request(wanted) {
-            Ok(response) => response,
-            Err(why) => return failed(why),
-        };
-        let (mut file, mut size) = (tempfile::tempfile_in(scratch).map_err(Error::scratch)?, 0);
-        loop {
-            let piece = match self.wait(response.chunk()) {
-                Ok(Some(piece)) => piece,
-                Ok(None) => break,
-                Err(why) => return failed(why),
-            };
-            size += piece.len() as u64;
-            if wanted.size > 0 && size > wanted.size {
-                return failed(format!(
-                    "the server sends more than the {} bytes of the export",
-                    wanted.size
-                ));
-            }
-            if size > wanted.bytes_max {
-                return Ok(Err(Lack::Stated(Reason::TooLarge)));
-            }
-            file.write_all(&piece).map_err(Error::scratch)?;
-            progress.advance(0)?;
+        match self.receive(wanted, scratch, progress) {
+            Ok(file) => Ok(Ok(file)),
+            Err(Failure::OfFile(lack)) => Ok(Err(lack)),
+            Err(Failure::OfImport(error)) => Err(error),
         }
-        if size < wanted.size {
-            return failed(format!(
-                "the server has sent {size} of the {} bytes of the export",
-                wanted.size
-            ));
-        }
-        file.rewind().map_err(Error::scratch)?;
-        Ok(Ok((size, file)))
     }
 
-    fn request(&self, wanted: &Wanted<'_>) -> Result<Response, String> {
-        let url = Url::parse(wanted.url).map_err(|_| "its link is no address".to_owned())?;
+    fn receive(
+        &self,
+        wanted: &Wanted<'_>,
+        scratch: &Path,
+        progress: &mut Progress<'_>,
+    ) -> Result<(u64, File), Failure> {
+        let mut response = self.request(wanted, progress)?;
+        let declared = header(&response, CONTENT_TYPE).to_ascii_lowercase();
+        let (mut file, mut size, mut start) = (
+            tempfile::tempfile_in(scratch).map_err(Error::scratch)?,
+            0,
+            Vec::new(),
+        );
+        while let Some(piece) = self.wait(response.chunk(), progress)? {
+            size += piece.len() as u64;
+            if size > wanted.bytes_max && wanted.size == 0 {
+                return Err(Failure::OfFile(Lack::Stated(Reason::TooLarge)));
+            }
+            start.extend(piece.iter().take(PAGE_START_BYTES - start.len()));
+            file.write_all(&piece).map_err(Error::scratch)?;
+            if wanted.size > 0 && size > wanted.size {
+                break;
+            }
+        }
+        // Slack calls every snippet of code `text/plain`, also one of HTML.
+        let start = String::from_utf8_lossy(&start)
+            .trim_start_matches(['\u{feff}', ' ', '\r', '\n'])
+            .to_lowercase();
+        let looks_like_page = ["<!doctype html", "<html"]
+            .iter()
+            .any(|tag| start.starts_with(tag))
+            && !wanted.media_type.starts_with("text/");
+        if looks_like_page
+            || declared.starts_with("text/html") && !wanted.media_type.starts_with("text/html")
+        {
+            return Err(failed(
+                "the server answers with a web page; the export's token may have ended",
+            ));
+        }
+        if wanted.size > 0 && size != wanted.size {
+            let amount = if size > wanted.size { "more" } else { "fewer" };
+            return Err(failed(format!(
+                "the server sends {amount} than the {} bytes that the export names",
+                wanted.size
+            )));
+        }
+        file.rewind().map_err(Error::scratch)?;
+        Ok((size, file))
+    }
+
+    fn request(
+        &self,
+        wanted: &Wanted<'_>,
+        progress: &mut Progress<'_>,
+    ) -> Result<Response, Failure> {
+        let url = Url::parse(wanted.url).map_err(|_| failed("its link is no address"))?;
         let mut attempt = 1;
         loop {
-            let request = self
-                .guard
-                .get(&url)
-                .map_err(|refused| refused.to_string())?;
-            let response = self.wait(async { request.timeout(FETCH_TIMEOUT).send().await })?;
-            let header = |name| {
-                response
-                    .headers()
-                    .get(name)
-                    .and_then(|value| value.to_str().ok())
-                    .unwrap_or_default()
-            };
-            let is_page =
-                |media_type: &str| media_type.to_ascii_lowercase().starts_with("text/html");
+            let request = self.guard.get(&url).map_err(failed)?;
+            let response = self.wait(
+                async { request.timeout(FETCH_TIMEOUT).send().await },
+                progress,
+            )?;
             match response.status() {
-                StatusCode::TOO_MANY_REQUESTS if attempt < FETCH_ATTEMPTS => {
-                    std::thread::sleep(
-                        Duration::from_secs(header(RETRY_AFTER).parse().unwrap_or(1))
-                            .min(FETCH_PAUSE_MAX),
-                    );
-                }
-                StatusCode::OK if is_page(header(CONTENT_TYPE)) && !is_page(wanted.media_type) => {
-                    return Err(
-                        "the server answers with a web page; the export's token may have ended"
-                            .to_owned(),
-                    );
-                }
                 StatusCode::OK => return Ok(response),
-                status if status.is_redirection() => {
-                    return Err(format!(
-                        "the server redirects ({status}); the export's token may have ended"
-                    ));
+                StatusCode::TOO_MANY_REQUESTS if attempt < FETCH_ATTEMPTS => {
+                    let pause =
+                        Duration::from_secs(header(&response, RETRY_AFTER).parse().unwrap_or(1));
+                    self.wait(
+                        async {
+                            sleep(pause.min(FETCH_PAUSE_MAX)).await;
+                            Ok(())
+                        },
+                        progress,
+                    )?;
                 }
-                status => return Err(format!("the server answers {status}")),
+                status if status.is_redirection() => {
+                    return Err(failed(format!(
+                        "the server redirects ({status}); the export's token may have ended"
+                    )));
+                }
+                status => return Err(failed(format!("the server answers {status}"))),
             }
             attempt += 1;
         }
     }
 
-    fn wait<T>(&self, work: impl Future<Output = reqwest::Result<T>>) -> Result<T, String> {
-        let done = self
-            .runtime
-            .block_on(async { tokio::time::timeout(FETCH_STALL_TIMEOUT, work).await });
-        done.map_err(|_| "the server does not answer".to_owned())?
-            .map_err(|error| {
-                let error: &dyn std::error::Error = &error.without_url();
-                std::iter::successors(Some(error), |error| error.source())
-                    .last()
-                    .unwrap_or(error)
-                    .to_string()
-            })
+    /// Keeps telling the progress, so that the import can be stopped meanwhile.
+    fn wait<T>(
+        &self,
+        work: impl Future<Output = reqwest::Result<T>>,
+        progress: &mut Progress<'_>,
+    ) -> Result<T, Failure> {
+        let (mut work, began) = (pin!(work), Instant::now());
+        while began.elapsed() < FETCH_STALL_TIMEOUT {
+            progress.advance(0)?;
+            if let Ok(done) = self
+                .runtime
+                .block_on(async { timeout(PROGRESS_PAUSE, work.as_mut()).await })
+            {
+                return done.map_err(|error| {
+                    let error: &dyn std::error::Error = &error.without_url();
+                    failed(
+                        std::iter::successors(Some(error), |error| error.source())
+                            .last()
+                            .unwrap_or(error),
+                    )
+                });
+            }
+        }
+        Err(failed("the server does not answer"))
     }
+}
+
+enum Failure {
+    OfFile(Lack),
+    OfImport(Error),
+}
+
+impl From<Error> for Failure {
+    fn from(error: Error) -> Self {
+        Self::OfImport(error)
+    }
+}
+
+fn failed(why: impl std::fmt::Display) -> Failure {
+    Failure::OfFile(Lack::FetchFailed(why.to_string()))
+}
+
+fn header(response: &Response, name: HeaderName) -> &str {
+    response
+        .headers()
+        .get(name)
+        .and_then(|value| value.to_str().ok())
+        .unwrap_or_default()
 }

@@ -140,6 +140,7 @@ fn folded(name: &str) -> String {
     name.trim()
         .trim_start_matches('@')
         .nfc()
+        .map(|c| if c.is_whitespace() { ' ' } else { c })
         .collect::<String>()
         .to_lowercase()
 }

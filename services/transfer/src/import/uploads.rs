@@ -115,9 +115,21 @@ impl Run<'_> {
         size: u64,
         content: &mut dyn Read,
     ) -> Result<u64, Error> {
+        let mut chunk_at = |offset: u64| {
+            let mut data = vec![0; FILE_CHUNK_BYTES_MAX.min((size - offset) as usize)];
+            let read = content.read_exact(&mut data).map(|()| data);
+            read.map_err(|error| {
+                Error::Input(format!("cannot read {name:?} of the export: {error}"))
+            })
+        };
+        let mut first = chunk_at(0)?;
+        let mut media_type = media_type::of(&first);
+        let (width, height) = content::picture_size::of(&first).unwrap_or_default();
         let new = CreateFile {
             name: name.to_owned(),
             size,
+            width,
+            height,
             total_bytes_max: self.options.total_bytes_max,
             ..CreateFile::default()
         };
@@ -126,16 +138,12 @@ impl Run<'_> {
             return Err(Error::wrong_answer());
         };
         for offset in (0..size).step_by(FILE_CHUNK_BYTES_MAX) {
-            let mut data = vec![0; FILE_CHUNK_BYTES_MAX.min((size - offset) as usize)];
-            content.read_exact(&mut data).map_err(|error| {
-                Error::Input(format!("cannot read {name:?} of the export: {error}"))
-            })?;
-            let media_type = if offset == 0 {
-                media_type::of(&data)
+            let data = if offset == 0 {
+                std::mem::take(&mut first)
             } else {
-                ""
-            }
-            .to_owned();
+                chunk_at(offset)?
+            };
+            let media_type = std::mem::take(&mut media_type).to_owned();
             let chunks = vec![self.cluster.store_chunk(created.file, data.into())?];
             self.submit(
                 owner,

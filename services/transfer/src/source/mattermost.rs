@@ -4,8 +4,10 @@ mod post;
 
 use std::collections::{BTreeSet, HashMap};
 
+use content::emoji::is_standard_name;
 use content::payload::list;
 use frames::{FindingReason, ImportStep};
+use proto::limits::is_emoji_name;
 use proto::v1::Role;
 use proto::v1::missing_file::Reason;
 use serde_json::Value;
@@ -31,6 +33,8 @@ struct Reader<'a> {
     folder: &'a str,
     /// Chatterbox has written the export, so it has the names as they were.
     is_ours: bool,
+    /// The names of custom emoji, which count before equal names of Mattermost's table.
+    custom_emoji: BTreeSet<String>,
     /// The key and time of the latest post, whose thread the next line may continue.
     last_root: Option<(Key, u64)>,
 }
@@ -47,6 +51,7 @@ pub(super) fn read(
         contents,
         folder,
         is_ours: false,
+        custom_emoji: BTreeSet::new(),
         last_root: None,
     };
     progress.begin(
@@ -152,6 +157,9 @@ impl Reader<'_> {
                 }
             }
             "emoji" => {
+                if is_emoji_name(name) && !is_standard_name(name) {
+                    self.custom_emoji.insert(name.to_owned());
+                }
                 let picture = self.content(string(value, "image"))?;
                 self.contents.emoji.push(Emoji {
                     name: name.to_owned(),

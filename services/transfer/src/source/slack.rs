@@ -328,6 +328,13 @@ impl Reader<'_> {
                     "the file is not that of a day",
                 )?;
             }
+            // The comments on a canvas or a list.
+            None if is_day && folder.contains("FC:") => self.contents.note(
+                None,
+                entry.path(),
+                FindingReason::NotAMessage,
+                "comments on a canvas",
+            )?,
             None if is_day => self.contents.note(
                 None,
                 entry.path(),

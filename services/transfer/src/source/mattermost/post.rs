@@ -5,12 +5,13 @@ use content::emoji::with_emoji;
 use content::file_name::tidy;
 use content::payload::{self, list};
 use frames::FindingReason;
+use proto::v1::Role;
 use serde_json::{Value, json};
 
 use super::{Reader, room_id};
-use crate::source::json::{number, string};
+use crate::source::json::{first, number, string};
 use crate::source::keys::Key;
-use crate::source::{Attachment, Content, Message, Reaction, RoomIndex, mentions};
+use crate::source::{Attachment, Content, Message, PersonIndex, Reaction, RoomIndex, mentions};
 use crate::{Error, tones};
 
 /// A key has 48 bits for the time.
@@ -30,6 +31,9 @@ impl Reader<'_> {
             self.last_root = self.post(room, team, place, post, None)?;
         }
         for (index, reply) in list(post, "replies").iter().enumerate() {
+            if self.is_ours && reply["props"]["rest_of_message"] == true {
+                continue;
+            }
             self.post(
                 room,
                 team,
@@ -87,7 +91,12 @@ impl Reader<'_> {
             .iter()
             .filter(|one| !string(one, "user").is_empty())
             .filter_map(|one| {
-                let emoji = tones::reaction(string(one, "emoji_name"))?;
+                let name = string(one, "emoji_name");
+                let custom = self
+                    .custom_emoji
+                    .contains(name)
+                    .then(|| format!(":{name}:"));
+                let emoji = custom.or_else(|| tones::reaction(name))?;
                 Some(Reaction {
                     person: self.user(string(one, "user")),
                     emoji,
@@ -98,7 +107,7 @@ impl Reader<'_> {
             reactions: reactions.collect(),
             key,
             entry: place.to_owned(),
-            author: self.user(user),
+            author: self.author(user, props),
             at_ms,
             text: self.text(team, post),
             root: root.map(|(key, _)| key),
@@ -113,8 +122,28 @@ impl Reader<'_> {
         Ok(Some((key, at_ms)))
     }
 
+    /// A webhook posts as the person who created it. Here its messages are a bot's, one for each such person.
+    fn author(&mut self, user: &str, props: &Value) -> PersonIndex {
+        let person = self.user(user);
+        let is_hook = payload::text(props, "from_webhook") == "true";
+        if !is_hook || self.contents.people[person].role == Role::Bot {
+            return person;
+        }
+        let name = || first([string(props, "override_username"), "Webhook"]).to_owned();
+        let bot = self
+            .contents
+            .person(&format!("webhook of {}", user.to_lowercase()), name);
+        self.contents.people[bot].role = Role::Bot;
+        bot
+    }
+
     fn text(&self, team: &str, post: &Value) -> String {
-        let mut text = mentions::cleaned(string(post, "message"));
+        let mut text = mentions::cleaned(
+            post["props"]["whole_message"]
+                .as_str()
+                .filter(|_| self.is_ours)
+                .unwrap_or_else(|| string(post, "message")),
+        );
         if !self.is_ours {
             let stretches = mentions::stretches(&text).into_iter();
             text = stretches

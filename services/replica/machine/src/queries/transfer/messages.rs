@@ -60,15 +60,30 @@ pub(super) fn page(
         messages: Vec::new(),
         next: last.map_or(0, |(seq, _)| from_sql(*seq)),
     };
-    let mut bytes = 0;
+    let (mut bytes, mut count) = (0, 0);
     for (seq, _) in candidates.into_iter().filter(|(_, is_wanted)| *is_wanted) {
         let Some(event) = lookup::event_at(connection, room, Seq(from_sql(seq)))? else {
             continue;
         };
-        page.messages.extend(
-            as_of(connection, event, head)?.inspect(|message| bytes += message.encoded_len()),
-        );
-        if bytes >= limits::PAGE_BYTES_MAX || page.messages.len() >= limits::EXPORTED_MESSAGES_MAX {
+        let Some(mut message) = as_of(connection, event, head)? else {
+            continue;
+        };
+        if request.with_replies && message.has_replies {
+            let thread = ExportMessagesRequest {
+                room: request.room,
+                head: request.head,
+                replies_to: message.seq,
+                ..ExportMessagesRequest::default()
+            };
+            message.replies = Some(self::page(connection, &thread)?);
+        }
+        count += 1 + message
+            .replies
+            .as_ref()
+            .map_or(0, |replies| replies.messages.len());
+        bytes += message.encoded_len();
+        page.messages.push(message);
+        if bytes >= limits::PAGE_BYTES_MAX || count >= limits::EXPORTED_MESSAGES_MAX {
             page.next = from_sql(seq);
             break;
         }

@@ -1,0 +1,168 @@
+//! A message as HTML. Signs that the page leaves as they were typed (web/src/markdown) stay here, too.
+//!
+//! Must hold: markup of HTML stays text, nothing is loaded, and a link leads only to the web or to a mail.
+
+use linkify::{LinkFinder, LinkKind};
+use pulldown_cmark::{Event, LinkType, Options, Parser, Tag, TagEnd, html};
+
+const SCHEMES: [&str; 3] = ["https://", "http://", "mailto:"];
+
+pub(super) fn rendered(markdown: &str) -> String {
+    let options = Options::ENABLE_STRIKETHROUGH | Options::ENABLE_TABLES;
+    let mut events: Vec<Event<'_>> = Vec::new();
+    // What was typed up to here is among the events, or is formatting.
+    let mut shown_to = 0;
+    let (mut open, mut is_code) = (Vec::new(), false);
+    for (event, range) in Parser::new_ext(markdown, options).into_offset_iter() {
+        let typed = |from: usize, to: usize| markdown.get(from..to).unwrap_or_default();
+        match event {
+            Event::Start(tag) => {
+                is_code = matches!(tag, Tag::CodeBlock(_));
+                // Nothing counts within an element that is shown as it was typed.
+                let is_inside = open.last() == Some(&None);
+                let tag = kept(tag, &markdown[..range.start], &markdown[range.end..])
+                    .filter(|_| !is_inside);
+                open.push(tag.as_ref().map(Tag::to_end));
+                match tag {
+                    Some(tag) => events.push(Event::Start(tag)),
+                    None if is_inside => {}
+                    None => {
+                        add_text(&mut events, typed(range.start, range.end));
+                        shown_to = range.end;
+                    }
+                }
+            }
+            Event::End(_) => {
+                events.extend(open.pop().flatten().map(Event::End));
+                is_code = false;
+            }
+            _ if open.last() == Some(&None) => {}
+            Event::Text(text) if is_code => events.push(Event::Text(text)),
+            // CommonMark would decode `&amp;`, and drop a backslash before a sign.
+            Event::Text(_) | Event::Html(_) | Event::InlineHtml(_) => {
+                let is_escaped = typed(shown_to, range.start).ends_with('\\')
+                    && !open.contains(&Some(TagEnd::TableCell));
+                add_text(
+                    &mut events,
+                    typed(range.start - usize::from(is_escaped), range.end),
+                );
+                shown_to = range.end;
+            }
+            Event::SoftBreak => events.push(Event::HardBreak),
+            Event::HardBreak => {
+                add_text(&mut events, typed(range.start, range.end).trim());
+                events.push(Event::HardBreak);
+            }
+            other => events.push(other),
+        }
+    }
+    let mut out = String::new();
+    html::push_html(&mut out, with_addresses(events).into_iter());
+    out
+}
+
+/// `None`: the element is shown as it was typed.
+fn kept<'m>(tag: Tag<'m>, before: &str, after: &str) -> Option<Tag<'m>> {
+    let is_in_word = before.ends_with(|c: char| c.is_ascii_alphanumeric())
+        || after
+            .trim_start_matches('.')
+            .starts_with(|c: char| c.is_ascii_alphanumeric());
+    match tag {
+        Tag::HtmlBlock => Some(Tag::Paragraph),
+        Tag::Emphasis | Tag::Strong | Tag::Strikethrough if is_in_word => None,
+        Tag::Link {
+            link_type,
+            dest_url,
+            title,
+            id,
+        }
+        | Tag::Image {
+            link_type,
+            dest_url,
+            title,
+            id,
+        } => SCHEMES
+            .iter()
+            .any(|scheme| dest_url.starts_with(scheme))
+            .then_some(Tag::Link {
+                link_type,
+                dest_url,
+                title,
+                id,
+            }),
+        other => Some(other),
+    }
+}
+
+fn add_text(events: &mut Vec<Event<'_>>, text: &str) {
+    match events.last_mut() {
+        Some(Event::Text(earlier)) if earlier.len() < proto::limits::LINK_BYTES_MAX => {
+            *earlier = format!("{earlier}{text}").into()
+        }
+        _ => events.push(Event::Text(text.to_owned().into())),
+    }
+}
+
+/// Makes links of the addresses that stand in the text.
+fn with_addresses(events: Vec<Event<'_>>) -> Vec<Event<'_>> {
+    let (mut all, mut finder, mut depth) = (Vec::new(), LinkFinder::new(), 0);
+    finder.kinds(&[LinkKind::Url]);
+    for event in events {
+        match &event {
+            Event::Start(Tag::Link { .. } | Tag::CodeBlock(_)) => depth += 1,
+            Event::End(TagEnd::Link | TagEnd::CodeBlock) => depth -= 1,
+            Event::Text(text) if depth == 0 => {
+                for span in finder.spans(text) {
+                    let shown = Event::Text(span.as_str().to_owned().into());
+                    if span.kind().is_some()
+                        && SCHEMES
+                            .iter()
+                            .any(|scheme| span.as_str().starts_with(scheme))
+                    {
+                        let link = Tag::Link {
+                            link_type: LinkType::Autolink,
+                            dest_url: span.as_str().to_owned().into(),
+                            title: "".into(),
+                            id: "".into(),
+                        };
+                        all.extend([Event::Start(link), shown, Event::End(TagEnd::Link)]);
+                    } else {
+                        all.push(shown);
+                    }
+                }
+                continue;
+            }
+            _ => {}
+        }
+        all.push(event);
+    }
+    all
+}
+
+#[cfg(test)]
+mod tests {
+    use super::rendered;
+
+    #[test]
+    fn keeps_what_people_wrote_as_text() {
+        for (written, shown) in [
+            ("**a**\nb", "<strong>a</strong><br />\nb"),
+            ("<script>x</script>", "&lt;script&gt;x&lt;/script&gt;"),
+            ("[*a*](javascript:x) b", "[*a*](javascript:x) b"),
+            (
+                "&amp; \\\\server\\_new 2*3*4 __init__.py",
+                "&amp;amp; \\\\server\\_new 2*3*4 __init__.py",
+            ),
+            (
+                "![a](https://a.example/b.png)",
+                "<a href=\"https://a.example/b.png\">a</a>",
+            ),
+            (
+                "see https://a.example/a_b.",
+                "see <a href=\"https://a.example/a_b\">https://a.example/a_b</a>.",
+            ),
+        ] {
+            assert_eq!(rendered(written), format!("<p>{shown}</p>\n"));
+        }
+    }
+}
