@@ -147,7 +147,11 @@ impl Hub {
                 self.sessions.remove_all_of(user);
                 return;
             }
-            Some(user_event::Kind::ProfileChanged(_)) => {
+            Some(user_event::Kind::ProfileChanged(changed)) => {
+                if changed.erased {
+                    // Its name must not reach anyone who subscribes later.
+                    state.rooms.values_mut().for_each(Room::clear_ring);
+                }
                 self.sessions.remove_all_of(user);
                 for connection in state.record_user_event(user, user_seq) {
                     connection.notify(SessionEvent::Profile(user_seq));

@@ -5,7 +5,9 @@
 
 mod traces;
 
-use proto::v1::{AuditAction, DeleteFile, EraseAccount, ProfileDetails};
+use proto::v1::{
+    AuditAction, DeleteFile, EraseAccount, ProfileChanged, ProfileDetails, user_event,
+};
 use rusqlite::{Connection, params};
 
 use crate::commands::audit;
@@ -130,6 +132,8 @@ impl Context<'_> {
         self.team_changes.groups = true;
         self.store_active(author, user, false)?;
         self.replace_name(user, name)?;
+        let changed = ProfileChanged { erased: true };
+        self.emit_user_event(user, user_event::Kind::ProfileChanged(changed))?;
         self.connection.run(
             "INSERT INTO erased_accounts (user, messages, after_room, after_event, changed_slot, changed_ms)
              SELECT id, ?2, 0, (created_slot << 16) - 1, ?3, ?4 FROM accounts WHERE id = ?1",

@@ -9,7 +9,7 @@ use serde_json::json;
 use super::support::chat::Chat;
 use super::support::clock::DAY_MS;
 use super::support::user::{User, column};
-use super::support::wait::Deadline;
+use super::support::wait::{Deadline, TIMEOUT};
 
 /// Waits until the messages of the room have these texts. That of an expired one is empty.
 async fn until_left(user: &User, room: u64, texts: &[&str]) -> Result<()> {
@@ -113,4 +113,31 @@ async fn removes_an_erased_account_from_all_replicas() -> Result<()> {
     owner.expect(204, &erase, json!({"messages": true})).await?;
     until_left(&owner, GENERAL, &["", "kept"]).await?;
     chat.until_wiped(&texts).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn replays_no_erased_name_to_a_socket_that_resumes() -> Result<()> {
+    let chat = Chat::start().await?;
+    let zebulon = chat.member("Zebulon").await?;
+    // The gateway keeps the recent events of a room while it has a subscriber.
+    let (mut present, mut absent) = (chat.owner.connect().await?, chat.owner.connect().await?);
+    absent
+        .read_to(GENERAL, chat.owner.post(GENERAL, "before").await?, TIMEOUT)
+        .await?;
+    let missed = zebulon.post(GENERAL, "missed").await?;
+    let erase = format!("POST people/{}/erase", zebulon.id);
+    zebulon
+        .expect(204, &erase, json!({"messages": false}))
+        .await?;
+    present
+        .read_to(GENERAL, chat.owner.post(GENERAL, "after").await?, TIMEOUT)
+        .await?;
+
+    absent.connect().await?;
+    absent.read_to(GENERAL, missed, TIMEOUT).await?;
+    assert_eq!(
+        absent.events[&GENERAL][&missed]["author"]["name"],
+        "Former member 2"
+    );
+    Ok(())
 }

@@ -280,7 +280,10 @@ impl Context<'_> {
     }
 
     pub(crate) fn profile_changed(&mut self, user: UserId) -> Result<(), StorageError> {
-        self.emit_user_event(user, user_event::Kind::ProfileChanged(ProfileChanged {}))
+        self.emit_user_event(
+            user,
+            user_event::Kind::ProfileChanged(ProfileChanged::default()),
+        )
     }
 }
 

@@ -157,7 +157,9 @@ fn user_event(row: &Row<'_>) -> Result<(EventId, UserEvent), StorageError> {
                 muted_until_ms: 0,
             })
         }
-        user_event_kind::PROFILE_CHANGED => user_event::Kind::ProfileChanged(ProfileChanged {}),
+        user_event_kind::PROFILE_CHANGED => {
+            user_event::Kind::ProfileChanged(ProfileChanged::default())
+        }
         other => {
             return Err(StorageError::Damaged(format!(
                 "{event:?} has the unknown kind {other}"

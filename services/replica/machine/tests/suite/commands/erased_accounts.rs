@@ -460,6 +460,29 @@ fn ends_the_webhook_of_an_erased_bot() {
     );
 }
 
+/// Property: the events of an erasure can be numbered, however many tokens it ends.
+#[test]
+fn ends_the_tokens_of_all_bots_that_a_token_has_created() {
+    let mut team = Team::new();
+    let parent = CreateToken {
+        token_hash: token(70),
+        scope: TokenScope::All.into(),
+        ..CreateToken::default()
+    };
+    team.applied(ADMIN, Body::CreateToken(parent));
+    for number in 1..limits::TOKENS_PER_PERSON_MAX as u64 {
+        let bot = CreateBot {
+            name: format!("Bot {number}"),
+            token_hash: token(70 + number),
+            parent_hash: token(70),
+        };
+        team.applied(ADMIN, Body::CreateBot(bot));
+    }
+    let applied = team.applied(OWNER, erasure(OWNER, ADMIN, false));
+    assert_eq!(applied.effects.len(), limits::COMMAND_EFFECTS_MAX);
+    assert_eq!(team.reader().session(&token(71)).unwrap().value, None);
+}
+
 /// Property: the replica wipes its log after an erasure that has deleted no message.
 #[test]
 fn counts_as_a_deletion() {
