@@ -23,7 +23,8 @@ const UNKNOWN_EMOJI = "a-very-long-name-of-a-lost-emoji";
 
 const load = (source) => importSlack(cluster, source, "--map", mapping);
 const unreadRooms = ({ page }) => page.locator('[data-testid="room-item"][data-unread="true"]');
-const announced = ({ page }) => page.evaluate(() => window.announced.filter(Boolean));
+const announced = ({ page }) =>
+  page.evaluate(() => window.announced.filter((text) => text !== "" && !text.includes("is typing")));
 
 before(async () => {
   await writeFile(mapping, "Ann,Ann\nBen,Ben\n");

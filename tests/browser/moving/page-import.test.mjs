@@ -170,27 +170,36 @@ test("takes a .jsonl file for one of Mattermost, and makes admins only if asked"
   await expect(olga.page.locator('li[data-person="kim"]').getByTestId("account-role")).toHaveValue("admin");
 });
 
-test("shows the progress of a large import, stops it, and goes on without doubling", async () => {
+test("shows the progress of a large import, which can be stopped, and goes on while its window is closed", async () => {
   const { entries } = largeSlack({ messages: 20_000, rooms: 2, people: 60 });
   await olga.id("open-import").click();
   await olga.id("import-format").selectOption("slack");
   await olga
     .id("import-export-file")
     .setInputFiles(await writeZip(path.join(cluster.data, "large.zip"), entries));
-  // A paused replica holds the import, however fast the machine is.
-  await olga.page.route(/map_bytes/, (route) => cluster.pause("r1").then(() => route.continue()), {
-    times: 1,
-  });
-  const sent = olga.page.waitForRequest(/map_bytes/);
+  const network = await olga.context.newCDPSession(olga.page);
+  const limitUpload = (uploadThroughput) =>
+    network.send("Network.emulateNetworkConditions", {
+      offline: false,
+      latency: 0,
+      downloadThroughput: -1,
+      uploadThroughput,
+    });
+  await network.send("Network.enable");
+  await limitUpload(4_000);
   await olga.id("import-import").click();
   await olga.id("confirm").click();
-  await sent;
-  await result.getByRole("progressbar").waitFor();
+  await expect(olga.id("progress")).toHaveText(/^Uploading\d+%, about \d+ \w+ left$/, { timeout: 60_000 });
+  await checkScreen(olga.page, "import-progress", SIZES);
   await olga.id("import-stop").press("Enter");
   await expect(result).toContainText("Stopped.");
-  await cluster.resume("r1");
+  await limitUpload(-1);
 
-  await run("import");
+  await start("import");
+  await expect(olga.id("progress")).toHaveText(/^(Reading|People|Rooms|History)/);
+  await closeDialog(olga);
+  await olga.id("toast").filter({ hasText: "The import is finished" }).waitFor({ timeout: 180_000 });
+  await olga.id("open-import").click();
   await run("check");
   await expect(countsOf("Messages")).toHaveText(["20,000", "0"]);
   await expect(olga.id("import-verdict")).toContainText("Everything");

@@ -1,8 +1,11 @@
 // What the tests of import, export and retention do on the page.
 
+import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { promisify } from "node:util";
 
+import { CHATTERBOX } from "./cluster.mjs";
 import { expect } from "./expect.mjs";
 
 /** @typedef {import("./page.mjs").Person} Person */
@@ -12,15 +15,11 @@ export const SIZES = { phone: [360, 740], desktop: [1280, 800] };
 
 /**
  * Imports as an operator does. `source` is a builder of `exports/`.
- * @type {(cluster: Cluster, source: {writeZip(file: string): Promise<string>}, ...options: string[]) => Promise<string>}
+ * @type {(cluster: Cluster, source: {writeZip(file: string): Promise<string>}, ...options: string[]) => Promise<void>}
  */
 export async function importSlack(cluster, source, ...options) {
-  return cluster.ctl(
-    "import",
-    "slack",
-    await source.writeZip(path.join(cluster.data, "slack.zip")),
-    ...options,
-  );
+  const file = await source.writeZip(path.join(cluster.data, "slack.zip"));
+  await promisify(execFile)(CHATTERBOX, ["import", "slack", file, "--data", cluster.data, ...options]);
 }
 
 /** Returns the file that `act` makes the browser save. @type {(person: Person, act: () => Promise<void>) => Promise<{name: string, bytes: Buffer}>} */

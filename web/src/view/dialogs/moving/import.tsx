@@ -36,7 +36,9 @@ export function Import(): VNode {
   const hasStarted = useSignal(false);
   useLayoutEffect(() => {
     // The progress and the result are below the form, and on a phone below the screen.
-    if (hasStarted.value) result.current?.focus();
+    if (!hasStarted.value) return;
+    result.current?.focus({ preventScroll: true });
+    result.current?.scrollIntoView({ block: "start" });
   }, [isRunning]);
   const start = async (request: ImportRequest): Promise<void> => {
     hasStarted.value = true;
