@@ -77,7 +77,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description Makes a room read-only, or restores it. */
@@ -106,7 +106,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /**
@@ -564,7 +564,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description `POST /api/v1/me/deactivate`. */
@@ -604,7 +604,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description Opens the direct room of the user and these people; creates it if necessary. */
@@ -696,7 +696,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description A new leader was elected. */
@@ -1179,7 +1179,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description The client reads too slowly and missed events: see `resume`. */
@@ -1241,7 +1241,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description `POST /api/v1/me/providers/{id}`: links the caller to an entry of a directory. */
@@ -1297,7 +1297,7 @@ export interface components {
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
             cid: string;
             email: string;
-            /** @description Of the mail, such as `de`. */
+            /** @description The language of the mail, such as `de`. */
             language?: string;
             /**
              * @description The role of an account: docs/protocol.md, section 1.2, has the permissions. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
@@ -1432,7 +1432,7 @@ export interface components {
             taken_away_by?: components["schemas"]["UserId"];
             /** @description The reply is read by the marker of its thread instead of the room's. */
             thread_only?: boolean;
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         MessageReference: {
@@ -1514,7 +1514,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /**
@@ -1633,6 +1633,8 @@ export interface components {
             active: boolean;
             /** @description As in `Me`. */
             colour: number;
+            /** @description The account is erased, and cannot be activated again. */
+            erased?: boolean;
             id: components["schemas"]["UserId"];
             /** @description The current name. */
             name: string;
@@ -1699,7 +1701,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         PongServerFrame: {
@@ -1782,7 +1784,7 @@ export interface components {
             /** @description The first sign-in of an unknown person creates an account. */
             creates_accounts: boolean;
             /**
-             * @description Of people to whom `roles` gives none.
+             * @description The role of people to whom `roles` gives none.
              * @enum {unknown}
              */
             default_role: components["schemas"]["AccountRole"];
@@ -1845,7 +1847,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description `author` removed a reaction. With an empty `emoji`: the previews or files of the message have changed. */
@@ -1863,7 +1865,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description Moves the user's read marker. */
@@ -1994,7 +1996,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description Renames a room. */
@@ -2024,7 +2026,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @enum {string} */
@@ -2079,7 +2081,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description Replays the rooms again after `lag`. */
@@ -2180,7 +2182,7 @@ export interface components {
                 /** @description The first sign-in of an unknown person creates an account. */
                 creates_accounts: boolean;
                 /**
-                 * @description Of people to whom `roles` gives none. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
+                 * @description The role of people to whom `roles` gives none. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
                  * @enum {string}
                  */
                 default_role: "member" | "guest";
@@ -2303,7 +2305,7 @@ export interface components {
             unread?: boolean;
         };
         /**
-         * @description Who must have a second factor. `admins`: Owners and admins.
+         * @description The people who must have a second factor. `admins`: Owners and admins.
          * @enum {string}
          */
         SecondFactorRule: "optional" | "all" | "admins";
@@ -2404,14 +2406,14 @@ export interface components {
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
             cid: string;
             policy: {
-                /** @description Whom to ask for help. Every visitor can read it. */
+                /** @description The contact for help. Every visitor can read it. */
                 help: string;
                 /** @description It also ends after this long without activity: 0 for never, or at least 5. */
                 idle_minutes: number;
                 /** @description `false`: only owners sign in with a password of the chat, and no one signs up. */
                 passwords: boolean;
                 /**
-                 * @description Who must have a second factor. `admins`: Owners and admins.
+                 * @description The people who must have a second factor. `admins`: Owners and admins.
                  * @enum {string}
                  */
                 second_factor: "optional" | "all" | "admins";
@@ -2447,7 +2449,7 @@ export interface components {
         SignInMethod: "password" | "totp" | "recovery_code" | "passkey" | "provider";
         /** @description Answers `GET /api/v1/sign-in/methods`. */
         SignInMethods: {
-            /** @description Whom to ask for help; may be empty. */
+            /** @description The contact for help; may be empty. */
             help: string;
             /** @description Whether this chat sends mails. */
             mail: boolean;
@@ -2455,11 +2457,11 @@ export interface components {
             passkeys: boolean;
             /** @description Whether accounts other than owners can use a password of the chat. */
             passwords: boolean;
-            /** @description Those that are enabled. */
+            /** @description The providers that are enabled. */
             providers: components["schemas"]["ProviderName"][];
         };
         SignInPolicy: {
-            /** @description Whom to ask for help. Every visitor can read it. */
+            /** @description The contact for help. Every visitor can read it. */
             help: string;
             /** @description It also ends after this long without activity: 0 for never, or at least 5. */
             idle_minutes: number;
@@ -2673,7 +2675,7 @@ export interface components {
                 /** @description The first sign-in of an unknown person creates an account. */
                 creates_accounts: boolean;
                 /**
-                 * @description Of people to whom `roles` gives none. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
+                 * @description The role of people to whom `roles` gives none. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
                  * @enum {string}
                  */
                 default_role: "member" | "guest";
@@ -2810,7 +2812,7 @@ export interface components {
             slot: components["schemas"]["Slot"];
             /** @description Empty if it was removed. */
             topic: string;
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description Answers `POST /api/v1/me/totp-secret`. Nothing is stored before `PUT /api/v1/me/totp`. */
@@ -2902,7 +2904,7 @@ export interface components {
             seq: components["schemas"]["Seq"];
             /** @description Its position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, for display only. */
+            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
             ts: number;
         };
         /** @description Answers `GET /api/v1/unread`. */

@@ -4,7 +4,7 @@ use std::io::{self, BufWriter, Write};
 
 use aide::axum::ApiRouter;
 use axum::extract::{FromRef, Path, State};
-use axum::http::{HeaderValue, StatusCode, header};
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use schemars::JsonSchema;
@@ -19,12 +19,12 @@ use crate::features::later;
 use crate::shared::auth::Identity;
 use crate::shared::describe::{Describe as _, api_routes};
 use crate::shared::errors::Error;
-use crate::shared::extract::{Admin, Caller, Params, READ, TrustedOrigin, path_id};
+use crate::shared::extract::{Admin, Caller, Params, READ, path_id};
 use crate::shared::limits::{EXPORT_PIECE_BYTES, EXPORT_WAIT_TIMEOUT};
 use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::reads::Page;
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{ConfirmationNeeded, NotFound, NotMember, Overloaded};
+use frames::ErrorCode::{ConfirmationNeeded, ForbiddenOrigin, NotFound, NotMember, Overloaded};
 use frames::ids::{RoomId, Seq, Slot};
 
 const ZIP: &str = "application/zip";
@@ -37,9 +37,9 @@ where
     api_routes! {
         tag "workspace";
         get "/api/v1/export" => team, "export", "The chat with its files, in Mattermost's bulk format",
-            |op| op.responds(200, "A ZIP", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, Overloaded]);
+            |op| op.responds(200, "A ZIP", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
         get "/api/v1/me/export" => own, "exportOwnData", "The caller's profile, messages and files",
-            |op| op.without(&["private"]).responds(200, "A ZIP", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, Overloaded]);
+            |op| op.without(&["private"]).responds(200, "A ZIP", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
         get "/api/v1/rooms/{id}/export" => room, "exportRoom", "A room as one page to read",
             |op| op.responds(200, "A file of HTML", &["text/html"]).fails(&[NotFound, NotMember, Overloaded]);
     }
@@ -63,11 +63,12 @@ struct RoomParams {
 
 async fn team(
     State(transfers): State<Transfers>,
-    _: TrustedOrigin,
+    headers: HeaderMap,
     Admin(admin): Admin,
     client: ClientAddress,
     Params(params): Params<ExportParams>,
 ) -> Result<Response, Error> {
+    require_own_page(&headers)?;
     let link = Link::open(
         &transfers,
         &admin,
@@ -94,11 +95,12 @@ async fn team(
 
 async fn own(
     State(transfers): State<Transfers>,
-    _: TrustedOrigin,
+    headers: HeaderMap,
     Caller(caller): Caller,
     client: ClientAddress,
     Params(params): Params<ExportParams>,
 ) -> Result<Response, Error> {
+    require_own_page(&headers)?;
     let link = Link::open(&transfers, &caller, client, EVERYONE).await?;
     transfers.auth.require_confirmed(&caller).await?;
     if params.probe {
@@ -212,6 +214,17 @@ impl Transfers {
             }
         });
         Ok(response)
+    }
+}
+
+/// No other website may start an export, which costs much and is in the audit log. A download has no `Origin`.
+fn require_own_page(headers: &HeaderMap) -> Result<(), Error> {
+    match headers.get("sec-fetch-site").map(HeaderValue::as_bytes) {
+        Some(b"cross-site" | b"same-site") => Err(Error::new(
+            ForbiddenOrigin,
+            "start the export on the chat's own page",
+        )),
+        _ => Ok(()),
     }
 }
 
