@@ -181,26 +181,28 @@ function FileField({ label, testid, accept, action, hint, file, change }: FileFi
         <ChooseFile testid={testid} accept={accept} chosen={change}>
           {action}
         </ChooseFile>
-        <span role="status">
+        <div class="moving-chosen">
+          <span role="status">
+            {file !== undefined && (
+              <>
+                <bdi>{file.name}</bdi> <span class="hint">{sizeText(file.size)}</span>
+              </>
+            )}
+          </span>
           {file !== undefined && (
-            <>
-              <bdi>{file.name}</bdi> <span class="hint">{sizeText(file.size)}</span>
-            </>
+            <IconButton
+              label={movingWords.value.importing.remove(file.name)}
+              testid={`${testid}-remove`}
+              onClick={() => {
+                // This button disappears with the focus in it.
+                row.current?.querySelector("button")?.focus();
+                change(undefined);
+              }}
+            >
+              <CloseIcon />
+            </IconButton>
           )}
-        </span>
-        {file !== undefined && (
-          <IconButton
-            label={movingWords.value.importing.remove(file.name)}
-            testid={`${testid}-remove`}
-            onClick={() => {
-              // This button disappears with the focus in it.
-              row.current?.querySelector("button")?.focus();
-              change(undefined);
-            }}
-          >
-            <CloseIcon />
-          </IconButton>
-        )}
+        </div>
       </div>
       <p class="hint">{hint}</p>
     </fieldset>
