@@ -80,7 +80,7 @@ test("closes when another admin takes the role away", async () => {
 test("is readable on a phone and a desktop, light and dark", async () => {
   for (const section of SECTIONS) {
     await olga.id(`open-${section}`).click();
-    await olga.page.locator(".sections-content :is(li, dd, input, .browse-empty)").first().waitFor();
+    await olga.page.locator(".sections-content :is(li, dd, input:not([hidden]), .browse-empty)").first().waitFor();
     await checkScreen(olga.page, `administration-${section}`, SIZES);
   }
 });
