@@ -236,9 +236,10 @@ mod tests {
         }
     }
 
+    /// Without the pages of the program itself, which come and go with the load of the machine.
     fn resident_kib() -> u64 {
         let status = std::fs::read_to_string("/proc/self/status").unwrap();
-        let line = status.lines().find(|line| line.starts_with("VmRSS:"));
+        let line = status.lines().find(|line| line.starts_with("RssAnon:"));
         let kib = line.unwrap().split_whitespace().nth(1);
         kib.unwrap().parse().unwrap()
     }
