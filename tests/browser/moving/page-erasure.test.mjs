@@ -38,7 +38,9 @@ test("an admin must say what happens to the messages, which then stay without th
   await olga.id("erase-keep").check();
   await olga.id("erase-confirm").click();
   await expect(person("Ben")).toHaveCount(0);
-  await expect(olga.id("accounts")).toContainText(/Former member \d+/);
+  const former = olga.id("accounts").locator('li[data-person^="Former member"]');
+  await expect(former).toContainText("erased");
+  await expect(former.getByRole("button")).toHaveCount(0);
   await checkScreen(olga.page, "erased-account", SIZES);
   await ben.id("sign-in-name").waitFor();
 

@@ -187,6 +187,7 @@ export const de: MovingWords = {
   },
   erasure: {
     open: "Löschen",
+    mark: "gelöscht",
     title: (name) => `Konto von ${name} löschen`,
     warning:
       "Das lässt sich nicht rückgängig machen. Das Konto kann sich nie wieder anmelden und erscheint als ehemaliges Mitglied. Profil, Foto, E-Mail-Adressen, Erinnerungen sowie gespeicherte und geplante Nachrichten werden gelöscht.",

@@ -184,6 +184,7 @@ export const en = {
   },
   erasure: {
     open: "Erase",
+    mark: "erased",
     title: (name: string): string => `Erase the account of ${name}`,
     warning:
       "This can't be undone. The account can never sign in again, and is shown as a former member. Its profile, photo, email addresses, reminders, and saved and scheduled messages are deleted.",

@@ -41,7 +41,8 @@ export function PersonRow({ person, is_only_owner }: PersonRowProps) {
   const { erasure } = movingWords.value;
   const me = workspace.me.value;
   const { id, name, active, role } = person;
-  const may_manage = me.role === "owner" || (me.role === "admin" && rank(role) > rank("admin"));
+  const outranks = me.role === "owner" || (me.role === "admin" && rank(role) > rank("admin"));
+  const may_manage = outranks && !person.erased;
   const is_bot = role === "bot";
 
   const change = async (request: { role: AccountRole } | { active: boolean }) => {
@@ -83,7 +84,7 @@ export function PersonRow({ person, is_only_owner }: PersonRowProps) {
       <Avatar id={id} name={name} colour={person.colour} />
       <span class="people-name">
         <bdi>{name}</bdi>
-        {!active && <span class="hint"> {text.inactive}</span>}
+        {!active && <span class="hint"> {person.erased ? erasure.mark : text.inactive}</span>}
       </span>
       {/* Only some rows have it, so it stands before the columns that all rows share. */}
       {!isPhone.value && photoButton}
