@@ -142,7 +142,7 @@ export const de: MovingWords = {
       "Passwörter sind aus, also melden sich diese Personen über einen Anbieter an, der ihre E-Mail-Adresse kennt.",
   },
   exporting: {
-    lead: "Lade den Chat herunter, wie er jetzt ist: Personen, öffentliche Räume, Nachrichten und Dateien in einer ZIP-Datei. Chatterbox und Mattermost können sie importieren. Jeder Export steht im Protokoll.",
+    lead: "Lade den Chat herunter, wie er jetzt ist: Personen, öffentliche Räume, Nachrichten und Dateien in einer ZIP-Datei im Bulk-Format von Mattermost. Jeder Export steht im Protokoll.",
     withPrivate: "Private Räume und Direktnachrichten einschließen",
     privateHint: "Die Datei enthält dann die privaten Unterhaltungen aller, auch die ohne dich.",
     onlyOwners: "Nur Hauptadmins können private Räume und Direktnachrichten exportieren.",

@@ -140,7 +140,7 @@ export const en = {
       "Passwords are off, so these people sign in through a provider that knows their email address.",
   },
   exporting: {
-    lead: "Download the chat as it is now: people, public rooms, messages and files, in one ZIP file. Chatterbox and Mattermost can import it. The audit log records each export.",
+    lead: "Download the chat as it is now: people, public rooms, messages and files, in one ZIP file in the bulk format of Mattermost. The audit log records each export.",
     withPrivate: "Include private rooms and direct messages",
     privateHint: "The file then holds everyone's private conversations, also those that you aren't part of.",
     onlyOwners: "Only owners can export private rooms and direct messages.",
