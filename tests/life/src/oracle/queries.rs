@@ -300,6 +300,7 @@ impl Inspection<'_> {
                 head: self.random.pick(&[message.seq, u64::MAX]),
                 after: self.cursor().unwrap_or(0),
                 replies_to: self.random.pick(&[0, 0, message.seq]),
+                with_replies: self.random.per_mille(500),
                 with_files: self.random.per_mille(200),
                 author: self.random.pick(&[0, 0, message.author]),
             }));
