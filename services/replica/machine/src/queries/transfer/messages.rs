@@ -82,6 +82,15 @@ pub(super) fn page(
             .as_ref()
             .map_or(0, |replies| replies.messages.len());
         bytes += message.encoded_len();
+        // A message with its replies can be as large as a page, and two pages do not fit into a response.
+        if let Some(last) = page
+            .messages
+            .last()
+            .filter(|_| bytes > limits::PAGE_BYTES_MAX)
+        {
+            page.next = last.seq;
+            break;
+        }
         page.messages.push(message);
         if bytes >= limits::PAGE_BYTES_MAX || count >= limits::EXPORTED_MESSAGES_MAX {
             page.next = from_sql(seq);

@@ -140,6 +140,34 @@ fn reads_each_message_once_in_bounded_pages() {
 }
 
 #[test]
+fn adds_the_first_replies_without_doubling_a_page() {
+    let mut team = Team::new();
+    let large = "x".repeat(limits::MESSAGE_BYTES_MAX);
+    for (root, count) in [(1000, 120), (2000, 140)] {
+        team.import(GENERAL, [said(root, ANN, "a question")]);
+        for key in root + 1..=root + count {
+            team.import(
+                GENERAL,
+                [entry(key, BEN, root, Kind::Message(text(&large)))],
+            );
+        }
+    }
+    let request = ExportMessagesRequest {
+        with_replies: true,
+        ..at(u64::MAX)
+    };
+    let threads = pages(&team, request)
+        .into_iter()
+        .filter(|page| !page.is_empty())
+        .map(|page| {
+            let [root] = <[_; 1]>::try_from(page).unwrap();
+            let replies = root.replies.unwrap();
+            (replies.messages.len(), replies.next != 0)
+        });
+    assert_eq!(threads.collect::<Vec<_>>(), [(120, false), (127, true)]);
+}
+
+#[test]
 fn lists_the_messages_with_files_and_their_content() {
     let mut team = Team::new();
     let files = ["a.pdf", "b.pdf"].map(|name| team.fixture.uploaded(ANN, name));
