@@ -1,5 +1,6 @@
 //! Imports an export, tries that, or checks it. All three walk the same entries, so they cannot disagree.
 
+mod access;
 mod entries;
 mod fetch;
 mod history;
@@ -97,6 +98,8 @@ struct Run<'a> {
     archive: &'a Archive,
     contents: &'a Contents,
     plan: Plan,
+    /// For each room, whether no earlier run has imported it. Its keys then need no lookup.
+    is_new: Vec<bool>,
     report: ImportReport,
     progress: Progress<'a>,
 }
@@ -126,6 +129,7 @@ pub fn run(
     }
     let report = plan.report(&contents);
     let mut run = Run {
+        is_new: plan.rooms.iter().map(|room| !room.is_known).collect(),
         cluster,
         options,
         archive: &archive,
@@ -134,8 +138,6 @@ pub fn run(
         report,
         progress,
     };
-    // The keys of a room that this run creates need no lookup.
-    let are_new: Vec<bool> = run.plan.rooms.iter().map(|room| !room.is_known).collect();
     match options.mode {
         Mode::Import => {
             cluster::record(cluster, Kind::Import, source)?;
@@ -144,6 +146,7 @@ pub fn run(
         Mode::Check => run.note_missing_people_and_rooms()?,
         Mode::DryRun => {}
     }
+    run.deactivations()?;
     run.pictures()?;
     let step = if options.mode == Mode::Import {
         ImportStep::History
@@ -151,13 +154,13 @@ pub fn run(
         ImportStep::Checking
     };
     run.progress.begin(step, contents.spool.messages)?;
-    for (room, is_new) in are_new.into_iter().enumerate() {
+    for room in 0..contents.rooms.len() {
         let name = run.plan.shown_name(&contents, room).to_owned();
         run.report.by_room.push(ImportRoomReport {
             name,
             ..ImportRoomReport::default()
         });
-        run.history(room, is_new)?;
+        run.history(room)?;
     }
     let report = counted(run.report, &contents, options.mode)?;
     Ok(Finished { report, contents })

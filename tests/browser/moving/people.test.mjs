@@ -259,3 +259,28 @@ test("a person with an address claims the account alone, as if the password were
   assert.equal(await useLink(secretIn(await mail.next())), 200);
   assert.equal(await team.visitor().signIn("Solo", PASSWORD), "signed_in");
 });
+
+test("a later export ends the access that has ended in Slack, before newer messages arrive", async () => {
+  const slack = new SlackExport("leaving");
+  const [stays, removed, gone] = ["Stays", "Removed", "Gone"].map((name) => slack.user(name));
+  const board = slack.group("board-of-leaving", [stays, removed, gone]);
+  slack.post(board, stays, `before, <@${gone.id}>`);
+  await team.import(slack);
+  const reader = await team.claim("Removed");
+  const room = await reader.room("board-of-leaving");
+
+  board.members = [stays.id, gone.id];
+  gone.deleted = true;
+  slack.post(board, stays, "after");
+  const changes = ({ findings }) => findings.filter((one) => one.reason === "access").map((one) => one.entry);
+  assert.deepEqual(changes(await team.import(slack, "--dry-run")), ["Gone", "Removed"]);
+  assert.deepEqual(await reader.texts(room), ["before, @Gone"]);
+  assert.deepEqual(changes(await team.import(slack)), ["Gone", "Removed"]);
+  assert.notEqual((await reader.send("GET", `/rooms/${room.id}/events`)).status, 200);
+  const unclaimed = (await owner.ok("GET", "/unclaimed")).people.map((one) => one.name);
+  assert.deepEqual([unclaimed.includes("Stays"), unclaimed.includes("Gone")], [true, false]);
+
+  await owner.ok("POST", `/people/${(await owner.person("Gone")).id}/erase`, { cid: crypto.randomUUID() });
+  const checked = await team.import(slack, "--check");
+  assert.deepEqual([checked.missing, changes(checked)], [0, []]);
+});

@@ -832,7 +832,7 @@ export interface components {
             what: "finding";
         };
         /** @enum {string} */
-        FindingReason: "event" | "not_a_message" | "unknown_room" | "malformed" | "limit" | "picture_unusable" | "file_not_included" | "file_deleted" | "file_withheld" | "file_too_large" | "fetch_failed" | "missing" | "differs" | "shortened";
+        FindingReason: "event" | "not_a_message" | "unknown_room" | "malformed" | "limit" | "picture_unusable" | "file_not_included" | "file_deleted" | "file_withheld" | "file_too_large" | "fetch_failed" | "missing" | "differs" | "shortened" | "access";
         /** @description Follows or leaves a thread. */
         FollowClientFrame: {
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */

@@ -14,6 +14,7 @@ pub(super) fn summary(command: &Import) -> Value {
         Some(Step::AppendFile(append)) => json!({"file": append.file, "offset": append.offset}),
         Some(Step::DeleteFile(delete)) => json!({"deleted_file": delete.file}),
         Some(Step::Picture(picture)) => json!({"picture": picture.key}),
+        Some(Step::Deactivate(_)) => json!({"deactivated": owner}),
         None => json!({}),
     }
 }

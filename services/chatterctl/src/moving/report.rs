@@ -141,6 +141,7 @@ fn describe(finding: &ImportFinding) -> String {
         FindingReason::Missing => "missing",
         FindingReason::Differs => "differs",
         FindingReason::Shortened => "shortened",
+        FindingReason::Access => "access has changed",
     };
     let parts = [finding.room.as_str(), &finding.entry, what, &finding.detail];
     visible(

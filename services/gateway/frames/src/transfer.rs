@@ -141,6 +141,7 @@ pub enum FindingReason {
     Missing,
     Differs,
     Shortened,
+    Access,
 }
 
 /// Answers `GET /api/v1/unclaimed`.

@@ -282,12 +282,16 @@ impl Team {
             .iter()
             .map(|name| json!({"name": name, "roles": format!("channel_{rank}")}))
             .collect();
+        // Some versions of Mattermost take a member of a team without channels for a guest, and stop.
+        let teams = (!rooms.is_empty() || rank == "guest").then(
+            || json!([{"name": self.team, "roles": format!("team_{rank}"), "channels": channels}]),
+        );
         self.account(person, json!({
             "email": if person.address.is_empty() { format!("{}{NO_ADDRESS}", self.username(person.user)) } else { person.address.clone() },
             "nickname": person.name,
             "position": person.details.as_ref().map_or("", |details| &details.title),
             "roles": roles,
-            "teams": [{"name": self.team, "roles": format!("team_{rank}"), "channels": channels}],
+            "teams": teams,
         }))
     }
 
@@ -377,7 +381,7 @@ impl Team {
         });
         json!({
             "user": self.username(message.author),
-            "message": self.with_usernames(&message.body),
+            "message": self.with_usernames(&message.body.replace('\0', "")),
             "create_at": message.at_ms,
             "edit_at": message.edited_ms,
             "is_pinned": message.pinned,

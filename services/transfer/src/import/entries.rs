@@ -10,7 +10,7 @@ use proto::v1::import_entry::Kind;
 use proto::v1::{ImportEntry, ImportedMessage};
 
 use super::Run;
-use super::plan::line;
+use super::plan::{Target, line};
 use crate::Error;
 use crate::source::keys::Key;
 use crate::source::{Access, Attachment, Message, RoomIndex, mentions};
@@ -24,8 +24,8 @@ pub(super) struct Item<'m> {
     pub(super) files: &'m [Attachment],
     /// It continues a message that is too long for one.
     pub(super) is_continuation: bool,
-    /// An earlier export may have had another text, which an edit replaces.
-    pub(super) is_edited: bool,
+    /// The cluster may rightly have another text: one that an edit replaces, or with the name of an erased account.
+    pub(super) may_differ: bool,
 }
 
 impl<'m> Item<'m> {
@@ -51,9 +51,13 @@ impl<'m> Item<'m> {
             place,
             files: &[],
             is_continuation: false,
-            is_edited: false,
+            may_differ: false,
         }
     }
+}
+
+pub(super) fn member_key(person: &Target) -> Key {
+    Key::new(0, &[b"member", person.key.as_bytes()])
 }
 
 impl<'a> Run<'a> {
@@ -79,38 +83,53 @@ impl<'a> Run<'a> {
         }))
     }
 
-    /// The entries that come after the messages, so that no page has to follow the history as it arrives.
-    pub(super) fn members_and_archiving(&self, index: RoomIndex) -> Vec<Item<'a>> {
+    /// Members join before the messages. Those whose accounts are in use join after them, so that no page has to
+    /// follow the history as it arrives.
+    pub(super) fn members(&self, index: RoomIndex, are_in_use: bool) -> Vec<Item<'a>> {
         let room = &self.contents.rooms[index];
+        let at_ms = room
+            .created_ms
+            .filter(|_| !are_in_use && self.is_new[index])
+            .unwrap_or_default();
         let members = room
             .members
             .iter()
             .filter(|_| self.plan.access[index] != Access::Direct)
-            .map(|member| {
+            .filter_map(|member| {
                 let (target, name) = (
                     &self.plan.people[*member],
                     &self.contents.people[*member].name,
                 );
-                Item::new(
-                    Key::new(0, &[b"member", target.key.as_bytes()]),
-                    target.id,
-                    0,
-                    None,
-                    Kind::Member(true),
-                    name,
-                )
+                let is_in_use = self
+                    .plan
+                    .account(target.id)
+                    .is_some_and(|account| !account.is_unclaimed);
+                (is_in_use == are_in_use).then(|| {
+                    Item::new(
+                        member_key(target),
+                        target.id,
+                        at_ms,
+                        None,
+                        Kind::Member(true),
+                        name,
+                    )
+                })
             });
-        let archiving = Item::new(
-            Key::new(0, &[b"archive"]),
-            self.plan.creator(room),
-            0,
-            None,
-            Kind::Archive(true),
-            "room",
-        );
-        members
-            .chain(room.is_archived.then_some(archiving))
-            .collect()
+        members.collect()
+    }
+
+    pub(super) fn archiving(&self, index: RoomIndex) -> Option<Item<'a>> {
+        let (room, key) = (&self.contents.rooms[index], Key::new(0, &[b"archive"]));
+        room.is_archived.then(|| {
+            Item::new(
+                key,
+                self.plan.creator(room),
+                0,
+                None,
+                Kind::Archive(true),
+                "room",
+            )
+        })
     }
 
     /// `pins`: those of the room so far.
@@ -127,6 +146,12 @@ impl<'a> Run<'a> {
             &self.plan.person_names,
             &self.plan.room_names,
         );
+        let is_erased = |person: usize| {
+            self.plan
+                .account(self.plan.people[person].id)
+                .is_some_and(|account| account.is_erased)
+        };
+        let names_erased = mentions::people_in(&message.text).any(is_erased);
         let texts = if text.len() > MESSAGE_BYTES_MAX {
             split(&text, usize::MAX)
         } else {
@@ -163,7 +188,7 @@ impl<'a> Run<'a> {
             items.push(Item {
                 files: files.next().unwrap_or_default(),
                 is_continuation: part > 0,
-                is_edited: edit.is_some(),
+                may_differ: edit.is_some() || names_erased,
                 ..Item::new(
                     key,
                     author,
@@ -173,7 +198,10 @@ impl<'a> Run<'a> {
                     place,
                 )
             });
-            items.extend(edit);
+            items.extend(edit.map(|edit| Item {
+                may_differ: names_erased,
+                ..edit
+            }));
         }
         for (count, reaction) in (0..).zip(&message.reactions) {
             if count >= REACTIONS_PER_MESSAGE_MAX {

@@ -20,6 +20,7 @@ use super::uploads::Lack;
 use super::{Mode, Run};
 use crate::Error;
 use crate::limits::STEP_BYTES_MAX;
+use crate::source::keys::Key;
 use crate::source::spool::Cursor;
 use crate::source::{Attachment, RoomIndex};
 
@@ -33,16 +34,18 @@ struct Pending {
 }
 
 impl Run<'_> {
-    pub(super) fn history(&mut self, room: RoomIndex, is_new: bool) -> Result<(), Error> {
+    pub(super) fn history(&mut self, room: RoomIndex) -> Result<(), Error> {
         let mut pending = Pending {
             room,
             ..Pending::default()
         };
-        self.settle(
-            &mut pending,
-            is_new,
-            self.topic(room)?.into_iter().collect(),
-        )?;
+        let mut first = Vec::from_iter(self.topic(room)?);
+        first.extend(
+            self.departures(room)?
+                .into_iter()
+                .chain(self.members(room, false)),
+        );
+        self.settle(&mut pending, first)?;
         let (mut cursor, mut pins) = (Cursor::default(), 0);
         loop {
             let (page, mut items) = (self.contents.spool.page(room, &mut cursor)?, Vec::new());
@@ -58,23 +61,26 @@ impl Run<'_> {
                 all.reactions += message.reactions.len() as u64;
                 all.files += message.files.len() as u64;
             }
-            self.settle(&mut pending, is_new, items)?;
+            self.settle(&mut pending, items)?;
         }
-        self.settle(&mut pending, is_new, self.members_and_archiving(room))?;
+        let last = self
+            .members(room, true)
+            .into_iter()
+            .chain(self.archiving(room));
+        self.settle(&mut pending, last.collect())?;
         self.flush(&mut pending)
     }
 
-    fn settle(
-        &mut self,
-        pending: &mut Pending,
-        is_new: bool,
-        items: Vec<Item<'_>>,
-    ) -> Result<(), Error> {
+    /// What the room has of each key.
+    pub(super) fn find(&self, room: RoomIndex, keys: &[Key]) -> Result<Vec<FoundEntry>, Error> {
         let mut found = Vec::new();
-        for some in items.chunks(IMPORT_KEYS_REQUESTED_MAX).filter(|_| !is_new) {
+        for some in keys
+            .chunks(IMPORT_KEYS_REQUESTED_MAX)
+            .filter(|_| !self.is_new[room])
+        {
             let (room, keys) = (
-                self.plan.rooms[pending.room].id,
-                some.iter().map(|item| item.key.to_vec()).collect(),
+                self.plan.rooms[room].id,
+                some.iter().map(|key| key.to_vec()).collect(),
             );
             match self
                 .cluster
@@ -86,7 +92,15 @@ impl Run<'_> {
                 _ => return Err(Error::wrong_answer()),
             }
         }
-        found.resize_with(items.len(), FoundEntry::default);
+        found.resize_with(keys.len(), FoundEntry::default);
+        Ok(found)
+    }
+
+    fn settle(&mut self, pending: &mut Pending, items: Vec<Item<'_>>) -> Result<(), Error> {
+        let found = self.find(
+            pending.room,
+            &items.iter().map(|item| item.key).collect::<Vec<Key>>(),
+        )?;
         for (item, found) in items.into_iter().zip(found) {
             let messages = u64::from(
                 matches!(item.entry.kind, Some(Kind::Message(_))) && !item.is_continuation,
@@ -121,7 +135,9 @@ impl Run<'_> {
             }
             Some(Kind::Edit(_)) => "edit",
             Some(Kind::Pin(_)) => "pin",
-            Some(Kind::Member(_)) => "member",
+            Some(Kind::Member(true)) => "member",
+            // It has a finding of its own.
+            Some(Kind::Member(false)) => return self.push(pending, item.entry),
             Some(Kind::Topic(_)) => "topic",
             Some(Kind::Archive(_)) => "archiving",
             Some(Kind::File(_)) | None => "file",
@@ -158,7 +174,7 @@ impl Run<'_> {
         found: FoundEntry,
     ) -> Result<(), Error> {
         let text = match &item.entry.kind {
-            Some(Kind::Message(message)) if !item.is_edited => Some(&message.body),
+            Some(Kind::Message(message)) => Some(&message.body),
             Some(Kind::Edit(body)) => Some(body),
             _ => None,
         };
@@ -166,7 +182,11 @@ impl Run<'_> {
             found.author != item.entry.author
                 || digest(&SHA256, text.as_bytes()).as_ref() != found.text_sha256
         };
-        if self.options.mode == Mode::Check && found.has_text && text.is_some_and(differs) {
+        if self.options.mode == Mode::Check
+            && found.has_text
+            && !item.may_differ
+            && text.is_some_and(differs)
+        {
             self.contents.note(
                 Some(pending.room),
                 item.place,

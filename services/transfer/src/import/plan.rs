@@ -10,7 +10,8 @@ use proto::v1::import::Step;
 use proto::v1::transfer_request::Kind as Request;
 use proto::v1::transfer_response::Kind as Response;
 use proto::v1::{
-    ImportPerson, ImportRoom, ImportedKey, Outline, OutlinePerson, PlanNamesRequest, Role,
+    ImportPerson, ImportRoom, ImportedKey, Outline, OutlinePerson, OutlineRoom, PlanNamesRequest,
+    Role,
 };
 
 use super::{Options, mapping};
@@ -188,6 +189,16 @@ impl Plan {
             self.room_names[at] = name;
         }
         Ok(())
+    }
+
+    pub(super) fn account(&self, id: u64) -> Option<&OutlinePerson> {
+        let all = &self.outline.people;
+        all.get(all.binary_search_by_key(&id, |one| one.user).ok()?)
+    }
+
+    pub(super) fn room(&self, id: u64) -> Option<&OutlineRoom> {
+        let all = &self.outline.rooms;
+        all.get(all.binary_search_by_key(&id, |one| one.room).ok()?)
     }
 
     /// A direct room has no name, so it is shown by its people.

@@ -23,8 +23,8 @@ use crate::Error;
 use crate::export::{GENERATOR, NO_ADDRESS};
 use crate::progress::Progress;
 
-/// Mattermost names a room by such an id if its title has no Latin letters.
-const ID_BYTES: usize = 26;
+/// Mattermost names a room by random letters and digits if its title has no Latin letters.
+const ID_BYTES_MIN: usize = 16;
 
 struct Reader<'a> {
     archive: &'a Archive,
@@ -174,7 +174,8 @@ impl Reader<'_> {
     }
 
     fn channel(&mut self, name: &str, value: &Value) {
-        let is_id = name.len() == ID_BYTES && name.bytes().all(|byte| byte.is_ascii_alphanumeric());
+        let is_id =
+            name.len() >= ID_BYTES_MIN && name.bytes().all(|byte| byte.is_ascii_alphanumeric());
         let title = if self.is_ours || is_id {
             string(value, "display_name")
         } else {
@@ -274,7 +275,7 @@ impl Reader<'_> {
                 None,
                 place,
                 FindingReason::UnknownRoom,
-                string(value, "channel"),
+                first([string(value, "channel"), "it names no room and no members"]),
             ),
             Some(_) if kind == "direct_channel" => Ok(()),
             Some(room) => self.thread(room, place, value),

@@ -15,9 +15,17 @@ pub(super) fn room(index: RoomIndex) -> String {
     format!("{ROOM}{index}{END}")
 }
 
-/// An export's text without anything that would be taken for a placeholder.
+/// An export's text without anything that would be taken for a placeholder, and without NUL, which
+/// Mattermost cannot store after a further move.
 pub(super) fn cleaned(text: &str) -> String {
-    text.replace([PERSON, ROOM, END], "").replace("\r\n", "\n")
+    text.replace([PERSON, ROOM, END, '\0'], "")
+        .replace("\r\n", "\n")
+}
+
+pub(crate) fn people_in(text: &str) -> impl Iterator<Item = PersonIndex> {
+    text.split(PERSON)
+        .skip(1)
+        .filter_map(|part| part.split_once(END)?.0.parse().ok())
 }
 
 pub(crate) fn with_names(text: &str, people: &[String], rooms: &[String]) -> String {

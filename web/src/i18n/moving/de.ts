@@ -118,6 +118,7 @@ export const de: MovingWords = {
       missing: "Fehlt in diesem Chat",
       differs: "Weicht in diesem Chat ab",
       shortened: "Das Thema wurde gekürzt",
+      access: "Der Zugang hat sich im bisherigen Chat geändert",
     },
     onlyFirst: (count) =>
       `Nur die ersten ${count.toLocaleString("de")} stehen hier. Der Befehl chatterbox import nennt alle.`,

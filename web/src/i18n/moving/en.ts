@@ -23,6 +23,7 @@ const reasons: Record<ImportFinding["reason"], string> = {
   missing: "Missing in this chat",
   differs: "Different in this chat",
   shortened: "The topic was shortened",
+  access: "Access has changed in the previous chat",
 };
 
 export const en = {

@@ -15,8 +15,9 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
+use crate::commands::audit;
 use crate::commands::erased_accounts::Erased;
-use crate::commands::sign_in::addresses;
+use crate::commands::sign_in::{addresses, identities};
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::ids::{RoomId, UserId, from_sql, to_sql};
@@ -77,6 +78,7 @@ impl Context<'_> {
             Step::AppendFile(append) => self.append_file(owner, &append),
             Step::DeleteFile(delete) => self.delete_file(owner, delete),
             Step::Picture(picture) => self.import_picture(owner, &picture),
+            Step::Deactivate(_) => self.deactivate_unclaimed(author, owner),
         }
     }
 
@@ -161,6 +163,31 @@ impl Context<'_> {
             self.insert_room_at(user, NO_ONE, at_ms, general, room_kind::PUBLIC)?;
         }
         Ok(user)
+    }
+
+    /// Someone who has left the other chat must not get a link into this one.
+    fn deactivate_unclaimed(
+        &mut self,
+        author: UserId,
+        user: UserId,
+    ) -> Result<Answer, CommandError> {
+        let account = self.known_account(user)?;
+        let may_end = account.active && account.password_slot == 0 && account.role != Role::Owner;
+        let query = "SELECT 1 FROM imported_names WHERE kind = ?1 AND id = ?2";
+        if may_end
+            && identities::of(self.connection, user)?.is_empty()
+            && self
+                .connection
+                .exists(query, params![Imported::NewAccount as i64, user])?
+        {
+            self.store_active(author, user, false)?;
+            let about = AuditRecord {
+                by_operator: author == NO_ONE,
+                ..audit::about(user)
+            };
+            self.record(author, AuditAction::Deactivated, about)?;
+        }
+        Ok(Answer::done())
     }
 
     fn import_room(&mut self, new: &ImportRoom) -> Result<Answer, CommandError> {

@@ -150,10 +150,21 @@ impl Context<'_> {
         user: UserId,
         event: Option<room_event::Kind>,
     ) -> Result<(), StorageError> {
+        self.insert_membership_at(room, user, self.timestamp.0, event)
+    }
+
+    /// `at_ms`: the time that the event shows.
+    pub(crate) fn insert_membership_at(
+        &mut self,
+        room: RoomId,
+        user: UserId,
+        at_ms: u64,
+        event: Option<room_event::Kind>,
+    ) -> Result<(), StorageError> {
         let state = self.cache.room_mut(self.connection, room)?;
         state.members = next(state.members)?;
         let joined_seq = match event {
-            Some(event) => self.emit_room_event(room, user, event)?,
+            Some(event) => self.emit_room_event_at(room, user, at_ms, event)?,
             None => Seq(self.cache.known_room(self.connection, room)?.head),
         };
         self.connection.run(

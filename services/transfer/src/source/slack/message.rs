@@ -56,13 +56,19 @@ impl Reader<'_> {
         let key_at =
             |at_us: u64| Key::new(at_us / 1000, &[channel.id.as_bytes(), &at_us.to_be_bytes()]);
         // Tools write the first message of a thread again for each day with a reply.
-        if self
-            .contents
-            .spool
-            .repetitions(channel.room, key_at(at_us))?
-            > 0
-        {
-            return Ok(());
+        let repetitions = |key| self.contents.spool.repetitions(channel.room, key);
+        let written =
+            key_at(at_us).child(&["user", "text"].map(|name| string(&value, name).as_bytes()));
+        match (repetitions(key_at(at_us))?, repetitions(written)?) {
+            (0, _) => {}
+            (_, 0) => {
+                return skip(
+                    &entry,
+                    FindingReason::Malformed,
+                    "another message of the room has this ts",
+                );
+            }
+            _ => return Ok(()),
         }
         if subtype == "file_comment" && value["comment"].is_object() {
             let comment = value["comment"].take();

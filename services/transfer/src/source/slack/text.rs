@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::Reader;
 use crate::source::json::{first, string};
-use crate::source::mentions;
+use crate::source::{Access, mentions};
 
 pub(super) fn topic(text: &str) -> String {
     plain(&mentions::cleaned(text))
@@ -146,10 +146,14 @@ impl Reader<'_> {
         })
     }
 
+    /// The readers of a message learn no name of a private room that the message did not have.
     fn channel(&self, id: &str, label: &str) -> String {
-        self.rooms.get(id).map_or_else(
-            || mentions::cleaned(first([label, id])),
-            |room| mentions::room(*room),
-        )
+        match self.rooms.get(id) {
+            Some(room) if self.contents.rooms[*room].access == Access::Public => {
+                mentions::room(*room)
+            }
+            Some(_) => mentions::cleaned(first([label, "private-room"])),
+            None => mentions::cleaned(first([label, id])),
+        }
     }
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use proto::v1::import_entry::Kind;
 use proto::v1::{
     ArchivedEvent, DeleteFile, EditedEvent, ImportEntries, ImportEntry, ImportedMessage,
-    MessageEvent, PinEvent, ReactionEvent, TopicEvent, room_event,
+    JoinedEvent, LeftEvent, MessageEvent, PinEvent, ReactionEvent, TopicEvent, room_event,
 };
 use rusqlite::params;
 
@@ -163,7 +163,7 @@ impl Context<'_> {
             }
             Some(Kind::Member(_)) if erased != Erased::Nothing => Ok(None),
             Some(Kind::Member(_) | Kind::Topic(_) | Kind::Archive(_)) if is_direct => Ok(None),
-            Some(Kind::Member(_)) => Ok(self.import_member(origin)?),
+            Some(Kind::Member(joins)) => Ok(self.import_membership(origin, joins)?),
             Some(Kind::Topic(topic)) => Ok(self.import_topic(origin, topic)?),
             Some(Kind::Archive(_)) => Ok(self.import_archiving(origin)?),
             Some(change) => match self.undeleted(room, target)? {
@@ -320,15 +320,31 @@ impl Context<'_> {
         Ok(Some(rev))
     }
 
-    fn import_member(
+    /// A join without a time happens now.
+    fn import_membership(
         &mut self,
-        Origin { room, author, .. }: Origin,
+        Origin {
+            room,
+            author,
+            at_ms,
+        }: Origin,
+        joins: bool,
     ) -> Result<Option<Seq>, StorageError> {
-        if self.cache.is_member(self.connection, room, author)? {
+        if self.cache.is_member(self.connection, room, author)? == joins {
             return Ok(None);
         }
         self.skip_messages_of_suspended_hooks()?;
-        self.add_joining_member(room, author)?;
+        if joins {
+            let at_ms = if at_ms == 0 { self.timestamp.0 } else { at_ms };
+            self.insert_membership_at(
+                room,
+                author,
+                at_ms,
+                Some(room_event::Kind::Joined(JoinedEvent {})),
+            )?;
+        } else {
+            self.delete_membership(room, author, room_event::Kind::Left(LeftEvent {}))?;
+        }
         self.jobs_changed = true;
         Ok(Some(Seq(self
             .cache

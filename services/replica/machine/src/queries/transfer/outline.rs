@@ -6,6 +6,7 @@ use proto::v1::{ImportedKey, Outline, OutlineEmoji, OutlinePerson, OutlineRoom};
 use rusqlite::Connection;
 
 use crate::commands::accounts::settings;
+use crate::commands::erased_accounts::Erased;
 use crate::commands::import::Imported;
 use crate::commands::sign_in::{addresses, identities};
 use crate::error::StorageError;
@@ -65,6 +66,7 @@ fn people(connection: &Connection) -> Result<Vec<OutlinePerson>, StorageError> {
             "SELECT profile FROM accounts WHERE id = ?1",
             [user],
         )?;
+        person.is_erased = Erased::of(connection, user)? != Erased::Nothing;
         person.address = addresses::of(connection, user)?.0;
         person.is_unclaimed &=
             imported.contains(&to_sql(user.0)) && identities::of(connection, user)?.is_empty();

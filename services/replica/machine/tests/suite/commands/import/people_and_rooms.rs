@@ -240,3 +240,40 @@ fn gives_an_imported_bot_no_way_to_sign_in() {
     );
     assert_eq!(team.found_by("ci@example.org"), None);
 }
+
+#[test]
+fn ends_memberships_once_and_deactivates_only_unclaimed_accounts() {
+    let mut team = Team::new();
+    let (cleo, _) = team.import_person(person("s/U1", "Cleo")).unwrap();
+    let members = |team: &Team| team.outline("").rooms.remove(0).members;
+    let before = members(&team);
+    let joined = ImportEntry {
+        at_ms: 1,
+        ..entry(1, cleo, 0, Kind::Member(true))
+    };
+    team.import(GENERAL, [joined]);
+    assert_eq!(team.events(GENERAL).pop().unwrap().timestamp_ms, 1);
+    team.import(GENERAL, [entry(2, cleo, 0, Kind::Member(false))]);
+    assert_eq!(members(&team), before);
+    team.import(
+        GENERAL,
+        [
+            entry(3, cleo, 0, Kind::Member(true)),
+            entry(2, cleo, 0, Kind::Member(false)),
+        ],
+    );
+    assert!(members(&team).contains(&cleo));
+
+    for user in [OWNER, ANN, cleo] {
+        team.applied(
+            NO_ONE,
+            crate::support::history::import(user, import::Step::Deactivate(true)),
+        );
+    }
+    let inactive = team
+        .outline("")
+        .people
+        .into_iter()
+        .filter(|one| !one.active);
+    assert_eq!(inactive.map(|one| one.user).collect::<Vec<u64>>(), [cleo]);
+}
