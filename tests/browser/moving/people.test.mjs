@@ -8,6 +8,7 @@ import { MattermostExport } from "../src/exports/mattermost.mjs";
 import { SlackExport } from "../src/exports/slack.mjs";
 import { MovingTeam, pick } from "../src/exports/team.mjs";
 import { MailServer } from "../src/mail-server.mjs";
+import { newCid } from "../src/http.mjs";
 import { PASSWORD } from "../src/page.mjs";
 
 const mail = await MailServer.start();
@@ -280,7 +281,7 @@ test("a later export ends the access that has ended in Slack, before newer messa
   const unclaimed = (await owner.ok("GET", "/unclaimed")).people.map((one) => one.name);
   assert.deepEqual([unclaimed.includes("Stays"), unclaimed.includes("Gone")], [true, false]);
 
-  await owner.ok("POST", `/people/${(await owner.person("Gone")).id}/erase`, { cid: crypto.randomUUID() });
+  await owner.ok("POST", `/people/${(await owner.person("Gone")).id}/erase`, { cid: newCid() });
   const checked = await team.import(slack, "--check");
   assert.deepEqual([checked.missing, changes(checked)], [0, []]);
 });
