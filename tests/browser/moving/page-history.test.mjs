@@ -111,3 +111,20 @@ test("thousands of messages leave an open room usable and a closed one read", as
   await expect(ann.page.locator(".new-line + .message")).toContainText("typed meanwhile");
   await expect(unreadRooms(ann)).toHaveCount(0);
 });
+
+test("a room that ends with many events without a row opens at its newest message", async () => {
+  const source = new SlackExport("tail");
+  const [first, second] = [source.user("Ann"), source.user("Ben")];
+  const room = source.channel("tail", [first, second]);
+  for (let index = 0; index < 600; index += 1) source.post(room, first, `tail ${index}`);
+  const last = source.post(room, first, "The newest one");
+  source.react(last, "eyes", ...Array.from({ length: 70 }, (_, index) => source.user(`fan${index}`)));
+  await load(source);
+  await ben.page.reload();
+  const pages = [];
+  ben.page.on("request", (request) => request.url().includes("/events?") && pages.push(request.url()));
+  await ben.enter("tail");
+  await expect(ben.message("The newest one")).toBeInViewport();
+  assert.equal(pages.length, 1, pages.join("\n"));
+  assert.match(pages[0], /before=/);
+});

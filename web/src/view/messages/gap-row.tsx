@@ -59,7 +59,7 @@ function LoadingGap({ room, from, to, scroller }: GapRowProps) {
     const observer = new IntersectionObserver(
       ([entry]) => {
         if (entry?.isIntersecting !== true || has_failed.value) return;
-        if (paging.mayLoad(room.log.pieces)) void load(sideOf(entry));
+        if (paging.mayLoad(room.log.pieces)) void load(sideOf(entry, scroller.current));
       },
       { root: scroller.current, rootMargin: ROOT_MARGIN },
     );
@@ -88,7 +88,11 @@ function LoadingGap({ room, from, to, scroller }: GapRowProps) {
 }
 
 /** A gap that appears at the top is loaded from its end, one at the bottom from its start. */
-function sideOf(entry: IntersectionObserverEntry): "before" | "after" {
+function sideOf(entry: IntersectionObserverEntry, list: HTMLElement | null): "before" | "after" {
+  // A room that ends with few rows, such as one line for many joins, has its gap low on the screen.
+  const { previousElementSibling: above, nextElementSibling: below } = entry.target;
+  const isAtEnd = list !== null && list.scrollHeight - list.clientHeight - list.scrollTop < 1;
+  if (above === null || (below !== null && isAtEnd)) return "before";
   const middle =
     entry.rootBounds === null ? 0 : (entry.rootBounds.top + entry.rootBounds.bottom) / 2;
   return entry.boundingClientRect.top < middle ? "before" : "after";
