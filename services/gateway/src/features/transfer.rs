@@ -8,9 +8,7 @@ mod link;
 
 use std::sync::Arc;
 
-use aide::axum::ApiRouter;
 use axum::body::Body;
-use axum::extract::FromRef;
 use axum::http::{HeaderName, header};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
@@ -22,15 +20,11 @@ use crate::features::files::shares::Shares;
 use crate::shared::auth::Auth;
 use crate::shared::errors::Error;
 use crate::shared::limits::{EXPORTS_MAX, EXPORTS_PER_USER_MAX};
-use crate::shared::state::{Config, SharedState};
+use crate::shared::state::Config;
 use frames::ErrorCode;
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
-where
-    Transfers: FromRef<S>,
-{
-    import::routes().merge(export::routes())
-}
+pub(crate) use export::routes;
+pub(crate) use import::upload_routes;
 
 /// What the routes of this feature share. Clones share everything.
 #[derive(Clone, Debug)]

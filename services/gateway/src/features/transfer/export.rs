@@ -15,6 +15,7 @@ use transfer::export::{self, Own, Team};
 use super::link::{ADMINS, EVERYONE, Link, OWNERS};
 use super::{Pieces, Transfers, streamed};
 use crate::features::files::names::disposition;
+use crate::features::files::shares::Permit;
 use crate::features::later;
 use crate::shared::auth::Identity;
 use crate::shared::describe::{Describe as _, api_routes};
@@ -30,7 +31,7 @@ use frames::ids::{RoomId, Seq, Slot};
 const ZIP: &str = "application/zip";
 const PROBED: &str = "With `probe`: the caller can download it";
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
 where
     Transfers: FromRef<S>,
 {
@@ -168,13 +169,21 @@ async fn room(
 
 impl Transfers {
     async fn probe(&self, caller: &Identity) -> Result<Response, Error> {
+        self.place(caller).await?;
+        Ok(StatusCode::NO_CONTENT.into_response())
+    }
+
+    async fn place(&self, caller: &Identity) -> Result<Permit, Error> {
         let place = self
             .exports
             .acquire_within(caller.user.id, EXPORT_WAIT_TIMEOUT)
             .await;
-        place
-            .map(|_| StatusCode::NO_CONTENT.into_response())
-            .ok_or_else(busy)
+        place.ok_or_else(|| {
+            Error::overloaded(
+                "another export is being downloaded: wait until it has ended",
+                5000,
+            )
+        })
     }
 
     /// `begin` returns the name of the file, and its errors still have a status. `write` runs while the client reads.
@@ -186,11 +195,7 @@ impl Transfers {
         begin: impl FnOnce(&Link) -> Result<(String, T), transfer::Error> + Send + 'static,
         write: impl FnOnce(T, &Link, &mut dyn Write) -> Result<(), transfer::Error> + Send + 'static,
     ) -> Result<Response, Error> {
-        let place = self
-            .exports
-            .acquire_within(caller.user.id, EXPORT_WAIT_TIMEOUT)
-            .await
-            .ok_or_else(busy)?;
+        let place = self.place(caller).await?;
         let begun =
             tokio::task::spawn_blocking(move || begin(&link).map(|begun| (begun, link, place)))
                 .await;
@@ -226,13 +231,6 @@ fn require_own_page(headers: &HeaderMap) -> Result<(), Error> {
         )),
         _ => Ok(()),
     }
-}
-
-fn busy() -> Error {
-    Error::overloaded(
-        "another export is being downloaded: wait until it has ended",
-        5000,
-    )
 }
 
 struct Sending<'a>(&'a Pieces);

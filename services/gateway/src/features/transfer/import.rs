@@ -31,7 +31,7 @@ use frames::{ImportFailure, ImportProgress, ImportReport, ImportUpdate};
 
 const MEDIA_TYPE: &str = "application/x-ndjson";
 
-pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
+pub(crate) fn upload_routes<S: SharedState>() -> ApiRouter<S>
 where
     Transfers: FromRef<S>,
 {

@@ -107,6 +107,7 @@ pub(crate) fn json_routes() -> ApiRouter<Arc<App>> {
         .merge(sign_in::routes())
         .merge(team::routes())
         .merge(tokens::routes())
+        .merge(transfer::routes())
         .merge(openapi::routes())
 }
 
@@ -114,7 +115,7 @@ pub(crate) fn json_routes() -> ApiRouter<Arc<App>> {
 pub(crate) fn file_routes() -> ApiRouter<Arc<App>> {
     files::http::routes()
         .merge(pictures::upload_routes())
-        .merge(transfer::routes())
+        .merge(transfer::upload_routes())
 }
 
 fn api(app: &Arc<App>) -> Router<Arc<App>> {

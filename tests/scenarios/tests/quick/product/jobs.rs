@@ -122,7 +122,7 @@ async fn shows_admins_the_last_error_without_addresses_or_messages() -> Result<(
     let list = chat.owner.get("jobs").await?;
     assert_eq!(
         column(&list["jobs"], "error"),
-        json!([null, null, null, null, null])
+        json!([null, null, null, null, null, null])
     );
     assert_eq!(
         entry_with(&chat, "mail", "enabled").await?["enabled"],
