@@ -19,7 +19,7 @@ use crate::status::view::View;
 use crate::status::{Services, collect, explain};
 
 /// Timeout of a change. The leader itself gives up after 10 s.
-const CHANGE_TIMEOUT: Duration = Duration::from_secs(12);
+pub(crate) const CHANGE_TIMEOUT: Duration = Duration::from_secs(12);
 /// Attempts while the epoch or the leader changes.
 const ATTEMPTS: u32 = 10;
 /// Pause between two attempts.

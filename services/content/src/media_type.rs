@@ -11,6 +11,8 @@ pub const UNKNOWN: &str = "application/octet-stream";
 const TEXT: &str = "text/plain";
 pub const PDF: &str = "application/pdf";
 pub const SVG: &str = "image/svg+xml";
+/// The types of pictures that every browser shows.
+pub const OF_BROWSERS: &[&str] = &["image/png", "image/jpeg", "image/gif", "image/webp"];
 
 /// Enough for the licence and the declarations before the first element.
 const SVG_PROLOG_BYTES_MAX: usize = 16 << 10;

@@ -2133,7 +2133,7 @@ export interface components {
             /** @description Nothing in the room expires. */
             hold: boolean;
             id: components["schemas"]["RoomId"];
-            /** @description Empty for a direct room. */
+            /** @description A direct room has the names of its members here. */
             name: string;
         };
         /** @description A `seq` per room. JSON has only strings as keys. */

@@ -26,7 +26,7 @@ export function ruleOf(before: RetentionRule, kind: RuleKind, typed: string): Re
 
 export interface Due {
   total: number;
-  /** Those with due messages, the one with most first. */
+  /** The rooms with due messages, the one with most first. */
   rooms: RetentionAnswer["rooms"];
   /** In rooms that the user cannot see. */
   elsewhere: number;

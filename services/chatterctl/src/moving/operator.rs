@@ -22,11 +22,10 @@ use transfer::limits::OUTAGE_MAX;
 use uuid::Uuid;
 
 use crate::cli::ClusterArgs;
+use crate::node::CHANGE_TIMEOUT;
 use crate::remote;
 use crate::status::{Services, collect};
 
-/// The leader itself gives up after 10 s.
-const CALL_TIMEOUT: Duration = Duration::from_secs(12);
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
 /// At the start, a cluster without a leader is more likely one that does not run.
 const START_TIMEOUT: Duration = Duration::from_secs(5);
@@ -115,7 +114,7 @@ impl Connections {
             .iter()
             .filter(|one| view.voter_names.contains(&one.name) && one.applied.is_some())
         {
-            let endpoint = remote::endpoint(&replica.address)?.timeout(CALL_TIMEOUT);
+            let endpoint = remote::endpoint(&replica.address)?.timeout(CHANGE_TIMEOUT);
             let Ok(channel) = remote::connect(&replica.address, &endpoint).await else {
                 continue;
             };

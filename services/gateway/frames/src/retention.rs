@@ -21,7 +21,7 @@ pub struct RetentionAnswer {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RoomRetention {
     pub id: RoomId,
-    /// Empty for a direct room.
+    /// A direct room has the names of its members here.
     pub name: String,
     /// 0: as the team.
     pub days: u32,

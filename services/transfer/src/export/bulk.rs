@@ -6,9 +6,7 @@ use std::io::{self, Write};
 use frames::TransferCounts;
 use proto::limits::PERSON_NAME_CHARS_MAX;
 use proto::v1::record_transfer::Kind;
-use proto::v1::{
-    ExportMessagesRequest, ExportedMessage, Outline, OutlinePerson, OutlineRoom, Role, RoomKind,
-};
+use proto::v1::{ExportedMessage, Outline, OutlinePerson, OutlineRoom, Role, RoomKind};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -154,21 +152,13 @@ impl Team {
             )?;
         }
         for room in &self.outline.rooms {
-            messages::each(
-                cluster,
-                ExportMessagesRequest {
-                    with_files: true,
-                    ..messages::of_room(room)
-                },
-                |message| {
-                    let folder =
-                        || format!("files/{}/{}", self.channels[&room.room], message.at_ms);
-                    message
-                        .files
-                        .iter()
-                        .try_for_each(|file| store(folder(), file.file))
-                },
-            )?;
+            messages::each(cluster, messages::with_files(room), |message| {
+                let folder = || format!("files/{}/{}", self.channels[&room.room], message.at_ms);
+                message
+                    .files
+                    .iter()
+                    .try_for_each(|file| store(folder(), file.file))
+            })?;
         }
         Ok(paths)
     }

@@ -15,6 +15,7 @@ use super::{messages, time};
 use crate::cluster::record;
 use crate::limits::EMBEDDED_PICTURE_BYTES_MAX;
 use crate::{Cluster, Error};
+use content::media_type::OF_BROWSERS;
 use proto::v1::record_transfer::Kind;
 
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'";
@@ -23,7 +24,6 @@ const STYLE: &str = ":root{color-scheme:light dark}\
     article{margin:1rem 0}article article,blockquote{margin-left:.5rem;padding-left:.75rem;border-left:2px solid #8888}\
     p,ul,ol,pre{margin:.25rem 0}pre{overflow:auto;padding:.5rem;background:#8882}small{opacity:.75}\
     img{display:block;max-width:100%;max-height:24rem}td,th{padding:0 .5rem;text-align:start}";
-const EMBEDDED: [&str; 4] = ["image/png", "image/jpeg", "image/gif", "image/webp"];
 
 struct Words {
     language: &'static str,
@@ -200,7 +200,9 @@ impl Page<'_> {
     }
 
     fn picture(&mut self, file: &File) -> Result<(), Error> {
-        if file.size > EMBEDDED_PICTURE_BYTES_MAX || !EMBEDDED.contains(&file.media_type.as_str()) {
+        if file.size > EMBEDDED_PICTURE_BYTES_MAX
+            || !OF_BROWSERS.contains(&file.media_type.as_str())
+        {
             return Ok(());
         }
         let mut bytes = Vec::new();

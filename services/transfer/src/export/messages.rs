@@ -16,6 +16,13 @@ pub(super) fn threads(room: &OutlineRoom) -> ExportMessagesRequest {
     }
 }
 
+pub(super) fn with_files(room: &OutlineRoom) -> ExportMessagesRequest {
+    ExportMessagesRequest {
+        with_files: true,
+        ..of_room(room)
+    }
+}
+
 pub(super) fn of_room(room: &OutlineRoom) -> ExportMessagesRequest {
     ExportMessagesRequest {
         room: room.room,

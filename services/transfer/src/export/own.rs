@@ -36,22 +36,15 @@ impl Own {
         let packed = Packer::new(cluster, &self.outline, out).pack(Kind::ExportOwn, |packer| {
             let mut paths = HashMap::new();
             for room in &self.outline.rooms {
-                messages::each(
-                    cluster,
-                    ExportMessagesRequest {
-                        with_files: true,
-                        ..messages::of_room(room)
-                    },
-                    |message| {
-                        for file in message.files.iter().filter(|_| message.author == self.user) {
-                            paths.insert(
-                                file.file,
-                                packer.file(&format!("files/{}", file.file), file.file)?,
-                            );
-                        }
-                        Ok(())
-                    },
-                )?;
+                messages::each(cluster, messages::with_files(room), |message| {
+                    for file in message.files.iter().filter(|_| message.author == self.user) {
+                        paths.insert(
+                            file.file,
+                            packer.file(&format!("files/{}", file.file), file.file)?,
+                        );
+                    }
+                    Ok(())
+                })?;
             }
             let person = self
                 .outline
@@ -105,11 +98,10 @@ impl Own {
                             author: self.user,
                             ..messages::of_room(room)
                         },
-                        |message| match message.deleted {
-                            true => Ok(()),
-                            false => Ok(out.write_all(
+                        |message| {
+                            Ok(out.write_all(
                                 format!("{}\n", line(room, &name, &message, &paths)).as_bytes(),
-                            )?),
+                            )?)
                         },
                     )
                 })

@@ -194,7 +194,7 @@ impl Run<'_> {
                 "an earlier export had another text or author",
             )?;
         }
-        // Of files with one name, the last ones are those that lack their content: see `store`.
+        // If files share a name, the last ones lack their content: see `store`.
         let mut missing = found.missing_files;
         let mut lacking: Vec<(usize, &Attachment)> = item
             .files
@@ -256,12 +256,11 @@ impl Run<'_> {
                 .upload_attachment(author, file)?
                 .inspect_err(|_| failed.extend([file.name.as_str()])),
         };
-        let Err(lack) = stored else {
-            return Ok(stored.map_err(|lack| lack.reason()));
-        };
-        let (reason, detail) = lack.finding(&file.name);
-        self.contents.note(Some(room), place, reason, &detail)?;
-        Ok(Err(lack.reason()))
+        if let Err(lack) = &stored {
+            let (reason, detail) = lack.finding(&file.name);
+            self.contents.note(Some(room), place, reason, &detail)?;
+        }
+        Ok(stored.map_err(|lack| lack.reason()))
     }
 
     fn note_missing(&self, room: RoomIndex, place: &str, what: &str) -> Result<(), Error> {

@@ -92,7 +92,7 @@ fn rows(bytes: &[u8]) -> Result<Vec<(usize, String, String)>, Error> {
         });
         all.collect::<Vec<csv::StringRecord>>()
     };
-    // Of equally good ones the last counts, and names contain commas more often than the others.
+    // The later separator wins a tie, because names contain commas more often than the others.
     let records = [b',', b';', b'\t']
         .map(with)
         .into_iter()

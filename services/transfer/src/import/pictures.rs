@@ -16,9 +16,6 @@ use crate::limits::{EMOJI_PICTURE_BYTES_MAX, PROFILE_PICTURE_BYTES_MAX};
 use crate::source::{Content, keys};
 use crate::{Error, tones};
 
-/// The types that every browser shows.
-const TYPES: [&str; 4] = ["image/png", "image/jpeg", "image/gif", "image/webp"];
-
 struct Picture<'c> {
     key: String,
     owner: u64,
@@ -46,20 +43,17 @@ impl<'a> Run<'a> {
 
     /// An account that someone uses keeps its looks.
     fn profile_pictures(&self) -> Vec<Picture<'a>> {
-        let unclaimed: BTreeSet<u64> = self
-            .plan
-            .outline
-            .people
-            .iter()
-            .filter(|one| one.is_unclaimed)
-            .map(|one| one.user)
-            .collect();
+        let is_unclaimed = |id| {
+            self.plan
+                .account(id)
+                .is_some_and(|account| account.is_unclaimed)
+        };
         let people = self
             .contents
             .people
             .iter()
             .zip(&self.plan.people)
-            .filter(|(_, target)| target.id == 0 || unclaimed.contains(&target.id));
+            .filter(|(_, target)| target.id == 0 || is_unclaimed(target.id));
         let pictures = people.filter_map(|(person, target)| {
             Some(Picture {
                 content: person.picture.as_ref()?,
@@ -155,7 +149,7 @@ impl<'a> Run<'a> {
             })?,
         };
         let why = match read {
-            Ok(bytes) if !TYPES.contains(&media_type::of(&bytes)) => {
+            Ok(bytes) if !media_type::OF_BROWSERS.contains(&media_type::of(&bytes)) => {
                 "it is not PNG, JPEG, GIF or WebP".to_owned()
             }
             Ok(bytes) if is_import => {

@@ -240,10 +240,10 @@ impl Reader<'_> {
 
     /// The person with this id. `name`: what a message calls someone who is not listed.
     fn user(&mut self, id: &str, name: &str) -> PersonIndex {
-        let unknown = format!("Former member {id}");
-        let index = self.contents.person(id, || unknown.clone());
+        let unknown = || format!("Former member {id}");
+        let index = self.contents.person(id, unknown);
         let person = &mut self.contents.people[index];
-        if !name.is_empty() && !person.is_listed && person.name == unknown {
+        if !name.is_empty() && !person.is_listed && person.name == unknown() {
             name.clone_into(&mut person.name);
         }
         if id == "USLACKBOT" && !person.is_listed {

@@ -5,11 +5,10 @@
 
 mod traces;
 
-use proto::v1::{
-    AuditAction, DeleteFile, EraseAccount, ProfileChanged, ProfileDetails, user_event,
-};
+use proto::v1::{AuditAction, DeleteFile, EraseAccount, ProfileChanged, user_event};
 use rusqlite::{Connection, params};
 
+use crate::commands::accounts::profiles;
 use crate::commands::audit;
 use crate::commands::import::Imported;
 use crate::context::{Answer, Context};
@@ -17,7 +16,6 @@ use crate::error::CommandError;
 use crate::ids::{FileId, UserId, from_sql, to_sql};
 use crate::names::{self, Name, free};
 use crate::refusal::CommandRefusal;
-use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 
 /// The rows that belong to one account alone, in an order in which each statement still finds what it
@@ -143,9 +141,7 @@ impl Context<'_> {
     }
 
     fn delete_picture_and_uploads(&mut self, user: UserId) -> Result<(), CommandError> {
-        let query = "SELECT profile FROM accounts WHERE id = ?1";
-        let details: Option<ProfileDetails> = encoded::read(self.connection, query, [user])?;
-        self.delete_placed_file(FileId(details.unwrap_or_default().picture))?;
+        self.delete_placed_file(FileId(profiles::details(self.connection, user)?.picture))?;
         let query = "SELECT id FROM files WHERE owner = ?1 AND room = 0 ORDER BY id";
         for file in self
             .connection

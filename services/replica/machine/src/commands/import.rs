@@ -15,21 +15,18 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
+use crate::commands::accounts::profiles;
 use crate::commands::audit;
 use crate::commands::erased_accounts::Erased;
-use crate::commands::sign_in::{addresses, identities};
+use crate::commands::sign_in::{NO_ONE, addresses, identities, is_line};
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
 use crate::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::names::{self, free};
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
-use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 use crate::{limits, room_kind};
-
-/// The author of an operator's commands, and the manager of a room that has none.
-const NO_ONE: UserId = UserId(0);
 
 /// Values of `imported_names.kind`.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -87,13 +84,8 @@ impl Context<'_> {
         author: UserId,
         command: RecordTransfer,
     ) -> Result<Answer, CommandError> {
-        let is_line = !command.detail.chars().any(char::is_control)
-            && command
-                .detail
-                .chars()
-                .nth(limits::TRANSFER_DETAIL_CHARS_MAX)
-                .is_none();
-        let kind = Kind::try_from(command.kind).ok().filter(|_| is_line);
+        let is_valid = is_line(&command.detail, limits::TRANSFER_DETAIL_CHARS_MAX);
+        let kind = Kind::try_from(command.kind).ok().filter(|_| is_valid);
         let action = match kind.ok_or(CommandRefusal::ImportInvalid)? {
             Kind::Import => AuditAction::ImportStarted,
             _ if command.detail.is_empty() => AuditAction::ExportStarted,
@@ -133,10 +125,8 @@ impl Context<'_> {
 
     fn insert_imported_account(&mut self, person: &ImportPerson) -> Result<UserId, CommandError> {
         let role = Role::from_number(person.role.into()).filter(|role| *role != Role::Owner);
-        let is_title = !person.title.chars().any(char::is_control)
-            && person.title.chars().nth(limits::TITLE_CHARS_MAX).is_none();
         let role = role
-            .filter(|_| is_title)
+            .filter(|_| is_line(&person.title, limits::TITLE_CHARS_MAX))
             .ok_or(CommandRefusal::ImportInvalid)?;
         addresses::require_valid(&person.address, "")?;
         let name = free::person(self.connection, &person.name, self.rules, |_| false)?;
@@ -236,9 +226,7 @@ impl Context<'_> {
         }
         self.files_to_send(owner, &[file])?;
         if picture.emoji.is_empty() {
-            let query = "SELECT profile FROM accounts WHERE id = ?1";
-            let details: Option<ProfileDetails> = encoded::read(self.connection, query, [owner])?;
-            if details.unwrap_or_default().picture == 0
+            if profiles::details(self.connection, owner)?.picture == 0
                 && Erased::of(self.connection, owner)? == Erased::Nothing
             {
                 self.set_picture(

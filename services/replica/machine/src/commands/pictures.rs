@@ -4,9 +4,10 @@
 //! tests/suite/commands/pictures.rs.
 
 use prost::Message as _;
-use proto::v1::{AddEmoji, AuditAction, AuditRecord, DeleteEmoji, ProfileDetails, SetPicture};
+use proto::v1::{AddEmoji, AuditAction, AuditRecord, DeleteEmoji, SetPicture};
 use rusqlite::params;
 
+use crate::commands::accounts::profiles;
 use crate::commands::audit;
 use crate::commands::files::Place;
 use crate::commands::messages::require_emoji;
@@ -16,7 +17,6 @@ use crate::ids::{FileId, UserId, from_sql, to_sql};
 use crate::limits;
 use crate::refusal::CommandRefusal;
 use crate::rules::Rule;
-use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 
 impl Context<'_> {
@@ -33,9 +33,7 @@ impl Context<'_> {
                 return Err(CommandRefusal::RoleTooLow.into());
             }
         }
-        let query = "SELECT profile FROM accounts WHERE id = ?1";
-        let stored: Option<ProfileDetails> = encoded::read(self.connection, query, [user])?;
-        let mut details = stored.unwrap_or_default();
+        let mut details = profiles::details(self.connection, user)?;
         if details.picture == command.file {
             return Ok(Answer::done());
         }

@@ -22,7 +22,7 @@ use crate::error::StorageError;
 use crate::ids::UserId;
 
 /// The author of what a visitor, a provider or an operator causes. No account has this id.
-const NO_ONE: UserId = UserId(0);
+pub(super) const NO_ONE: UserId = UserId(0);
 
 pub(crate) fn policy(connection: &Connection) -> Result<SignInPolicy, StorageError> {
     Ok(settings::read(connection)?.sign_in.unwrap_or_default())
@@ -51,6 +51,6 @@ fn at_provider(user: UserId, provider: &str) -> AuditRecord {
 }
 
 /// Whether the text is one line of at most `chars_max` characters.
-fn is_line(text: &str, chars_max: usize) -> bool {
+pub(super) fn is_line(text: &str, chars_max: usize) -> bool {
     text.chars().nth(chars_max).is_none() && !text.chars().any(char::is_control)
 }

@@ -197,13 +197,23 @@ impl Context<'_> {
 
 fn store_participants(connection: &Connection, id: ThreadId, read: Seq) -> rusqlite::Result<()> {
     for user in participants(connection, id)? {
-        connection.run(
-            "INSERT OR IGNORE INTO thread_markers (user, room, thread, seq, following, has_news)
-             SELECT user, room, ?3, ?4, 1, 0 FROM members WHERE room = ?2 AND user = ?1",
-            params![user, id.room, id.thread, read],
-        )?;
+        store_follower(connection, id, user, read)?;
     }
     Ok(())
+}
+
+/// Makes a member follow the thread, unless that user has a marker in it already.
+pub(super) fn store_follower(
+    connection: &Connection,
+    id: ThreadId,
+    user: UserId,
+    read: Seq,
+) -> rusqlite::Result<()> {
+    connection.run(
+        "INSERT OR IGNORE INTO thread_markers (user, room, thread, seq, following, has_news)
+         SELECT user, room, ?3, ?4, 1, 0 FROM members WHERE room = ?2 AND user = ?1",
+        params![user, id.room, id.thread, read],
+    )
 }
 
 /// The users for whom [`ThreadId::is_followed_by`] holds while no follower is stored. This reads

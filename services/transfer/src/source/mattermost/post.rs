@@ -16,7 +16,7 @@ use crate::{Error, tones};
 
 /// A key has 48 bits for the time.
 const TIME_MS_MAX: u64 = (1 << 48) - 1;
-/// Of a person or a room in Mattermost.
+/// The longest name that Mattermost allows a person or a room.
 const NAME_BYTES_MAX: usize = 64;
 
 impl Reader<'_> {

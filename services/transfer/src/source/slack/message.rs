@@ -55,11 +55,11 @@ impl Reader<'_> {
         }
         let key_at =
             |at_us: u64| Key::new(at_us / 1000, &[channel.id.as_bytes(), &at_us.to_be_bytes()]);
+        let key = key_at(at_us);
         // Tools write the first message of a thread again for each day with a reply.
         let repetitions = |key| self.contents.spool.repetitions(channel.room, key);
-        let written =
-            key_at(at_us).child(&["user", "text"].map(|name| string(&value, name).as_bytes()));
-        match (repetitions(key_at(at_us))?, repetitions(written)?) {
+        let written = key.child(&["user", "text"].map(|name| string(&value, name).as_bytes()));
+        match (repetitions(key)?, repetitions(written)?) {
             (0, _) => {}
             (_, 0) => {
                 return skip(
@@ -86,7 +86,7 @@ impl Reader<'_> {
             files => files,
         };
         let message = Message {
-            key: key_at(at_us),
+            key,
             author,
             at_ms,
             root: root_us.map(key_at),

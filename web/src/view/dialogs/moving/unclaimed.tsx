@@ -124,7 +124,7 @@ function Links({ people }: { people: People }): VNode {
   );
 }
 
-/** Those whose link has failed come first, with the reason. */
+/** The people whose link has failed come first, with the reason. */
 function List({ people, refused }: { people: People; refused: readonly ClaimLink[] }): VNode {
   const errors = new Map(refused.map(({ id, error }) => [id, error]));
   const sorted = people.toSorted((a, b) => Number(errors.has(b.id)) - Number(errors.has(a.id)));

@@ -3,6 +3,7 @@
 //! Must hold: a still picture is encoded anew from its pixels and its colour profile, so that nothing
 //! else in it, such as the place where it was taken, reaches other users.
 
+use content::media_type::OF_BROWSERS;
 use image::{DynamicImage, ImageDecoder as _, ImageError};
 
 use super::process::{self, PIXELS_MAX, SIDE, SIDE_MAX};
@@ -46,7 +47,6 @@ impl Purpose {
 
     /// The accepted types, and their names for an error.
     pub(crate) const fn formats(self) -> (&'static [&'static str], &'static str) {
-        const OF_BROWSERS: &[&str] = &["image/png", "image/jpeg", "image/gif", "image/webp"];
         match self {
             Self::Emoji => (OF_BROWSERS, "PNG, JPEG, GIF or WebP"),
             Self::Profile | Self::Link => (process::DECODED, "PNG, JPEG, GIF, WebP, BMP or TIFF"),

@@ -10,7 +10,7 @@ use proto::v1::{
     AuditAction, AuditRecord, ChangeProfile, ProfileChanged, ProfileDetails, ResetPassword,
     SetActive, SetPassword, SetRole, Status, TeamChanges, user_event,
 };
-use rusqlite::params;
+use rusqlite::{Connection, params};
 
 use crate::commands::accounts::sessions::require_token_hash;
 use crate::commands::messages::require_emoji;
@@ -79,9 +79,7 @@ impl Context<'_> {
         author: UserId,
         command: &ChangeProfile,
     ) -> Result<Answer, CommandError> {
-        let query = "SELECT profile FROM accounts WHERE id = ?1";
-        let stored = encoded::read(self.connection, query, [author])?;
-        let details = changed_details(stored.unwrap_or_default(), command, self.rules)?;
+        let details = changed_details(details(self.connection, author)?, command, self.rules)?;
         if !command.name.is_empty() {
             self.rename_account(author, &command.name)?;
         }
@@ -287,6 +285,14 @@ impl Context<'_> {
     }
 }
 
+pub(crate) fn details(
+    connection: &Connection,
+    user: UserId,
+) -> Result<ProfileDetails, StorageError> {
+    let query = "SELECT profile FROM accounts WHERE id = ?1";
+    Ok(encoded::read(connection, query, [user])?.unwrap_or_default())
+}
+
 /// Accepts a hash as gateways compute it, or none. The state machine cannot verify more.
 pub(crate) fn require_password(password: &str) -> Result<(), CommandError> {
     let is_phc = password.starts_with("$argon2id$") && password.is_ascii();
@@ -341,7 +347,7 @@ fn changed_details(
 
 /// A text of a profile, if it is one line of at most `chars_max` characters.
 fn line(text: &str, chars_max: usize, refusal: CommandRefusal) -> Result<String, CommandError> {
-    match text.chars().count() <= chars_max && !text.chars().any(char::is_control) {
+    match sign_in::is_line(text, chars_max) {
         true => Ok(text.to_owned()),
         false => Err(refusal.into()),
     }

@@ -16,6 +16,8 @@ use super::runs::{self, Growing};
 use crate::commands::erased_accounts::Erased;
 use crate::commands::files;
 use crate::commands::messages::Target;
+use crate::commands::sign_in::is_line;
+use crate::commands::threads::store_follower;
 use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
 use crate::ids::{RoomId, Seq, UserId, from_sql, next, to_sql};
@@ -26,7 +28,7 @@ use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names, room_kind};
 
-/// Who did something, where and when.
+/// The room, the author and the time of an entry.
 #[derive(Clone, Copy)]
 struct Origin {
     room: RoomId,
@@ -62,7 +64,7 @@ impl Context<'_> {
             )?;
         }
         runs.store(self.connection, room)?;
-        // Those of entries without effect would count against their owner's limit for a day. This does
+        // The uploads of entries without effect would count against their owner's limit for a day. This does
         // nothing to the others.
         for (file, owner) in uploads {
             self.delete_file(owner, DeleteFile { file })?;
@@ -105,10 +107,7 @@ impl Context<'_> {
                 Kind::Edit(body) => is_valid &= body.len() <= limits::MESSAGE_BYTES_MAX,
                 Kind::Reaction(emoji) => self.require_possible_emoji(emoji)?,
                 Kind::File(file) => uploads = std::slice::from_ref(file),
-                Kind::Topic(topic) => {
-                    is_valid &= topic.chars().nth(limits::TOPIC_CHARS_MAX).is_none()
-                        && !topic.chars().any(char::is_control);
-                }
+                Kind::Topic(topic) => is_valid &= is_line(topic, limits::TOPIC_CHARS_MAX),
                 // A bot that joins a room in the slot of its creation would pass for a user who has signed up
                 // (permissions/programs.rs).
                 Kind::Member(_) => {
@@ -225,11 +224,7 @@ impl Context<'_> {
         self.attach_files(room, seq, &files)?;
         if let Some(thread) = root {
             if has_followers || also_in_room {
-                self.connection.run(
-                    "INSERT OR IGNORE INTO thread_markers (user, room, thread, seq, following, has_news)
-                     SELECT user, room, ?3, ?4, 1, 0 FROM members WHERE room = ?2 AND user = ?1",
-                    params![author, room, thread, seq],
-                )?;
+                store_follower(self.connection, ThreadId { room, thread }, author, seq)?;
             }
             self.connection.run(
                 "UPDATE thread_markers INDEXED BY followers_by_thread SET seq = ?3

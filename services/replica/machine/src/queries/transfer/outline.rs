@@ -5,15 +5,15 @@ use std::collections::BTreeSet;
 use proto::v1::{ImportedKey, Outline, OutlineEmoji, OutlinePerson, OutlineRoom};
 use rusqlite::Connection;
 
-use crate::commands::accounts::settings;
+use crate::commands::accounts::{profiles, settings};
 use crate::commands::erased_accounts::Erased;
 use crate::commands::import::Imported;
 use crate::commands::sign_in::{addresses, identities};
 use crate::error::StorageError;
 use crate::ids::{UserId, from_sql, to_sql};
 use crate::room_kind;
+use crate::storage::schema;
 use crate::storage::sql::Sql as _;
-use crate::storage::{encoded, schema};
 
 pub(super) fn read(connection: &Connection, key_prefix: &str) -> Result<Outline, StorageError> {
     let applied = schema::read_applied(connection)?;
@@ -61,11 +61,7 @@ fn people(connection: &Connection) -> Result<Vec<OutlinePerson>, StorageError> {
     )?;
     for person in &mut people {
         let user = UserId(person.user);
-        person.details = encoded::read(
-            connection,
-            "SELECT profile FROM accounts WHERE id = ?1",
-            [user],
-        )?;
+        person.details = Some(profiles::details(connection, user)?);
         person.is_erased = Erased::of(connection, user)? != Erased::Nothing;
         person.address = addresses::of(connection, user)?.0;
         person.is_unclaimed &=

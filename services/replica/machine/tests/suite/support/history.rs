@@ -258,7 +258,7 @@ impl Team {
         panic!("the steps do not end");
     }
 
-    /// Those of the words that any byte of the state or of its index has, in any case of their letters.
+    /// Returns the words that the files of the state or of its index contain, in upper or lower case.
     pub fn stored<'w>(&mut self, words: &[&'w str]) -> Vec<&'w str> {
         let mut index = Index::open(&self.fixture.path()).unwrap();
         while !index.catch_up().unwrap().is_complete() {}
