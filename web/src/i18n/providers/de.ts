@@ -40,7 +40,7 @@ const problems: ProviderWords["problems"] = {
   ],
   certificate: () => [
     "Der Chat vertraut dem Zertifikat des Servers nicht.",
-    "Stammt es von eurer eigenen Zertifizierungsstelle, füg deren Zertifikat unter „Zertifikat“ ein. Prüf sonst, ob es abgelaufen ist und ob es für den eingegebenen Hostnamen gilt.",
+    "Füg unter „Zertifikat“ das Zertifikat eurer CA ein, oder das des Servers, wenn es selbstsigniert ist. Ist das Serverzertifikat abgelaufen oder nennt es diesen Hostnamen nicht als subjectAltName, stell ein neues aus.",
   ],
   no_tls: () => [
     "Das Verzeichnis bietet unter dieser Adresse keine Verschlüsselung an.",
@@ -120,8 +120,8 @@ const problems: ProviderWords["problems"] = {
     "Wähl unter „Attribute“ einen eindeutigen Anmeldenamen, oder fass den Filter enger.",
   ],
   person_not_allowed: () => [
-    "Diese Person wurde gefunden, ist aber in keiner erlaubten Domain oder Gruppe.",
-    "Nimm sie in eine erlaubte Gruppe auf, oder ändere die Listen unter „Wer hereinkommt“.",
+    "Diese Person wurde gefunden, ist aber deaktiviert, abgelaufen oder in keiner erlaubten Domain oder Gruppe.",
+    "Prüf ihr Konto und ihre Gruppen im Verzeichnis, oder ändere die Listen unter „Wer hereinkommt“.",
   ],
 };
 
@@ -204,7 +204,7 @@ export const de: ProviderWords = {
     },
     activeDirectory: {
       label: "Active Directory",
-      hint: "Man meldet sich mit dem Windows-Anmeldenamen an. Der Filter lässt deaktivierte Konten aus.",
+      hint: "Man meldet sich mit dem Windows-Anmeldenamen an. Deaktivierte und abgelaufene Konten können sich nicht anmelden.",
     },
   },
   fields: {
@@ -243,7 +243,7 @@ export const de: ProviderWords = {
     email_attribute: { label: "E-Mail-Adresse", hint: "Leer: mail." },
     groups_attribute: { label: "Gruppen", hint: "Leer: memberOf." },
     certificate: {
-      label: "Zertifikat eurer eigenen Zertifizierungsstelle",
+      label: "CA-Zertifikat oder selbstsigniertes Zertifikat",
       hint: "Nur nötig, wenn das Zertifikat des Servers von keiner öffentlichen Stelle stammt. Füg es im PEM-Format ein, ab -----BEGIN CERTIFICATE-----.",
     },
     creates_accounts: {

@@ -49,7 +49,7 @@ const problems: Record<ProviderProblem, (found: Circumstances) => [finding: stri
   ],
   certificate: () => [
     "The chat doesn't trust the server's certificate.",
-    "If your own authority issued it, paste that authority's certificate under “Certificate”. Otherwise check that it hasn't expired, and that it's for the host name that you entered.",
+    "Under “Certificate”, paste your CA's certificate, or the server's own if it's self-signed. If the server's certificate has expired or doesn't list this host name as a subjectAltName, issue a new one.",
   ],
   no_tls: () => [
     "The directory offers no encryption at this address.",
@@ -132,8 +132,8 @@ const problems: Record<ProviderProblem, (found: Circumstances) => [finding: stri
     "Under “Attributes”, choose a login name that is unique, or narrow the filter.",
   ],
   person_not_allowed: () => [
-    "This person was found, but isn't in an allowed domain or group.",
-    "Add them to an allowed group, or change the lists under “Who gets in”.",
+    "This person was found, but is disabled, has expired, or isn't in an allowed domain or group.",
+    "Check their account and groups in the directory, or change the lists under “Who gets in”.",
   ],
 };
 
@@ -213,7 +213,7 @@ export const en = {
     },
     activeDirectory: {
       label: "Active Directory",
-      hint: "People sign in with their Windows logon name. The filter leaves out disabled accounts.",
+      hint: "People sign in with their Windows logon name. Disabled and expired accounts can't sign in.",
     },
   },
   fields: {
@@ -249,7 +249,7 @@ export const en = {
     email_attribute: { label: "Email address", hint: "Empty: mail." },
     groups_attribute: { label: "Groups", hint: "Empty: memberOf." },
     certificate: {
-      label: "Certificate of your own authority",
+      label: "CA certificate or self-signed certificate",
       hint: "Only needed if the server's certificate isn't from a public authority. Paste it in PEM format, from -----BEGIN CERTIFICATE----- on.",
     },
     creates_accounts: {
