@@ -40,9 +40,9 @@ export class ApiTeam {
 
   /**
    * It is stopped after the tests of the file.
-   * @param {{gateways?: number, env?: Record<string, string>}} [options]
+   * @param {{replicas?: number, gateways?: number, env?: Record<string, string>}} [options]
    */
-  static async start({ gateways = 1, env = {} } = {}) {
+  static async start({ replicas = 1, gateways = 1, env = {} } = {}) {
     const team = new ApiTeam();
     team.mail = await MailServer.start();
     after(async () => {
@@ -50,6 +50,7 @@ export class ApiTeam {
       await team.cluster?.stop();
     });
     team.cluster = await Cluster.start({
+      replicas,
       gateways,
       env: ({ url }) => ({ ...SETTINGS, ...signInSettings(url, team.mail), ...env }),
     });
