@@ -20,7 +20,7 @@ for (const { name, extension } of SDKS) {
     await BoltProcess.start(t, team, bot, `../../docs/integrate/${file}`);
     const { seq } = await owner.say(room, `Hi @${bot.name}`);
     const reply = await owner.sees(room, ({ author }) => author.id === bot.id);
-    assert.deepEqual([reply.body, reply.reply_to], [`Hello, @${owner.name}!`, seq]);
+    assert.deepEqual([reply.body, reply.reply_to], [`Hello, @${owner.name}\u2063!`, seq]);
   });
 
   test(name, async (t) => {
@@ -34,7 +34,7 @@ for (const { name, extension } of SDKS) {
       const reply = await owner.sees(room, ({ reply_to }) => reply_to === seq);
       assert.deepEqual(
         [reply.author.id, reply.body, reply.mentions],
-        [bot.id, `Hello, **dear** @${owner.name}`, [owner.id]],
+        [bot.id, `Hello, **dear** @${owner.name}\u2063`, [owner.id]],
       );
       const { reactions } = await owner.sees(room, (message) => message.seq === seq && message.reactions);
       assert.deepEqual(reactions, [{ emoji: "👀", people: [{ id: bot.id, name: bot.name }] }]);
@@ -60,7 +60,7 @@ for (const { name, extension } of SDKS) {
       const clicked = await other.click(room, { seq, id: button.id });
       assert.deepEqual([clicked.status, clicked.body], [200, {}]);
       const replaced = await owner.sees(room, (message) => message.seq === seq && message.edited);
-      assert.deepEqual([replaced.body, replaced.blocks], [`@${other.name} has berth 4`, undefined]);
+      assert.deepEqual([replaced.body, replaced.blocks], [`@${other.name}\u2063 has berth 4`, undefined]);
     });
 
     await t.test("shows a message to one person", async () => {

@@ -103,7 +103,7 @@ test("what a bot reads of its message, it can send again unchanged", async () =>
   const blocks = [{ ...section(`<@${owner.user}> has voted`), block_id: "b" }];
   const { ts, message } = await bot.post(room, "poll", { blocks });
   assert.deepEqual(message.blocks, blocks);
-  assert.equal((await stored(room, ts)).blocks[0].text, `@${owner.name} has voted`);
+  assert.equal((await stored(room, ts)).blocks[0].text, `@${owner.name}\u2063 has voted`);
 });
 
 test("users.lookupByEmail finds a confirmed address, for bots and admins", async () => {
@@ -198,9 +198,13 @@ test("a bot's markup becomes Markdown", async () => {
       { text: "<https://example.org/?a=1&amp;b=2|docs>" },
       "[docs](https://example.org/?a=1&b=2) (example.org)",
     ],
-    [{ text: `<@${owner.user}> in <#${channel}>` }, `@${owner.name} in #${room.name}`, [owner.id]],
-    [{ text: `<@${owner.user}|someone else>` }, `@${owner.name}`, [owner.id]],
-    [{ text: `<#${secret.channel}>` }, `#${secret.channel}`],
+    [
+      { text: `<@${owner.user}> in <#${channel}>` },
+      `@${owner.name}\u2063 in #${room.name}\u2063`,
+      [owner.id],
+    ],
+    [{ text: `<@${owner.user}|someone else>` }, `@${owner.name}\u2063`, [owner.id]],
+    [{ text: `<#${secret.channel}>` }, `#\u2063${secret.channel}`],
     [{ text: "<!channel> <!here>" }, "@room @here"],
     [{ text: "", markdown_text: "**bold** *it*" }, "**bold** *it*"],
     [{ text: "as *typed*", mrkdwn: false }, "as `*typed*`"],
@@ -511,7 +515,7 @@ test("a stream grows in place through any gateway, and ends with its blocks", as
     ts,
   });
   // The last piece appears although no further call comes.
-  const body = `**Dearest** @${owner.name},`;
+  const body = `**Dearest** @${owner.name}\u2063,`;
   assertHas(await owner.sees(room, (message) => message.body === body), {
     seq: seqOf(ts),
     reply_to: root.seq,

@@ -14,6 +14,7 @@ pub mod mrkdwn;
 pub mod parts;
 pub mod payload;
 pub mod picture_size;
+pub mod references;
 pub mod tones;
 
 use serde_json::Value;

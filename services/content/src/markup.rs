@@ -273,7 +273,7 @@ fn ends(chars: &[char], at: usize, mark: char) -> bool {
             .is_none_or(|c| !c.is_alphanumeric() && *c != mark)
 }
 
-fn unescaped(text: &str) -> String {
+pub(crate) fn unescaped(text: &str) -> String {
     let mut text = text.to_owned();
     for (entity, sign) in ENTITIES {
         text = text.replace(entity, sign);

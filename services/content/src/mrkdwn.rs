@@ -6,6 +6,7 @@
 
 use std::ops::Range;
 
+use proto::names::SEPARATOR;
 use pulldown_cmark::{CodeBlockKind, Event, LinkType, Options, Parser, Tag};
 
 use crate::emoji::name_of;
@@ -42,7 +43,7 @@ pub fn from_markdown(text: &str, mentions: Vec<Replacement>) -> String {
         }
     }
     out.push_str(&escaped(text.get(done..).unwrap_or_default()));
-    out
+    out.replace(SEPARATOR, "")
 }
 
 /// Slack escapes these three characters, and no others.

@@ -22,17 +22,29 @@ export function peopleIn(
   return { people: [...people] };
 }
 
-/** The person with whom `@Ann Lee text` or `Ann Lee text` begins, and the text; or the word that is no name. */
+/**
+ * The person with whom `@Ann text` or `Ann Lee: text` begins, and the text; or the word that is no name.
+ * `@Ann Lee text` is ambiguous if both Ann and Ann Lee exist.
+ */
 export function addresseeIn(
   typed: string,
   known: Iterable<{ id: UserId; name: string }>,
-): { user: UserId; text: string } | { unknown: string } {
+): { user: UserId; text: string } | { unknown: string } | { ambiguous: [string, string] } {
   const marked = typed.startsWith("@") ? typed : `@${typed}`;
-  const [first] = mentions(marked, { people: indexNames(known), rooms: NO_ROOMS });
+  const names = { people: indexNames(known), rooms: NO_ROOMS };
+  const [first] = mentions(marked, names);
   const rest = marked.slice(first?.text.length);
   // `@Ann-Marie` is not Ann, although a mention would end there.
   if (first?.kind !== "person" || first.user === undefined || /^[-.'’]\S/.test(rest))
     return { unknown: /^@(\S*)/.exec(marked)?.[1] ?? "" };
+  if (!/^([,:](\s|$)|\s*$)/.test(rest)) {
+    for (const { index } of first.text.matchAll(/[\s,:]/g)) {
+      const start = first.text.slice(0, index);
+      const [other] = mentions(start, names);
+      if (other?.kind === "person" && other.user !== undefined && other.text === start)
+        return { ambiguous: [start, first.text] };
+    }
+  }
   return { user: first.user, text: rest.replace(/^[,:](?=\s|$)/, "").trim() };
 }
 

@@ -50,8 +50,11 @@ const END = new RegExp(
   "gu",
 );
 
-/** What no name contains. So each character of a text belongs to few candidates. */
-const STOP = { "@": /\n|(?<![\p{Lower}\p{Upper}\p{N}_])@/u, "#": /[\n@#]/ };
+/**
+ * What no name contains. So each character of a text belongs to few candidates. The server puts U+2063
+ * after a name that it has converted from an id (proto/src/names.rs).
+ */
+const STOP = { "@": /[\n\u2063]|(?<![\p{Lower}\p{Upper}\p{N}_])@/u, "#": /[\n@#\u2063]/ };
 
 /** A name counts as it is written, and without its accents if it is the only one. */
 export function indexNames(named: Iterable<{ id: number; name: string }>): NameIndex {
@@ -60,6 +63,16 @@ export function indexNames(named: Iterable<{ id: number; name: string }>): NameI
     const key = searchKey(name);
     index.set(key, index.has(key) ? undefined : id);
     index.set(foldName(name), id);
+  }
+  return index;
+}
+
+/** A name that several rooms share links to none of them. Followed by U+2063, it means the public room. */
+export function indexRooms(rooms: readonly { id: number; name: string; kind: string }[]): NameIndex {
+  const index = new Map<string, number | undefined>();
+  for (const { id, name, kind } of rooms) {
+    for (const key of [searchKey(name), foldName(name)]) index.set(key, index.has(key) ? undefined : id);
+    if (kind === "public") index.set(`#${name}`, id);
   }
   return index;
 }
@@ -103,11 +116,14 @@ function nameAt(text: string, at: number, names: Names): Part | undefined {
       if (KEYWORD.test(key) && !/^-[a-z]/.test(rest.slice(end))) return several;
       if (group !== undefined) return { ...several, group };
     }
-    const id = exact ?? index.get(searchKey(name));
+    const isRoomId = !is_person && next[end] === "\u2063";
+    const id = isRoomId ? index.get(shown) : (exact ?? index.get(searchKey(name)));
     if (id !== undefined)
       return is_person
         ? { kind: "person", text: shown, user: id }
         : { kind: "room", text: shown, room: id };
+    // An ambiguous `#ops-eu` must not link to `#ops`.
+    if (isRoomId || index.has(key)) break;
   }
   return undefined;
 }

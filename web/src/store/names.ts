@@ -3,7 +3,7 @@
 import { computed, signal } from "@preact/signals";
 
 import type { GroupEntry } from "../generated/api.ts";
-import { indexNames, type Names } from "../markdown/mentions.ts";
+import { indexNames, indexRooms, type Names } from "../markdown/mentions.ts";
 import { knownPeople } from "./known-people.ts";
 import { session } from "./session.ts";
 
@@ -12,7 +12,7 @@ export const groups = signal<readonly GroupEntry[] | undefined>(undefined);
 
 export const names = computed<Names>(() => ({
   people: peopleIndex.value,
-  rooms: indexNames(rooms.value),
+  rooms: indexRooms(rooms.value),
   groups: indexNames(groups.value ?? []),
 }));
 

@@ -70,6 +70,9 @@ test("splits a direct message into its reader and its text", () => {
   const cases: [string, ReturnType<typeof addresseeIn>][] = [
     ["@Ann hello", { user: 1, text: "hello" }],
     ["ann lee: two\nlines", { user: 2, text: "two\nlines" }],
+    ["@Ann Lee is late", { ambiguous: ["@Ann", "@Ann Lee"] }],
+    ["@Ann: Lee is late", { user: 1, text: "Lee is late" }],
+    ["@Ann Lee", { user: 2, text: "" }],
     ["@Ann", { user: 1, text: "" }],
     ["@Ann :tada:", { user: 1, text: ":tada:" }],
     ["@Anne hello", { unknown: "Anne" }],

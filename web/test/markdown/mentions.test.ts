@@ -6,7 +6,7 @@ import test from "node:test";
 
 import fc from "fast-check";
 
-import { indexNames, mentions, type Names } from "../../src/markdown/mentions.ts";
+import { indexNames, indexRooms, mentions, type Names } from "../../src/markdown/mentions.ts";
 import { calledIn } from "../../src/mentions/called.ts";
 import "../fakes/seed.ts";
 
@@ -66,6 +66,19 @@ test("finds rooms", () => {
     ["https://wiki.example/#general C#general # general", []],
   ];
   for (const [text, wanted] of some) assert.deepEqual(found(text), wanted, text);
+});
+
+test("links a room only if its name or id identifies it", () => {
+  const rooms = indexRooms([
+    { id: 1, name: "ops", kind: "public" },
+    { id: 2, name: "ops-eu", kind: "public" },
+    { id: 3, name: "Ops-EU", kind: "private" },
+    { id: 4, name: "ops-us", kind: "private" },
+  ]);
+  const linked = (text: string) =>
+    mentions(text, { ...NAMES, rooms }).flatMap((part) => (part.kind === "room" ? [part.room] : []));
+  assert.deepEqual(linked("#OPS #ops-us #ops-eu\u2063 #ops\u2063-us"), [1, 4, 2, 1]);
+  assert.deepEqual(linked("#ops-eu #ops-us\u2063 #\u2063ops"), []);
 });
 
 test("returns the id of a person, and none for @room", () => {

@@ -17,7 +17,7 @@ pub(super) enum Command {
 
 pub(super) const HELP: &str = "\
 /rooms          list the rooms that you can join
-/join ROOM      join or open a room
+/join ROOM      join or open a room, by name or id
 /create ROOM    create a room
 /leave          leave this room
 /who            list the members of this room
@@ -35,13 +35,14 @@ pub(super) fn parse(line: &str) -> Command {
         return Command::Send(rest.to_owned());
     }
     let (word, argument) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
-    let argument = argument.trim().trim_start_matches('#').to_owned();
-    match (word, argument.is_empty()) {
+    let argument = argument.trim();
+    let name = argument.trim_start_matches('#');
+    match (word, name.is_empty()) {
         ("join" | "create", true) => {
             Command::Invalid(format!("/{word} requires the name of a room"))
         }
-        ("join" | "room", false) => Command::Join(argument),
-        ("create", false) => Command::Create(argument),
+        ("join" | "room", false) => Command::Join(argument.to_owned()),
+        ("create", false) => Command::Create(name.to_owned()),
         ("rooms" | "list", _) => Command::Rooms,
         ("leave", _) => Command::Leave,
         ("who" | "members", _) => Command::Who,
@@ -62,7 +63,7 @@ mod tests {
             ("  ", Command::Empty),
             (" hello ", Command::Send(" hello ".to_owned())),
             ("//join", Command::Send("/join".to_owned())),
-            ("/join #general", Command::Join("general".to_owned())),
+            ("/join #general", Command::Join("#general".to_owned())),
             ("/create  tea ", Command::Create("tea".to_owned())),
             ("/rooms", Command::Rooms),
             ("/leave", Command::Leave),

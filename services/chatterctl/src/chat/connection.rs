@@ -7,6 +7,7 @@ use anyhow::{Context, bail};
 use frames::ids::{RoomId, Seq};
 use frames::{ClientFrame, RoomSummary, ServerFrame};
 use futures_util::{SinkExt, StreamExt};
+use proto::names::Target;
 use rand::Rng;
 use tokio::sync::mpsc::Receiver;
 use tokio::time::{Instant, sleep_until, timeout};
@@ -257,21 +258,19 @@ impl Chat<'_> {
     }
 
     async fn join(&mut self, name: &str) -> anyhow::Result<Vec<Step>> {
-        if let Some(room) = self.client.joined(name) {
-            return Ok(self.client.open(room));
-        }
         let rooms = match self.api.rooms().await {
             Ok(rooms) => rooms,
             Err(failure) => return Ok(vec![Step::Show(format!("! {failure}"))]),
         };
-        let wanted = name.to_lowercase();
-        match rooms.iter().find(|room| room.name.to_lowercase() == wanted) {
-            Some(room) => {
+        match Target::room(name).resolve(rooms, |room| (room.id.0, &room.name)) {
+            Err(error) => Ok(vec![Step::Show(format!("! {name}: {error}"))]),
+            Ok(Some(room)) if self.client.last(room.id).is_some() => Ok(self.client.open(room.id)),
+            Ok(Some(room)) => {
                 let room = room.id;
                 Ok(self.client.request(|cid| ClientFrame::Join { cid, room }))
             }
-            None => {
-                let text = format!("! there is no #{name}; /create {name} creates it");
+            Ok(None) => {
+                let text = format!("! there is no room {name}; /create {name} creates it");
                 Ok(vec![Step::Show(text)])
             }
         }
@@ -314,7 +313,7 @@ fn room_list(rooms: &[RoomSummary]) -> String {
         .iter()
         .map(|room| {
             let mark = if room.joined { "*" } else { " " };
-            format!("{mark} #{} ({})", room.name, room.members)
+            format!("{mark} #{} ({}) · id {}", room.name, room.members, room.id)
         })
         .collect();
     lines.join("\n")

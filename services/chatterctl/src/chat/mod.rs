@@ -57,8 +57,7 @@ pub(crate) async fn run(args: ChatArgs, output: &mut Output) -> anyhow::Result<E
             account::sign_up(&mut api, &mut tokens, &name, &user, output).await?
         }
     };
-    let room = args.room.trim_start_matches('#').to_owned();
-    connection::run(&api, room::Client::new(me.name, room), lines, output).await?;
+    connection::run(&api, room::Client::new(me.name, args.room), lines, output).await?;
     Ok(ExitCode::SUCCESS)
 }
 

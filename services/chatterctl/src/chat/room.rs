@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use frames::ids::{Cid, RoomId, Seq, Slot, UserSeq};
 use frames::{ClientFrame, Cluster, Event, EventKind, Joined, RoomSeqs, ServerFrame};
+use proto::names::{Ambiguous, Target};
 use uuid::Uuid;
 
 /// Waiting requests. A user types too slowly to reach this during an outage.
@@ -41,7 +42,7 @@ struct Room {
 #[derive(Debug)]
 pub(super) struct Client {
     user_name: String,
-    /// Name of the room to open first.
+    /// Name or id of the room to open first.
     initial_room: String,
     /// Whether the gateway has sent the user's rooms.
     knows_rooms: bool,
@@ -111,14 +112,10 @@ impl Client {
         self.rooms.get(&id).map(|room| (id, room.name.as_str()))
     }
 
-    /// Finds a room of the user by name.
-    pub(super) fn joined(&self, name: &str) -> Option<RoomId> {
-        let name = name.to_lowercase();
-        let found = self
-            .rooms
-            .iter()
-            .find(|(_, room)| room.name.to_lowercase() == name);
-        found.map(|(id, _)| *id)
+    /// Finds a room of the user by name or id.
+    fn joined(&self, text: &str) -> Result<Option<RoomId>, Ambiguous> {
+        let found = Target::room(text).resolve(&self.rooms, |(id, room)| (id.0, &room.name))?;
+        Ok(found.map(|(id, _)| *id))
     }
 
     /// The last `seq` seen in a room.
@@ -288,10 +285,16 @@ impl Client {
             .current
             .is_none_or(|room| !self.rooms.contains_key(&room))
         {
-            let found = self
-                .joined(&self.initial_room)
-                .or_else(|| self.rooms.keys().next().copied());
-            self.current = found;
+            let wanted = &self.initial_room;
+            // Piped input must not go to a room other than the requested one.
+            self.current = match self.joined(wanted) {
+                Ok(None) if wanted == "general" => self.rooms.keys().next().copied(),
+                Ok(found) => found,
+                Err(error) => {
+                    steps.push(Step::Show(format!("! {wanted}: {error}")));
+                    None
+                }
+            };
             let name = &self.user_name;
             steps.push(Step::Show(match self.current() {
                 Some((_, room)) => format!("— #{room} · you are {name} · /help —"),
@@ -349,7 +352,7 @@ impl Client {
                 last: Seq(0),
                 live: false,
             });
-            if self.destination == Some(id) || self.current.is_none() {
+            if self.destination == Some(id) || self.current.is_none() && self.rooms.len() == 1 {
                 steps.extend(self.open(id));
             }
         }
@@ -359,6 +362,7 @@ impl Client {
                 self.current = None;
                 let next = self
                     .joined("general")
+                    .unwrap_or_default()
                     .or_else(|| self.rooms.keys().next().copied());
                 steps.extend(next.map(|next| self.open(next)).unwrap_or_default());
             }

@@ -226,3 +226,20 @@ fn reports_the_loss_of_the_quorum_once() {
     assert_eq!(client.on(cluster(false)), []);
     assert_eq!(client.on(cluster(true)).len(), 1);
 }
+
+#[test]
+fn opens_the_requested_room_or_none() {
+    let rooms = [(1, "general"), (2, "ops"), (3, "Ops"), (4, "2"), (5, "9")];
+    for (wanted, opened) in [
+        ("ops", None),
+        ("typo", None),
+        ("2", Some(2)),
+        ("#2", Some(4)),
+        ("9", None),
+    ] {
+        let mut client = Client::new("alice".to_owned(), wanted.to_owned());
+        let shown = format!("{:?}", client.on(ready(&rooms)));
+        assert_eq!(client.current().map(|(id, _)| id.0), opened, "{wanted}");
+        assert_eq!(shown.contains("ids 2, 3"), wanted == "ops", "{shown}");
+    }
+}

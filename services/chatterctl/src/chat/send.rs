@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
 use frames::ids::RoomId;
+use proto::names::{Target, number};
 use uuid::Uuid;
 
 use super::api::{Api, Failure};
@@ -55,7 +56,7 @@ async fn send(args: SendArgs, output: &mut Output) -> anyhow::Result<()> {
     if api.token.is_none() {
         sign_in(&mut api, &args.user, output).await?;
     }
-    let room = room(&api, room_name.trim_start_matches('#')).await?;
+    let room = room(&api, &room_name).await?;
     let mut ids = Vec::new();
     for file in files {
         ids.push(upload(&api, file).await?);
@@ -129,13 +130,13 @@ fn text(given: Option<String>, has_files: bool) -> anyhow::Result<String> {
 
 async fn room(api: &Api, name: &str) -> anyhow::Result<RoomId> {
     let rooms = repeat(async || api.rooms().await).await?;
-    let wanted = name.to_lowercase();
-    let found = rooms
-        .iter()
-        .filter(|room| room.name.to_lowercase() == wanted);
-    match found.max_by_key(|room| room.joined) {
+    let found = Target::room(name).resolve(rooms, |room| (room.id.0, &room.name));
+    match found.with_context(|| format!("`{name}` needs --room with an id"))? {
         Some(room) if room.joined => Ok(room.id),
         Some(_) => bail!("you are not in the room `{name}`; join it first"),
+        None if number(name).is_some() => {
+            bail!("there is no room with the id {name}; for a name, write \"#{name}\"")
+        }
         None => bail!("there is no room `{name}`"),
     }
 }

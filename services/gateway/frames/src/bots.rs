@@ -100,6 +100,8 @@ pub enum BotTroubleKind {
     AnswersItself,
     /// It was away for more than 7 days, and has missed the older events.
     MissedEvents,
+    /// It used a name that matches several rooms or people, and the call was rejected.
+    AmbiguousName,
 }
 
 impl BotTrouble {
@@ -111,6 +113,7 @@ impl BotTrouble {
             Kind::Unacknowledged => BotTroubleKind::Unacknowledged,
             Kind::AnswersItself => BotTroubleKind::AnswersItself,
             Kind::MissedEvents => BotTroubleKind::MissedEvents,
+            Kind::AmbiguousName => BotTroubleKind::AmbiguousName,
         };
         let at_ms = trouble.at_ms;
         Some(Self { kind, at_ms })

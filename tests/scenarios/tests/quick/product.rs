@@ -17,6 +17,7 @@ mod later;
 mod link_previews;
 mod mail;
 mod mcp;
+mod names;
 mod outgoing_webhooks;
 mod pictures;
 mod push;

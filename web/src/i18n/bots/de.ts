@@ -16,6 +16,8 @@ export const de: BotWords = {
       "Er hat 100 Ereignisse in Folge nicht bestätigt oder sie nicht mehr gelesen. Prüf, ob er hängt, und schalte die Ereignisse ab, die er nicht braucht.",
     answers_itself:
       "Er hat in einem Raum 50 Nachrichten in Folge geschrieben und darum seine eigenen eine Weile nicht mehr bekommen. Falls er sich selbst antwortet, lass ihn eigene Nachrichten übergehen.",
+    ambiguous_name:
+      "Er hat einen Namen verwendet, der zu mehreren Räumen oder Personen passt. Die Aufrufe wurden abgelehnt, darum können Nachrichten fehlen. Trag im Bot die ID statt des Namens ein.",
     missed_events:
       "Er war länger als 7 Tage weg und hat die älteren Ereignisse verpasst. Falls er sie braucht, lass ihn den Verlauf seiner Räume lesen.",
   },

@@ -17,6 +17,8 @@ export const en = {
       "It didn't acknowledge 100 events in a row, or stopped reading them. Check whether it hangs, and switch off the events that it doesn't need.",
     answers_itself:
       "It posted 50 messages in a row in one room, so it didn't get its own ones back for a while. If it answers itself, have it ignore its own messages.",
+    ambiguous_name:
+      "It used a name that matches several rooms or people, so its calls were rejected and messages may be missing. Configure it with the ID instead of the name.",
     missed_events:
       "It was away for more than 7 days and missed the older events. If it needs them, have it read the history of its rooms.",
   } satisfies Record<BotTroubleKind, string>,

@@ -21,6 +21,8 @@ export const de: CommandWords = {
   noTopic: "Direktnachrichten haben kein Thema.",
   topicInThread: "Threads haben kein Thema. Ändere es im Raum.",
   unknownPerson: (name) => `Hier heißt niemand „${name}“.`,
+  ambiguousPerson: (one, other) =>
+    `Damit können zwei Personen gemeint sein. Setz einen Doppelpunkt hinter den Namen: „${one}:“ oder „${other}:“.`,
   isMember: (names) => `${names.join(", ")} ${names.length === 1 ? "ist" : "sind"} schon in diesem Raum`,
   statusSet: (status) => `Status gesetzt: ${status}`,
   statusRemoved: "Status entfernt",

@@ -19,6 +19,8 @@ export const en = {
   noTopic: "Direct messages have no topic.",
   topicInThread: "Threads have no topic. Set it in the room.",
   unknownPerson: (name: string) => `There is no one called “${name}”.`,
+  ambiguousPerson: (one: string, other: string) =>
+    `This could mean two people. Put a colon after the name: “${one}:” or “${other}:”.`,
   isMember: (names: readonly string[]) =>
     `${names.join(", ")} ${names.length === 1 ? "is" : "are"} already in this room`,
   statusSet: (status: string) => `Status set: ${status}`,

@@ -174,7 +174,11 @@ async fn receive(
     // The leader knows a webhook that was created a moment ago.
     let found = integrations.replicas.reads.query_leader(request).await;
     let hook = found.map_err(unavailable)?.ok_or(unknown)?;
-    let message = read_body(headers, content, move |payload| read(payload, dialect)).await?;
+    let mut message = read_body(headers, content, move |payload| read(payload, dialect)).await?;
+    message
+        .resolve_mentions(&integrations.replicas, RoomId(hook.room))
+        .await
+        .map_err(unavailable)?;
     let until = Instant::now() + HOOK_WAIT_MAX;
     for post in message.posts(&hook.name, RoomId(hook.room), hook.calls_room) {
         // A flood waits a little: some senders come back only after minutes.

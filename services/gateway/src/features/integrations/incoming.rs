@@ -4,6 +4,7 @@
 //! Must hold: what a payload contains stays text. It hides no address behind a link, and `@room` only
 //! notifies if the webhook may.
 
+mod mentions;
 mod message;
 #[cfg(any(test, fuzzing))]
 pub(crate) mod properties;

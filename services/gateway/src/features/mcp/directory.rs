@@ -4,6 +4,7 @@
 use std::borrow::Cow;
 use std::collections::HashMap;
 
+use proto::names::Target;
 use proto::v1::{ListPeopleRequest, ListRoomsRequest};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::Deserialize;
@@ -40,10 +41,9 @@ impl RoomName {
             Self::Id(id) => return Ok(RoomId(*id)),
             Self::Text(text) => text.trim(),
         };
-        // Digits are always an id. Otherwise a room named `7` would get what is meant for room 7.
-        match text.parse() {
-            Ok(id) => Ok(RoomId(id)),
-            Err(_) => Directory::load(assistant).await?.find(text),
+        match Target::room(text) {
+            Target::Id(id) => Ok(RoomId(id)),
+            _ => Directory::load(assistant).await?.find(text),
         }
     }
 }
@@ -92,24 +92,19 @@ impl Directory {
         room.map(|room| room.name.clone()).unwrap_or_default()
     }
 
-    /// Never guesses: anyone can give a private room the name of another room, and add the user to it.
+    /// A name without `#` or `@` matches both rooms and direct rooms.
     fn find(&self, name: &str) -> Result<RoomId, Error> {
-        let wanted = name.to_lowercase();
-        let skipped = usize::from(!wanted.starts_with(['#', '@']));
-        let has_name =
-            |room: &&RoomSummary| room.name.to_lowercase().get(skipped..) == Some(&*wanted);
-        let found: Vec<_> = self.rooms.iter().filter(has_name).collect();
-        match found.as_slice() {
-            [] => Err(Error::no_such("room")),
-            [room] => Ok(room.id),
-            several => {
-                let ids: Vec<_> = several.iter().map(|room| room.id.to_string()).collect();
-                Err(Error::bad_request(format!(
-                    "room: the rooms {} all have this name; give the id of one, and ask the user \
-                     if it is not clear which",
-                    ids.join(", ")
-                )))
-            }
-        }
+        let skipped = usize::from(!name.starts_with(['#', '@']));
+        let found = Target::Name(name).resolve(&self.rooms, |room| {
+            (room.id.0, room.name.get(skipped..).unwrap_or_default())
+        });
+        let found = found.map_err(|error| {
+            Error::bad_request(format!(
+                "room: {error}; ask the user if it is not clear which"
+            ))
+        })?;
+        found
+            .map(|room| room.id)
+            .ok_or_else(|| Error::no_such("room"))
     }
 }

@@ -2,10 +2,12 @@
 //! have no `cid` with which a client could safely repeat them.
 
 use proto::Query;
+use proto::names::{Ambiguous, Target, slack_id};
 use proto::v1::read_messages_request::Which;
 use proto::v1::{
     GetPeopleRequest, LinkedEvent, ListPeopleRequest, ListRoomsRequest, MessageKey, OpenDirectRoom,
-    Outcome, ReadMessagesRequest, ReadMessagesResponse, RecordBot, command, outcome, record_bot,
+    Outcome, ReadMessagesRequest, ReadMessagesResponse, RecordBot, bot_trouble, command, outcome,
+    record_bot,
 };
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
@@ -39,6 +41,15 @@ pub(super) async fn patiently<T, F: Future<Output = Result<T, Error>>>(
             }
             result => return result,
         }
+    }
+}
+
+/// `unpadded` is the id that a text such as `G20` could also stand for.
+const fn target(id: Option<u64>, unpadded: Option<u64>, name: &str) -> Target<'_> {
+    match (id, unpadded) {
+        (Some(id), _) => Target::Id(id),
+        (None, Some(id)) => Target::Either(id, name),
+        (None, None) => Target::Name(name),
     }
 }
 
@@ -108,20 +119,20 @@ impl Actor {
 
     /// The room with this id or name, among those that the account is in or can join.
     pub(super) async fn room(&self, channel: &str) -> Result<RoomSummary, Failure> {
-        let (id, name) = (ids::number(channel, "CDG"), channel.trim_start_matches('#'));
-        let name = name.to_lowercase();
+        let name = channel.trim_start_matches('#');
+        // Some clients put a `#` before whatever they are configured with.
+        let target = target(slack_id(name, "CDG"), ids::number(channel, "CDG"), name);
         let pick = |found: proto::v1::ListRoomsResponse| {
             let rooms = found.rooms.into_iter().map(convert::summary);
-            let is_named = |room: &RoomSummary| {
-                room.about.kind != RoomKind::Direct && room.name.to_lowercase() == name
-            };
-            // Private rooms can have the same name.
-            let rank =
-                |room: &RoomSummary| (Some(room.id.0) == id, room.joined, !room.about.archived);
-            let rooms = rooms.filter(|room| Some(room.id.0) == id || is_named(room));
-            rooms.max_by_key(rank)
+            target
+                .resolve(rooms, |room| match room.about.kind {
+                    RoomKind::Direct => (room.id.0, ""),
+                    _ => (room.id.0, room.name.as_str()),
+                })
+                .transpose()
         };
-        let found = self.find(self.rooms_request(), pick).await?;
+        let found = self.find(self.rooms_request(), pick).await?.transpose();
+        let found = found.map_err(|error| self.report_ambiguous(&error, 'C'))?;
         found.ok_or_else(|| {
             let remedy = match self.is_bot {
                 true => format!("no such channel, or send /invite @{} there", self.name),
@@ -145,22 +156,31 @@ impl Actor {
 
     /// As [`Self::room`], but the id of a person, or `@Ann`, stands for the direct room.
     pub(super) async fn destination(&self, channel: &str) -> Result<RoomSummary, Failure> {
-        let name = channel.strip_prefix('@');
-        match (ids::number(name.unwrap_or(channel), "U"), name) {
-            (Some(user), _) => self.direct_room(vec![user]).await,
-            (None, Some(name)) => self.direct_room(vec![self.named(name).await?]).await,
-            (None, None) => self.room(channel).await,
-        }
+        let user = match (channel.strip_prefix('@'), ids::number(channel, "U")) {
+            (Some(name), _) => self.named(name).await?,
+            (None, Some(user)) => user,
+            (None, None) => return self.room(channel).await,
+        };
+        self.direct_room(vec![user]).await
     }
 
     async fn named(&self, name: &str) -> Result<u64, Failure> {
-        let name = name.to_lowercase();
-        let mut people = self.everyone().await?.into_iter();
-        let found = people.find(|person| person.name.to_lowercase() == name);
-        let remedy = "no one with whom the caller shares a room has this name";
+        let target = target(slack_id(name, "U"), ids::number(name, "U"), name);
+        let found = target.resolve(self.everyone().await?, |person| (person.id.0, &person.name));
+        let found = found.map_err(|error| self.report_ambiguous(&error, 'U'))?;
+        let remedy = "no one with whom the caller shares a room has this name or id";
         found
             .map(|person| person.id.0)
             .ok_or_else(|| Failure::new(NO_CHANNEL, remedy))
+    }
+
+    /// Tells admins too, because an alerting bot's errors often go unread. `letter` is the prefix of the ids.
+    fn report_ambiguous(&self, error: &Ambiguous, letter: char) -> Failure {
+        self.report_trouble(bot_trouble::Kind::AmbiguousName);
+        Failure::new(
+            "ambiguous_name_use_id",
+            error.message(|id| format!("{letter}{id:08}")),
+        )
     }
 
     /// All accounts that this one can see.
@@ -176,7 +196,9 @@ impl Actor {
     pub(super) async fn direct_room(&self, people: Vec<u64>) -> Result<RoomSummary, Failure> {
         let body = command::Body::OpenDirectRoom(OpenDirectRoom { people });
         match self.submit(body).await? {
-            outcome::Result::RoomChanged(opened) => self.room(&format!("C{}", opened.room)).await,
+            outcome::Result::RoomChanged(opened) => {
+                self.room(&format!("C{:08}", opened.room)).await
+            }
             _ => Err(Error::reused_cid().into()),
         }
     }

@@ -3,6 +3,7 @@
 use content::links::with_hosts;
 use content::parts::split;
 use content::payload::{self, list, text};
+use content::references::add_names;
 use content::{Dialect, markup};
 use proto::limits::{BLOCKS_BYTES_MAX, MESSAGE_BYTES_MAX};
 use proto::v1::{EditMessage, MessagePosted, PostMessage, command, outcome};
@@ -79,10 +80,10 @@ impl Draft {
                 payload[name] = parts.into();
             }
         }
-        let names = references::names(author, &mut payload).await?;
+        let names = references::names(author, &payload).await?;
         // A large payload takes too long for a thread that other requests wait for.
         let converted = spawn_blocking(move || {
-            references::add_names(&mut payload, &mut |id| names.get(id).cloned());
+            add_names(&mut payload, &mut |id| names.get(id).cloned());
             Self::of(payload, dialect)
         });
         converted
@@ -242,7 +243,7 @@ mod tests {
 
     fn draft(mut payload: Value) -> Result<Draft, &'static str> {
         let mut name_of = |id: &str| ["U1", "C1"].contains(&id).then(|| "Zoë <3".to_owned());
-        references::add_names(&mut payload, &mut name_of);
+        add_names(&mut payload, &mut name_of);
         Draft::of(payload, Dialect::Mrkdwn).map_err(|failure| failure.word)
     }
 
@@ -253,14 +254,14 @@ mod tests {
     #[test]
     fn names_people_and_rooms_where_they_are_shown() {
         let text = json!({"text": "*<@U1>* <@U1|old> <@U2> in <#C1> a < b"});
-        let expected = "**@Zoë <3** @Zoë <3 @U2 in #Zoë <3 a < b";
+        let expected = "**@Zoë <3¦** @Zoë <3¦ @U2¦ in #Zoë <3¦ a < b".replace('¦', "\u{2063}");
         assert_eq!(draft(text).unwrap().body, expected);
         let user = json!({"type": "user", "user_id": "U1"});
         let rich = json!({"type": "rich_text", "elements": [{"type": "rich_text_section", "elements": [user]}]});
         let fields = json!([{"fields": [{"value": "<@U1>"}]}]);
         let both =
             draft(json!({"blocks": [rich, button("<@U1>")], "attachments": fields})).unwrap();
-        assert_eq!(both.body, "@Zoë <3\n@Zoë <3");
+        assert_eq!(both.body, "@Zoë <3\u{2063}\n@Zoë <3\u{2063}");
         let action = Layout::of(&both.blocks).controls[0].action(None).unwrap();
         assert_eq!(action["value"], "<@U1>");
         assert_eq!(

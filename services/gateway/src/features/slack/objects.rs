@@ -2,6 +2,7 @@
 //! SDKs fail on `null`.
 
 use content::mrkdwn::{escaped, from_markdown};
+use content::references;
 use content::tones::slack_name;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use proto::v1::{self, LinkedEvent, MessageEvent, RoomEvent, mention_span, room_event};
@@ -9,7 +10,6 @@ use serde_json::{Value, json};
 
 use super::address::Addresses;
 use super::ids::{self, Channel, TEAM, Ts};
-use super::references;
 use frames::ids::UserId;
 use frames::{AccountRole, PersonEntry, RoomKind, RoomSummary};
 

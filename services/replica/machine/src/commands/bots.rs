@@ -19,6 +19,7 @@ use crate::ids::{UserId, from_sql};
 use crate::limits;
 use crate::permissions::programs::is_bot_with_token;
 use crate::refusal::CommandRefusal;
+use crate::rules::{Rule, Rules};
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 
@@ -111,7 +112,7 @@ impl Context<'_> {
         author: UserId,
         command: RecordBot,
     ) -> Result<Answer, CommandError> {
-        let step = command.step.filter(is_valid_step);
+        let step = command.step.filter(|step| is_valid_step(step, self.rules));
         let step = step.ok_or(CommandRefusal::BotStepInvalid)?;
         self.require_role(author, None)?;
         let before = state(self.connection, author)?;
@@ -206,8 +207,8 @@ fn sorted_kinds(mut kinds: Vec<i32>) -> Result<Vec<i32>, CommandRefusal> {
     Ok(kinds)
 }
 
-fn is_valid_step(step: &Step) -> bool {
-    use bot_trouble::Kind::{Floods, MissedEvents};
+fn is_valid_step(step: &Step, rules: Rules) -> bool {
+    use bot_trouble::Kind::{AmbiguousName, Floods, MissedEvents};
     match step {
         Step::Ticket(hash) => hash.len() == limits::TOKEN_HASH_BYTES,
         Step::Open(OpenBotSocket { socket, .. }) | Step::TakeOver(socket) => *socket != 0,
@@ -216,6 +217,7 @@ fn is_valid_step(step: &Step) -> bool {
             let is_letter = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_');
             (1..=limits::BOT_METHOD_BYTES_MAX).contains(&name.len()) && name.chars().all(is_letter)
         }
+        Step::Trouble(trouble) if trouble.kind() == AmbiguousName => rules.has(Rule::EXACT_NAMES),
         Step::Trouble(trouble) => (Floods as i32..=MissedEvents as i32).contains(&trouble.kind),
     }
 }

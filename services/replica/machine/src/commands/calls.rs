@@ -93,11 +93,23 @@ impl Context<'_> {
             only_shared_with: self.only_shared_rooms(text.author)?,
             rules: self.rules,
         };
+        // Bots repeat what users wrote, such as a reminder or a slash command. If a bot's mentions included people
+        // from its other rooms, a guest could use it to discover accounts and their ids.
+        let members_only =
+            self.rules.has(Rule::EXACT_NAMES) && self.known_account(text.author)?.role == Role::Bot;
         let mut called_before = calls.take().and_then(|before| before.here);
         let (mut called, mut expanded) = (BTreeSet::new(), BTreeSet::new());
         for mention in mentionable.find(text.body)? {
             match mention {
-                Mention::Account(user) => called.extend([user]),
+                Mention::Account(user) => {
+                    if !members_only
+                        || self
+                            .cache
+                            .is_member(self.connection, text.room, UserId(user))?
+                    {
+                        called.insert(user);
+                    }
+                }
                 _ if !may_call_several => {}
                 Mention::Room => called.extend([WHOLE_ROOM]),
                 Mention::Here => {

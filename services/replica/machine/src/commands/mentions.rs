@@ -7,6 +7,8 @@
 //! mentions. A name in code is a mention, too, but a keyword or a group is not: `@channel` is a
 //! variable in Ruby. Nor is the beginning of a longer word a keyword, as in `@all-hands`.
 //!
+//! A name never extends past a [`SEPARATOR`], which gateways and imports add when they convert an id.
+//!
 //! Names of equal length count in this order: `@room`, an account with exactly this name,
 //! another keyword, a group, an account with other accents. So a new account `Àll` does not take
 //! `@all` away from the team. calls.rs turns `@here` and groups into accounts.
@@ -16,6 +18,7 @@
 
 use std::ops::Range;
 
+use proto::names::SEPARATOR;
 use rusqlite::{Connection, OptionalExtension as _, params};
 
 use crate::fold::{fold_for_search, fold_name, is_letter, is_mark, is_unspaced};
@@ -91,6 +94,9 @@ impl Mentionable<'_> {
         let mut longest = None;
         for end in name_ends(text) {
             let name = text.get(..end).unwrap_or_default();
+            if name.contains(SEPARATOR) && self.rules.has(Rule::EXACT_NAMES) {
+                break;
+            }
             let (key, folded) = (fold_name(name), fold_for_search(name));
             let continues = self.rules.has(Rule::TEAM_MENTIONS)
                 && continues_with_hyphen(text.get(end..).unwrap_or_default());

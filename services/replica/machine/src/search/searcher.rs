@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use paxos::ids::Slot;
+use proto::names::slack_id;
 use proto::v1::SearchHit;
 use rusqlite::types::Value;
 use rusqlite::{Connection, OpenFlags, Row, params_from_iter};
@@ -224,12 +225,16 @@ fn hit(
     })
 }
 
-/// The account with this name, or else the user for `me`, or else all whose names contain it.
+/// The user for `me`, the account with this id or name, or else all whose names contain it.
 fn accounts_named(
     connection: &Connection,
     user: UserId,
     name: &str,
 ) -> Result<Vec<i64>, StorageError> {
+    let own = name.eq_ignore_ascii_case("me").then_some(user.0);
+    if let Some(id) = own.or_else(|| slack_id(name, "U")) {
+        return Ok(vec![to_sql(id)]);
+    }
     let exact: Option<i64> = connection.find_value(
         "SELECT id FROM state.accounts WHERE name_folded IN (?1, ?2)
          ORDER BY name_folded = ?1 DESC",
@@ -237,9 +242,6 @@ fn accounts_named(
     )?;
     if let Some(exact) = exact {
         return Ok(vec![exact]);
-    }
-    if name.eq_ignore_ascii_case("me") {
-        return Ok(vec![to_sql(user.0)]);
     }
     let mut closest = Closest::to(name);
     let mut statement = connection.prepare_cached("SELECT id, name FROM state.accounts")?;
@@ -250,13 +252,17 @@ fn accounts_named(
     Ok(closest.ids)
 }
 
-/// The user's rooms with this name, or else those whose names contain it. Several private rooms may
+/// The user's rooms with this id or name, or else those whose names contain it. Several private rooms may
 /// share one. A direct room has the names of its other members, as on the page.
 fn rooms_named(
     connection: &Connection,
     user: UserId,
     name: &str,
 ) -> Result<Vec<i64>, StorageError> {
+    // The search statement checks membership.
+    if let Some(id) = slack_id(name, "CD") {
+        return Ok(vec![to_sql(id)]);
+    }
     let mut closest = Closest::to(name.trim_start_matches('@'));
     let mut statement = connection.prepare_cached(
         "SELECT r.id, r.name, r.kind, r.name_folded

@@ -106,6 +106,8 @@ fn finds_rooms_by_name() {
         found.into_iter().map(|hit| hit.0).collect()
     };
     assert_eq!(rooms(1, "S5002"), [4, 2]);
+    assert_eq!(rooms(1, "C00000002"), [2]);
+    assert_eq!(rooms(2, "C00000002"), [0; 0], "not a member");
     assert_eq!(rooms(2, "s5002"), [3]);
     assert_eq!(rooms(3, "s5002"), [0; 0]);
     assert_eq!(rooms(1, "bob lee"), [5]);
@@ -461,4 +463,18 @@ fn finds_messages_by_filters_alone() {
     );
     assert_eq!(found(&fixture, 2, &in_lab), []);
     assert_eq!(found(&fixture, 1, &Search::default()), []);
+}
+
+#[test]
+fn prefers_me_and_ids_to_accounts_with_such_names() {
+    let mut fixture = Fixture::with_people(&["Ann", "Me", "U00000001"]);
+    for author in 1..=3 {
+        fixture.fresh(|cid| post(cid, author, 1, "hello"));
+    }
+    let _index = indexed(&fixture);
+    for (name, author) in [("me", 1), ("U00000001", 1), ("U00000002", 2)] {
+        let from = Some(name.to_owned());
+        let hits = find(&fixture, 1, &Search { from, ..words(&[]) }).hits;
+        assert_eq!(Vec::from_iter(hits.iter().map(|hit| hit.author)), [author]);
+    }
 }

@@ -4,6 +4,7 @@ use content::Dialect;
 use content::links::{link, with_hosts};
 use content::markup::{plain, to_markdown};
 use content::payload::{self, list};
+use proto::names::inert;
 use serde_json::Value;
 
 use super::Reader;
@@ -146,14 +147,15 @@ impl Reader<'_> {
         })
     }
 
-    /// The readers of a message learn no name of a private room that the message did not have.
+    /// The readers of a message learn no name of a private room that the message did not have. A label
+    /// is not linked, because an unrelated room may have that name.
     fn channel(&self, id: &str, label: &str) -> String {
         match self.rooms.get(id) {
             Some(room) if self.contents.rooms[*room].access == Access::Public => {
                 mentions::room(*room)
             }
-            Some(_) => mentions::cleaned(first([label, "private-room"])),
-            None => mentions::cleaned(first([label, id])),
+            Some(_) => inert(&mentions::cleaned(first([label, "private-room"]))),
+            None => inert(&mentions::cleaned(first([label, id]))),
         }
     }
 }

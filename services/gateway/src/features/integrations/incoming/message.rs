@@ -8,6 +8,7 @@ use proto::v1::PostMessage;
 use serde_json::Value;
 
 use super::Dialect;
+use super::mentions::with_placeholders;
 use crate::shared::limits::{EMOJI_BYTES_MAX, HOOK_ATTACHMENTS_MAX, HOOK_MESSAGES_MAX};
 use crate::shared::validate;
 use frames::ids::RoomId;
@@ -45,7 +46,7 @@ pub(crate) fn read(payload: &Value, dialect: Dialect) -> Result<Message, &'stati
     if list(payload, "attachments").len() > HOOK_ATTACHMENTS_MAX {
         return Err("too_many_attachments");
     }
-    let shown = payload::shown(payload, dialect);
+    let shown = payload::shown(&with_placeholders(payload), dialect);
     if shown.trim().is_empty() {
         return Err("no_text");
     }

@@ -4,6 +4,8 @@ use serde_json::{Value, json};
 
 use crate::features::integrations::incoming::{Dialect, Message, body, read};
 use crate::shared::limits::HOOK_MESSAGES_MAX;
+use crate::shared::replicas::Replicas;
+use frames::ids::RoomId;
 
 use super::request::{Failure, Reply};
 
@@ -19,6 +21,16 @@ pub(crate) struct Answer {
 }
 
 impl Answer {
+    /// Never fails, because the integration has already acted and the request must not be retried.
+    pub(super) async fn resolve_mentions(&mut self, replicas: &Replicas, room: RoomId) {
+        let count = self.message.texts.len();
+        self.message.texts.append(&mut self.aside);
+        if let Err(error) = self.message.resolve_mentions(replicas, room).await {
+            tracing::info!(?error, "cannot resolve mentions, will show their ids");
+        }
+        self.aside = self.message.texts.split_off(count);
+    }
+
     /// What the user of the command alone sees. It includes the room's message if that was not posted.
     pub(super) fn for_caller(mut self, is_posted: bool) -> Option<Self> {
         if is_posted {

@@ -194,8 +194,9 @@ impl WebhookJob {
     }
 
     /// Once, whichever gateway received the answer.
-    async fn post(&self, hook: &OutgoingHook, answer: Answer, message: &Message) {
+    async fn post(&self, hook: &OutgoingHook, mut answer: Answer, message: &Message) {
         let room = RoomId(hook.room);
+        answer.resolve_mentions(&self.replicas, room).await;
         let mut posts = answer.message.posts(&hook.name, room, false);
         if answer.is_comment {
             posts

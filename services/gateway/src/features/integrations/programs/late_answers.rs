@@ -117,13 +117,18 @@ pub(crate) async fn verify(replicas: &Replicas, token: &str) -> Result<Option<Us
 
 /// Posts an answer: into the room, or as a direct message of the bot. `false`: the address is used up, or the
 /// command was deleted.
-pub(crate) async fn receive(replicas: &Replicas, one: Use, answer: Answer) -> Result<bool, Error> {
+pub(crate) async fn receive(
+    replicas: &Replicas,
+    one: Use,
+    mut answer: Answer,
+) -> Result<bool, Error> {
     let hooks = hooks(replicas, UserId(0)).await?;
     let Some(hook) = hooks.iter().find(|hook| hook.hook == one.hook) else {
         return Ok(false);
     };
     let until = Instant::now() + HOOK_WAIT_MAX;
     let (room, slot) = place(replicas, hook, one, answer.is_for_room, until).await?;
+    answer.message.resolve_mentions(replicas, room).await?;
     let parts = answer.message.posts(&hook.name, room, false);
     let Some(first) = parts.first() else {
         return Ok(true);

@@ -77,7 +77,13 @@ pub(crate) async fn run(
         fields.push(("response_url", address));
     }
     let reply = send(outgoing, &hook, &fields, SLASH_COMMAND_TIMEOUT).await;
-    match reply.and_then(|reply| to_command(&reply)) {
+    let mut answer = reply.and_then(|reply| to_command(&reply));
+    if let Ok(Some(answer)) = &mut answer {
+        answer
+            .resolve_mentions(&integrations.replicas, room.id)
+            .await;
+    }
+    match answer {
         Ok(None) => Ok(shown(&hook, None)),
         Ok(Some(answer)) if answer.is_for_room => {
             post(&integrations, &hook, &caller, &room, answer).await

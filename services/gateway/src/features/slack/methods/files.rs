@@ -106,7 +106,7 @@ pub(super) async fn info(call: &Call) -> Answer {
     file["shares"] = json!({});
     // Only so can a bot learn the `ts` of the message that its upload has made.
     if found.seq > 0 {
-        let room = call.actor.room(&format!("C{}", found.room)).await?;
+        let room = call.actor.room(&format!("C{:08}", found.room)).await?;
         let message = call
             .actor
             .message(found.room, ids::by_seq(found.seq))

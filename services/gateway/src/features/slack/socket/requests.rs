@@ -113,7 +113,7 @@ impl<'c> Requests<'c> {
             addresses,
             ..
         } = self.connection;
-        let channel = Channel::of(&bot.room(&format!("C{}", call.room)).await?).id();
+        let channel = Channel::of(&bot.room(&format!("C{:08}", call.room)).await?).id();
         let (user, domain) = (
             ids::user(call.user),
             team_domain(&bot.slack.replicas).await?,

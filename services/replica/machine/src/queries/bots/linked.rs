@@ -7,6 +7,7 @@ use rusqlite::{Connection, params};
 use crate::commands::mentions::{Mention, Mentionable};
 use crate::error::StorageError;
 use crate::ids::{EventId, RoomId, Seq, UserId, from_sql};
+use crate::permissions::share_a_room;
 use crate::queries::message_states;
 use crate::roles::Role;
 use crate::rules::Rules;
@@ -60,8 +61,7 @@ pub(super) fn link(
     written: Slot,
 ) -> Result<LinkedEvent, StorageError> {
     let author = UserId(event.author);
-    let role = connection.find_value("SELECT role FROM accounts WHERE id = ?1", [author])?;
-    let role = role.and_then(Role::from_number);
+    let role = role_of(connection, author)?;
     let (body, reply_to) = match &event.kind {
         Some(room_event::Kind::Message(message)) => (message.body.as_str(), message.reply_to),
         Some(room_event::Kind::Edited(edited)) => (edited.body.as_str(), 0),
@@ -90,6 +90,34 @@ pub(super) fn link(
         thread_author,
         ..LinkedEvent::default()
     })
+}
+
+/// Removes the mentions in a bot's message that name accounts `reader` cannot see. The reader may have
+/// written the text, as with a reminder, and must not learn who shares a room with the bot.
+pub(super) fn hide_unseen_mentions(
+    connection: &Connection,
+    reader: UserId,
+    linked: &mut LinkedEvent,
+) -> rusqlite::Result<()> {
+    if !linked.by_bot || linked.mentions.is_empty() {
+        return Ok(());
+    }
+    if role_of(connection, reader)?.is_some_and(Role::is_insider) {
+        return Ok(());
+    }
+    for span in std::mem::take(&mut linked.mentions) {
+        let is_visible = match span.of {
+            Some(mention_span::Of::User(user)) => share_a_room(connection, reader, UserId(user))?,
+            _ => true,
+        };
+        linked.mentions.extend(is_visible.then_some(span));
+    }
+    Ok(())
+}
+
+fn role_of(connection: &Connection, user: UserId) -> rusqlite::Result<Option<Role>> {
+    let role = connection.find_value("SELECT role FROM accounts WHERE id = ?1", [user])?;
+    Ok(role.and_then(Role::from_number))
 }
 
 fn spans(mentionable: &Mentionable<'_>, body: &str) -> rusqlite::Result<Vec<MentionSpan>> {

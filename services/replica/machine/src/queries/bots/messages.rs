@@ -55,6 +55,9 @@ impl Reader {
                 }
                 Which::Pinned(_) => page.add_pinned(cursor.unwrap_or(end))?,
             }
+            for message in &mut page.response.messages {
+                linked::hide_unseen_mentions(connection, user, message)?;
+            }
             Ok(Ok(page.response))
         })?;
         view.value

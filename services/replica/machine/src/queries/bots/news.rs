@@ -15,7 +15,7 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
-use super::linked::{known_event, link};
+use super::linked::{hide_unseen_mentions, known_event, link};
 use crate::commands::bots;
 use crate::commands::import::runs;
 use crate::error::StorageError;
@@ -53,6 +53,11 @@ impl Reader {
                 }
                 _ => ListNewsResponse::default(),
             };
+            for item in &mut page.items {
+                for linked in item.event.iter_mut().chain(&mut item.target) {
+                    hide_unseen_mentions(connection, user, linked)?;
+                }
+            }
             if !page.more {
                 let after = request.after.unwrap_or_default();
                 page.through = bots::newest_position(connection)?.max(after);

@@ -4,6 +4,8 @@ use crate::support::{
     Fixture, code, command, create_room, edit, post, react, room_effects, sign_up, unreact,
 };
 use machine::{AccountKey, Caller, HistoryRange, RoomId, UserId};
+use paxos::entry::EntryKind;
+use prost::Message as _;
 use proto::v1::{
     ChangeProfile, Command, MessageEvent, RefusalCode, command::Body, outcome, room_event::Kind,
 };
@@ -207,4 +209,23 @@ fn counts_an_emoji_in_both_forms_once() {
     }
     assert_eq!(reactions(&f), []);
     f.one(edit(13, 1, GENERAL, seq, "hello"));
+}
+
+#[test]
+fn ends_a_name_at_the_separator_only_from_batch_version_13() {
+    for (version, mentioned) in [(12, 3), (13, 2)] {
+        let mut fixture = Fixture::new();
+        let sign_ups = (1..)
+            .zip(["Zed", "Ann", "Ann 2"])
+            .map(|(n, name)| sign_up(n, name, n));
+        for command in sign_ups.chain([post(9, 1, GENERAL, "@Ann\u{2063} 2")]) {
+            let commands = vec![command];
+            let batch = proto::v1::Batch { version, commands };
+            let entry = fixture
+                .log
+                .push(EntryKind::Batch, batch.encode_to_vec().into());
+            fixture.machine.apply(&[entry]).unwrap();
+        }
+        assert_eq!(newest(&fixture).mentions, [mentioned]);
+    }
 }

@@ -3,12 +3,14 @@
 use machine::{RoomId, UserId};
 use paxos::entry::EntryKind;
 use prost::Message as _;
+use proto::v1::read_messages_request::Which;
 use proto::v1::{
     AddReminder, Batch, Command, DeleteReminder, RefusalCode, SendReminder, SetActive,
     command::Body, outcome, room_event,
 };
 
-use crate::support::{Fixture, command, room_effects, sign_up};
+use crate::support::bots::{message_of, request};
+use crate::support::{Fixture, command, leave, room_effects, sign_up};
 
 const ANN: u64 = 1;
 const BEN: u64 = 2;
@@ -174,4 +176,30 @@ fn limits_reminders_and_skips_deactivated_accounts() {
     let first = due(&fixture)[0];
     assert_eq!(send(&mut fixture, first), None);
     assert_eq!(due(&fixture).len(), 99);
+}
+
+#[test]
+fn does_not_reveal_other_users_of_reminders_to_a_guest() {
+    let mut fixture = with_bot();
+    fixture.fresh(|cid| leave(cid, BEN, 1));
+    fixture.give_role(BEN, machine::Role::Guest);
+    fixture.fresh(add(BEN, 0, "@Ann @nobody @Ben"));
+    let reminder = due(&fixture)[0];
+    let (room, _) = send(&mut fixture, reminder).unwrap();
+    let mut reader = fixture.machine.reader().unwrap();
+    let page = reader
+        .messages(&request(BEN, room, Which::InRoom(true)))
+        .unwrap();
+    assert_eq!(message_of(&page.messages[0]).mentions, [BEN]);
+    let news = proto::v1::ListNewsRequest {
+        user: BEN,
+        after: Some(1),
+        limit: 50,
+        ..Default::default()
+    };
+    let newest = reader.news(&news).unwrap().items.pop().unwrap();
+    for linked in [&page.messages[0], &newest.event.unwrap()] {
+        let spans = Vec::from_iter(linked.mentions.iter().filter_map(|span| span.of));
+        assert_eq!(spans, [proto::v1::mention_span::Of::User(BEN)]);
+    }
 }
