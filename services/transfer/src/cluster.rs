@@ -1,15 +1,18 @@
 //! What imports and exports need of a cluster.
 
 use bytes::Bytes;
+use proto::limits::IMPORT_KEYS_REQUESTED_MAX;
 use proto::v1::command::Body;
 use proto::v1::record_transfer::Kind;
 use proto::v1::transfer_request::Kind as Request;
 use proto::v1::transfer_response::Kind as Response;
 use proto::v1::{
-    FileChunk, Outcome, Outline, OutlinePerson, OutlineRequest, RecordTransfer, Role, outcome,
+    FileChunk, FindImportedRequest, FoundEntry, Outcome, Outline, OutlinePerson, OutlineRequest,
+    RecordTransfer, Role, outcome,
 };
 
 use crate::Error;
+use crate::source::keys::Key;
 
 /// Each method outlasts a change of the leader, and fails only when the cluster stays unavailable.
 pub trait Cluster {
@@ -40,6 +43,26 @@ pub fn outline(cluster: &dyn Cluster, key_prefix: &str) -> Result<Outline, Error
         Response::Outline(outline) => Ok(outline),
         _ => Err(Error::wrong_answer()),
     }
+}
+
+/// What the room has of each key. The room 0 has nothing.
+pub(crate) fn find(
+    cluster: &dyn Cluster,
+    room: u64,
+    keys: &[Key],
+) -> Result<Vec<FoundEntry>, Error> {
+    let mut found = Vec::new();
+    for some in keys.chunks(IMPORT_KEYS_REQUESTED_MAX).filter(|_| room != 0) {
+        let keys = some.iter().map(|key| key.to_vec()).collect();
+        match cluster.read(Request::FindImported(FindImportedRequest { room, keys }))? {
+            Response::FindImported(answer) if answer.entries.len() == some.len() => {
+                found.extend(answer.entries)
+            }
+            _ => return Err(Error::wrong_answer()),
+        }
+    }
+    found.resize_with(keys.len(), FoundEntry::default);
+    Ok(found)
 }
 
 /// The imported people who need a link to sign in.

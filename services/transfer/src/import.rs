@@ -4,27 +4,33 @@ mod access;
 mod entries;
 mod fetch;
 mod history;
+mod local_changes;
 mod mapping;
+mod markers;
 mod pictures;
 mod plan;
 mod uploads;
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use frames::{FindingReason, ImportFinding, ImportReport, ImportRoomReport, ImportStep};
+use frames::{
+    AccessChangeKind, FindingReason, ImportFinding, ImportReport, ImportRoomReport, ImportStep,
+};
 use proto::v1::command::Body;
 use proto::v1::import::Step;
 use proto::v1::record_transfer::Kind;
-use proto::v1::{Import, outcome};
+use proto::v1::{Import, ImportAccess, import_access, outcome};
 
 pub use fetch::Fetcher;
 
 use crate::limits::SOURCE_BYTES_MAX;
 use crate::progress::Progress;
-use crate::source::Contents;
 use crate::source::archive::Archive;
+use crate::source::{Contents, PersonIndex, RoomIndex};
 use crate::{Cluster, Error, Format, Watcher, cluster};
+use access::Review;
 use plan::Plan;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,6 +59,10 @@ pub struct Options {
     pub mapping: Vec<u8>,
     /// Admins stay admins, and creators manage their rooms.
     pub keep_roles: bool,
+    /// Closed teams or workspaces whose public channels become public rooms.
+    pub public_teams: Vec<String>,
+    /// The export is the newest one, whatever its dates suggest.
+    pub is_latest: bool,
     /// `None`: no link is followed.
     pub fetcher: Option<Fetcher>,
     pub file_bytes_max: u64,
@@ -83,12 +93,38 @@ pub struct Finished {
 }
 
 impl Finished {
+    /// Access changes come first, except for the grants that only mirror the source.
     pub fn each_finding(
         &self,
         mut take: impl FnMut(ImportFinding) -> Result<(), Error>,
     ) -> Result<(), Error> {
+        access_findings(&self.report).try_for_each(&mut take)?;
         self.contents.spool.each_finding(|_, finding| take(finding))
     }
+}
+
+fn access_findings(report: &ImportReport) -> impl Iterator<Item = ImportFinding> {
+    use AccessChangeKind::{Added, Matched, NewAdmin, OtherReaders};
+    let changes = report.access.iter();
+    changes
+        .filter(|change| !matches!(change.kind, NewAdmin | Matched | Added | OtherReaders))
+        .map(|change| ImportFinding {
+            room: change.room.clone(),
+            entry: match (change.person.as_str(), change.room.as_str()) {
+                ("", "") => "export",
+                ("", _) => "room",
+                (person, _) => person,
+            }
+            .to_owned(),
+            reason: FindingReason::Access,
+            detail: change.detail.clone(),
+        })
+}
+
+const fn access_step(change: import_access::Change) -> Step {
+    Step::Access(ImportAccess {
+        change: Some(change),
+    })
 }
 
 /// What the steps of one import share.
@@ -100,6 +136,11 @@ struct Run<'a> {
     plan: Plan,
     /// For each room, whether no earlier run has imported it. Its keys then need no lookup.
     is_new: Vec<bool>,
+    /// Memberships in the export that the import does not grant.
+    withheld: BTreeSet<(RoomIndex, PersonIndex)>,
+    has_tombstones: bool,
+    /// For each person, an account that may have had their messages under other keys; 0: none.
+    earlier_authors: Vec<u64>,
     report: ImportReport,
     progress: Progress<'a>,
 }
@@ -127,11 +168,25 @@ pub fn run(
                 .to_owned(),
         ));
     }
-    let report = plan.report(&contents);
+    if options.format == Format::Mattermost {
+        plan.require_same_channels(cluster, &contents)?;
+    }
+    let Review {
+        changes,
+        steps,
+        withheld,
+    } = access::review(cluster, &contents, &plan, options)?;
+    let report = ImportReport {
+        access: changes,
+        ..plan.report(&contents)
+    };
     let mut run = Run {
         is_new: plan.rooms.iter().map(|room| !room.is_known).collect(),
         cluster,
         options,
+        withheld,
+        has_tombstones: false,
+        earlier_authors: Vec::new(),
         archive: &archive,
         contents: &contents,
         plan,
@@ -141,12 +196,13 @@ pub fn run(
     match options.mode {
         Mode::Import => {
             cluster::record(cluster, Kind::Import, source)?;
+            run.revoke(steps)?;
             run.create_people_and_rooms()?;
+            run.store_markers()?;
         }
         Mode::Check => run.note_missing_people_and_rooms()?,
         Mode::DryRun => {}
     }
-    run.deactivations()?;
     run.pictures()?;
     let step = if options.mode == Mode::Import {
         ImportStep::History
@@ -154,6 +210,7 @@ pub fn run(
         ImportStep::Checking
     };
     run.progress.begin(step, contents.spool.messages)?;
+    run.load_tombstones()?;
     for room in 0..contents.rooms.len() {
         let name = run.plan.shown_name(&contents, room).to_owned();
         run.report.by_room.push(ImportRoomReport {
@@ -172,6 +229,18 @@ impl Run<'_> {
             owner,
             step: Some(step),
         }))
+    }
+
+    /// Runs before any account or message arrives, so that an interrupted import has exposed nothing.
+    fn revoke(&mut self, steps: Vec<(u64, Step)>) -> Result<(), Error> {
+        for (account, step) in steps {
+            // Making a room private can take several commands.
+            while let (outcome::Result::RoomChanged(_), Step::Access(_)) =
+                (self.submit(account, step.clone())?, &step)
+            {}
+            self.progress.advance(0)?;
+        }
+        Ok(())
     }
 
     fn create_people_and_rooms(&mut self) -> Result<(), Error> {
@@ -228,6 +297,7 @@ fn counted(
     mode: Mode,
 ) -> Result<ImportReport, Error> {
     use FindingReason::*;
+    report.findings_total = access_findings(&report).count() as u64;
     contents.spool.each_finding(|room, finding| {
         let is_skipped = matches!(
             finding.reason,

@@ -9,8 +9,9 @@ pub(crate) mod mentions;
 mod paths;
 mod slack;
 pub(crate) mod spool;
+mod teams;
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::Path;
 
 use frames::{FindingReason, ImportFinding};
@@ -22,6 +23,7 @@ use crate::progress::Progress;
 use archive::Archive;
 use keys::Key;
 use spool::Spool;
+use teams::Team;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
@@ -53,6 +55,8 @@ pub(crate) struct Person {
     pub(crate) address: String,
     pub(crate) title: String,
     pub(crate) role: Role,
+    /// Why `role` is lower than the one that the export states; empty if it is not.
+    pub(crate) role_reason: &'static str,
     pub(crate) is_active: bool,
     /// The export's list of people has the person.
     pub(crate) is_listed: bool,
@@ -78,9 +82,21 @@ pub(crate) struct Room {
     pub(crate) topic: String,
     pub(crate) is_archived: bool,
     pub(crate) creator: Option<PersonIndex>,
+    /// Slack's creator, or Mattermost's channel admins. Without them, `creator` is only the first author.
+    pub(crate) managers: Vec<PersonIndex>,
+    /// The time and key of its oldest message.
+    pub(crate) first_message: Option<(u64, Key)>,
     /// `None`: the export has neither this time nor a message.
     pub(crate) created_ms: Option<u64>,
     pub(crate) members: BTreeSet<PersonIndex>,
+    /// The ids of further members, for whom this export creates no account.
+    pub(crate) unlisted_members: Vec<String>,
+    /// The export has no member list for the room, which differs from an empty one.
+    pub(crate) lacks_members: bool,
+    /// Keys of [`Contents::teams`]; empty if the export does not say where the room belongs.
+    pub(crate) teams: BTreeSet<String>,
+    /// A full member of the source who could not read this public channel.
+    pub(crate) outsider: Option<PersonIndex>,
 }
 
 #[derive(Debug)]
@@ -140,6 +156,12 @@ pub(crate) struct Contents {
     pub(crate) people: Vec<Person>,
     pub(crate) rooms: Vec<Room>,
     pub(crate) emoji: Vec<Emoji>,
+    /// Mattermost teams or Slack workspaces, by their names in lower case.
+    pub(crate) teams: BTreeMap<String, Team>,
+    /// The latest time that the export mentions, as an estimate of its date; 0: none.
+    pub(crate) date_ms: u64,
+    /// Chatterbox wrote the export.
+    pub(crate) is_ours: bool,
     /// The messages, and the findings.
     pub(crate) spool: Spool,
     people_by_id: HashMap<String, PersonIndex>,
@@ -157,6 +179,9 @@ impl Contents {
             people: Vec::new(),
             rooms: Vec::new(),
             emoji: Vec::new(),
+            teams: BTreeMap::new(),
+            date_ms: 0,
+            is_ours: false,
             spool: Spool::create(scratch)?,
             people_by_id: HashMap::new(),
             rooms_by_id: HashMap::new(),
@@ -165,10 +190,15 @@ impl Contents {
             Format::Slack => slack::read(archive, &mut contents, progress)?,
             Format::Mattermost => mattermost::read(archive, &mut contents, progress)?,
         }
+        contents.apply_team_boundaries();
         Ok(contents)
     }
 
-    /// The person with this id. An unknown one is added as deactivated, with this name.
+    fn saw_time(&mut self, at_ms: u64) {
+        self.date_ms = self.date_ms.max(at_ms);
+    }
+
+    /// The person with this id. An unknown one is added as a deactivated guest, with this name.
     fn person(&mut self, id: &str, name: impl FnOnce() -> String) -> PersonIndex {
         if let Some(index) = self.people_by_id.get(id) {
             return *index;
@@ -177,7 +207,7 @@ impl Contents {
         self.people.push(Person {
             id: id.to_owned(),
             name: name(),
-            role: Role::Member,
+            role: Role::Guest,
             ..Person::default()
         });
         self.people.len() - 1
@@ -194,13 +224,19 @@ impl Contents {
         index
     }
 
-    /// A later entry for the same id only adds members.
+    /// A later entry for the same id adds members and teams, and can make the room private.
     fn list_room(&mut self, room: Room) -> RoomIndex {
         room.members
             .iter()
             .for_each(|member| self.people[*member].needs_account = true);
         if let Some(index) = self.rooms_by_id.get(&room.id) {
-            self.rooms[*index].members.extend(room.members);
+            let listed = &mut self.rooms[*index];
+            listed.members.extend(room.members);
+            listed.teams.extend(room.teams);
+            listed.lacks_members &= room.lacks_members;
+            if listed.access == Access::Public {
+                listed.access = room.access;
+            }
             return *index;
         }
         self.rooms_by_id.insert(room.id.clone(), self.rooms.len());
@@ -250,8 +286,15 @@ impl Contents {
         {
             self.people[person].needs_account = true;
         }
+        self.saw_time(message.edited_ms.unwrap_or_default());
         let listed = &mut self.rooms[room];
         listed.created_ms = Some(listed.created_ms.unwrap_or(u64::MAX).min(message.at_ms));
+        if listed
+            .first_message
+            .is_none_or(|(at_ms, _)| message.at_ms < at_ms)
+        {
+            listed.first_message = Some((message.at_ms, message.key));
+        }
         listed.creator.get_or_insert(message.author);
         self.spool.add(room, order_us, &message)
     }

@@ -81,6 +81,8 @@ test("a trial shows counts, taken names and findings, and a check finds that it 
   await expect(result).toBeFocused();
   await expect(countsOf("Messages")).toHaveText([`${SLACK_COUNTS.messages}`, `${SLACK_COUNTS.messages}`]);
   await expect(olga.id("import-renamed")).toContainText("Person: Ben becomes Ben 2");
+  await expect(result.locator("details, table").first()).toHaveAttribute("data-testid", "import-access");
+  await expect(olga.id("import-access").getByText(/pilots · Olga · is added to the room/)).toBeVisible();
   for (const part of ["matched", "rooms", "findings"])
     await olga.id(`import-${part}`).locator("summary").press("Enter");
   await expect(olga.id("import-matched")).toContainText("Ann is Olga");

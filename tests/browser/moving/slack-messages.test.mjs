@@ -264,7 +264,7 @@ test("converts markup, links and mentions", async (t) => {
     [`<@${namesake.id}>`, "@Owner 2"],
     [`&lt;@${ben.id}&gt;`, `<@${ben.id}>`],
     [`<#${room.id}> <#${room.id}|old-name> <#${taken.id}|taken>`, "#markup #markup #taken-2"],
-    ["<#C0ELSEWHERE|elsewhere>", "#elsewhere"],
+    ["<#C0ELSEWHERE|elsewhere>", "#\u2063elsewhere"],
     ["<!here> <!channel> <!everyone> <!here|here> <!group>", "@here @room @room @here @room"],
     ["<!subteam^S0CREW01|@crew>", "@crew"],
     ["<!date^1773052800^{date_short}|9 March>", "9 March"],

@@ -25,6 +25,10 @@ export interface ImportRequest {
   mapping: File | undefined;
   keepsRoles: boolean;
   fetchesFiles: boolean;
+  /** Closed teams or workspaces whose public channels become public rooms, separated by commas. */
+  publicTeams: string;
+  /** The export is the newest one, even if it seems older than an earlier import. */
+  isLatest: boolean;
   /** Tells two Mattermost servers apart. Empty: the gateway's default. */
   source: string;
 }
@@ -40,13 +44,15 @@ export async function runImport(
   listener: ImportListener,
   signal: AbortSignal,
 ): Promise<ImportReport> {
-  const { format, mode, file, mapping, keepsRoles, fetchesFiles, source } = wanted;
+  const { format, mode, file, mapping, keepsRoles, fetchesFiles, publicTeams, isLatest, source } = wanted;
   const query = new URLSearchParams({
     format,
     mode,
     keep_roles: String(keepsRoles),
     fetch_files: String(fetchesFiles),
     ...(source !== "" && { source }),
+    ...(publicTeams !== "" && { public_teams: publicTeams }),
+    ...(isLatest && { latest: "true" }),
   });
   // A refusal, or the question for a confirmation, must not come after an hour of uploading.
   await request(`api/v1/import?${query}&probe=true`, { method: "POST" });

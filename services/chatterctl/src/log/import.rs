@@ -2,6 +2,7 @@
 
 use proto::v1::Import;
 use proto::v1::import::Step;
+use proto::v1::import_access::Change;
 use serde_json::{Value, json};
 
 pub(super) fn summary(command: &Import) -> Value {
@@ -15,6 +16,14 @@ pub(super) fn summary(command: &Import) -> Value {
         Some(Step::DeleteFile(delete)) => json!({"deleted_file": delete.file}),
         Some(Step::Picture(picture)) => json!({"picture": picture.key}),
         Some(Step::Deactivate(_)) => json!({"deactivated": owner}),
+        Some(Step::Access(access)) => match &access.change {
+            Some(Change::LowerRole(role)) => json!({"demoted": owner, "role": role}),
+            Some(Change::Deactivate(_)) => json!({"deactivated": owner}),
+            Some(Change::MakePrivate(step)) => json!({"made_private": step.room}),
+            Some(Change::RemoveManager(room)) => json!({"without_manager": room}),
+            Some(Change::Markers(markers)) => json!({"markers": markers.keys.len()}),
+            None => json!({}),
+        },
         None => json!({}),
     }
 }

@@ -23,7 +23,7 @@ pub(crate) struct ImportArgs {
     /// A ZIP, a folder, or Mattermost's .jsonl.
     #[arg(value_name = "EXPORT")]
     pub(crate) export: PathBuf,
-    /// Change nothing: say what would be added, renamed and left out.
+    /// Change nothing: list the access changes, and what would be added, renamed and left out.
     #[arg(long, conflicts_with = "check")]
     pub(crate) dry_run: bool,
     /// Change nothing: compare the export with the cluster. Exits with 1 if an entry is missing or differs.
@@ -38,6 +38,12 @@ pub(crate) struct ImportArgs {
     /// Make the export's admins admins here, and let creators manage their rooms.
     #[arg(long)]
     pub(crate) keep_roles: bool,
+    /// Make the public channels of this closed team or workspace public rooms. May be repeated.
+    #[arg(long, value_name = "NAME")]
+    pub(crate) public_team: Vec<String>,
+    /// Treat the export as the newest one, even if it seems older than an earlier import.
+    #[arg(long)]
+    pub(crate) latest: bool,
     /// Download the files and pictures that the export only links to.
     #[arg(long)]
     pub(crate) fetch_files: bool,

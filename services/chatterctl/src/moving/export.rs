@@ -5,6 +5,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use anyhow::{Context as _, bail, ensure};
+use proto::names::Target;
 use proto::v1::{Outline, OutlineRoom, RoomKind};
 use tempfile::NamedTempFile;
 use tokio::task::block_in_place;
@@ -68,36 +69,23 @@ fn write(args: &ExportArgs, file: &NamedTempFile) -> anyhow::Result<String> {
     })
 }
 
-/// A name counts before an id, because it can be a number.
 fn find_room<'o>(
     outline: &'o Outline,
     wanted: &str,
     with_private: bool,
 ) -> anyhow::Result<&'o OutlineRoom> {
-    let name = wanted.trim_start_matches('#').to_lowercase();
-    let rooms = || {
-        outline
-            .rooms
-            .iter()
-            .filter(|room| with_private || room.kind() == RoomKind::Public)
-    };
-    let mut found: Vec<&OutlineRoom> = rooms()
-        .filter(|room| !name.is_empty() && room.name.to_lowercase() == name)
-        .collect();
-    if found.is_empty() {
-        found.extend(rooms().find(|room| room.room.to_string() == wanted));
-    }
-    match found.as_slice() {
-        [room] => Ok(room),
-        [] if with_private => bail!(
+    let rooms = outline
+        .rooms
+        .iter()
+        .filter(|room| with_private || room.kind() == RoomKind::Public);
+    let found = Target::room(wanted).resolve(rooms, |room| (room.room, &room.name));
+    match found.with_context(|| format!("--room {wanted}"))? {
+        Some(room) => Ok(room),
+        None if with_private => bail!(
             "there is no room {wanted:?}: write its name, or the id from its address in the browser"
         ),
-        [] => {
+        None => {
             bail!("there is no public room {wanted:?}: for a private or direct one, add --private")
         }
-        _ => bail!(
-            "several rooms are called {wanted:?}: write one of the ids {:?}",
-            found.iter().map(|room| room.room).collect::<Vec<u64>>()
-        ),
     }
 }

@@ -38,13 +38,9 @@ fn history(format: Format, args: ImportArgs, output: &mut Output) -> anyhow::Res
         });
         read.with_context(|| format!("cannot read the mapping file {}", path.display()))?;
     }
-    let fetcher = args.fetch_files.then(|| {
-        Fetcher::new(outgoing::Outgoing::new(
-            &args.allow_network,
-            args.proxy,
-            &[],
-        ))
-    });
+    let fetcher = args
+        .fetch_files
+        .then(|| Fetcher::new(outgoing::Outgoing::new(&args.allow_network, args.proxy)));
     let options = Options {
         format,
         mode: match (args.check, args.dry_run) {
@@ -55,6 +51,8 @@ fn history(format: Format, args: ImportArgs, output: &mut Output) -> anyhow::Res
         source: args.source.unwrap_or_default(),
         mapping,
         keep_roles: args.keep_roles,
+        public_teams: args.public_team,
+        is_latest: args.latest,
         fetcher: fetcher.transpose()?,
         file_bytes_max: args.file_mib << 20,
         total_bytes_max: 0,

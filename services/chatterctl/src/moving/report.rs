@@ -19,20 +19,29 @@ pub(super) fn json(finished: &Finished, output: &mut Output) -> Result<(), Error
     Ok(output.line("]}")?)
 }
 
-/// The summary comes last, where it stays on the screen.
+/// Access changes come first. The summary comes last, where it stays on the screen.
 pub(super) fn text(
     finished: &Finished,
     options: &Options,
     output: &mut Output,
 ) -> Result<(), Error> {
     let report = &finished.report;
+    if !report.access.is_empty() {
+        output.line("Access changes:")?;
+        for change in &report.access {
+            output.line(&format!(
+                "  {}",
+                joined(&[&change.room, &change.person, &change.detail])
+            ))?;
+        }
+    }
     finished.each_finding(|finding| {
         // Only those who ask what is left out want to read every join and every link.
         let is_usual = matches!(
             finding.reason,
-            FindingReason::Event | FindingReason::FileNotIncluded
+            FindingReason::Event | FindingReason::FileNotIncluded | FindingReason::DeletedHere
         );
-        match is_usual && options.mode == Mode::Import {
+        match finding.reason == FindingReason::Access || is_usual && options.mode == Mode::Import {
             true => Ok(()),
             false => Ok(output.line(&describe(&finding))?),
         }
@@ -75,6 +84,12 @@ pub(super) fn text(
 
 fn summary(report: &ImportReport, options: &Options) -> Vec<String> {
     let mut lines = Vec::new();
+    if !report.access.is_empty() {
+        lines.push(format!(
+            "Access changes, listed at the top: {}.",
+            report.access.len()
+        ));
+    }
     if report.skipped > 0 {
         let hint = if options.mode == Mode::Import {
             " --check names each."
@@ -142,11 +157,16 @@ fn describe(finding: &ImportFinding) -> String {
         FindingReason::Differs => "differs",
         FindingReason::Shortened => "shortened",
         FindingReason::Access => "access has changed",
+        FindingReason::DeletedHere => "deleted or expired here",
     };
-    let parts = [finding.room.as_str(), &finding.entry, what, &finding.detail];
+    joined(&[&finding.room, &finding.entry, what, &finding.detail])
+}
+
+fn joined(parts: &[&str]) -> String {
     visible(
         &parts
-            .into_iter()
+            .iter()
+            .copied()
             .filter(|part| !part.is_empty())
             .collect::<Vec<&str>>()
             .join(": "),

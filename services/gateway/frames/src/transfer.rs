@@ -63,6 +63,9 @@ pub struct TransferCounts {
 /// The counts at its top level are those of the whole export, whether new or not.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ImportReport {
+    /// Every access change that this run has made, or that an import would make.
+    #[serde(default)]
+    pub access: Vec<AccessChange>,
     #[serde(flatten)]
     pub contents: TransferCounts,
     /// The entries that are left out.
@@ -80,6 +83,37 @@ pub struct ImportReport {
     pub findings_total: u64,
     /// The first 1,000.
     pub findings: Vec<ImportFinding>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct AccessChange {
+    pub kind: AccessChangeKind,
+    /// Empty if the change concerns no single person.
+    pub person: String,
+    /// Empty if the change concerns no single room.
+    pub room: String,
+    /// An explanation in English.
+    pub detail: String,
+}
+
+// Reports list the kinds in this order.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema,
+)]
+#[serde(rename_all = "snake_case")]
+pub enum AccessChangeKind {
+    OlderExport,
+    NeedsReview,
+    PrivateRoom,
+    PublicRoom,
+    Deactivated,
+    RoleLowered,
+    Removed,
+    NotAdded,
+    NewAdmin,
+    Matched,
+    Added,
+    OtherReaders,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -142,6 +176,7 @@ pub enum FindingReason {
     Differs,
     Shortened,
     Access,
+    DeletedHere,
 }
 
 /// Answers `GET /api/v1/unclaimed`.

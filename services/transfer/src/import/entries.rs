@@ -10,7 +10,7 @@ use proto::v1::import_entry::Kind;
 use proto::v1::{ImportEntry, ImportedMessage};
 
 use super::Run;
-use super::plan::{Target, line};
+use super::plan::line;
 use crate::Error;
 use crate::source::keys::Key;
 use crate::source::{Access, Attachment, Message, RoomIndex, mentions};
@@ -24,8 +24,12 @@ pub(super) struct Item<'m> {
     pub(super) files: &'m [Attachment],
     /// It continues a message that is too long for one.
     pub(super) is_continuation: bool,
-    /// The cluster may rightly have another text: one that an edit replaces, or with the name of an erased account.
+    /// The cluster may rightly have another text: one that an edit replaces, or with a name that has changed.
     pub(super) may_differ: bool,
+    /// As in [`Run::earlier_authors`].
+    pub(super) earlier_author: u64,
+    /// It was removed here, so the import leaves it out.
+    pub(super) is_removed: bool,
 }
 
 impl<'m> Item<'m> {
@@ -52,12 +56,14 @@ impl<'m> Item<'m> {
             files: &[],
             is_continuation: false,
             may_differ: false,
+            earlier_author: 0,
+            is_removed: false,
         }
     }
 }
 
-pub(super) fn member_key(person: &Target) -> Key {
-    Key::new(0, &[b"member", person.key.as_bytes()])
+pub(super) fn member_key(person_key: &str) -> Key {
+    Key::new(0, &[b"member", person_key.as_bytes()])
 }
 
 impl<'a> Run<'a> {
@@ -95,6 +101,7 @@ impl<'a> Run<'a> {
             .members
             .iter()
             .filter(|_| self.plan.access[index] != Access::Direct)
+            .filter(|member| !self.withheld.contains(&(index, **member)))
             .filter_map(|member| {
                 let (target, name) = (
                     &self.plan.people[*member],
@@ -106,7 +113,7 @@ impl<'a> Run<'a> {
                     .is_some_and(|account| !account.is_unclaimed);
                 (is_in_use == are_in_use).then(|| {
                     Item::new(
-                        member_key(target),
+                        member_key(&target.key),
                         target.id,
                         at_ms,
                         None,
@@ -141,17 +148,14 @@ impl<'a> Run<'a> {
         items: &mut Vec<Item<'m>>,
     ) -> Result<(), Error> {
         let (author, place) = (self.plan.people[message.author].id, message.entry.as_str());
-        let text = mentions::with_names(
-            &message.text,
-            &self.plan.person_names,
-            &self.plan.room_names,
-        );
+        let text = self.plan.names.fill(&message.text);
         let is_erased = |person: usize| {
             self.plan
                 .account(self.plan.people[person].id)
                 .is_some_and(|account| account.is_erased)
         };
-        let names_erased = mentions::people_in(&message.text).any(is_erased);
+        let names_changed = mentions::people_in(&message.text).any(is_erased)
+            || self.plan.names.has_renamed(&message.text);
         let texts = if text.len() > MESSAGE_BYTES_MAX {
             split(&text, usize::MAX)
         } else {
@@ -188,7 +192,8 @@ impl<'a> Run<'a> {
             items.push(Item {
                 files: files.next().unwrap_or_default(),
                 is_continuation: part > 0,
-                may_differ: edit.is_some() || names_erased,
+                earlier_author: self.earlier_authors[message.author],
+                may_differ: edit.is_some() || names_changed,
                 ..Item::new(
                     key,
                     author,
@@ -199,7 +204,7 @@ impl<'a> Run<'a> {
                 )
             });
             items.extend(edit.map(|edit| Item {
-                may_differ: names_erased,
+                may_differ: names_changed,
                 ..edit
             }));
         }

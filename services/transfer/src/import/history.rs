@@ -6,23 +6,22 @@
 use std::collections::BTreeSet;
 
 use frames::FindingReason;
-use proto::limits::{IMPORT_EVENTS_MAX, IMPORT_KEYS_REQUESTED_MAX};
+use proto::limits::IMPORT_EVENTS_MAX;
+use proto::names::SEPARATOR;
 use proto::v1::import::Step;
 use proto::v1::import_entry::Kind;
 use proto::v1::missing_file::Reason;
-use proto::v1::transfer_request::Kind as Request;
-use proto::v1::transfer_response::Kind as Response;
-use proto::v1::{FindImportedRequest, FoundEntry, ImportEntries, ImportEntry, MissingFile};
+use proto::v1::{FoundEntry, ImportEntries, ImportEntry, MissingFile};
 use ring::digest::{SHA256, digest};
 
 use super::entries::Item;
 use super::uploads::Lack;
 use super::{Mode, Run};
-use crate::Error;
 use crate::limits::STEP_BYTES_MAX;
 use crate::source::keys::Key;
 use crate::source::spool::Cursor;
 use crate::source::{Attachment, RoomIndex};
+use crate::{Error, cluster};
 
 /// The entries of the next step.
 #[derive(Default)]
@@ -40,11 +39,7 @@ impl Run<'_> {
             ..Pending::default()
         };
         let mut first = Vec::from_iter(self.topic(room)?);
-        first.extend(
-            self.departures(room)?
-                .into_iter()
-                .chain(self.members(room, false)),
-        );
+        first.extend(self.members(room, false));
         self.settle(&mut pending, first)?;
         let (mut cursor, mut pins) = (Cursor::default(), 0);
         loop {
@@ -71,40 +66,23 @@ impl Run<'_> {
         self.flush(&mut pending)
     }
 
-    /// What the room has of each key.
-    pub(super) fn find(&self, room: RoomIndex, keys: &[Key]) -> Result<Vec<FoundEntry>, Error> {
-        let mut found = Vec::new();
-        for some in keys
-            .chunks(IMPORT_KEYS_REQUESTED_MAX)
-            .filter(|_| !self.is_new[room])
-        {
-            let (room, keys) = (
-                self.plan.rooms[room].id,
-                some.iter().map(|key| key.to_vec()).collect(),
-            );
-            match self
-                .cluster
-                .read(Request::FindImported(FindImportedRequest { room, keys }))?
-            {
-                Response::FindImported(answer) if answer.entries.len() == some.len() => {
-                    found.extend(answer.entries)
-                }
-                _ => return Err(Error::wrong_answer()),
-            }
-        }
-        found.resize_with(keys.len(), FoundEntry::default);
-        Ok(found)
-    }
-
-    fn settle(&mut self, pending: &mut Pending, items: Vec<Item<'_>>) -> Result<(), Error> {
-        let found = self.find(
-            pending.room,
-            &items.iter().map(|item| item.key).collect::<Vec<Key>>(),
-        )?;
+    fn settle(&mut self, pending: &mut Pending, mut items: Vec<Item<'_>>) -> Result<(), Error> {
+        let room = if self.is_new[pending.room] {
+            0
+        } else {
+            self.plan.rooms[pending.room].id
+        };
+        let keys: Vec<Key> = items.iter().map(|item| item.key).collect();
+        let found = cluster::find(self.cluster, room, &keys)?;
+        self.keep_local_changes(pending.room, &mut items, &found)?;
         for (item, found) in items.into_iter().zip(found) {
             let messages = u64::from(
                 matches!(item.entry.kind, Some(Kind::Message(_))) && !item.is_continuation,
             );
+            if item.is_removed {
+                self.progress.pass(messages)?;
+                continue;
+            }
             if !found.is_known {
                 self.add(pending, item)?;
                 self.progress.advance(messages)?;
@@ -135,9 +113,7 @@ impl Run<'_> {
             }
             Some(Kind::Edit(_)) => "edit",
             Some(Kind::Pin(_)) => "pin",
-            Some(Kind::Member(true)) => "member",
-            // It has a finding of its own.
-            Some(Kind::Member(false)) => return self.push(pending, item.entry),
+            Some(Kind::Member(_)) => "member",
             Some(Kind::Topic(_)) => "topic",
             Some(Kind::Archive(_)) => "archiving",
             Some(Kind::File(_)) | None => "file",
@@ -178,9 +154,11 @@ impl Run<'_> {
             Some(Kind::Edit(body)) => Some(body),
             _ => None,
         };
+        let is_stored = |text: &str| digest(&SHA256, text.as_bytes()).as_ref() == found.text_sha256;
+        // Importers before batch version 13 wrote no separator after a mention.
         let differs = |text: &String| {
             found.author != item.entry.author
-                || digest(&SHA256, text.as_bytes()).as_ref() != found.text_sha256
+                || !(is_stored(text) || is_stored(&text.replace(SEPARATOR, "")))
         };
         if self.options.mode == Mode::Check
             && found.has_text

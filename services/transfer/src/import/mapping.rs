@@ -1,8 +1,10 @@
-//! The mapping file, which says in two columns who in the export has which account.
+//! Who in the export has which account: by the two columns of a mapping file, or by email address.
+//!
+//! Must hold: a value that fits several people is an error, and an id means only its owner.
 
 use std::collections::HashMap;
 
-use proto::v1::OutlinePerson;
+use proto::v1::{OutlinePerson, Role};
 use unicode_normalization::UnicodeNormalization as _;
 
 use crate::Error;
@@ -23,13 +25,17 @@ pub(super) fn read<'a>(
             .chain(&one.aliases)
     }));
     let here = index(accounts.iter().map(|one| [&one.name, &one.address]));
+    let ids_there = index(people.iter().map(|one| [&one.id]));
     let mut mapped = HashMap::new();
     let rows = rows(bytes)?;
     for (at, (line, person, account)) in rows.iter().enumerate() {
         let refuse = |why: String| Error::Input(format!("the mapping file, line {line}: {why}"));
-        let found = [(&there, person), (&here, account)]
-            .map(|(names, name)| names.get(&folded(name)).map_or(&[][..], Vec::as_slice));
-        match found {
+        let persons = match holders(&ids_there, person) {
+            [] => holders(&there, person),
+            by_id => by_id,
+        };
+        let candidates = accounts_named(accounts, &here, account);
+        match [persons, candidates.as_slice()] {
             _ if account.is_empty() => {}
             [[], []] if at == 0 && rows.len() > 1 => {}
             [[one], [other]] => {
@@ -49,22 +55,138 @@ pub(super) fn read<'a>(
             }
             [_, []] => {
                 return Err(refuse(format!(
-                    "there is no account {account:?}: write its name or its confirmed address"
+                    "there is no account {account:?}: write its name, its confirmed email address, or its id as in id:7"
                 )));
             }
             [[_], _] => {
+                let ids = account_ids(accounts, &candidates);
                 return Err(refuse(format!(
-                    "several accounts have the address {account:?}: write the name"
+                    "{account:?} fits several accounts: write one of {ids}"
                 )));
             }
             _ => {
+                let ids = person_ids(people, persons);
                 return Err(refuse(format!(
-                    "several people of the export are called {person:?}: write the id"
+                    "several people of the export are called {person:?}: write the id, one of {ids:?}"
                 )));
             }
         }
     }
     Ok(mapped)
+}
+
+fn accounts_named(accounts: &[OutlinePerson], names: &Index, text: &str) -> Vec<usize> {
+    if let Some(id) = text
+        .strip_prefix("id:")
+        .and_then(|id| id.parse::<u64>().ok())
+    {
+        return accounts
+            .iter()
+            .position(|one| one.user == id)
+            .into_iter()
+            .collect();
+    }
+    match holders(names, text) {
+        // Anyone can choose a name that looks like a colleague's email address.
+        [only]
+            if folded(text).contains('@') && folded(&accounts[*only].address) != folded(text) =>
+        {
+            Vec::new()
+        }
+        all => all.to_vec(),
+    }
+}
+
+fn account_ids(accounts: &[OutlinePerson], some: &[usize]) -> String {
+    let ids = some
+        .iter()
+        .map(|at| format!("id:{} ({:?})", accounts[*at].user, accounts[*at].name));
+    ids.collect::<Vec<String>>().join(", ")
+}
+
+fn person_ids<'p>(people: &'p [Person], some: &[usize]) -> Vec<&'p str> {
+    some.iter().map(|at| people[*at].id.as_str()).collect()
+}
+
+/// The people of the export and the accounts here, by email address.
+pub(super) struct Emails<'a> {
+    people: &'a [Person],
+    accounts: &'a [OutlinePerson],
+    there: Index,
+    here: Index,
+}
+
+impl<'a> Emails<'a> {
+    pub(super) fn new(people: &'a [Person], accounts: &'a [OutlinePerson]) -> Self {
+        let there = index(
+            people
+                .iter()
+                .map(|one| (one.role != Role::Bot).then_some(&one.address)),
+        );
+        let here = index(accounts.iter().map(|one| [&one.address]));
+        Self {
+            people,
+            accounts,
+            there,
+            here,
+        }
+    }
+
+    /// `account_of`: the account that an earlier import or the mapping file has given a person.
+    pub(super) fn account_for(
+        &self,
+        person: PersonIndex,
+        account_of: &dyn Fn(PersonIndex) -> Option<u64>,
+    ) -> Result<Option<&'a OutlinePerson>, Error> {
+        let Person {
+            id, address, role, ..
+        } = &self.people[person];
+        let sharers = holders(&self.there, address);
+        let mut free = holders(&self.here, address).to_vec();
+        free.retain(|at| {
+            *role != Role::Bot
+                && sharers
+                    .iter()
+                    .all(|other| account_of(*other) != Some(self.accounts[*at].user))
+        });
+        match (sharers, free.as_slice()) {
+            (_, []) => Ok(None),
+            ([_], [only]) => Ok(Some(&self.accounts[*only])),
+            (_, [_]) => Err(Error::Input(format!(
+                "several people of the export have the email address {address:?}: in a mapping file, give the account {} to one of {:?}",
+                account_ids(self.accounts, &free),
+                person_ids(self.people, sharers)
+            ))),
+            _ => Err(Error::Input(format!(
+                "several accounts have the email address {address:?}: in a mapping file, give {id:?} one of {}",
+                account_ids(self.accounts, &free)
+            ))),
+        }
+    }
+
+    /// Mattermost identifies users by name. If Ann gives up hers and Ben takes it, Ben's private rooms must not go
+    /// to Ann's account.
+    pub(super) fn require_same_user(
+        &self,
+        person: PersonIndex,
+        account: u64,
+        account_of: &dyn Fn(PersonIndex) -> Option<u64>,
+    ) -> Result<(), Error> {
+        let Ok(at) = self.accounts.binary_search_by_key(&account, |one| one.user) else {
+            return Ok(());
+        };
+        let owners = holders(&self.there, &self.accounts[at].address);
+        let renamed = owners
+            .iter()
+            .find(|owner| account_of(**owner) != Some(account));
+        match renamed.filter(|_| !owners.contains(&person)) {
+            None => Ok(()),
+            Some(renamed) => Err(Error::Input(format!(
+                "in an earlier import, the username {:?} belonged to the user who is now {:?}: give its new owner an unused username and export again, or map it to id:{account} if both are one person",
+                self.people[person].id, self.people[*renamed].id
+            ))),
+        }
+    }
 }
 
 /// Each row that is not blank, with its line. Spreadsheets choose encoding and separator by the country.
@@ -119,10 +241,15 @@ fn rows(bytes: &[u8]) -> Result<Vec<(usize, String, String)>, Error> {
     Ok(records.iter().map(row).collect())
 }
 
-fn index<'n>(
-    all: impl Iterator<Item = impl IntoIterator<Item = &'n String>>,
-) -> HashMap<String, Vec<usize>> {
-    let mut index: HashMap<String, Vec<usize>> = HashMap::new();
+/// Positions in a list, by folded name.
+type Index = HashMap<String, Vec<usize>>;
+
+fn holders<'i>(index: &'i Index, name: &str) -> &'i [usize] {
+    index.get(&folded(name)).map_or(&[], Vec::as_slice)
+}
+
+fn index<'n>(all: impl Iterator<Item = impl IntoIterator<Item = &'n String>>) -> Index {
+    let mut index = Index::new();
     for (at, names) in all.enumerate() {
         for name in names
             .into_iter()
@@ -159,12 +286,20 @@ mod tests {
             person("U1", "Jürgen"),
             person("U2", "Lee, Ann"),
             person("U3", "Lee, Ann"),
+            person("U4", "U1"),
         ];
-        let accounts = [OutlinePerson {
-            user: 7,
-            name: "Müller".to_owned(),
+        let accounts = [
+            (7, "Müller", "jm@example.org"),
+            (8, "jm@example.org", ""),
+            (9, "id:7", ""),
+            (10, "boss@example.org", ""),
+        ]
+        .map(|(user, name, address)| OutlinePerson {
+            user,
+            name: name.to_owned(),
+            address: address.to_owned(),
             ..OutlinePerson::default()
-        }];
+        });
         let all = read(bytes, &people, &accounts).map_err(|error| error.to_string())?;
         Ok(all
             .into_iter()
@@ -190,12 +325,23 @@ mod tests {
     }
 
     #[test]
+    fn an_id_wins_over_a_name_that_imitates_it() {
+        assert_eq!(mapped(b"U1,id:7"), Ok(vec![(0, 7)]));
+    }
+
+    #[test]
     fn names_the_line_and_the_value() {
         for (text, expected) in [
             ("U1,Müller\n\nU9,Müller", "line 3: the export has no \"U9\""),
             ("U1,Meier", "line 1: there is no account \"Meier\""),
             ("U9,Meier", "line 1: the export has no \"U9\""),
-            ("Lee, Ann;Müller", "write the id"),
+            ("Lee, Ann;Müller", "write the id, one of [\"U2\", \"U3\"]"),
+            (
+                "U1,jm@example.org",
+                "fits several accounts: write one of id:7",
+            ),
+            ("U1,boss@example.org", "there is no account"),
+            ("U1,id:99", "there is no account"),
             ("U1 Müller", "has one column"),
             ("PK\x03\x04", "save the sheet as CSV"),
         ] {

@@ -11,17 +11,21 @@ use proto::v1::transfer_request::Kind as Request;
 use proto::v1::transfer_response::Kind as Response;
 use proto::v1::{
     ImportPerson, ImportRoom, ImportedKey, Outline, OutlinePerson, OutlineRoom, PlanNamesRequest,
-    Role,
+    Role, RoomKind,
 };
 
 use super::{Options, mapping};
-use crate::source::{Access, Contents, Person, Room, RoomIndex, keys};
-use crate::{Cluster, Error, outline};
+use crate::cluster::find;
+use crate::source::mentions::Names;
+use crate::source::{Access, Contents, Person, PersonIndex, Room, RoomIndex, keys};
+use crate::{Cluster, Error, Format, outline};
 
 /// Names of one request, which stays far below gRPC's limit.
 const NAMES_PLANNED_MAX: usize = 10_000;
 /// More than a name can have here.
 const WANTED_CHARS_MAX: usize = 80;
+/// The id of `general`, which is always public.
+const GENERAL: u64 = 1;
 
 /// The account of a person, or the room of a room.
 pub(super) struct Target {
@@ -30,6 +34,16 @@ pub(super) struct Target {
     pub(super) id: u64,
     /// An earlier step has imported it.
     pub(super) is_known: bool,
+}
+
+/// How a channel that not everyone may read gets its private room.
+pub(super) struct Route {
+    /// The channel is public, but only within a closed team.
+    pub(super) is_team_only: bool,
+    /// Its room is still public here, and this import makes it private.
+    pub(super) makes_private: bool,
+    /// The public room of an earlier import, which stays beside the private one; 0: none.
+    pub(super) public_room: u64,
 }
 
 pub(super) struct Plan {
@@ -43,6 +57,15 @@ pub(super) struct Plan {
     pub(super) rooms: Vec<Target>,
     pub(super) room_names: Vec<String>,
     pub(super) access: Vec<Access>,
+    pub(super) routes: Vec<Route>,
+    /// By the id of a room that an earlier step has imported.
+    pub(super) channel_of: HashMap<u64, RoomIndex>,
+    pub(super) public_teams: BTreeSet<String>,
+    /// See [`Self::find_separate_teams`].
+    separate_teams: BTreeSet<String>,
+    /// A newer export was imported before, so this one says nothing about who has access now.
+    pub(super) is_older: bool,
+    pub(super) names: Names,
 }
 
 impl Plan {
@@ -53,6 +76,11 @@ impl Plan {
     ) -> Result<Self, Error> {
         let source = options.valid_source()?.to_owned();
         let mut outline = outline(cluster, &format!("{source}/"))?;
+        if outline.local_changes.is_none() {
+            return Err(Error::Cluster(
+                "the leader runs an earlier release: finish the upgrade, then import".to_owned(),
+            ));
+        }
         let known = outline
             .keys
             .drain(..)
@@ -67,39 +95,70 @@ impl Plan {
             rooms: Vec::new(),
             room_names: Vec::new(),
             access: Vec::new(),
+            routes: Vec::new(),
+            channel_of: HashMap::new(),
+            public_teams: BTreeSet::new(),
+            separate_teams: BTreeSet::new(),
+            is_older: false,
+            names: Names::default(),
         };
+        plan.public_teams = plan.find_public_teams(contents, options)?;
+        plan.is_older = !options.is_latest && plan.has_newer_export(contents);
         plan.match_people(contents, options)?;
+        if options.format == Format::Mattermost && !contents.is_ours {
+            plan.separate_teams = plan.find_separate_teams(contents);
+        }
         contents.rooms.iter().for_each(|room| plan.add_room(room));
         plan.name_new_ones(cluster, contents)?;
+        plan.names = plan.mention_names(contents);
         Ok(plan)
+    }
+
+    /// Mentions use today's names, because someone else may have taken a name of the first import.
+    fn mention_names(&self, contents: &Contents) -> Names {
+        let mut names = Names::new(
+            &self.person_names,
+            &self.room_names,
+            &self.access,
+            &self.outline,
+        );
+        for (at, target) in self.people.iter().enumerate() {
+            match self.account(target.id) {
+                Some(account) => names.rename_person(at, &account.name),
+                None if !contents.people[at].needs_account => names.unlink_person(at),
+                None => {}
+            }
+        }
+        for (at, target) in self.rooms.iter().enumerate() {
+            if let Some(room) = self.room(target.id).filter(|_| target.is_known) {
+                names.rename_room(at, &room.name);
+            }
+        }
+        names
     }
 
     fn match_people(&mut self, contents: &Contents, options: &Options) -> Result<(), Error> {
         let mapped = mapping::read(&options.mapping, &contents.people, &self.outline.people)?;
-        // `None`: several accounts have the address.
-        let mut by_address: HashMap<String, Option<&OutlinePerson>> = HashMap::new();
-        for account in self
-            .outline
-            .people
-            .iter()
-            .filter(|account| !account.address.is_empty())
-        {
-            by_address
-                .entry(account.address.to_lowercase())
-                .and_modify(|one| *one = None)
-                .or_insert(Some(account));
-        }
+        let emails = mapping::Emails::new(&contents.people, &self.outline.people);
+        let key_of =
+            |index: PersonIndex| keys::named(&self.source, "person", &contents.people[index].id);
+        let account_of = |index: PersonIndex| {
+            let known = self.known.get(&key_of(index)).map(|known| known.id);
+            known.or_else(|| mapped.get(&index).map(|account| account.user))
+        };
         for (index, person) in contents.people.iter().enumerate() {
-            let key = keys::named(&self.source, "person", &person.id);
+            let key = key_of(index);
             let (known, mapped) = (self.known.get(&key), mapped.get(&index).copied());
-            let same_address = || {
-                by_address
-                    .get(&person.address.to_lowercase())
-                    .copied()
-                    .flatten()
-                    .filter(|_| person.role != Role::Bot)
-            };
-            let (id, name) = match (known, mapped.or_else(same_address)) {
+            let mut matched = mapped;
+            match known {
+                _ if mapped.is_some() => {}
+                None => matched = emails.account_for(index, &account_of)?,
+                Some(known) if options.format == Format::Mattermost => {
+                    emails.require_same_user(index, known.id, &account_of)?
+                }
+                Some(_) => {}
+            }
+            let (id, name) = match (known, matched) {
                 (Some(known), _) if mapped.is_some_and(|account| account.user != known.id) => {
                     return Err(Error::Input(format!(
                         "the mapping file names another account for {:?}, whom an earlier import has given the account {:?}: remove that line",
@@ -120,25 +179,118 @@ impl Plan {
         Ok(())
     }
 
+    /// The closed teams that have no public room here, if earlier imports of this server brought members whom this
+    /// export lacks. Mattermost can export one team at a time.
+    fn find_separate_teams(&self, contents: &Contents) -> BTreeSet<String> {
+        let people = self.people.iter().zip(&contents.people);
+        let listed: BTreeSet<u64> = people
+            .filter(|(_, person)| person.is_listed)
+            .map(|(target, _)| target.id)
+            .collect();
+        let has_others = self
+            .known
+            .values()
+            .filter(|known| known.is_account && !listed.contains(&known.id))
+            .filter_map(|known| self.account(known.id))
+            .any(|account| account.active && account.role() < Role::Guest);
+        let closed = contents
+            .teams
+            .iter()
+            .filter(|(_, team)| has_others && !team.is_open);
+        let mut teams: BTreeSet<String> = closed.map(|(name, _)| name.clone()).collect();
+        for room in &contents.rooms {
+            let here = self
+                .known
+                .get(&self.room_keys(room)[0])
+                .and_then(|known| self.room(known.id));
+            if here.is_some_and(|here| here.kind() == RoomKind::Public) {
+                teams.retain(|team| !room.teams.contains(team));
+            }
+        }
+        teams
+    }
+
+    /// Whether some full members of the source could not read this public channel.
+    pub(super) fn has_outsiders(&self, room: &Room) -> bool {
+        room.outsider.is_some()
+            || room.access == Access::Public && !room.teams.is_disjoint(&self.separate_teams)
+    }
+
+    /// Mattermost identifies channels by name. If `hr` is renamed and a new channel takes that name, the new members
+    /// must not get the old room. The old channel's first message gives this away.
+    pub(super) fn require_same_channels(
+        &self,
+        cluster: &dyn Cluster,
+        contents: &Contents,
+    ) -> Result<(), Error> {
+        let (mut unconfirmed, mut keys) = (Vec::new(), Vec::new());
+        for (room, target) in contents.rooms.iter().zip(&self.rooms) {
+            let id = if target.is_known { target.id } else { 0 };
+            let key = room.first_message.unwrap_or_default().1;
+            if room.access != Access::Direct
+                && !find(cluster, id, &[key])?.iter().any(|one| one.is_known)
+            {
+                unconfirmed.push((room, id));
+                keys.push(key);
+            }
+        }
+        for (room, id) in unconfirmed.iter().filter(|(_, id)| *id != 0) {
+            let found = find(cluster, *id, &keys)?;
+            let mut channels = unconfirmed.iter().zip(found);
+            if let Some(((renamed, _), _)) =
+                channels.find(|((other, _), found)| found.is_known && other.id != room.id)
+            {
+                return Err(Error::Input(format!(
+                    "in an earlier import, the name {:?} belonged to the channel that is now {:?}: give the new channel an unused URL in Mattermost and export again",
+                    room.id, renamed.id
+                )));
+            }
+        }
+        Ok(())
+    }
+
     fn add_room(&mut self, room: &Room) {
         let without_account = room
             .members
             .iter()
             .filter(|member| self.people[**member].id == 0)
             .count();
+        let is_team_only = self.has_outsiders(room) && room.teams.is_disjoint(&self.public_teams);
         let (access, wanted) = match (room.access, self.accounts(room).len() + without_account) {
             (Access::Direct, 0 | 1) => (Access::Private, "notes"),
             (Access::Direct, count) if count > DIRECT_MEMBERS_MAX => (Access::Private, "group"),
+            _ if is_team_only => (Access::Private, room.name.as_str()),
             (access, _) => (access, room.name.as_str()),
         };
         // A room that has become private since an earlier export gets a second room; one that has become public stays
         // private.
-        let private = keys::named(&self.source, "private room", &room.id);
-        let key = match access == Access::Public && !self.known.contains_key(&private) {
-            true => keys::named(&self.source, "room", &room.id),
-            false => private,
+        let [public, private] = self.room_keys(room);
+        let earlier = self
+            .known
+            .get(&public)
+            .and_then(|known| self.room(known.id));
+        let earlier_id = earlier.map_or(0, |here| here.room);
+        let was_made_private = earlier.is_some_and(|here| here.kind() == RoomKind::Private);
+        // A second room would leave the history of a closed team open to the other teams.
+        let makes_private = is_team_only
+            && !self.is_older
+            && earlier_id > GENERAL
+            && !was_made_private
+            && !self.known.contains_key(&private);
+        let stays = access == Access::Public || makes_private || was_made_private;
+        let (key, public_room) = match stays && !self.known.contains_key(&private) {
+            true => (public, 0),
+            false => (private, earlier_id),
         };
+        self.routes.push(Route {
+            is_team_only,
+            makes_private,
+            public_room,
+        });
         let known = self.known.get(&key);
+        for id in [public_room, known.map_or(0, |known| known.id)] {
+            self.channel_of.insert(id, self.rooms.len());
+        }
         self.room_names.push(known.map_or_else(
             || line(wanted, WANTED_CHARS_MAX),
             |known| known.name.clone(),
@@ -149,6 +301,18 @@ impl Plan {
             key,
         });
         self.access.push(access);
+    }
+
+    /// The keys of a channel's public and private room.
+    pub(super) fn room_keys(&self, room: &Room) -> [String; 2] {
+        ["room", "private room"].map(|kind| keys::named(&self.source, kind, &room.id))
+    }
+
+    /// Whether an import of this source created the account for this person.
+    pub(super) fn created_account(&self, person: PersonIndex) -> bool {
+        self.known
+            .get(&self.people[person].key)
+            .is_some_and(|known| known.created_account)
     }
 
     fn accounts(&self, room: &Room) -> BTreeSet<u64> {
@@ -287,7 +451,7 @@ impl Plan {
                     person.role
                 }
                 .into(),
-                active: person.is_active,
+                active: person.is_active && !self.is_older,
                 address: if is_address {
                     person.address.clone()
                 } else {
@@ -319,9 +483,12 @@ impl Plan {
                 creator,
                 creator_manages: options.keep_roles
                     && room.creator.is_some_and(|one| {
-                        self.people[one].id == creator && room.members.contains(&one)
+                        self.people[one].id == creator
+                            && room.managers.contains(&one)
+                            && room.members.contains(&one)
                     }),
                 created_ms: room.created_ms.unwrap_or(u64::MAX),
+                retention_of: self.routes[at].public_room,
             })
         };
         contents

@@ -77,9 +77,15 @@ pub(super) fn read(
     if reader.is_ours {
         manifest::verify(archive, folder)?;
     }
-    for (person, id) in memberships {
+    for (person, id, is_admin) in memberships {
         if let Some(room) = reader.contents.rooms_by_id.get(&id) {
-            reader.contents.rooms[*room].members.insert(person);
+            let room = &mut reader.contents.rooms[*room];
+            room.members.insert(person);
+            room.lacks_members = false;
+            if is_admin {
+                room.creator.get_or_insert(person);
+                room.managers.push(person);
+            }
         }
     }
     reader.tell_teams_apart();
@@ -114,9 +120,20 @@ fn room_id(team: &str, name: &str) -> String {
     format!("{team}/{name}").to_lowercase()
 }
 
+fn has_role(value: &Value, role: &str) -> bool {
+    string(value, "roles")
+        .split_whitespace()
+        .any(|one| one == role)
+}
+
 impl Reader<'_> {
     fn version(&mut self, name: &str, line: &Value) -> Result<(), Error> {
         self.is_ours = line["info"]["generator"] == GENERATOR;
+        self.contents.is_ours = self.is_ours;
+        if let Ok(created) = string(&line["info"], "created").parse::<jiff::Timestamp>() {
+            self.contents
+                .saw_time(created.as_millisecond().try_into().unwrap_or_default());
+        }
         match (string(line, "type"), &line["version"]) {
             ("version", version) if json::number(version) == Some(1) => Ok(()),
             ("version", version) => Err(Error::Input(format!(
@@ -133,13 +150,18 @@ impl Reader<'_> {
         &mut self,
         place: &str,
         line: &Value,
-        memberships: &mut Vec<(PersonIndex, String)>,
+        memberships: &mut Vec<(PersonIndex, String, bool)>,
     ) -> Result<(), Error> {
         let kind = string(line, "type");
         let value = &line[kind];
         let name = first([string(value, "username"), string(value, "name")]);
         match kind {
-            "version" | "team" | "post" | "direct_channel" | "direct_post" => {}
+            // The type "O" alone does not let anyone join.
+            "team" => {
+                self.contents.team(name).is_open =
+                    value["allow_open_invite"] == true && value["type"] != "I"
+            }
+            "version" | "post" | "direct_channel" | "direct_post" => {}
             "channel" | "user" | "bot" | "emoji" if name.is_empty() => {
                 self.contents
                     .note(None, place, FindingReason::Malformed, "it has no name")?
@@ -148,12 +170,18 @@ impl Reader<'_> {
             "user" | "bot" => {
                 let person = self.person(name, kind == "bot", value)?;
                 for team in list(value, "teams") {
+                    self.contents
+                        .team(string(team, "name"))
+                        .members
+                        .insert(person);
                     let rooms = list(team, "channels").iter();
-                    memberships.extend(
-                        rooms.map(|room| {
-                            (person, room_id(string(team, "name"), string(room, "name")))
-                        }),
-                    );
+                    memberships.extend(rooms.map(|room| {
+                        (
+                            person,
+                            room_id(string(team, "name"), string(room, "name")),
+                            has_role(room, "channel_admin"),
+                        )
+                    }));
                 }
             }
             "emoji" => {
@@ -181,6 +209,8 @@ impl Reader<'_> {
         } else {
             ""
         };
+        let is_archived = json::number(&value["deleted_at"]).is_some_and(|at| at > 0);
+        self.contents.team(string(value, "team"));
         self.contents.list_room(Room {
             id: room_id(string(value, "team"), name),
             name: first([title, name]).to_owned(),
@@ -190,7 +220,9 @@ impl Reader<'_> {
                 Access::Private
             },
             topic: mentions::cleaned(first([string(value, "header"), string(value, "purpose")])),
-            is_archived: json::number(&value["deleted_at"]).is_some_and(|at| at > 0),
+            is_archived,
+            lacks_members: is_archived,
+            teams: [string(value, "team").to_lowercase()].into(),
             ..Room::default()
         });
     }
@@ -201,7 +233,13 @@ impl Reader<'_> {
         is_bot: bool,
         value: &Value,
     ) -> Result<PersonIndex, Error> {
-        let has_role = |role| string(value, "roles").split(' ').any(|one| one == role);
+        // Only the users that shared channels bring from another server have a colon: `name:server`.
+        let is_remote = username.contains(':') && !is_bot;
+        let teams = list(value, "teams");
+        let is_guest = has_role(value, "system_guest")
+            || teams.iter().any(|team| has_role(team, "team_guest"));
+        let deactivated_ms = json::number(&value["delete_at"]).unwrap_or_default();
+        self.contents.saw_time(deactivated_ms);
         let shown = first([string(value, "nickname"), string(value, "display_name")]);
         let address = string(value, "email").trim();
         let person = Person {
@@ -224,11 +262,16 @@ impl Reader<'_> {
             title: string(value, "position").to_owned(),
             role: match () {
                 () if is_bot => Role::Bot,
-                () if has_role("system_guest") => Role::Guest,
-                () if has_role("system_admin") => Role::Admin,
+                () if is_guest || is_remote => Role::Guest,
+                () if has_role(value, "system_admin") => Role::Admin,
                 () => Role::Member,
             },
-            is_active: json::number(&value["delete_at"]).is_none_or(|at| at == 0),
+            role_reason: if is_remote {
+                "belongs to another server"
+            } else {
+                ""
+            },
+            is_active: deactivated_ms == 0,
             picture: match string(value, "profile_image") {
                 "" => None,
                 path => Some(self.content(path)?),

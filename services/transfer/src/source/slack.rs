@@ -1,6 +1,7 @@
 //! The layout of an export of Slack: its lists of people, rooms and emoji, and a folder for each room.
 
 mod message;
+mod people;
 mod text;
 
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -12,11 +13,10 @@ use serde_json::Value;
 
 use super::archive::Archive;
 use super::json::{self, Layout, first, string};
-use super::{Access, Content, Contents, Emoji, Person, PersonIndex, Room, RoomIndex, paths};
+use super::{Access, Content, Contents, Emoji, PersonIndex, Room, RoomIndex, paths};
 use crate::Error;
 use crate::progress::Progress;
 
-const PEOPLE: [&str; 2] = ["org_users.json", "users.json"];
 const ROOMS: [(&str, Access); 4] = [
     ("channels.json", Access::Public),
     ("groups.json", Access::Private),
@@ -35,13 +35,20 @@ struct Channel {
     room: RoomIndex,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum FolderMatch {
+    Id,
+    Name,
+    LowerCase,
+}
+
 struct Reader<'a> {
     archive: &'a Archive,
     contents: &'a mut Contents,
     /// By the id of the channel.
     rooms: HashMap<String, RoomIndex>,
-    /// By the path of the folder, also in lower case.
-    folders: HashMap<String, Channel>,
+    /// The channels that a folder's path can mean.
+    folders: HashMap<(FolderMatch, String), Vec<Channel>>,
     /// The id of a channel and the `ts` of a message.
     pins: HashSet<(String, String)>,
     /// By `bot_id`.
@@ -91,16 +98,15 @@ pub(super) fn read(
         bots: HashMap::new(),
         uploads: uploads.collect(),
     };
-    for workspace in &workspaces {
-        for name in PEOPLE {
-            reader.each_listed(&format!("{workspace}{name}"), Reader::person)?;
-        }
-    }
+    let organisation = people::organisation_folder(&workspaces);
+    reader.people(&workspaces, organisation)?;
     let mut members = Vec::new();
     for workspace in &workspaces {
         for (name, access) in ROOMS {
             reader.each_listed(&format!("{workspace}{name}"), |reader, value| {
-                members.push(reader.room(workspace, access, value))
+                let (room, ids) = reader.room(workspace, access, value);
+                reader.assign_workspaces(room, workspace, organisation, value);
+                members.push((room, ids));
             })?;
         }
         reader.emoji(workspace)?;
@@ -110,12 +116,15 @@ pub(super) fn read(
     }
     // A member who is not listed and has written nothing gets no account.
     for (room, ids) in members {
-        let known = ids
-            .iter()
-            .filter_map(|id| contents.people_by_id.get(id).copied());
-        contents.rooms[room]
-            .members
-            .extend(known.filter(|person| contents.people[*person].needs_account));
+        let room = &mut contents.rooms[room];
+        for id in ids {
+            match contents.people_by_id.get(&id) {
+                Some(person) if contents.people[*person].needs_account => {
+                    room.members.extend([*person])
+                }
+                _ => room.unlisted_members.push(id),
+            }
+        }
     }
     Ok(())
 }
@@ -144,42 +153,6 @@ impl Reader<'_> {
         })
     }
 
-    fn person(&mut self, value: &Value) {
-        let (id, profile) = (string(value, "id"), &value["profile"]);
-        let is = |flags: &[&str]| flags.iter().any(|flag| value[*flag] == true);
-        let names = [
-            string(profile, "display_name"),
-            string(profile, "real_name"),
-            string(value, "real_name"),
-            string(value, "name"),
-            id,
-        ];
-        // Slack links to a drawn picture for everyone who has none.
-        let has_own = profile["is_custom_image"] == true || profile["image_original"].is_string();
-        let picture = first(["image_192", "image_72"].map(|size| string(profile, size)));
-        let is_drawn =
-            !has_own && (picture.contains("gravatar.com/") || picture.contains("/img/avatars"));
-        let index = self.contents.list_person(Person {
-            id: id.to_owned(),
-            name: first(names).to_owned(),
-            aliases: names.map(str::to_owned).into(),
-            address: string(profile, "email").trim().to_owned(),
-            title: string(profile, "title").to_owned(),
-            role: match () {
-                () if is(&["is_bot", "is_app_user"]) || id == "USLACKBOT" => Role::Bot,
-                () if is(&["is_restricted", "is_ultra_restricted"]) => Role::Guest,
-                () if is(&["is_admin", "is_owner", "is_primary_owner"]) => Role::Admin,
-                () => Role::Member,
-            },
-            is_active: !is(&["deleted"]),
-            picture: (!picture.is_empty() && !is_drawn).then(|| linked(picture)),
-            ..Person::default()
-        });
-        if let Some(bot) = profile["bot_id"].as_str().filter(|bot| !bot.is_empty()) {
-            self.bots.insert(bot.to_owned(), index);
-        }
-    }
-
     /// Returns the ids of the members.
     fn room(&mut self, workspace: &str, access: Access, value: &Value) -> (RoomIndex, Vec<String>) {
         let (id, name) = (
@@ -190,6 +163,11 @@ impl Reader<'_> {
             .iter()
             .filter_map(|id| Some(id.as_str()?.to_owned()))
             .collect();
+        let creator = self
+            .contents
+            .people_by_id
+            .get(string(value, "creator"))
+            .copied();
         let room = match access {
             Access::Direct if !members.is_empty() => {
                 let people = members.iter().map(|id| self.user(id, "")).collect();
@@ -207,15 +185,15 @@ impl Reader<'_> {
                     ["topic", "purpose"].map(|field| string(&value[field], "value")),
                 )),
                 is_archived: value["is_archived"] == true,
-                creator: self
-                    .contents
-                    .people_by_id
-                    .get(string(value, "creator"))
-                    .copied(),
+                creator,
+                managers: Vec::from_iter(creator),
                 created_ms: json::number(&value["created"])
                     .filter(|at| *at >= CREATED_MIN)
                     .map(|at| at.saturating_mul(1000)),
-                members: BTreeSet::new(),
+                // Slack lists no members of some archived channels.
+                lacks_members: members.is_empty()
+                    && (value["is_archived"] == true || !value["members"].is_array()),
+                ..Room::default()
             }),
         };
         self.rooms.insert(id.to_owned(), room);
@@ -228,12 +206,16 @@ impl Reader<'_> {
             id: id.to_owned(),
             room,
         };
-        for folder in [id, name].map(|folder| paths::normal(&format!("{workspace}{folder}")) + "/")
-        {
-            self.folders
-                .entry(folder.to_lowercase())
-                .or_insert_with(|| channel.clone());
-            self.folders.insert(folder, channel.clone());
+        for (exact, folder) in [(FolderMatch::Id, id), (FolderMatch::Name, name)] {
+            let folder = paths::normal(&format!("{workspace}{folder}")) + "/";
+            for key in [
+                (FolderMatch::LowerCase, folder.to_lowercase()),
+                (exact, folder),
+            ] {
+                let channels = self.folders.entry(key).or_default();
+                channels.retain(|other| other.room != room);
+                channels.push(channel.clone());
+            }
         }
         (room, members)
     }
@@ -301,14 +283,24 @@ impl Reader<'_> {
         let entry = &self.archive.entries[index];
         let (folder, name) = paths::split(entry.path());
         let folders = || entry.readings.iter().map(|path| paths::split(path).0);
-        let channel = folders().find_map(|folder| self.folders.get(folder));
-        let channel = channel
-            .or_else(|| folders().find_map(|folder| self.folders.get(&folder.to_lowercase())))
-            .cloned();
+        let keys = [FolderMatch::Id, FolderMatch::Name]
+            .into_iter()
+            .flat_map(|exact| folders().map(move |folder| (exact, folder.to_owned())));
+        let channels = keys
+            .chain(folders().map(|folder| (FolderMatch::LowerCase, folder.to_lowercase())))
+            .find_map(|key| self.folders.get(&key))
+            .cloned()
+            .unwrap_or_default();
         let is_day = name
             .strip_suffix(".json")
             .is_some_and(|day| day.len() == 10 && day.parse::<jiff::civil::Date>().is_ok());
-        match channel {
+        if is_day && channels.len() > 1 {
+            let ids: Vec<&str> = channels.iter().map(|one| one.id.as_str()).collect();
+            return Err(Error::Input(format!(
+                "the folder {folder:?} fits several channels: rename it to the id of its channel, one of {ids:?}"
+            )));
+        }
+        match channels.into_iter().next() {
             _ if folder.contains(UPLOADS) => self.archive.verify(index)?,
             Some(channel) if is_day => {
                 let place = &entry.path()[paths::split(folder.trim_end_matches('/')).0.len()..];

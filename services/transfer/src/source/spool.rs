@@ -21,6 +21,7 @@ const SCHEMA: &str = "
     CREATE TABLE messages (room INTEGER, at_us INTEGER, place INTEGER, message BLOB,
         PRIMARY KEY (room, at_us, place)) WITHOUT ROWID;
     CREATE TABLE seen (room INTEGER, key BLOB, times INTEGER, PRIMARY KEY (room, key)) WITHOUT ROWID;
+    CREATE TABLE tombstones (key BLOB, room INTEGER, PRIMARY KEY (key, room)) WITHOUT ROWID;
     CREATE TABLE findings (room INTEGER, finding BLOB);
     BEGIN;";
 
@@ -91,6 +92,24 @@ impl Spool {
             page.push(serde_json::from_slice(&message).map_err(Error::scratch)?);
         }
         Ok(page)
+    }
+
+    /// `room`: an id in the cluster.
+    pub(crate) fn add_tombstone(&self, key: &[u8], room: u64) -> Result<(), Error> {
+        let insert = "INSERT OR IGNORE INTO tombstones VALUES (?1, ?2)";
+        self.database
+            .prepare_cached(insert)?
+            .execute(params![key, room as i64])?;
+        Ok(())
+    }
+
+    /// The rooms of the cluster in which the message with this key was deleted.
+    pub(crate) fn tombstones(&self, key: Key) -> Result<Vec<u64>, Error> {
+        let mut select = self
+            .database
+            .prepare_cached("SELECT room FROM tombstones WHERE key = ?1")?;
+        let rooms = select.query_map([key.to_vec()], |row| Ok(row.get::<_, i64>(0)? as u64))?;
+        Ok(rooms.collect::<Result<_, _>>()?)
     }
 
     pub(super) fn note(

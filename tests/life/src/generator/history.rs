@@ -3,6 +3,7 @@
 use machine::limits::{CID_BYTES, FILE_NAME_BYTES_MAX, MAIL_ADDRESS_BYTES_MAX, TOPIC_CHARS_MAX};
 use proto::v1::command::Body;
 use proto::v1::import::Step;
+use proto::v1::import_access::Change;
 use proto::v1::import_entry::Kind as Entry;
 use proto::v1::{self, Role};
 
@@ -17,7 +18,7 @@ impl Draw<'_> {
         let choice = if self.team.accounts.is_empty() {
             0
         } else {
-            self.random.index(12)
+            self.random.index(13)
         };
         let (owner, step) = match choice {
             0 => (0, Step::Person(self.imported_person())),
@@ -31,6 +32,7 @@ impl Draw<'_> {
                 (owner, Step::Picture(v1::ImportPicture { key, file, emoji }))
             }
             3..5 => self.imported_file(),
+            5 => (self.any_account(), Step::Access(self.imported_access())),
             _ => (0, Step::Entries(self.imported_entries())),
         };
         let step = (!self.odd()).then_some(step);
@@ -144,6 +146,25 @@ impl Draw<'_> {
             creator: self.any_account(),
             creator_manages: self.chance(500),
             created_ms: self.earlier_time(),
+            retention_of: if self.chance(300) { self.room() } else { 0 },
+        }
+    }
+
+    fn imported_access(&mut self) -> v1::ImportAccess {
+        let change = match self.random.index(4) {
+            0 => Change::LowerRole(self.variant(&[Role::Member as i32, Role::Guest as i32])),
+            1 => Change::Deactivate(true),
+            2 => Change::MakePrivate(v1::MakeRoomPrivate {
+                room: self.room(),
+                members: vec![self.any_account()],
+            }),
+            _ => Change::Markers(v1::ImportMarkers {
+                keys: vec![self.source_key("marker")],
+                value: self.earlier_time(),
+            }),
+        };
+        v1::ImportAccess {
+            change: (!self.odd()).then_some(change),
         }
     }
 
@@ -194,7 +215,7 @@ impl Draw<'_> {
             1 => (anyone, Entry::Reaction(self.emoji())),
             2 => (anyone, Entry::Pin(true)),
             3 if upload != 0 => (uploader, Entry::File(upload)),
-            4 => (anyone, Entry::Member(true)),
+            4 => (anyone, Entry::Member(self.chance(700))),
             5 if self.chance(300) => (anyone, Entry::Archive(true)),
             5 => (anyone, Entry::Topic(self.marked("", TOPIC_CHARS_MAX))),
             _ if has_upload => (uploader, Entry::Message(self.imported_message(upload))),

@@ -1,9 +1,10 @@
 //! Follows imports, the rules of retention, and erased accounts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use machine::RoomId;
 use proto::v1::import::Step;
+use proto::v1::import_access::Change;
 use proto::v1::outcome::Result as Answer;
 use proto::v1::{AccountCreated, EraseAccount, ImportPerson, Role, RoomKind, SetRetention};
 
@@ -20,6 +21,10 @@ pub(crate) struct History {
     pub(crate) rules: BTreeMap<u64, SetRetention>,
     /// The erased accounts, and whether their messages go, too.
     pub(crate) erased: BTreeMap<u64, bool>,
+    /// The accounts that an import has created.
+    created: BTreeSet<u64>,
+    /// The keys of the imported rooms.
+    room_keys: BTreeSet<String>,
 }
 
 impl History {
@@ -49,12 +54,51 @@ impl Team {
                     _ => RoomKind::Public,
                 };
                 self.learn_empty_room(changed.room, kind);
+                let is_new = self.history.room_keys.insert(new.key.clone());
+                if is_new
+                    && kind == RoomKind::Private
+                    && new.retention_of != 0
+                    && let Some(rule) = self.history.rules.get(&new.retention_of).copied()
+                {
+                    self.history.rules.insert(
+                        changed.room,
+                        SetRetention {
+                            room: changed.room,
+                            ..rule
+                        },
+                    );
+                }
             }
             (Step::CreateFile(file), Answer::FileCreated(created)) => {
                 self.learn_upload(owner, created.file, file);
             }
             (Step::AppendFile(append), _) => self.learn_content(append),
             (Step::Picture(picture), _) => self.learn_picture(picture.file),
+            (Step::Access(access), Answer::Done(_)) => {
+                self.learn_access(owner, access.change.as_ref())
+            }
+            _ => {}
+        }
+    }
+
+    fn learn_access(&mut self, user: u64, change: Option<&Change>) {
+        let follows_imports =
+            self.history.created.contains(&user) && self.accounts[&user].role != Role::Owner;
+        match change {
+            Some(Change::LowerRole(role)) if follows_imports => {
+                let role = Role::try_from(*role).unwrap_or_default();
+                self.change(user, |account| account.role = account.role.max(role));
+            }
+            Some(Change::Deactivate(_)) if follows_imports => {
+                self.change(user, |account| account.active = false)
+            }
+            Some(Change::MakePrivate(step)) => {
+                if let Some(room) = self.rooms.get_mut(&step.room)
+                    && room.kind == RoomKind::Public
+                {
+                    room.kind = RoomKind::Private;
+                }
+            }
             _ => {}
         }
     }
@@ -82,6 +126,7 @@ impl Team {
             password_slot: 0,
         };
         self.accounts.insert(found.user, account);
+        self.history.created.insert(found.user);
         self.places.add(&person.address, Place::Account(found.user));
         self.sign_in
             .addresses

@@ -28,6 +28,12 @@ export const de: MovingWords = {
     source: "Name des Servers (optional)",
     sourceHint:
       "Nur wenn du aus mehreren Mattermost-Servern importierst. Nimm für denselben Server immer denselben Namen.",
+    publicTeams: "Teams öffentlich machen (optional)",
+    publicTeamsHint:
+      "Öffentliche Kanäle eines geschlossenen Teams oder Workspace werden private Räume. Die Kanäle der hier genannten Teams (durch Kommas getrennt) stehen stattdessen allen Mitgliedern offen.",
+    latest: "Dies ist der neueste Export",
+    latestHint:
+      "Übernimmt Rollen und Mitgliedschaften auch dann, wenn er älter als ein früherer Import wirkt.",
     keepRoles: "Admin-Rollen übernehmen",
     keepRolesHint:
       "Admins im Export werden hier Admins, und wer einen Raum erstellt hat, kann ihn verwalten.",
@@ -38,7 +44,7 @@ export const de: MovingWords = {
       "Ausprobieren zeigt, was ein Import tun würde. Prüfen vergleicht den Export mit diesem Chat. Beides ändert nichts.",
     question: (file) => `${file} importieren?`,
     warning:
-      "Das erstellt Konten und Räume und fügt den Verlauf hinzu. Ein Import lässt sich nicht rückgängig machen.",
+      "Das legt Konten und Räume an, fügt den Verlauf hinzu und entzieht Zugriffe, die im bisherigen Chat geendet haben. Ein Import lässt sich nicht rückgängig machen.",
     running: { dry_run: "Der Probelauf läuft", import: "Der Import läuft", check: "Die Prüfung läuft" },
     steps: {
       uploading: "Hochladen",
@@ -102,6 +108,21 @@ export const de: MovingWords = {
       ]
         .filter(Boolean)
         .join(", "),
+    access: "Geänderte Zugriffe",
+    accessKinds: {
+      older_export: "Dieser Export ist älter als ein früherer Import",
+      needs_review: "Bitte prüfen: hier mehr Zugriff als im Export",
+      private_room: "Privater Raum",
+      public_room: "Für alle Mitglieder geöffnet",
+      deactivated: "Konto deaktiviert",
+      role_lowered: "Rolle herabgestuft",
+      removed: "Aus einem Raum entfernt",
+      not_added: "Nicht zu einem Raum hinzugefügt",
+      new_admin: "Neuer Admin",
+      matched: "Der Verlauf geht an ein bestehendes Konto",
+      added: "Zu einem Raum hinzugefügt",
+      other_readers: "Alle Mitglieder können öffentliche Räume lesen",
+    },
     findings: "Befunde",
     reasons: {
       event: "Ausgelassen: ein Hinweis wie ein Beitritt, keine Nachricht",
@@ -118,7 +139,8 @@ export const de: MovingWords = {
       missing: "Fehlt in diesem Chat",
       differs: "Weicht in diesem Chat ab",
       shortened: "Das Thema wurde gekürzt",
-      access: "Der Zugang hat sich im bisherigen Chat geändert",
+      access: "Geänderter Zugriff",
+      deleted_here: "In diesem Chat gelöscht oder abgelaufen",
     },
     onlyFirst: (count) =>
       `Nur die ersten ${count.toLocaleString("de")} stehen hier. Der Befehl chatterbox import nennt alle.`,

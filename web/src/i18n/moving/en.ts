@@ -1,6 +1,6 @@
 // English texts of import, export, retention and erasure. This table defines the keys of all languages.
 
-import type { ImportFinding } from "../../generated/api.ts";
+import type { AccessChange, ImportFinding } from "../../generated/api.ts";
 import { counter } from "../counter.ts";
 
 const many = counter("en");
@@ -23,7 +23,23 @@ const reasons: Record<ImportFinding["reason"], string> = {
   missing: "Missing in this chat",
   differs: "Different in this chat",
   shortened: "The topic was shortened",
-  access: "Access has changed in the previous chat",
+  access: "Access change",
+  deleted_here: "Deleted or expired in this chat",
+};
+
+const accessKinds: Record<AccessChange["kind"], string> = {
+  older_export: "This export is older than an earlier import",
+  needs_review: "Needs review: more access here than in the export",
+  private_room: "Private room",
+  public_room: "Opened to all members",
+  deactivated: "Account deactivated",
+  role_lowered: "Role lowered",
+  removed: "Removed from a room",
+  not_added: "Not added to a room",
+  new_admin: "New admin",
+  matched: "History goes to an existing account",
+  added: "Added to a room",
+  other_readers: "All members can read public rooms",
 };
 
 export const en = {
@@ -43,6 +59,11 @@ export const en = {
     source: "Name of the server (optional)",
     sourceHint:
       "Only if you import from several Mattermost servers. Use the same name each time for the same server.",
+    publicTeams: "Teams to make public (optional)",
+    publicTeamsHint:
+      "Public channels of a closed team or workspace become private rooms. To open them to all members instead, list the teams, separated by commas.",
+    latest: "This is the newest export",
+    latestHint: "Applies its roles and memberships even if it seems older than an earlier import.",
     keepRoles: "Keep admin roles",
     keepRolesHint: "Admins in the export become admins here, and creators can manage their rooms.",
     fetchFiles: "Fetch linked files",
@@ -51,7 +72,8 @@ export const en = {
     modesHint:
       "Try it shows what an import would do. Check compares the export with this chat. Neither changes anything.",
     question: (file: string): string => `Import ${file}?`,
-    warning: "This creates accounts and rooms, and adds the history. An import can't be undone.",
+    warning:
+      "This creates accounts and rooms, adds the history, and removes access that has ended in the previous chat. An import can't be undone.",
     running: { dry_run: "Trying the import", import: "Importing", check: "Checking" },
     steps: {
       uploading: "Uploading",
@@ -114,6 +136,8 @@ export const en = {
       ]
         .filter(Boolean)
         .join(", "),
+    access: "Access changes",
+    accessKinds,
     findings: "Findings",
     reasons,
     onlyFirst: (count: number): string =>

@@ -27,6 +27,7 @@ use crate::shared::outgoing;
 use crate::shared::proxies::ClientAddress;
 use crate::shared::state::SharedState;
 use frames::ErrorCode::{ConfirmationNeeded, Overloaded, TooLarge};
+use frames::FindingReason::{DeletedHere, Event};
 use frames::{ImportFailure, ImportProgress, ImportReport, ImportUpdate};
 
 const MEDIA_TYPE: &str = "application/x-ndjson";
@@ -72,6 +73,12 @@ struct ImportParams {
     /// Admins stay admins, and creators manage their rooms.
     #[serde(default)]
     keep_roles: bool,
+    /// Closed teams or workspaces whose public channels become public rooms, separated by commas.
+    #[serde(default)]
+    public_teams: String,
+    /// Treats the export as the newest one, even if it seems older than an earlier import.
+    #[serde(default)]
+    latest: bool,
     /// Downloads the files that the export only links to.
     #[serde(default)]
     fetch_files: bool,
@@ -170,6 +177,8 @@ impl Transfers {
             source: params.source.clone(),
             mapping: Vec::new(),
             keep_roles: params.keep_roles,
+            public_teams: params.public_teams.split(',').map(str::to_owned).collect(),
+            is_latest: params.latest,
             fetcher: None,
             file_bytes_max: u64::from(self.config.file_mib) << 20,
             total_bytes_max: u64::from(self.config.files_mib) << 20,
@@ -245,10 +254,10 @@ fn run(
     };
     let finished = import::run(link, Input::File(export), options, &mut watcher)?;
     let mut findings = Vec::new();
-    // Joins and the like would push everything else out of the list.
-    for are_events in [false, true] {
+    // Joins and deleted messages would push everything else out of the list.
+    for are_routine in [false, true] {
         finished.each_finding(|finding| {
-            let is_wanted = (finding.reason == frames::FindingReason::Event) == are_events
+            let is_wanted = matches!(finding.reason, Event | DeletedHere) == are_routine
                 && findings.len() < IMPORT_FINDINGS_MAX;
             findings.extend(is_wanted.then_some(finding));
             Ok(())

@@ -3,6 +3,7 @@
 //! Must hold: a key takes effect once. An account that existed keeps its name, role, address and
 //! password, and a new one has no way to sign in. Tests: tests/suite/commands/import.rs.
 
+pub(crate) mod access;
 mod entries;
 pub(crate) mod runs;
 
@@ -18,6 +19,7 @@ use rusqlite::{Connection, params};
 use crate::commands::accounts::profiles;
 use crate::commands::audit;
 use crate::commands::erased_accounts::Erased;
+use crate::commands::retention::RoomRule;
 use crate::commands::sign_in::{NO_ONE, addresses, identities, is_line};
 use crate::context::{Answer, Context};
 use crate::error::CommandError;
@@ -25,6 +27,7 @@ use crate::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::names::{self, free};
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::rules::Rule;
 use crate::storage::sql::Sql as _;
 use crate::{limits, room_kind};
 
@@ -35,6 +38,7 @@ pub(crate) enum Imported {
     KnownAccount = 2,
     Room = 3,
     Picture = 4,
+    Marker = 5,
 }
 
 impl Imported {
@@ -64,18 +68,22 @@ impl Context<'_> {
         }
         let step = command.step.ok_or(CommandRefusal::ImportInvalid)?;
         let owner = UserId(command.owner);
-        if !matches!(step, Step::Person(_) | Step::Room(_) | Step::Entries(_)) {
+        if !matches!(
+            step,
+            Step::Person(_) | Step::Room(_) | Step::Entries(_) | Step::Access(_)
+        ) {
             self.other_account(owner)?;
         }
         match step {
             Step::Person(person) => self.import_person(&person),
             Step::Room(room) => self.import_room(&room),
-            Step::Entries(entries) => self.import_entries(entries),
+            Step::Entries(entries) => self.import_entries(author, entries),
             Step::CreateFile(file) => self.create_file(owner, index, &file),
             Step::AppendFile(append) => self.append_file(owner, &append),
             Step::DeleteFile(delete) => self.delete_file(owner, delete),
             Step::Picture(picture) => self.import_picture(owner, &picture),
             Step::Deactivate(_) => self.deactivate_unclaimed(author, owner),
+            Step::Access(access) => self.import_access(author, owner, access),
         }
     }
 
@@ -155,7 +163,7 @@ impl Context<'_> {
         Ok(user)
     }
 
-    /// Someone who has left the other chat must not get a link into this one.
+    /// For importers before batch version 13, which deactivate only unclaimed accounts.
     fn deactivate_unclaimed(
         &mut self,
         author: UserId,
@@ -163,12 +171,9 @@ impl Context<'_> {
     ) -> Result<Answer, CommandError> {
         let account = self.known_account(user)?;
         let may_end = account.active && account.password_slot == 0 && account.role != Role::Owner;
-        let query = "SELECT 1 FROM imported_names WHERE kind = ?1 AND id = ?2";
         if may_end
             && identities::of(self.connection, user)?.is_empty()
-            && self
-                .connection
-                .exists(query, params![Imported::NewAccount as i64, user])?
+            && self.was_imported(Imported::NewAccount, user.0)?
         {
             self.store_active(author, user, false)?;
             let about = AuditRecord {
@@ -205,7 +210,17 @@ impl Context<'_> {
             self.direct_room_at(UserId(new.people[0]), at_ms, &new.people)?
         } else if new.private {
             let name = free::valid_room(&new.name, self.rules)?;
-            self.insert_room_at(creator, manager, at_ms, name, room_kind::PRIVATE)?
+            let room = self.insert_room_at(creator, manager, at_ms, name, room_kind::PRIVATE)?;
+            if self.rules.has(Rule::IMPORT_ACCESS) {
+                let policy = RoomRule::of(self.connection, RoomId(new.retention_of))?;
+                if policy != RoomRule::default() {
+                    self.connection.run(
+                        "INSERT INTO room_retention (room, days, hold) VALUES (?1, ?2, ?3)",
+                        params![room, policy.days, policy.hold],
+                    )?;
+                }
+            }
+            room
         } else {
             let name = free::room(self.connection, &new.name, self.rules, |_| false)?;
             self.insert_room_at(creator, manager, at_ms, name, room_kind::PUBLIC)?
@@ -259,6 +274,12 @@ impl Context<'_> {
             true => Ok(found.map(|(_, id)| from_sql(id))),
             false => Err(CommandRefusal::ImportInvalid.into()),
         }
+    }
+
+    fn was_imported(&self, kind: Imported, id: u64) -> rusqlite::Result<bool> {
+        let query = "SELECT 1 FROM imported_names WHERE kind = ?1 AND id = ?2";
+        self.connection
+            .exists(query, params![kind as i64, to_sql(id)])
     }
 
     fn remember(&self, key: &str, kind: Imported, id: u64, name: &str) -> rusqlite::Result<()> {

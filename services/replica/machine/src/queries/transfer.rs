@@ -2,6 +2,7 @@
 //!
 //! Tests: tests/suite/commands/import.rs.
 
+mod local_changes;
 mod messages;
 mod outline;
 
@@ -52,6 +53,9 @@ impl Reader {
                     Response::Messages(messages::page(connection, request)?)
                 }
                 Request::Content(file) => Response::Content(content(connection, FileId(*file))?),
+                Request::Tombstones(after) => {
+                    Response::Tombstones(local_changes::tombstones(connection, *after)?)
+                }
             })
         })?;
         Ok(TransferResponse {
@@ -90,8 +94,13 @@ fn plan_names(
             .map(|name| name.folded)
             .unwrap_or_default();
         let empty: Option<(i64, String)> = match has_rooms {
+            // A member must not come to manage imported history by creating its room first, and a guest must
+            // not come to read it.
             true => connection.find_row(
-                "SELECT id, name FROM rooms WHERE name_folded = ?1 AND kind = 1 AND messages = 0",
+                "SELECT r.id, r.name FROM rooms r WHERE r.name_folded = ?1 AND r.kind = 1 AND r.messages = 0
+                   AND (r.id = 1 OR EXISTS (SELECT 1 FROM accounts a WHERE a.id = r.created_by AND a.role <= 2))
+                   AND NOT EXISTS (SELECT 1 FROM members m CROSS JOIN accounts a ON a.id = m.user
+                                   WHERE m.room = r.id AND a.role = 5)",
                 [&key],
                 |row| Ok((row.get(0)?, row.get(1)?)),
             )?,
@@ -135,6 +144,7 @@ fn find_imported(
             }
             None => Default::default(),
         };
+        let is_undone = local_changes::is_undone(connection, &event)?;
         let (text, missing_files) = match event.kind {
             Some(room_event::Kind::Message(message)) if !message.deleted => {
                 (Some(message.body), message.missing_files)
@@ -146,6 +156,8 @@ fn find_imported(
         };
         entries.push(FoundEntry {
             is_known: seq.is_some(),
+            is_undone,
+            local_text: local_changes::edited_text(connection, room, Seq(event.seq))?,
             has_text: text.is_some(),
             author: event.author,
             text_sha256: text

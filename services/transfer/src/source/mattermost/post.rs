@@ -58,6 +58,7 @@ impl Reader<'_> {
         let (user, kind, props) = (string(post, "user"), string(post, "type"), &post["props"]);
         let at_ms = number(&post["create_at"])
             .filter(|at_ms| (1..=TIME_MS_MAX).contains(at_ms) && !user.is_empty());
+        self.contents.saw_time(at_ms.unwrap_or_default());
         let skip = |reason, detail| {
             self.contents
                 .note(Some(room), place, reason, detail)
@@ -193,14 +194,17 @@ impl Reader<'_> {
 }
 
 /// The names with which a text may begin, the longest first: the dot in `@ann.` can end the sentence.
+/// A remote user's name has a colon.
 fn names(text: &str) -> impl Iterator<Item = &str> {
-    let is_sign = |c: char| matches!(c, '.' | '-' | '_');
-    let letters = text
-        .chars()
-        .take(NAME_BYTES_MAX + 1)
-        .take_while(|c| c.is_alphanumeric() || is_sign(*c));
-    let word = &text[..letters.map(char::len_utf8).sum()];
-    std::iter::successors(Some(word), move |word| word.strip_suffix(is_sign))
+    [".-_:", ".-_"].into_iter().flat_map(move |signs| {
+        let is_sign = move |c: char| signs.contains(c);
+        let letters = text
+            .chars()
+            .take(NAME_BYTES_MAX + 1)
+            .take_while(|c| c.is_alphanumeric() || is_sign(*c));
+        let word = &text[..letters.map(char::len_utf8).sum::<usize>()];
+        std::iter::successors(Some(word), move |word| word.strip_suffix(is_sign))
+    })
 }
 
 fn missing_file(file: &Value) -> Attachment {

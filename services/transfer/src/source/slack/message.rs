@@ -36,6 +36,8 @@ impl Reader<'_> {
         mut value: Value,
     ) -> Result<(), Error> {
         let (ts, subtype) = (text(&value, "ts"), text(&value, "subtype"));
+        self.contents
+            .saw_time(microseconds(&ts).unwrap_or_default() / 1000);
         let skip = |entry: &str, reason, detail| {
             self.contents
                 .note(Some(channel.room), entry, reason, detail)

@@ -25,6 +25,8 @@ const FIRST_CHOICES: Choices = {
   mapping: undefined,
   keepsRoles: false,
   fetchesFiles: false,
+  publicTeams: "",
+  isLatest: false,
   source: "",
 };
 const FORMATS = [
@@ -46,7 +48,7 @@ export function ImportForm({ last, isBusy, start }: ImportFormProps): VNode {
   /** The import that waits for its confirmation. */
   const asked = useSignal<ImportRequest | undefined>(undefined);
   const { failure, refuse } = useRequest();
-  const { format, file, mapping, keepsRoles, fetchesFiles, source } = choices.value;
+  const { format, file, mapping, keepsRoles, fetchesFiles, publicTeams, isLatest, source } = choices.value;
   const isSlack = format === "slack";
   const change = (changed: Partial<Choices>): void => {
     failure.value = undefined;
@@ -108,6 +110,15 @@ export function ImportForm({ last, isBusy, start }: ImportFormProps): VNode {
           />
         </div>
       )}
+      <div class="field-row">
+        <Field
+          label={text.publicTeams}
+          testid="import-public-teams"
+          hint={text.publicTeamsHint}
+          value={publicTeams}
+          onInput={({ currentTarget }) => change({ publicTeams: currentTarget.value })}
+        />
+      </div>
       <CheckField
         label={text.keepRoles}
         testid="import-keep-roles"
@@ -124,6 +135,13 @@ export function ImportForm({ last, isBusy, start }: ImportFormProps): VNode {
           change={(isChecked) => change({ fetchesFiles: isChecked })}
         />
       )}
+      <CheckField
+        label={text.latest}
+        testid="import-latest"
+        hint={text.latestHint}
+        isChecked={isLatest}
+        change={(isChecked) => change({ isLatest: isChecked })}
+      />
       <div class="moving-actions">
         {MODES.map((mode) => (
           <button

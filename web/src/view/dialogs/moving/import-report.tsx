@@ -23,7 +23,7 @@ interface ReportProps {
 
 export function Report({ mode, fileName, report }: ReportProps): VNode {
   const text = movingWords.value.report;
-  const { missing, findings, findings_total: findingCount } = report;
+  const { missing, findings, findings_total: findingCount, access = [] } = report;
   return (
     <>
       <h4>{text.titles[mode]}</h4>
@@ -35,6 +35,11 @@ export function Report({ mode, fileName, report }: ReportProps): VNode {
           {missing > 0 ? text.incomplete(missing) : text.complete}
         </p>
       )}
+      <Part title={text.access} testid="import-access" items={access} isOpen>
+        {({ kind, person, room, detail }) => (
+          <Entry title={text.accessKinds[kind] ?? kind} room={room} entry={person} detail={detail} />
+        )}
+      </Part>
       <table class="moving-counts" data-testid="import-counts">
         <thead>
           <tr>
@@ -80,7 +85,7 @@ export function Report({ mode, fileName, report }: ReportProps): VNode {
         total={findingCount}
         isOpen={missing > 0}
       >
-        {(finding) => <Finding {...finding} />}
+        {(finding) => <Entry title={text.reasons[finding.reason] ?? finding.reason} {...finding} />}
       </Part>
     </>
   );
@@ -96,11 +101,15 @@ function CountRow({ label, count, added }: { label: string; count: number; added
   );
 }
 
-function Finding({ room, entry, reason, detail }: ImportFinding): VNode {
+interface EntryProps extends Omit<ImportFinding, "reason"> {
+  /** A newer gateway may send a kind that has no translation here. Its code is then the title. */
+  title: string;
+}
+
+function Entry({ title, room, entry, detail }: EntryProps): VNode {
   return (
     <>
-      {/* The gateway may be newer than this page, and know more reasons. */}
-      {movingWords.value.report.reasons[reason] ?? reason}
+      {title}
       <span class="hint">
         <bdi>{room}</bdi>
         {room && entry && " · "}

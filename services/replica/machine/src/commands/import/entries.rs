@@ -24,6 +24,7 @@ use crate::ids::{RoomId, Seq, UserId, from_sql, next, to_sql};
 use crate::queries::thread_states::ThreadId;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::rules::Rule;
 use crate::storage::lookup;
 use crate::storage::sql::Sql as _;
 use crate::{limits, names, room_kind};
@@ -39,6 +40,7 @@ struct Origin {
 impl Context<'_> {
     pub(super) fn import_entries(
         &mut self,
+        importer: UserId,
         command: ImportEntries,
     ) -> Result<Answer, CommandError> {
         let room = RoomId(command.room);
@@ -49,14 +51,21 @@ impl Context<'_> {
         let head = Seq(self.cache.known_room(self.connection, room)?.head);
         let mut runs = Growing::at(self.connection, room, head)?;
         let due_before_ms = self.due_before_ms(room)?;
-        for entry in command.entries {
+        for (number, entry) in command.entries.into_iter().enumerate() {
             if self.imported_seq(room, &entry.key)?.is_some() {
                 continue;
             }
             let (key, at_ms) = (entry.key.clone(), self.at_latest_now(entry.at_ms));
             let message_ms = matches!(entry.kind, Some(Kind::Message(_))).then_some(at_ms);
             self.jobs_changed |= message_ms.is_some_and(|at_ms| at_ms < due_before_ms);
+            let (user, leaves) = (
+                UserId(entry.author),
+                entry.kind == Some(Kind::Member(false)),
+            );
             let seq = self.import_entry(room, at_ms, entry)?;
+            if leaves && seq.is_some() && self.rules.has(Rule::IMPORT_ACCESS) {
+                self.record_imported_removal(number, importer, room, user)?;
+            }
             seq.into_iter().for_each(|seq| runs.add(seq, message_ms));
             self.connection.run(
                 "INSERT INTO imported_entries (room, source_key, seq) VALUES (?1, ?2, ?3)",

@@ -24,10 +24,20 @@ pub(super) fn read(connection: &Connection, key_prefix: &str) -> Result<Outline,
         })
     })?;
     let keys = connection.rows(
-        "SELECT source_key, id, name FROM imported_names
+        "SELECT source_key, id, name, kind FROM imported_names
          WHERE ?1 <> '' AND source_key > ?1 AND source_key < ?1 || char(1114111) ORDER BY source_key",
         [key_prefix],
-        |row| Ok(ImportedKey { key: row.get(0)?, id: from_sql(row.get(1)?), name: row.get(2)? }),
+        |row| {
+            let kind: i64 = row.get(3)?;
+            let created_account = kind == Imported::NewAccount as i64;
+            Ok(ImportedKey {
+                key: row.get(0)?,
+                id: from_sql(row.get(1)?),
+                name: row.get(2)?,
+                is_account: created_account || kind == Imported::KnownAccount as i64,
+                created_account,
+            })
+        },
     )?;
     Ok(Outline {
         slot: applied.slot.0,
@@ -37,6 +47,9 @@ pub(super) fn read(connection: &Connection, key_prefix: &str) -> Result<Outline,
         rooms: rooms(connection)?,
         emoji,
         keys,
+        local_changes: (!key_prefix.is_empty())
+            .then(|| super::local_changes::accounts(connection))
+            .transpose()?,
     })
 }
 
@@ -72,7 +85,7 @@ fn people(connection: &Connection) -> Result<Vec<OutlinePerson>, StorageError> {
 
 fn rooms(connection: &Connection) -> Result<Vec<OutlineRoom>, StorageError> {
     let mut rooms = connection.rows(
-        "SELECT id, name, kind, topic, archived, head FROM rooms WHERE id < 4294967295 ORDER BY id",
+        "SELECT id, name, kind, topic, archived, head, created_by FROM rooms WHERE id < 4294967295 ORDER BY id",
         [],
         |row| {
             Ok(OutlineRoom {
@@ -82,7 +95,8 @@ fn rooms(connection: &Connection) -> Result<Vec<OutlineRoom>, StorageError> {
                 topic: row.get(3)?,
                 archived: row.get(4)?,
                 head: from_sql(row.get(5)?),
-                members: Vec::new(),
+manager: from_sql(row.get(6)?),
+                ..OutlineRoom::default()
             })
         },
     )?;
@@ -91,6 +105,8 @@ fn rooms(connection: &Connection) -> Result<Vec<OutlineRoom>, StorageError> {
         let query = "SELECT user FROM members WHERE room = ?1 ORDER BY user";
         room.members =
             connection.rows(query, [to_sql(room.room)], |row| row.get(0).map(from_sql))?;
+        let query = "SELECT ifnull(max(last_ms), 0) FROM imported_runs WHERE room = ?1";
+        room.imported_until_ms = from_sql(connection.value(query, [to_sql(room.room)])?);
     }
     Ok(rooms)
 }

@@ -1,5 +1,6 @@
 //! The steps of an import: each takes effect once, and none notifies anyone.
 
+mod access;
 mod bad_input;
 mod exports;
 mod people_and_rooms;

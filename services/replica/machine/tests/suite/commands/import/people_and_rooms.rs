@@ -69,7 +69,7 @@ fn gives_each_key_one_account_and_changes_none_that_existed() {
 fn gives_the_names_that_it_has_planned() {
     let mut team = Team::new();
     team.say(ANN, GENERAL, "taken", 0);
-    let empty = team.new_room(ANN, "Lab", false);
+    let empty = team.new_room(ADMIN, "Lab", false);
     let long = "é".repeat(100);
     let people = ["ann", "Ann", "here", "", "a\u{202e}b\n", &long, &long];
     let rooms = ["general", "cluster", "a b.c", "🎉", "", &long, &long];
