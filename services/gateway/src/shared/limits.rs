@@ -62,6 +62,8 @@ pub(crate) const FLUSH_BYTES_MAX: usize = 8 * 1024;
 pub(crate) const SOCKET_READ_BUFFER_BYTES: usize = 2 * 1024;
 /// An empty queue for a client keeps the memory for this many frames, so that a message allocates none.
 pub(crate) const OUTBOX_FRAMES_KEPT: usize = 8;
+/// A queue that has not been empty for this long is a backlog, which a deletion or a removal discards.
+pub(crate) const OUTBOX_BACKLOG_AFTER: Duration = Duration::from_secs(1);
 /// Events that wait for a session: its user joined a room, it lags, the gateway stops.
 pub(crate) const SESSION_EVENTS_MAX: usize = 64;
 /// A socket is closed at this number of malformed frames.

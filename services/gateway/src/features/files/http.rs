@@ -5,8 +5,9 @@ use aide::transform::TransformOperation;
 use axum::Json;
 use axum::body::{Body, HttpBody as _};
 use axum::extract::{FromRef, Path, State};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
+use futures_util::{StreamExt as _, TryStreamExt as _};
 use proto::v1::{CreateFile, DeleteFile, GetFileRequest, GetFileResponse, command, outcome};
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -18,12 +19,14 @@ use crate::features::files::metadata::Metadata;
 use crate::features::files::tus;
 use crate::features::files::upload::{Position, receive};
 use crate::features::files::{no_space, no_such_file};
-use crate::shared::auth::Identity;
+use crate::shared::auth::{Auth, Identity};
 use crate::shared::convert;
 use crate::shared::describe::{ANY_TEXT, Created, Describe as _, LONG_ID, api_routes};
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, Params, READ, TrustedOrigin, WRITE};
-use crate::shared::limits::{FILE_RETRY_DELAY, FILE_STORE_TIMEOUT};
+use crate::shared::limits::{
+    FILE_CHUNK_BYTES, FILE_READ_TIMEOUT, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT,
+};
 use crate::shared::state::SharedState;
 use frames::ErrorCode::{BadRequest, TooLarge};
 use frames::ids::{FileId, Slot, UserId};
@@ -61,25 +64,69 @@ struct DownloadQuery {
 /// `GET /api/v1/files/{id}`, and the same with a name behind it, which is for people.
 async fn download(
     State(files): State<Files>,
+    State(auth): State<Auth>,
     Caller(caller): Caller<READ>,
     Path(path): Path<Vec<(String, String)>>,
     Params(query): Params<DownloadQuery>,
     headers: HeaderMap,
 ) -> Result<Response, Error> {
     let id = path.first().map(|(_, id)| id.as_str()).unwrap_or_default();
-    let found = find(&files, &caller, file_id(id)?, false).await?;
+    let file = file_id(id)?;
+    let found = find(&files, &caller, file, false).await?;
     if received(&found) < found.file.as_ref().map_or(0, |file| file.size) {
         return Err(Error::new(
             ErrorCode::NotFound,
             "the upload of this file is not complete",
         ));
     }
-    if query.preview.is_some() {
-        return files.preview(caller.user.id, found, &headers).await;
+    let (user, save) = (caller.user.id, query.save.is_some());
+    let response = match query.preview {
+        Some(_) => files.preview(user, found, &headers).await?,
+        None => files.download(user, found, &headers, save).await?,
+    };
+    let length = response.headers().get(header::CONTENT_LENGTH);
+    let length = length.and_then(|length| length.to_str().ok()?.parse::<usize>().ok());
+    if length.is_none_or(|length| length <= FILE_CHUNK_BYTES) {
+        return Ok(response);
     }
-    files
-        .download(caller.user.id, found, &headers, query.save.is_some())
-        .await
+    // A slow client can keep a download open for hours, so access is checked before each chunk.
+    let (head, body) = response.into_parts();
+    let chunks = body.into_data_stream().and_then(move |chunk| {
+        let (files, auth, caller) = (files.clone(), auth.clone(), caller.clone());
+        async move {
+            let access = require_access(&files, &auth, &caller, file).await;
+            access.map(|()| chunk).map_err(axum::Error::new)
+        }
+    });
+    Ok(Response::from_parts(
+        head,
+        Body::from_stream(chunks.boxed()),
+    ))
+}
+
+/// Fails unless the caller can still read the file. Retries on transient errors.
+async fn require_access(
+    files: &Files,
+    auth: &Auth,
+    caller: &Identity,
+    file: FileId,
+) -> Result<(), Error> {
+    let until = Instant::now() + FILE_READ_TIMEOUT;
+    loop {
+        let access = match auth.identify(caller.token_hash).await {
+            Ok(Some(caller)) if !caller.user.second_factor_missing => {
+                find(files, &caller, file, false).await.map(drop)
+            }
+            Ok(_) => Err(Error::unauthenticated()),
+            Err(error) => Err(error),
+        };
+        match access {
+            Err(error) if error.is_temporary() && Instant::now() < until => {
+                sleep(FILE_RETRY_DELAY).await;
+            }
+            access => return access,
+        }
+    }
 }
 
 /// Uploads a file with one request, as `curl -T` sends it.

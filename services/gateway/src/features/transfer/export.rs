@@ -127,7 +127,8 @@ async fn room(
     Params(params): Params<RoomParams>,
 ) -> Result<Response, Error> {
     let id = path_id(&id, "room")?;
-    let link = Link::open(&transfers, &caller, client, EVERYONE).await?;
+    let mut link = Link::open(&transfers, &caller, client, EVERYONE).await?;
+    link.room = Some(RoomId(id));
     let user = caller.user.id;
     let reads = transfers.auth.replicas.reads.clone();
     // The caller may save what the caller may read, and nothing that is written after this check.
@@ -208,7 +209,7 @@ impl Transfers {
                 .insert(header::CONTENT_DISPOSITION, value);
         }
         tokio::task::spawn_blocking(move || {
-            let mut out = BufWriter::with_capacity(EXPORT_PIECE_BYTES, Sending(&pieces));
+            let mut out = BufWriter::with_capacity(EXPORT_PIECE_BYTES, Sending(&pieces, &link));
             let written = write(begun, &link, &mut out).and_then(|()| Ok(out.flush()?));
             drop((out.into_parts(), place));
             if let Err(error) = written {
@@ -233,10 +234,11 @@ fn require_own_page(headers: &HeaderMap) -> Result<(), Error> {
     }
 }
 
-struct Sending<'a>(&'a Pieces);
+struct Sending<'a>(&'a Pieces, &'a Link);
 
 impl Write for Sending<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.1.require_current_right().map_err(io::Error::other)?;
         let sent = self.0.blocking_send(Ok(Bytes::copy_from_slice(bytes)));
         sent.map(|()| bytes.len())
             .map_err(|_| io::Error::other("the client has left"))

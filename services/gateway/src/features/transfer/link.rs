@@ -17,9 +17,10 @@ use crate::shared::auth::Identity;
 use crate::shared::errors::Error;
 use crate::shared::limits::{COMMAND_RETRY_PAUSE, TRANSFER_RIGHT_KEPT_FOR};
 use crate::shared::proxies::ClientAddress;
+use crate::shared::replicas::reads::Page;
 use crate::shared::replicas::router::for_client;
 use frames::AccountRole;
-use frames::ids::{Cid, FileId, Slot, UserId};
+use frames::ids::{Cid, FileId, RoomId, Seq, Slot, UserId};
 
 /// Whether a role is enough for the work.
 pub(super) type Right = fn(AccountRole) -> bool;
@@ -35,7 +36,11 @@ pub(super) struct Link {
     session: [u8; 32],
     client: ClientAddress,
     right: Right,
+    /// A room that the caller must remain a member of.
+    pub(super) room: Option<RoomId>,
     checked: Cell<Instant>,
+    /// The last check included this slot.
+    checked_slot: Cell<Slot>,
 }
 
 impl Link {
@@ -55,7 +60,9 @@ impl Link {
             session: caller.token_hash,
             client,
             right,
+            room: None,
             checked: Cell::new(Instant::now()),
+            checked_slot: Cell::new(Slot(0)),
         })
     }
 
@@ -88,11 +95,36 @@ impl Link {
         if self.checked.get().elapsed() < TRANSFER_RIGHT_KEPT_FOR {
             return Ok(());
         }
-        let (session, right) = (self.session, self.right);
+        self.check_right()
+    }
+
+    /// For data that is about to leave the gateway: any new slot may have revoked the caller's access.
+    pub(super) fn require_current_right(&self) -> Result<(), transfer::Error> {
+        if self.transfers.auth.replicas.reads.seen() == self.checked_slot.get() {
+            return self.require_right();
+        }
+        self.check_right()
+    }
+
+    fn check_right(&self) -> Result<(), transfer::Error> {
+        let (user, session, right) = (self.user, self.session, self.right);
+        let slot = self.transfers.auth.replicas.reads.seen();
         let refusal =
             self.wait(move |transfers| async move { require(&transfers, session, right).await })?;
+        if let Some(refusal) = refusal {
+            return Err(transfer::Error::Refused(refusal));
+        }
+        if let Some(room) = self.room {
+            self.wait(move |transfers| async move {
+                let reads = &transfers.auth.replicas.reads;
+                reads
+                    .history(user, room, Page::After(Seq(0)), 1, slot)
+                    .await
+            })?;
+        }
         self.checked.set(Instant::now());
-        refusal.map_or(Ok(()), |refusal| Err(transfer::Error::Refused(refusal)))
+        self.checked_slot.set(slot);
+        Ok(())
     }
 }
 
@@ -102,7 +134,8 @@ async fn require(
     session: [u8; 32],
     right: Right,
 ) -> Result<Option<Refusal>, Error> {
-    let (code, error) = match transfers.auth.find_session(session, Slot(0)).await? {
+    let user = transfers.auth.find_session(session, Slot(0)).await?;
+    let (code, error) = match user.filter(|user| !user.second_factor_missing) {
         Some(user) if right(user.role) => return Ok(None),
         Some(_) => (RefusalCode::Forbidden, Error::role_too_low()),
         None => (RefusalCode::Unauthenticated, Error::unauthenticated()),

@@ -69,6 +69,11 @@ impl Reads {
         self.seen.raise(slot);
     }
 
+    /// The slot that a read which starts now will include. Its result is current until this changes.
+    pub(crate) fn seen(&self) -> Slot {
+        self.seen.get()
+    }
+
     /// Asks a replica whose state has everything that this gateway has shown.
     pub(crate) async fn query<Q: Query>(&self, request: Q) -> Result<Q::Response, Error> {
         Ok(self.query_at(Slot(0), request).await?)

@@ -60,6 +60,14 @@ impl Connection {
         }
     }
 
+    /// Makes a slow client replay its rooms, because its queue or a running replay may contain events
+    /// that it must no longer read. A client that keeps up is not disturbed.
+    pub(super) fn discard_backlog(&self) {
+        if self.outbox.has_backlog() && self.outbox.force_lag() {
+            self.report_lag();
+        }
+    }
+
     /// Called when the queue overflowed and was cleared.
     pub(super) fn report_lag(&self) {
         tracing::debug!(user = %self.user, "a client reads too slowly and lags");

@@ -225,8 +225,9 @@ impl Room {
         }
     }
 
-    /// Empties the ring. Subscribers then read these events from a replica.
-    pub(super) fn clear_ring(&mut self) {
+    /// Empties the ring and the backlogs of slow subscribers, who then read these events from a replica.
+    pub(super) fn forget_events(&mut self) {
+        self.connections().for_each(Connection::discard_backlog);
         if let Some((last, _)) = self.ring.back() {
             self.floor = Some(*last);
         }

@@ -150,7 +150,7 @@ impl Hub {
             Some(user_event::Kind::ProfileChanged(changed)) => {
                 if changed.erased {
                     // Its name must not reach anyone who subscribes later.
-                    state.rooms.values_mut().for_each(Room::clear_ring);
+                    state.rooms.values_mut().for_each(Room::forget_events);
                 }
                 self.sessions.remove_all_of(user);
                 for connection in state.record_user_event(user, user_seq) {
@@ -172,6 +172,9 @@ impl Hub {
                 _ => {}
             }
             connection.notify(session_event.clone());
+            if matches!(session_event, SessionEvent::Left(..)) {
+                connection.discard_backlog();
+            }
         }
     }
 
@@ -328,7 +331,7 @@ impl State {
         };
         if matches!(event.kind, Some(room_event::Kind::Deleted(_))) {
             // A deleted text must not reach anyone who subscribes later.
-            entry.clear_ring();
+            entry.forget_events();
         }
         if let Some(frame) = EventFrame::new(event) {
             entry.publish(seq, &frame);
@@ -474,5 +477,75 @@ impl Sockets for Hub {
                 }
             }
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures_util::FutureExt as _;
+    use proto::v1::ProfileChanged;
+    use tokio::sync::mpsc;
+
+    use super::super::outbox::{Next, Pushed};
+    use super::*;
+    use crate::shared::limits::{OUTBOX_BACKLOG_AFTER, SESSION_EVENTS_MAX};
+
+    /// Whether user 1 still gets an event of room 1 that was queued long before this effect.
+    async fn delivers_backlog_after(effect: effect::Kind) -> bool {
+        let hub = Hub::new(Arc::default(), Arc::default());
+        let (inbox, _events) = mpsc::channel(SESSION_EVENTS_MAX);
+        let connection = Arc::new(Connection::new(1, UserId(1), [0; 32], inbox));
+        hub.start_at(Slot(1));
+        hub.subscribe_user(&connection).unwrap();
+        hub.subscribe_rooms(&connection, UserSeq(0), [RoomId(1)].into_iter())
+            .unwrap();
+        assert_eq!(
+            connection.outbox.push_event("secret".into()),
+            Pushed::Queued
+        );
+        tokio::time::sleep(OUTBOX_BACKLOG_AFTER).await;
+        hub.apply(Slot(2), [effect].into_iter());
+        let next = connection.outbox.next().now_or_never();
+        matches!(next, Some(Next::Frames(_)))
+    }
+
+    #[tokio::test]
+    async fn discards_the_backlog_of_a_slow_client_when_access_ends() {
+        use user_event::Kind;
+        let of_user = |user, kind| {
+            effect::Kind::User(UserEvent {
+                user,
+                useq: 1,
+                slot: 2,
+                kind: Some(kind),
+            })
+        };
+        let deletion = |room| {
+            let kind = Some(room_event::Kind::Deleted(Default::default()));
+            effect::Kind::Room(RoomEvent {
+                room,
+                kind,
+                ..RoomEvent::default()
+            })
+        };
+        let cases = [
+            (of_user(1, Kind::Left(1)), false),
+            (of_user(1, Kind::SessionRevoked(vec![0; 32])), false),
+            (
+                of_user(2, Kind::ProfileChanged(ProfileChanged { erased: true })),
+                false,
+            ),
+            (deletion(1), false),
+            (of_user(2, Kind::Left(1)), true),
+            (deletion(2), true),
+        ];
+        let checks = cases.map(|(effect, expected)| async move {
+            assert_eq!(
+                delivers_backlog_after(effect.clone()).await,
+                expected,
+                "{effect:?}"
+            );
+        });
+        futures_util::future::join_all(checks).await;
     }
 }

@@ -15,7 +15,8 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 
 use crate::shared::limits::{
-    FLUSH_BYTES_MAX, FLUSH_FRAMES_MAX, OUTBOX_BYTES_MAX, OUTBOX_FRAMES_KEPT, OUTBOX_FRAMES_MAX,
+    FLUSH_BYTES_MAX, FLUSH_FRAMES_MAX, OUTBOX_BACKLOG_AFTER, OUTBOX_BYTES_MAX, OUTBOX_FRAMES_KEPT,
+    OUTBOX_FRAMES_MAX,
 };
 use crate::shared::telemetry::metrics::METRICS;
 use frames::ids::{RoomId, UserId};
@@ -49,6 +50,8 @@ pub(crate) enum Pushed {
 struct Queue {
     frames: VecDeque<(Class, Utf8Bytes)>,
     bytes: usize,
+    /// When a frame last entered an empty queue.
+    busy_since: Instant,
     /// Typing and presence.
     presence: PresenceQueue,
     /// Set from an overflow until `resume`. Events are dropped meanwhile.
@@ -88,6 +91,7 @@ impl Default for Outbox {
         let queue = Queue {
             frames: VecDeque::new(),
             bytes: 0,
+            busy_since: Instant::now(),
             presence: PresenceQueue::default(),
             lagging: false,
             ping: false,
@@ -133,6 +137,12 @@ impl Outbox {
         queue.lagging = true;
         queue.clear_events();
         is_new
+    }
+
+    /// Whether frames have been waiting for the client for [`OUTBOX_BACKLOG_AFTER`].
+    pub(crate) fn has_backlog(&self) -> bool {
+        let queue = self.lock();
+        !queue.frames.is_empty() && queue.busy_since.elapsed() >= OUTBOX_BACKLOG_AFTER
     }
 
     /// Adds a frame that must be delivered. If it does not fit, the socket is closed.
@@ -222,8 +232,14 @@ impl Outbox {
     }
 
     /// Closes the socket after the frames that wait. The first reason is the one that is sent.
+    /// A revoked session does not get its queued events.
     pub(crate) fn close(&self, close: CloseReason) {
-        self.lock().close.get_or_insert(close);
+        let mut queue = self.lock();
+        queue.close.get_or_insert(close);
+        if matches!(close, CloseReason::Unauthenticated) {
+            queue.clear_events();
+        }
+        drop(queue);
         self.ready.notify_one();
         self.half_empty.notify_waiters();
     }
@@ -335,6 +351,9 @@ impl Queue {
     }
 
     fn push(&mut self, class: Class, text: Utf8Bytes) {
+        if self.frames.is_empty() {
+            self.busy_since = Instant::now();
+        }
         self.bytes += text.len();
         self.frames.push_back((class, text));
     }

@@ -5,8 +5,8 @@ use std::time::Duration;
 use ops::clock::now_ms;
 use proto::v1::bot_trouble::Kind as Trouble;
 use proto::v1::record_bot::Step;
-use proto::v1::{BotProgress, BotState, ListNewsRequest, ListNewsResponse};
-use tokio::sync::{mpsc, watch};
+use proto::v1::{BotProgress, BotState, ListNewsRequest, ListNewsResponse, NewsItem};
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::Connection;
@@ -19,12 +19,12 @@ use crate::shared::replicas::wakeups::Sleeper;
 use frames::ids::Slot;
 
 pub(super) enum Fed {
+    /// An event is waiting. The session replies when the window opens.
+    Waiting(oneshot::Sender<()>),
+    /// Follows that reply, and is sent to the bot at once.
     Event(Event),
     /// All events up to this position are fed. `is_news`: there was one since the last position.
-    Position {
-        position: u64,
-        is_news: bool,
-    },
+    Position { position: u64, is_news: bool },
 }
 
 impl Connection {
@@ -35,6 +35,7 @@ impl Connection {
         loop {
             position = self.wait_for_turn(&sleeper).await?.max(position);
             loop {
+                let read_at = self.bot.slack.replicas.reads.seen();
                 let news = self.news(&sleeper, Some(position), EVENTS_PER_READ).await?;
                 let state = news.bot.unwrap_or_default();
                 if state.holder != self.id {
@@ -52,7 +53,21 @@ impl Connection {
                     let mut events = events::of(item, self);
                     events.retain(|event| !state.without_events.contains(&event.kind.into()));
                     for event in events.into_iter().filter(|_| echo == Some(Echo::Delivered)) {
-                        session.send(Fed::Event(event)).await.ok()?;
+                        let (reply, window_open) = oneshot::channel();
+                        session.send(Fed::Waiting(reply)).await.ok()?;
+                        window_open.await.ok()?;
+                        // A slow bot can take minutes for one page. By now the message may be deleted,
+                        // or the bot removed from the room.
+                        let current = if self.bot.slack.replicas.reads.seen() == read_at {
+                            Some(event)
+                        } else {
+                            let events = self.read_again(&sleeper, item).await?;
+                            events.into_iter().find(|one| one.kind == event.kind)
+                        };
+                        if let Some(event) = current {
+                            self.require_token().await?;
+                            session.send(Fed::Event(event)).await.ok()?;
+                        }
                     }
                     let (position, is_news) = (item.position, true);
                     session
@@ -71,6 +86,27 @@ impl Connection {
                 }
             }
         }
+    }
+
+    /// The events of an item that the bot may still receive. `None`: the bot is deactivated.
+    async fn read_again(&self, sleeper: &Sleeper, item: &NewsItem) -> Option<Vec<Event>> {
+        let before = item.position.saturating_sub(1);
+        let news = self.news(sleeper, Some(before), 1).await?;
+        let same = news.items.iter().find(|one| one.position == item.position);
+        Some(same.map_or_else(Vec::new, |item| events::of(item, self)))
+    }
+
+    /// `None`: the token is revoked. [`Self::watch_token`] needs two reads to notice that, and a backlog
+    /// would keep flowing meanwhile.
+    async fn require_token(&self) -> Option<()> {
+        let auth = &self.bot.slack.auth;
+        while auth.sessions.get(&self.token_hash).is_none() {
+            match auth.find_session(self.token_hash, Slot(0)).await {
+                Ok(bot) => return bot.map(drop),
+                Err(_) => sleep(READ_RETRY_PAUSE).await,
+            }
+        }
+        Some(())
     }
 
     /// Stands by until this socket is the holder, and returns the position of the bot.

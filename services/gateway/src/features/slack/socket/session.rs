@@ -8,7 +8,7 @@ use futures_util::SinkExt as _;
 use proto::v1::BotCall;
 use proto::v1::bot_trouble::Kind as Trouble;
 use serde_json::{Value, json};
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep_until, timeout};
 
 use super::Connection;
@@ -99,15 +99,15 @@ impl Session<'_> {
         )
         .await?;
         let stopping = &self.connection.bot.slack.stopping;
-        // An event that waits for the window.
-        let mut next = None;
+        // Set while the feed waits for the window.
+        let mut next: Option<oneshot::Sender<()>> = None;
         loop {
             let now = Instant::now();
             let opens_at = self.window.opens_at(now).filter(|_| next.is_some());
             if opens_at.is_some_and(|at| at <= now)
-                && let Some(event) = next.take()
+                && let Some(feed) = next.take()
             {
-                self.send_event(event).await?;
+                feed.send(()).map_err(|()| End::Closed)?;
                 continue;
             }
             let interval = if self.window.is_empty() {
@@ -120,7 +120,8 @@ impl Session<'_> {
                 frame = self.socket.recv() => self.receive(frame)?,
                 Some(envelope) = requested.recv() => self.send_json(&envelope).await?,
                 Some(fed) = fed.recv(), if next.is_none() => match fed {
-                    Fed::Event(event) => next = Some(event),
+                    Fed::Waiting(feed) => next = Some(feed),
+                    Fed::Event(event) => self.send_event(event).await?,
                     Fed::Position { position, is_news } => {
                         self.last_news = if is_news { position } else { self.last_news };
                         self.window.pass(position);
