@@ -4,7 +4,7 @@
 #
 # A patch begins with `# bug:` (what is wrong), `# run:` (the arguments of `cargo test` that select
 # a part of the quick tier) and `# expect:` (what may find it: invariants of the simulator or names of tests),
-# and continues as `git diff` writes it.
+# and continues as `git diff` writes it. `# run: leaks` selects the leak test instead of a Rust test.
 set -eu
 
 cd "$(dirname "$0")/../.."
@@ -20,10 +20,22 @@ is_selected() {
     case ",$ONLY," in *",$(basename "$1" | cut -c1-3),"*) return 0 ;; *) return 1 ;; esac
 }
 
+# Like `detect`, for the leak test. It prints `leak` only if a marker has leaked.
+detect_leak() {
+    npm_packages tests/browser >&2
+    ln -sfn "$PWD/tests/browser/node_modules" "$COPY/tests/browser/node_modules"
+    cd "$COPY"
+    cargo build -p chatterbox -p interpose --quiet >"$COPY/../log" 2>&1 || { echo unbuilt; return; }
+    ln -sfn "$CARGO_TARGET_DIR" target
+    if npm run --prefix tests/browser leaks >"$COPY/../log" 2>&1; then return; fi
+    if grep -q 'markers leaked' "$COPY/../log"; then echo leak; else echo failed; fi
+}
+
 # detect RUN: builds, then runs the test. Prints nothing when it passes, `unbuilt` when it does not
 # compile, and otherwise the invariant or the test that failed. A bug may loop or allocate for ever,
 # so both have a limit.
 detect() {
+    [ "$1" != leaks ] || { detect_leak; return; }
     cd "$COPY"
     # $1 is several words.
     # shellcheck disable=SC2086
@@ -46,7 +58,7 @@ is_expected() {
     return 1
 }
 
-copy_tracked "$COPY" . ':!web' ':!docs' ':!tests/browser'
+copy_tracked "$COPY" . ':!web' ':!docs'
 # Without the crate that gives every test the dependencies of all: these tests need few of them.
 git -C "$COPY" ls-files -z '*Cargo.toml' | (cd "$COPY" && xargs -0 sed -i '/^unify = { workspace/d')
 

@@ -15,14 +15,13 @@ build() {
 # in_chromium SCRIPT: runs a script of tests/browser/package.json.
 in_chromium() {
     has_chromium || impossible "Chromium is missing (make setup)"
-    npm_packages tests/browser
-    in_directory tests/browser npm run "$1"
+    in_node "$1"
 }
 
-# The test itself reports a missing browser or driver as not run.
-in_other_engines() {
+# in_node SCRIPT: the same without Chromium. The tests report a missing browser or server as not run.
+in_node() {
     npm_packages tests/browser
-    in_directory tests/browser npm run engines
+    in_directory tests/browser npm run "$1"
 }
 
 # `make test`: for every change.
@@ -32,6 +31,7 @@ tier_quick() {
     suite "page: unit tests" in_directory web npm test
     suite "page: size" in_directory web npm run budget
     suite "rust: services, protocol, storage and real clusters" cargo test --locked --no-fail-fast
+    suite "access: leaks" in_node leaks
     suite "browser: walks" in_chromium walks
 }
 
@@ -39,7 +39,13 @@ tier_quick() {
 tier_browser() {
     build
     suite "browser: all features" in_chromium test
-    suite "browser: the core walk in Firefox and WebKit" in_other_engines
+    suite "browser: the core walk in Firefox and WebKit" in_node engines
+}
+
+# `make test-sso`: after a change to sign-in or to the sync with identity providers.
+tier_sso() {
+    build
+    suite "sso: Samba and LemonLDAP::NG" in_node sso
 }
 
 # The crates of the workspace that `cargo test` leaves out, with the options of Cargo that follow. The
@@ -88,6 +94,7 @@ tier_kubernetes() {
 tier_all() {
     tier_quick
     tier_browser
+    tier_sso
     tier_cluster
     tier_install
     tier_kubernetes

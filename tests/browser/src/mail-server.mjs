@@ -8,6 +8,8 @@ export class MailServer {
   #waiting = [];
   /** While it is set, this is the reply to every recipient, such as `550 no such user`. */
   refusal;
+  /** The reply to a complete email. `next` returns the email whatever this is. */
+  reply = "250 stored";
 
   static async start() {
     const server = new MailServer();
@@ -46,7 +48,7 @@ export class MailServer {
         received = received.slice(end + (is_mail ? 5 : 2));
         if (is_mail) {
           is_mail = false;
-          say("250 stored");
+          say(this.reply);
           const waiting = this.#waiting.shift();
           if (waiting === undefined) this.#mails.push(part);
           else waiting(part);

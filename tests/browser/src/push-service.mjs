@@ -50,7 +50,7 @@ export class PushService {
     response.writeHead(answer.status, answer.headers).end();
     if (answer.status !== 201) return;
     this.#verify(request.headers);
-    const payload = JSON.parse(this.#decrypt(Buffer.concat(parts)));
+    const payload = JSON.parse(this.decrypt(Buffer.concat(parts)));
     const { topic, ttl, urgency } = request.headers;
     const notification = { to: request.url.slice(1), topic, ttl, urgency, payload };
     const waiting = this.#waiting.shift();
@@ -76,7 +76,8 @@ export class PushService {
     assert.match(sub, /^(mailto|https):/);
   }
 
-  #decrypt(body) {
+  /** The payload of a push request. */
+  decrypt(body) {
     const salt = body.subarray(0, 16);
     const sender = body.subarray(21, 21 + body[20]);
     const derive = (key, with_salt, info, length) =>

@@ -1,0 +1,135 @@
+// The probes of the leak test work: with access, they see every marker, and the gateway understands their requests.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { argumentsFor, INCOMPLETE } from "./arguments.mjs";
+import { until } from "./client.mjs";
+import { EVERYTHING, SCHEDULED } from "./markers.mjs";
+import { phasesOf, probe } from "./probes.mjs";
+import { Scene } from "./scene.mjs";
+import { Team } from "./team.mjs";
+
+/** Markers that each channel shows to a reader with access. */
+const VISIBLE = {
+  "GET /export": "author blocks file filename message name reply topic",
+  "GET /files/{id}": "file filename previewimage scheduledfile",
+  "GET /files/{id}/{name}": "file filename",
+  "GET /later": "draft message preview scheduled",
+  "GET /me/export": "draft name",
+  "GET /mentions": "message name reply",
+  "GET /people": "author",
+  "GET /rooms": "name topic newname",
+  "GET /rooms/{id}/export": "author blocks filename message name reply topic",
+  "GET /rooms/{room}/events": "author blocks filename later message preview queued reply topic",
+  "GET /rooms/{room}/files": "filename message",
+  "GET /rooms/{room}/members": "author",
+  "GET /rooms/{room}/messages/{seq}/images/{id}": "blockimage",
+  "GET /rooms/{room}/messages/{seq}/previews": "preview",
+  "GET /rooms/{room}/messages/{seq}/replies": "reply",
+  "GET /rooms/{room}/messages/{seq}/versions": "message original",
+  "GET /rooms/{room}/pins": "message",
+  "GET /search": "filename message name reply",
+  "GET /threads": "message name",
+  "GET /unread": "name topic",
+  "new WebSocket": "author blocks filename message name preview reply topic",
+  "open WebSocket": "ephemeral later newname",
+  "slack conversations.history": "blocks filename message",
+  "slack conversations.info": "name topic",
+  "slack conversations.list": "name topic",
+  "slack conversations.replies": "message reply",
+  "slack files.info": "filename",
+  "slack pins.list": "message",
+  "slack reactions.get": "message",
+  "slack users.conversations": "name topic",
+  "slack users.info": "author",
+  "slack users.list": "author",
+  "mcp history": "blocks filename message",
+  "mcp news": "message original reply",
+  "mcp rooms": "name topic",
+  "mcp search": "message reply",
+  "mcp thread": "message reply",
+  "mcp unread": "name",
+};
+
+/** Reads that may fail. The first three look up something other than a room, and the web app may not be built. */
+const MAY_FAIL = ["GET /mail/{link}", "GET /sign-in/pending", "slack users.lookupByEmail", "GET /"];
+const MALFORMED = /^40[05] |"t":"err".*bad_request|invalid_arg|unknown_method|"jsonrpc"/;
+
+test("with access", async (t) => {
+  const team = await Team.start(t);
+  const readers = ["token", "session", "bot"];
+  const scene = new Scene(team, { name: "controls", role: "owner", readers, hidden: [] });
+  const { markers } = scene;
+  await scene.create();
+  await scene.plant();
+  await scene.subscribe();
+  await scene.queue();
+
+  /** The operations that failed for every reader. @type {{name: string, reads: boolean, errors: string[]}[]} */
+  const failures = [];
+
+  /** @param {import("./surface.mjs").Operation[]} operations */
+  async function probeUntilSuccess(operations) {
+    let pending = operations.map((one) => ({ ...one, errors: [] }));
+    for (const reader of readers) {
+      const errors = await probe(scene, reader, pending);
+      pending = pending.filter(({ name }) => errors.has(name));
+      for (const one of pending) one.errors.push(errors.get(one.name));
+    }
+    failures.push(...pending);
+  }
+
+  const { reads, writes, destructive } = phasesOf(team.operations);
+  await probeUntilSuccess(reads);
+  await scene.continueConversation();
+  await until("the ephemeral message", () => markers.has({ kind: "ephemeral" }));
+  scene.clients.author = scene.author;
+  await probe(
+    scene,
+    "author",
+    reads.filter(({ name }) => /^GET \/(rooms|later|files)/.test(name)),
+  );
+  await probeUntilSuccess(writes);
+  await probeUntilSuccess(destructive);
+
+  await t.test("each channel shows its markers", () => {
+    const expected = Object.entries(VISIBLE).flatMap(([channel, kinds]) =>
+      kinds.split(" ").map((kind) => ({ channel, kind })),
+    );
+    assert.deepEqual(
+      expected.filter((one) => !markers.has(one)),
+      [],
+    );
+    // The import scenes check these two.
+    assert.deepEqual(EVERYTHING.filter((kind) => !markers.has({ kind })).sort(), ["imported", "laterimport"]);
+  });
+
+  await t.test("only its author sees a scheduled message", () => {
+    assert.deepEqual(
+      markers.report(SCHEDULED).filter((line) => !line.startsWith("author,")),
+      [],
+    );
+  });
+
+  await t.test("every read succeeds, and every write has valid arguments", () => {
+    const blind = failures.filter(({ name, reads, errors }) =>
+      reads
+        ? !MAY_FAIL.includes(name)
+        : !INCOMPLETE.includes(name) && errors.some((error) => MALFORMED.test(error)),
+    );
+    assert.ok(
+      blind.length === 0,
+      `correct these probes in arguments.mjs: ${JSON.stringify(blind, undefined, 2)}`,
+    );
+  });
+
+  await t.test("an operation with an unknown argument fails the test", () => {
+    const operation = {
+      name: "GET /polls/{id}",
+      reads: true,
+      parameters: [{ name: "id", in: "path", required: true }],
+    };
+    assert.throws(() => argumentsFor(operation, scene), /add a value for "id"/);
+  });
+});
