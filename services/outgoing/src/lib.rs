@@ -15,7 +15,7 @@ use std::time::Duration;
 use ipnet::IpNet;
 use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 use reqwest::redirect::Policy;
-use reqwest::{Certificate, Client, ClientBuilder, RequestBuilder, Url};
+use reqwest::{Client, ClientBuilder, RequestBuilder, Url};
 use tokio::net::lookup_host;
 use tokio::time::timeout;
 
@@ -44,14 +44,19 @@ pub enum Refused {
 }
 
 impl Outgoing {
-    /// Reaches the public internet and `networks`, and trusts `roots` beside the system's certificates.
+    /// Reaches the public internet and `networks`, and trusts the system's certificates.
     ///
     /// # Errors
     /// When the certificates of the system cannot be read.
-    pub fn new(
+    pub fn new(networks: &[String], proxy: Option<Url>) -> Result<Self, reqwest::Error> {
+        Self::with_tls(networks, proxy, |builder| builder)
+    }
+
+    /// Like [`Outgoing::new`], but `set_tls` chooses which certificates the HTTPS client trusts.
+    pub fn with_tls(
         networks: &[String],
         proxy: Option<Url>,
-        roots: &[Certificate],
+        set_tls: impl FnOnce(ClientBuilder) -> ClientBuilder,
     ) -> Result<Self, reqwest::Error> {
         let networks = networks.iter();
         let networks: Arc<[IpNet]> = networks.filter_map(|one| parse_network(one)).collect();
@@ -65,11 +70,7 @@ impl Outgoing {
             None => builder(Reach::Https),
         };
         Ok(Self {
-            https: roots
-                .iter()
-                .cloned()
-                .fold(https, ClientBuilder::add_root_certificate)
-                .build()?,
+            https: set_tls(https).build()?,
             http: builder(Reach::Http)
                 .tls_built_in_root_certs(false)
                 .build()?,
@@ -293,7 +294,7 @@ mod tests {
     #[test]
     fn refuses_other_addresses_before_a_connection() {
         let proxy = "http://ann:hunter2@proxy.example.org:3128".parse().ok();
-        let outgoing = Outgoing::new(&["127.0.0.2".to_owned()], proxy, &[]).expect("a client");
+        let outgoing = Outgoing::new(&["127.0.0.2".to_owned()], proxy).expect("a client");
         assert!(!format!("{outgoing:?}").contains("hunter2"));
         let check = |url: &str| outgoing.check(&url.parse().expect("a URL")).is_ok();
         for allowed in [
@@ -314,7 +315,7 @@ mod tests {
         ] {
             assert!(!check(refused), "{refused}");
         }
-        let without_networks = Outgoing::new(&[], None, &[]).expect("a client");
+        let without_networks = Outgoing::new(&[], None).expect("a client");
         for refused in ["http://push.example.org/x", "http://localhost/x"] {
             let url = refused.parse().expect("a URL");
             assert!(without_networks.check(&url).is_err(), "{refused}");

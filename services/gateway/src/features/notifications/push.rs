@@ -296,7 +296,7 @@ mod tests {
     fn proves_who_sends() {
         use web_push_native::p256::ecdsa::VerifyingKey;
         let key = new_key();
-        let outgoing = Outgoing::new(&[], None, &[]).expect("a client");
+        let outgoing = Outgoing::new(&[], None).expect("a client");
         let push = Push::new(outgoing, &key, "mailto:admin@example.org".to_owned());
         let push = push.expect("a key");
         let url = "https://push.example.org:444/secret"

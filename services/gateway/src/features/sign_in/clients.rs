@@ -3,6 +3,8 @@
 //! Must hold: a provider that hangs holds a bounded number of requests, for a bounded time. An owner's
 //! choice of address reaches only what `outgoing_networks` allows.
 
+pub(super) mod certificates;
+
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -82,7 +84,9 @@ impl Clients {
         } else {
             let (config, pem) = (self.config.clone(), provider.certificate.clone());
             // It reads the certificates of the system.
-            let made = tokio::task::spawn_blocking(move || trusting(&config, &pem).ok());
+            let made = tokio::task::spawn_blocking(move || {
+                trusting(&config, certificates::tls_config(&pem).ok()?).ok()
+            });
             made.await.ok().flatten()
         };
         let unusable = || {

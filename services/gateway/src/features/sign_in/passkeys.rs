@@ -3,6 +3,8 @@
 //! Must hold: a challenge serves one purpose and one account. A passkey signs in alone only if it has
 //! verified its user, both now and when it was added: a thief could give a plain key a PIN.
 
+mod extensions;
+
 use std::time::Duration;
 
 use base64::Engine as _;
@@ -180,9 +182,10 @@ impl Site {
         new: &AddPasskey,
     ) -> Result<(Passkey, Nonce), Refused> {
         let (ceremony, nonce) = self.opened(&new.state, None, user)?;
+        let object = BASE64.decode(&new.attestation)?;
         let attestation = AuthenticatorAttestation::new(
             BASE64.decode(&new.client_data)?,
-            BASE64.decode(&new.attestation)?,
+            extensions::strip(&object).unwrap_or(object),
             AuthTransports::NONE,
         );
         let extensions = ClientExtensionsOutputs {

@@ -15,6 +15,7 @@ use proto::v1::{
     CreateSession, GetCredentialsRequest, GetCredentialsResponse, Proof, Role, SignInMethod,
 };
 
+use super::directory::{Login, Verdict};
 use super::sessions::{FirstFactor, NewSession, Pending, SignedIn};
 use super::{NO_USER, Setup, SignIn};
 use crate::shared::auth::cookies::{WithCookies, with_cookies};
@@ -84,7 +85,12 @@ async fn sign_in(
         .is_some_and(|one| one.has_second_factor())
     {
         let Some(code) = &request.code else {
-            let cookie = state.pending_cookie(Pending { user, by }, &headers).await?;
+            let pending = Pending {
+                user,
+                by,
+                provider_session: None,
+            };
+            let cookie = state.pending_cookie(pending, &headers).await?;
             let message = "this account has a second factor: sign in on the page, add its code as `code`, \
                            or use an access token";
             return Err(Refusal(with_cookies(
@@ -137,7 +143,11 @@ impl SignIn {
                 return Ok((found, by));
             }
         }
-        let error = match self.ask_directories(&setup, name, password).await {
+        let mut rejection = None;
+        let asked = self
+            .ask_directories(&setup, name, password, &mut rejection)
+            .await;
+        let error = match asked {
             Ok(Some(verified)) => return Ok(verified),
             Ok(None) if is_right => Error::new(
                 PasswordsOff,
@@ -148,33 +158,41 @@ impl SignIn {
             Err(error) => return Err(error),
         };
         METRICS.wrong_passwords.inc();
-        self.note_failure(user, SignInMethod::Password, 0, String::new())
-            .await;
+        let (method, provider, reason) = match rejection {
+            Some((provider, reason)) => (SignInMethod::Provider, provider, reason),
+            None => (SignInMethod::Password, 0, String::new()),
+        };
+        self.note_failure(user, method, provider, reason).await;
         Err(error)
     }
 
-    /// Asks all at once, so that one that hangs costs the people of the others no more than its timeout.
-    /// The first in the order of the list that knows the password decides.
+    /// Asks all in parallel, so a hung LDAP server delays other users by at most one timeout. The first in
+    /// the list that accepts the password decides. `rejection` gets the id and reason of the first one that
+    /// knows the name but rejects the sign-in.
     async fn ask_directories(
         &self,
         setup: &Setup,
         name: &str,
         password: &Password,
+        rejection: &mut Option<(u64, String)>,
     ) -> Result<Option<(GetCredentialsResponse, FirstFactor)>, Error> {
         let directories = || setup.enabled().filter(|one| one.directory().is_some());
-        let asked = directories().map(|one| self.ask_directory(one, name, password));
+        let asked = directories().map(|one| self.try_password(one, Login::Name(name), password));
         let answers = futures_util::future::join_all(asked).await;
         let mut failure = None;
         for (provider, answer) in directories().zip(answers) {
             match answer {
-                Ok(Some(person)) => {
+                Ok(Verdict::Accepted(person)) => {
                     let user = self
                         .admit(provider, &person, Occasion::SignIn, None)
                         .await?;
                     let by = FirstFactor::Provider(provider.id);
                     return Ok(Some((credentials_of(&self.auth, user).await?, by)));
                 }
-                Ok(None) => {}
+                Ok(Verdict::Rejected(reason)) => {
+                    rejection.get_or_insert((provider.id, reason));
+                }
+                Ok(Verdict::Unknown) => {}
                 Err(error) => failure = Some(error),
             }
         }

@@ -10,6 +10,19 @@ use crate::shared::outgoing::Refused;
 use frames::limits::SIGN_IN_REASON_CHARS_MAX;
 use frames::{ErrorCode, ProviderCheck, ProviderProblem, ProviderStep};
 
+/// Parts of the TLS library's errors that would not tell an admin what to do, with a replacement for each.
+const CERTIFICATE_ADVICE: [(&str, &str); 3] = [
+    (
+        "CaUsedAsEndEntity",
+        "the server's certificate is self-signed or a CA's: paste exactly that certificate",
+    ),
+    ("not valid for any names", NO_NAMES),
+    // X.509 version 1 has no extensions.
+    ("UnsupportedCertVersion", NO_NAMES),
+];
+const NO_NAMES: &str =
+    "the server's certificate has no subjectAltName: issue a new one that names the host there";
+
 /// Its detail may quote the provider, so it leaves the gateway only by [`Trouble::reason`] or [`Checks`].
 #[derive(Debug)]
 pub(super) struct Trouble {
@@ -35,6 +48,12 @@ impl Trouble {
     pub(super) fn of_connection(error: &dyn StdError) -> Self {
         let causes = std::iter::successors(Some(error), |&error| error.source());
         let cause = causes.last().map(ToString::to_string).unwrap_or_default();
+        if let Some((_, advice)) = CERTIFICATE_ADVICE
+            .iter()
+            .find(|(text, _)| cause.contains(*text))
+        {
+            return Self::new(ProviderProblem::Certificate, advice);
+        }
         let problem = match &cause {
             text if text.contains("outgoing_networks") => ProviderProblem::AddressRefused,
             text if text.contains("certificate") => ProviderProblem::Certificate,
@@ -68,7 +87,7 @@ impl From<Refused> for Trouble {
 }
 
 /// One short line without the provider's secret, which its error may quote.
-fn shown(text: &str, provider: &Provider) -> String {
+pub(super) fn shown(text: &str, provider: &Provider) -> String {
     let text = match super::provider_settings::secret_of(provider) {
         "" => text.to_owned(),
         secret => text.replace(secret, "***"),

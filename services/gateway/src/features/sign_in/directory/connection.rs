@@ -11,9 +11,7 @@ use ldap3::{
 };
 use proto::v1::{LdapDirectory, Provider};
 use reqwest::Url;
-use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, ServerName};
-use rustls::{ClientConfig, RootCertStore};
+use rustls::pki_types::ServerName;
 use tokio::io::{AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpStream, UnixStream};
 use tokio::task::JoinSet;
@@ -21,8 +19,9 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-use super::{entries, messages};
+use super::{entries, messages, ranges, status};
 use crate::features::sign_in::clients::Client;
+use crate::features::sign_in::clients::certificates::tls_config;
 use crate::features::sign_in::trouble::Trouble;
 use crate::shared::limits::sign_in::{
     DIRECTORY_ENTRIES_MAX, DIRECTORY_PAGE, PROVIDER_REQUEST_TIMEOUT,
@@ -38,26 +37,6 @@ const UNAVAILABLE: u32 = 52;
 pub(super) struct Connection {
     ldap: Ldap,
     _tasks: JoinSet<()>,
-}
-
-/// `None` unless the text has certificates, and all of them can be trusted.
-pub(in crate::features::sign_in) fn certificates(pem: &str) -> Option<RootCertStore> {
-    let mut roots = RootCertStore::empty();
-    for certificate in CertificateDer::pem_slice_iter(pem.as_bytes()) {
-        roots.add(certificate.ok()?).ok()?;
-    }
-    (!roots.is_empty()).then_some(roots)
-}
-
-fn tls_config(pem: &str) -> Result<Arc<ClientConfig>, rustls::Error> {
-    let mut roots = certificates(pem).unwrap_or_else(RootCertStore::empty);
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    let builder =
-        ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
-    let builder = builder.with_safe_default_protocol_versions()?;
-    Ok(Arc::new(
-        builder.with_root_certificates(roots).with_no_client_auth(),
-    ))
 }
 
 /// Tries the addresses side by side: the name of a domain stands for all its controllers, dead ones too.
@@ -87,7 +66,7 @@ async fn connect_with_tls(
         // It reads the certificates of the system.
         let pem = provider.certificate.clone();
         let made = tokio::task::spawn_blocking(move || tls_config(&pem)).await;
-        made.map_err(io::Error::other)?.map_err(io::Error::other)
+        made.map_err(io::Error::other)?.map(Arc::new)
     });
     let connector = TlsConnector::from(Arc::clone(config.await.map_err(failed)?));
     let mut stream = connect(client.outgoing.resolve(host, port).await.map_err(failed)?)
@@ -170,28 +149,28 @@ impl Connection {
         })
     }
 
-    /// Whether the entry has this password, which must not be empty.
-    pub(super) async fn bind(&mut self, dn: &str, password: &str) -> Result<bool, Trouble> {
+    /// The password must not be empty. The inner error says why the server rejected it, for admins only.
+    pub(super) async fn bind(
+        &mut self,
+        dn: &str,
+        password: &str,
+    ) -> Result<Result<(), String>, Trouble> {
         let result = self.ldap.simple_bind(dn, password).await.map_err(broken)?;
         match result.rc {
-            BUSY | UNAVAILABLE => require_success(&result).map(|()| false),
-            // Servers have other codes for a locked or expired entry, which a visitor must not learn.
-            code => Ok(code == 0 && !dn.is_empty()),
+            0 if !dn.is_empty() => Ok(Ok(())),
+            BUSY | UNAVAILABLE => Err(Trouble::new(ProviderProblem::Unreachable, result)),
+            _ => Ok(Err(status::bind_failure(&result))),
         }
     }
 
     pub(super) async fn bind_service(&mut self, settings: &LdapDirectory) -> Result<(), Trouble> {
-        match settings.bind_dn.is_empty()
-            || self
-                .bind(&settings.bind_dn, &settings.bind_password)
-                .await?
-        {
-            true => Ok(()),
-            false => Err(Trouble::new(
-                ProviderProblem::BindRefused,
-                &settings.bind_dn,
-            )),
+        let dn = &settings.bind_dn;
+        if dn.is_empty() {
+            return Ok(());
         }
+        let bound = self.bind(dn, &settings.bind_password).await?;
+        bound
+            .map_err(|reason| Trouble::new(ProviderProblem::BindRefused, format!("{dn}: {reason}")))
     }
 
     /// Two entries suffice to tell that a name is not unique.
@@ -203,40 +182,109 @@ impl Connection {
         self.ldap
             .with_search_options(SearchOptions::new().sizelimit(2));
         let mut found = Vec::new();
-        let result = self
-            .search(settings, filter, false, |entry| found.push(entry))
-            .await?;
+        let search = Search {
+            is_paged: false,
+            ..Search::of_people(settings, filter)
+        };
+        let result = self.search(search, &mut |entry| found.push(entry)).await?;
         if result.rc != SIZE_LIMIT_EXCEEDED || found.len() < 2 {
             require_success(&result)?;
         }
         Ok(found)
     }
 
-    /// Visits every person, page by page. An error: some may be missing.
-    pub(super) async fn everyone(
-        &mut self,
-        settings: &LdapDirectory,
-        visit: impl FnMut(SearchEntry),
-    ) -> Result<(), Trouble> {
-        require_success(&self.search(settings, &settings.filter, true, visit).await?)
-    }
-
-    async fn search(
+    /// Visits every person who matches, page by page. After an error, some may be missing.
+    pub(super) async fn people(
         &mut self,
         settings: &LdapDirectory,
         filter: &str,
-        is_paged: bool,
-        mut visit: impl FnMut(SearchEntry),
+        mut visit: impl FnMut(SearchEntry) + Send,
+    ) -> Result<(), Trouble> {
+        require_success(
+            &self
+                .search(Search::of_people(settings, filter), &mut visit)
+                .await?,
+        )
+    }
+
+    /// The matching entries below `base`, which must fit into one page.
+    pub(super) async fn find(
+        &mut self,
+        base: &str,
+        filter: &str,
+        attributes: &[&str],
+    ) -> Result<Vec<SearchEntry>, Trouble> {
+        let search = Search {
+            base,
+            scope: Scope::Subtree,
+            filter,
+            attributes: attributes.iter().map(|name| (*name).to_owned()).collect(),
+            is_paged: false,
+        };
+        let mut found = Vec::new();
+        require_success(&self.search(search, &mut |entry| found.push(entry)).await?)?;
+        Ok(found)
+    }
+
+    /// Reads one attribute of one entry.
+    pub(super) async fn read(
+        &mut self,
+        dn: &str,
+        attribute: &str,
+    ) -> Result<Option<SearchEntry>, Trouble> {
+        let search = Search {
+            base: dn,
+            scope: Scope::Base,
+            filter: "(objectClass=*)",
+            attributes: vec![attribute.to_owned()],
+            is_paged: false,
+        };
+        let mut found = None;
+        require_success(
+            &self
+                .stream(search, &mut |entry| found = Some(entry))
+                .await?,
+        )?;
+        Ok(found)
+    }
+
+    /// Visits each entry with all values of its attributes.
+    async fn search(
+        &mut self,
+        search: Search<'_>,
+        visit: &mut (dyn FnMut(SearchEntry) + Send),
+    ) -> Result<LdapResult, Trouble> {
+        // The connection carries one request at a time, so partial entries wait for the end of the search.
+        let mut partial = Vec::new();
+        let mut sort = |entry: SearchEntry| match ranges::is_partial(&entry) {
+            true => partial.push(entry),
+            false => visit(entry),
+        };
+        let result = self.stream(search, &mut sort).await?;
+        for mut entry in partial {
+            Box::pin(ranges::complete(self, &mut entry)).await?;
+            visit(entry);
+        }
+        Ok(result)
+    }
+
+    async fn stream(
+        &mut self,
+        search: Search<'_>,
+        visit: &mut (dyn FnMut(SearchEntry) + Send),
     ) -> Result<LdapResult, Trouble> {
         let mut adapters: Vec<Box<dyn Adapter<'_, String, Vec<String>>>> =
             vec![Box::new(EntriesOnly::new())];
-        if is_paged {
+        if search.is_paged {
             adapters.push(Box::new(PagedResults::new(DIRECTORY_PAGE)));
         }
-        let (base, attributes) = (&settings.base_dn, entries::attributes(settings));
-        let started =
-            self.ldap
-                .streaming_search_with(adapters, base, Scope::Subtree, filter, attributes);
+        let started = self.ldap.streaming_search_with(
+            adapters,
+            search.base,
+            search.scope,
+            search.filter,
+            search.attributes,
+        );
         let mut stream = started.await.map_err(broken)?;
         for _ in 0..=DIRECTORY_ENTRIES_MAX {
             match stream.next().await.map_err(broken)? {
@@ -246,5 +294,25 @@ impl Connection {
         }
         let detail = format!("the filter finds over {DIRECTORY_ENTRIES_MAX} people");
         Err(Trouble::new(ProviderProblem::Incomplete, detail))
+    }
+}
+
+struct Search<'a> {
+    base: &'a str,
+    scope: Scope,
+    filter: &'a str,
+    attributes: Vec<String>,
+    is_paged: bool,
+}
+
+impl<'a> Search<'a> {
+    fn of_people(settings: &'a LdapDirectory, filter: &'a str) -> Self {
+        Self {
+            base: &settings.base_dn,
+            scope: Scope::Subtree,
+            filter,
+            attributes: entries::attributes(settings),
+            is_paged: true,
+        }
     }
 }

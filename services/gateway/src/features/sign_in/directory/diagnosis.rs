@@ -1,28 +1,17 @@
 //! Tests the settings of a directory without anyone signing in.
 
-use std::collections::BTreeSet;
+use std::collections::HashSet;
 
 use ldap3::SearchEntry;
+use ops::clock::now_ms;
 use proto::v1::{LdapDirectory, Provider};
 
 use super::connection::Connection;
-use super::{entries, filter_for_name, is_filter};
+use super::{entries, groups, is_filter, logins, status};
+use crate::features::sign_in::admission::Person;
 use crate::features::sign_in::clients::Client;
 use crate::features::sign_in::trouble::{Checks, Trouble};
 use frames::{ProviderProblem, ProviderStep};
-
-/// The groups that the settings name.
-pub(super) fn named_groups(provider: &Provider) -> BTreeSet<&str> {
-    let roles = provider.roles.iter().map(|one| &one.group);
-    let mapped = provider.groups.iter().map(|one| &one.group);
-    provider
-        .allowed_groups
-        .iter()
-        .chain(roles)
-        .chain(mapped)
-        .map(String::as_str)
-        .collect()
-}
 
 /// The error belongs to the running step, and ends the test. `name`: a person to look up.
 pub(in crate::features::sign_in) async fn run(
@@ -46,16 +35,18 @@ pub(in crate::features::sign_in) async fn run(
         ));
     }
     let (mut people, mut with_id, mut with_login) = (0_usize, 0_usize, 0_usize);
-    let mut empty_groups = named_groups(provider);
+    let mut empty_groups = groups::named(provider);
+    let mut direct = HashSet::<groups::Group>::new();
     let visit = |entry: SearchEntry| {
         people += 1;
         with_login += usize::from(!entries::texts(&entry, &settings.login_attribute).is_empty());
         if let Some(person) = entries::person(provider, settings, &entry) {
             with_id += 1;
+            direct.extend(groups::direct(provider, settings, &entry));
             empty_groups.retain(|group| !person.is_in(group));
         }
     };
-    connection.everyone(settings, visit).await?;
+    connection.people(settings, &settings.filter, visit).await?;
     match (people, with_id, with_login) {
         (0, ..) => return Err(Trouble::new(ProviderProblem::NoPeople, &settings.filter)),
         (_, 0, _) => {
@@ -73,7 +64,12 @@ pub(in crate::features::sign_in) async fn run(
         _ => checks.pass(people, ProviderStep::Groups),
     }
 
-    if !named_groups(provider).is_empty() {
+    if !empty_groups.is_empty() {
+        let (direct, mut anyone) = (Vec::from_iter(direct), Person::default());
+        groups::resolve(&mut connection, settings, &direct, &mut anyone).await?;
+        empty_groups.retain(|group| !anyone.is_in(group));
+    }
+    if !groups::named(provider).is_empty() {
         checks.note(match Vec::from_iter(empty_groups).join("; ") {
             none if none.is_empty() => Ok(none),
             missing => Err(Trouble::new(ProviderProblem::GroupsMissing, missing)),
@@ -93,14 +89,20 @@ async fn look_up(
     settings: &LdapDirectory,
     name: &str,
 ) -> Result<String, Trouble> {
-    let filter = filter_for_name(provider, settings, name);
-    match &connection.first_two(settings, &filter).await?[..] {
+    let filter = logins::filter(provider, settings, name);
+    let found = logins::find(connection, provider, settings, name).await?;
+    match &found[..] {
         [] => Err(Trouble::new(ProviderProblem::PersonNotFound, filter)),
         [entry] => {
             let person = entries::person(provider, settings, entry);
-            let person = person.ok_or_else(|| {
+            let mut person = person.ok_or_else(|| {
                 Trouble::new(ProviderProblem::AttributeMissing, &settings.id_attribute)
             })?;
+            if let Some(reason) = status::blocked(entry, now_ms()) {
+                return Err(Trouble::new(ProviderProblem::PersonNotAllowed, reason));
+            }
+            let direct = groups::direct(provider, settings, entry);
+            groups::resolve(connection, settings, &direct, &mut person).await?;
             let allowed = person.check_allowed(provider);
             allowed.map_err(|reason| Trouble::new(ProviderProblem::PersonNotAllowed, reason))?;
             Ok(entry.dn.clone())

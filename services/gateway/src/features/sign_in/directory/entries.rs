@@ -4,22 +4,33 @@ use data_encoding::HEXLOWER;
 use ldap3::{SearchEntry, ldap_escape};
 use proto::v1::{LdapDirectory, Provider};
 
+use super::status;
 use crate::features::sign_in::admission::Person;
 use frames::limits::SUBJECT_BYTES_MAX;
 
 /// Marks an id that is no text, such as the `objectGUID` of Active Directory. Hexadecimal digits follow.
 const BINARY: &str = "#";
 
+// Together, these identify a user's primary group in Active Directory.
+pub(super) const SID: &str = "objectSid";
+pub(super) const PRIMARY_GROUP: &str = "primaryGroupID";
+
 /// The attributes to ask for. Servers send the id and the groups only if they are named.
 pub(super) fn attributes(settings: &LdapDirectory) -> Vec<String> {
-    let names = [
+    let names: [&str; 7] = [
         &settings.id_attribute,
         &settings.login_attribute,
         &settings.name_attribute,
         &settings.email_attribute,
         &settings.groups_attribute,
+        SID,
+        PRIMARY_GROUP,
     ];
-    names.map(String::clone).to_vec()
+    names
+        .into_iter()
+        .map(str::to_owned)
+        .chain(status::attributes())
+        .collect()
 }
 
 /// Servers choose the case of a name, and may add options after a semicolon.
@@ -40,15 +51,41 @@ pub(super) fn texts<'a>(entry: &'a SearchEntry, attribute: &str) -> &'a [String]
         .map_or(&[], |(_, values)| values)
 }
 
-fn subject(entry: &SearchEntry, attribute: &str) -> Option<String> {
-    let binary = entry
+/// The first value of a binary attribute. The library reports it as text if it happens to be UTF-8.
+pub(super) fn bytes<'a>(entry: &'a SearchEntry, attribute: &str) -> Option<&'a [u8]> {
+    match entry
         .bin_attrs
         .iter()
-        .find(|(name, _)| is_attribute(name, attribute));
+        .find(|(name, _)| is_attribute(name, attribute))
+    {
+        Some((_, values)) => values.first().map(Vec::as_slice),
+        None => texts(entry, attribute).first().map(String::as_bytes),
+    }
+}
+
+/// The trailing `DC=` components of a distinguished name, or all of it if there are none.
+pub(super) fn domain_of(dn: &str) -> &str {
+    let is_domain = |part: &str| part.trim_start().to_ascii_lowercase().starts_with("dc=");
+    let mut rest = dn;
+    while !rest.split(',').all(is_domain) {
+        match rest.split_once(',') {
+            Some((_, parent)) => rest = parent,
+            None => return dn,
+        }
+    }
+    rest.trim_start()
+}
+
+/// Binary data as the value in a filter.
+pub(super) fn escape_bytes(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("\\{byte:02x}")).collect()
+}
+
+fn subject(entry: &SearchEntry, attribute: &str) -> Option<String> {
     let subject = match texts(entry, attribute).first() {
         Some(text) if !text.starts_with(BINARY) && !text.contains(char::is_control) => text.clone(),
         Some(text) => format!("{BINARY}{}", HEXLOWER.encode(text.as_bytes())),
-        None => format!("{BINARY}{}", HEXLOWER.encode(binary?.1.first()?)),
+        None => format!("{BINARY}{}", HEXLOWER.encode(bytes(entry, attribute)?)),
     };
     (1..=SUBJECT_BYTES_MAX)
         .contains(&subject.len())
@@ -61,7 +98,7 @@ pub(super) fn filter_value(subject: &str) -> String {
         .strip_prefix(BINARY)
         .and_then(|hex| HEXLOWER.decode(hex.as_bytes()).ok())
     {
-        Some(bytes) => bytes.iter().map(|byte| format!("\\{byte:02x}")).collect(),
+        Some(bytes) => escape_bytes(&bytes),
         None => ldap_escape(subject).into_owned(),
     }
 }
