@@ -106,6 +106,10 @@ setup: ## Install what the linters and the heavier tests need: FOR="lint browser
 test-browser: ## Test every feature of the page in Chromium, and the core walk in Firefox and WebKit
 	@tests/run.sh browser
 
+.PHONY: test-sso
+test-sso: ## Test sign-in and offboarding against Samba and LemonLDAP::NG; needs root
+	@tests/run.sh sso
+
 .PHONY: test-cluster
 test-cluster: ## Test clusters under faults, the model, the HTTP API and bots
 	@tests/run.sh cluster

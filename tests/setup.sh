@@ -2,7 +2,7 @@
 # `make setup`: installs what the tiers of tests need beyond Rust, Node.js and a C compiler. No tier changes
 # the machine itself; only `make bench` calls this script.
 #
-#   setup.sh [TIER…]     test, lint, browser, cluster, install, kubernetes, verify, dist, bench or all (the default)
+#   setup.sh [TIER…]     test, lint, browser, sso, cluster, install, kubernetes, verify, dist, bench or all (the default)
 #
 # Packages come from Debian, by sudo unless this user is root. Programs that Debian lacks come from
 # conda-forge into target/tools, if micromamba is installed. Synapse comes from PyPI into target/synapse-venv.
@@ -15,7 +15,7 @@ cd "$(dirname "$0")/.."
 POLICY=/usr/sbin/policy-rc.d
 # Packages that enable a server on a port of the machine.
 SERVERS="nginx haproxy caddy apache2 prometheus prometheus-alertmanager nats-server mosquitto rabbitmq-server etcd-server"
-SERVERS="$SERVERS erlang-base ejabberd postgresql prosody slapd"
+SERVERS="$SERVERS erlang-base ejabberd postgresql prosody slapd samba winbind lemonldap-ng-fastcgi-server"
 # The versions that the benchmark's settings are known to fit.
 SYNAPSE="matrix-synapse==1.163.2 psycopg2-binary==2.9.13"
 
@@ -61,6 +61,20 @@ needs_browser() {
     from_conda geckodriver geckodriver
     from_debian WebKitWebDriver webkit2gtk-driver fonts-noto-color-emoji
     from_debian Xvfb xvfb
+}
+
+needs_sso() {
+    from_debian curl curl
+    from_debian ldapmodify ldap-utils
+    from_debian openssl openssl
+    # Dependencies that enable a server are listed too, so that this script disables them.
+    for package in samba winbind samba-ad-dc samba-ad-provision \
+        lemonldap-ng-fastcgi-server liblemonldap-ng-portal-perl libplack-perl libnet-ldap-perl \
+        libunicode-string-perl libio-string-perl libgd-securityimage-perl libimage-magick-perl \
+        libcrypt-openssl-rsa-perl libcrypt-openssl-bignum-perl libcrypt-openssl-x509-perl \
+        libconvert-pem-perl libio-socket-timeout-perl libstring-random-perl; do
+        is_installed "$package" || debian="$debian $package"
+    done
 }
 
 needs_cluster() {
@@ -129,7 +143,7 @@ needs_verify() {
     kubernetes_clients
 }
 
-needs_all() { for each in test lint browser cluster install kubernetes verify; do "needs_$each"; done; }
+needs_all() { for each in test lint browser sso cluster install kubernetes verify; do "needs_$each"; done; }
 
 as_root() {
     if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
@@ -152,6 +166,7 @@ install_from_debian() {
         case $package in
         etcd-server) units=etcd ;;
         erlang-base) units="epmd.socket epmd" ;;
+        samba) units="smbd nmbd samba-ad-dc" ;;
         *) units=$package ;;
         esac
         # shellcheck disable=SC2086
@@ -175,7 +190,7 @@ install_synapse() (
 
 [ $# -gt 0 ] || set -- all
 for tier in "$@"; do
-    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, browser, cluster, install, kubernetes, verify, dist, bench or all"
+    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, browser, sso, cluster, install, kubernetes, verify, dist, bench or all"
     "needs_$tier"
 done
 # The lists are several words.

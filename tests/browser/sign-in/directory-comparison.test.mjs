@@ -95,6 +95,18 @@ test("keeps roles, groups and addresses without a sign-in, and creates no accoun
   assert.equal(await team.person("stranger"), undefined);
 });
 
+test("deactivates expired and disabled accounts, but not one that wrong passwords locked out", async (t) => {
+  const { directory, compare, active } = await company(t, ["tia", "uma", "vic"]);
+  await directory.change("tia", { objectClass: ["inetOrgPerson", "shadowAccount"], shadowExpire: "1" });
+  await directory.change("uma", { pwdAccountLockedTime: "000001010000Z" });
+  await directory.change("vic", { pwdAccountLockedTime: "20200101000000Z" });
+  // OpenLDAP itself would accept this password.
+  assert.equal(await team.visitor().signIn("tia", DIRECTORY_PASSWORD), "wrong_credentials");
+  assert.equal((await team.lastAudit("sign_in_failed")).reason, "tia: the account has expired");
+  await compare();
+  assert.deepEqual(await active(), ["vic"]);
+});
+
 test("never deactivates the last owner", async (t) => {
   const { directory, provider, compare, active } = await company(t, ["ida", "jo"], { people: { boss: {} } });
   await team.owner.ok("POST", `/me/providers/${provider.id}`, { name: "boss", password: DIRECTORY_PASSWORD });
@@ -132,11 +144,13 @@ test("changes nothing while the directory is down, and tries again", async (t) =
 });
 
 test("changes nothing by an answer that is not plausible", async (t) => {
-  const { directory, fails, compare, active } = await company(t, ["rae", "sam"], {
+  const { directory, provider, fails, compare, active } = await company(t, ["rae", "sam"], {
     people: { stranger: {} },
   });
   await fails(/finds no one/, { directory: { filter: "(objectClass=device)" } });
-  await fails(/none of the 2 linked people/, { directory: { filter: "(uid=stranger)" } });
+  await provider.save({ directory: { compare_minutes: 60, filter: "(uid=stranger)" } });
+  await expect.poll(async () => (await team.settings()).providers[0].held_sync?.affected).toBe(2);
+  assert.deepEqual(await active(), ["rae", "sam"]);
   await fails(/base missing/, { directory: { base_dn: `ou=gone,${directory.baseDn}` } });
   await fails(/bind refused/, { secret: "an outdated password" });
   await fails(/no entry has memberOf/, { roles: [{ group: "it", role: "admin" }] });

@@ -11,9 +11,10 @@ import { promisify } from "node:util";
 
 import { issueCertificate } from "./authority.mjs";
 import { reservePorts } from "./cluster.mjs";
+import * as ldif from "./ldif.mjs";
 import { findProgram, skipFile } from "./not-run.mjs";
 
-/** @typedef {Record<string, string | string[]>} Attributes */
+/** @typedef {import("./ldif.mjs").Attributes} Attributes */
 
 const SUFFIX = "dc=example,dc=org";
 const ROOT = `cn=root,${SUFFIX}`;
@@ -26,13 +27,6 @@ export async function needDirectory() {
   const missing = ["slapd", "ldapmodify", "openssl"].find((program) => findProgram(program) === undefined);
   if (missing !== undefined) await skipFile(`${missing} is not installed`);
 }
-
-/** @type {(name: string, values: string | string[]) => string[]} */
-const ldif = (name, values) =>
-  [values].flat().map((value) => `${name}:: ${Buffer.from(value).toString("base64")}`);
-
-/** @type {(value: string) => string} */
-const escapeDn = (value) => value.replace(/[,+"\\<>;=#]/g, "\\$&");
 
 export class Directory {
   baseDn = `ou=people,${SUFFIX}`;
@@ -139,12 +133,12 @@ export class Directory {
 
   /** @param {string} login */
   dn(login) {
-    return `uid=${escapeDn(login)},${this.baseDn}`;
+    return `uid=${ldif.escapeDn(login)},${this.baseDn}`;
   }
 
   /** @param {string} name */
   groupDn(name) {
-    return `cn=${escapeDn(name)},ou=groups,${SUFFIX}`;
+    return `cn=${ldif.escapeDn(name)},ou=groups,${SUFFIX}`;
   }
 
   /** @param {Record<string, Attributes>} people by login, with attributes such as `cn` and `mail` */
@@ -158,13 +152,7 @@ export class Directory {
 
   /** @param {Record<string, Attributes>} entries by DN */
   add(entries) {
-    return this.#modify(
-      Object.entries(entries).map(([dn, attributes]) => [
-        ...ldif("dn", dn),
-        "changetype: add",
-        ...Object.entries(attributes).flatMap(([name, values]) => ldif(name, values)),
-      ]),
-    );
+    return this.#modify(Object.entries(entries).map(([dn, attributes]) => ldif.add(dn, attributes)));
   }
 
   /** Replaces attributes of a person; `[]` removes one. @type {(login: string, to: Attributes) => Promise<void>} */
@@ -174,13 +162,12 @@ export class Directory {
 
   /** Changes a login, and with it the DN. @type {(login: string, to: string) => Promise<void>} */
   rename(login, to) {
-    const change = ["changetype: modrdn", ...ldif("newrdn", `uid=${escapeDn(to)}`), "deleteoldrdn: 1"];
-    return this.#modify([[...ldif("dn", this.dn(login)), ...change]]);
+    return this.#modify([ldif.rename(this.dn(login), `uid=${ldif.escapeDn(to)}`)]);
   }
 
   /** A person who is added again has another `entryUUID`. @param {...string} logins */
   remove(...logins) {
-    return this.#modify(logins.map((login) => [...ldif("dn", this.dn(login)), "changetype: delete"]));
+    return this.#modify(logins.map((login) => ldif.remove(this.dn(login))));
   }
 
   /** Creates a group or replaces its members. @type {(name: string, logins: string[]) => Promise<void>} */
@@ -196,18 +183,13 @@ export class Directory {
 
   /** @type {(dn: string, to: Attributes) => Promise<void>} */
   #replace(dn, to) {
-    const changes = Object.entries(to).flatMap(([name, values]) => [
-      `replace: ${name}`,
-      ...ldif(name, values),
-      "-",
-    ]);
-    return this.#modify([[...ldif("dn", dn), "changetype: modify", ...changes]]);
+    return this.#modify([ldif.replace(dn, to)]);
   }
 
-  /** @param {string[][]} records the lines of each, in LDIF */
+  /** @param {string[]} records in LDIF */
   async #modify(records) {
     const running = this.#run("ldapmodify");
-    running.child.stdin.end(records.map((lines) => `${lines.join("\n")}\n\n`).join(""));
+    running.child.stdin.end(records.join(""));
     await running;
   }
 
@@ -224,10 +206,13 @@ export class Directory {
     this.#folder = folder;
     this.certificate = authority;
     const lines = [
-      ...["core", "cosine", "inetorgperson"].map((schema) => `include /etc/ldap/schema/${schema}.schema`),
+      ...["core", "cosine", "inetorgperson", "nis"].map(
+        (schema) => `include /etc/ldap/schema/${schema}.schema`,
+      ),
       "modulepath /usr/lib/ldap",
       "moduleload back_mdb",
       "moduleload memberof",
+      "moduleload ppolicy",
       ...(tls
         ? [`TLSCertificateFile "${folder}/cert.pem"`, `TLSCertificateKeyFile "${folder}/key.pem"`]
         : []),
