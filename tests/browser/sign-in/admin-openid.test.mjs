@@ -155,6 +155,7 @@ test("tests and changes a stored provider by keyboard, without its secret", asyn
 });
 
 test("asks for the secret and for a promise before linked accounts follow another issuer", async () => {
+  await expect(olga.id("provider-unchecked")).toHaveCount(0);
   await form.field("edit").click();
   await form.fill({ issuer: `${provider.issuer}/moved` });
   await form.field("test").click();
@@ -166,11 +167,20 @@ test("asks for the secret and for a promise before linked accounts follow anothe
   await expect(form.row("Company")).toContainText("/moved");
 });
 
+test("warns that the new issuer has issued no refresh token, and offers a session limit", async () => {
+  await expect(olga.id("provider-unchecked")).toContainText("no refresh token for 1 account");
+  await olga.id("provider-limit-sessions").click();
+  await olga.id("confirm").click();
+  await expect(olga.id("provider-limit-sessions")).toHaveCount(0);
+  assert.equal((await api(olga, "GET", "/sign-in/settings")).policy.session_minutes, 24 * 60);
+});
+
 test("turns passwords off, and then keeps the last provider", async () => {
   await olga.id("policy-passwords").uncheck();
   await expect(olga.id("policy-passwords-warning")).toContainText("invitations stop working");
   await olga.id("policy-save").click();
   await expect(olga.id("policy-passwords-warning")).toHaveCount(0);
+  assert.equal((await api(olga, "GET", "/sign-in/settings")).policy.session_minutes, 24 * 60);
   await form.field("delete").click();
   await olga.id("confirm").click();
   await olga.page.getByRole("region", { name: "Sign-in" }).getByText("one provider must stay on").waitFor();

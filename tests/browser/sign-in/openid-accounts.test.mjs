@@ -82,7 +82,9 @@ test("never links an account by an address that is not verified", async (t) => {
     assert.equal(await client.address(), undefined);
   }
   assert.equal((await enter(provider, "bob", verified("BOB@example.org"))).me.id, bob.id);
-  assert.equal((await enter(provider, "second bob", verified("bob@example.org"))).result, "link_needed");
+  const second = await enter(provider, "second bob", { name: "Robert", ...verified("bob@example.org") });
+  assert.notEqual(second.me.id, bob.id, "another subject is another person");
+  assert.equal(await team.visitor().signIn("bob@example.org", PASSWORD), "signed_in");
 });
 
 test("links by address only if that is turned on, and never an owner", async (t) => {
@@ -109,6 +111,8 @@ test("lets the owner of an account link it, to one person who has no other", asy
     .send("POST", `/sign-in/providers/${provider.id}`, { purpose: "link" });
   assert.equal(anonymous.code, "unauthenticated");
 
+  assert.equal((await dan.send("DELETE", `/me/providers/${provider.id}`)).status, 403, "rechecks are on");
+  await provider.save({ creates_accounts: false, openid: { recheck_minutes: 0 } });
   await dan.ok("DELETE", `/me/providers/${provider.id}`);
   assert.equal((await enter(provider, "dan")).result, "not_admitted");
 });
@@ -116,6 +120,7 @@ test("lets the owner of an account link it, to one person who has no other", asy
 test("keeps the link that is an account's last way in", async (t) => {
   const provider = await team.add(t, server);
   const { client } = await enter(provider, "fay", { name: "Fay" });
+  await provider.save({ creates_accounts: false, openid: { recheck_minutes: 0 } });
   assert.equal((await client.send("DELETE", `/me/providers/${provider.id}`)).status, 403);
 });
 
@@ -159,7 +164,7 @@ test("admits only members of the allowed groups, at every sign-in", async (t) =>
   assert.deepEqual(results, ["signed_in", "signed_in", "not_admitted", "not_admitted", "not_admitted"]);
 });
 
-test("maps groups to roles and groups, and changes nothing while they are unknown", async (t) => {
+test("maps groups to roles and groups, and takes a missing claim for no groups", async (t) => {
   const { id } = await team.owner.ok("POST", "/groups", { name: "cockpit" });
   const provider = await team.add(t, server, {
     openid: { groups_claim: "/realm_access/roles" },
@@ -174,7 +179,7 @@ test("maps groups to roles and groups, and changes nothing while they are unknow
     return [me.role, await team.members(id)];
   };
   assert.deepEqual(await withGroups(["pilots", "it"]), ["admin", ["Lea"]]);
-  assert.deepEqual(await withGroups(undefined), ["admin", ["Lea"]]);
+  assert.deepEqual(await withGroups(undefined), ["member", []]);
   assert.deepEqual(await withGroups(["pilots"]), ["moderator", ["Lea"]]);
   assert.deepEqual(await withGroups([]), ["member", []]);
 
@@ -183,13 +188,15 @@ test("maps groups to roles and groups, and changes nothing while they are unknow
   assert.equal((await enter(provider, "boss")).me.role, "owner");
 });
 
-test("does not let a deactivated account in, nor its person under a new subject", async (t) => {
+test("does not let a deactivated account in at any provider, but admits a newcomer with its address", async (t) => {
   const provider = await team.add(t, server, { links_by_address: true });
   const claims = { name: "Max", ...verified("max@example.org") };
   const { me } = await enter(provider, "max", claims);
   await team.owner.ok("PATCH", `/people/${me.id}`, { active: false });
   assert.equal((await enter(provider, "max")).result, "not_admitted");
-  assert.equal((await enter(provider, "max2", claims)).result, "not_admitted");
+  const partner = await team.add(t, server, { name: "Partner", links_by_address: true });
+  assert.equal((await enter(partner, "max")).result, "not_admitted");
+  assert.equal((await enter(provider, "max2", claims)).me.name, "Max 2");
 });
 
 test("takes the claims of the token over TLS if userinfo refuses, and ends at another gateway", async (t) => {

@@ -39,6 +39,11 @@ const now = Math.floor(Date.now() / 1000);
 
 const BAD_TOKENS = [
   ["for another audience", claims({ aud: "wiki" }), /another audience/],
+  ["with a further audience but no azp", claims({ aud: ["chat", "wiki"] }), /another audience/],
+  ["with an empty list of audiences", claims({ aud: [] }), /another audience/],
+  ["with a further issuer", claims({ iss: [server.issuer, "other"] }), /another issuer/],
+  ["without an issuer", claims({ iss: undefined }), /lacks iss/],
+  ["whose expiry is not a number", claims({ exp: "never" }), /invalid exp/],
   ["without an audience", claims({ aud: undefined }), /aud/],
   ["that was issued to another client", claims({ aud: ["chat", "wiki"], azp: "wiki" }), /another client/],
   ["of another issuer", claims({ iss: `${server.issuer}/` }), /another issuer/],
@@ -85,6 +90,9 @@ const answer = (status, body) => (original) => Object.assign(original, { status,
 const BAD_ANSWERS = [
   ["userinfo is about someone else", { userinfo: answer(200, { sub: "ann" }) }, "invalid", /another person/],
   ["userinfo fails", { userinfo: answer(503, "busy") }, "unreachable", /userinfo answers 503/],
+  ["userinfo limits the rate", { userinfo: answer(429, {}) }, "unreachable", /userinfo answers 429/],
+  ["userinfo is a web page", { userinfo: answer(200, "<h1>Hi</h1>") }, "invalid", /userinfo is malformed/],
+  ["userinfo withholds the only claims", { userinfo: answer(403, {}) }, "invalid", /userinfo rejects/],
   ["no ID token comes", { token: answer(200, { access_token: "a" }) }, "invalid", /no ID token/],
   ["the ID token is none", { token: answer(200, { id_token: "a.b.c" }) }, "invalid", /ID token/],
   ["the answer is a web page", { token: answer(200, "<h1>Welcome</h1>") }, "invalid", /no ID token/],

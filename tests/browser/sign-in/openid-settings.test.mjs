@@ -13,7 +13,15 @@ server.allow(team.cluster.url);
 after(() => server.stop());
 afterEach(() => server.behave());
 
-const PASSED = { discovery: "ok", clock: "ok", keys: "ok", client: "ok", redirect: "ok" };
+const PASSED = {
+  discovery: "ok",
+  clock: "ok",
+  keys: "ok",
+  client: "ok",
+  userinfo: "ok",
+  refresh_token: "ok",
+  redirect: "ok",
+};
 
 /** @param {object} [changes] */
 const steps = async (changes) => (await team.diagnose(server.settings(changes))).steps;
@@ -75,6 +83,55 @@ test("names the redirect address that the provider does not allow", async (t) =>
   const found = await team.diagnose(server.settings());
   assert.deepEqual(found.steps, { ...PASSED, redirect: "redirect_refused" });
   assert.equal(found.details.redirect, (await team.settings()).redirect_url);
+});
+
+test("checks the redirect URI as a browser would, and says when the answer is unclear", async () => {
+  /** @type {(intercept: typeof server.intercept) => Promise<string>} */
+  const redirectWith = async (intercept) => {
+    server.intercept = (request, response) => request.url.startsWith("/auth") && intercept(request, response);
+    return (await steps()).redirect;
+  };
+  const onlyHtml = ({ headers }, response) =>
+    headers.accept.includes("json") && response.writeHead(401).end();
+  assert.equal(await redirectWith(onlyHtml), "ok");
+  const connector = ({ url }, response) =>
+    !url.endsWith("&connector") && response.writeHead(302, { location: `${url}&connector` }).end();
+  assert.equal(await redirectWith(connector), "ok");
+  for (const [status, headers, expected] of [
+    [200, {}, "not_checked"],
+    [401, {}, "not_checked"],
+    [302, { location: "/auth" }, "not_checked"],
+    [302, { location: team.cluster.url }, "not_checked"],
+    [302, { location: "/interaction/x", "set-cookie": "needed=1" }, "not_checked"],
+    [503, {}, "unreachable"],
+  ]) {
+    assert.equal(await redirectWith((_, response) => response.writeHead(status, headers).end()), expected);
+  }
+});
+
+test("reports a failing userinfo or token endpoint", async () => {
+  for (const [endpoint, status, problem] of [
+    ["userinfo", 503, { userinfo: "unreachable" }],
+    ["userinfo", 404, { userinfo: "bad_answer" }],
+    ["token", 429, { client: "unreachable" }],
+  ]) {
+    server.alterAnswer = { [endpoint]: (answer) => Object.assign(answer, { status }) };
+    assert.deepEqual(await steps(), { ...PASSED, ...problem });
+  }
+});
+
+test("warns about missing refresh tokens unless rechecks are off", async (t) => {
+  const plain = await OpenIdProvider.start({ refreshTokens: false });
+  t.after(() => plain.stop());
+  plain.allow(team.cluster.url);
+  assert.deepEqual((await team.diagnose(plain.settings())).steps, {
+    ...PASSED,
+    refresh_token: "no_refresh_token",
+  });
+  const off = await team.diagnose(plain.settings({ openid: { recheck_minutes: 0 } }));
+  assert.equal(off.steps.refresh_token, undefined);
+  server.alterAnswer.discovery = ({ body }) => Object.assign(body, { scopes_supported: undefined });
+  assert.deepEqual(await steps(), { ...PASSED, refresh_token: "not_checked" });
 });
 
 test("keeps a stored secret, but never sends it to another address", async (t) => {

@@ -87,16 +87,20 @@ testWith("oathtool", "asks for the second factor after the provider, whose link 
   const ben = await team.visit(t);
   await signInAtProvider(ben, "ben");
   const { app } = await addApp(ben);
-  await row(ben, "Company").getByTestId("provider-unlink").click();
-  await ben.id("confirm").click();
-  await expect(row(ben, "Company")).toContainText("This is your only way to sign in");
+  await expect(row(ben, "Company")).toHaveAttribute("data-linked", "true");
+  await expect(row(ben, "Company").getByTestId("provider-unlink")).toHaveCount(0);
   const other = await team.visit(t);
   await signInAtProvider(other, "ben");
   await enterCode(other, await app.next());
   await expectSignedIn(other, "ben at work");
 });
 
-test("links an account to the provider, and unlinks it", async (t) => {
+test("links an account to the provider, and unlinks it if the provider governs no accounts", async (t) => {
+  const [{ id }] = (await api(team.owner, "GET", "/sign-in/settings")).providers;
+  const save = (changes) =>
+    api(team.owner, "PUT", `/providers/${id}`, { provider: provider.settings(changes) });
+  await save({ creates_accounts: false, openid: { recheck_minutes: 0 } });
+  t.after(() => save({ openid: { recheck_minutes: 60 } }));
   const cat = await team.signUp(t, "Catherine");
   await cat.id("composer").fill("a draft");
   await cat.id("open-sign-in").click();
@@ -132,7 +136,7 @@ test("with passwords off, the form is tucked away and lets only owners in", asyn
   await visitor.id("sign-in-with-password").press("Enter");
   await expect(visitor.id("sign-in-name")).toBeFocused();
   await enterPassword(visitor, "member");
-  await expect(visitor.id("sign-up-failure")).toContainText("Passwords are turned off");
+  await expect(visitor.id("sign-up-failure")).toContainText("This account needs SSO.");
   await enterPassword(visitor, "olga");
   await expectSignedIn(visitor, "olga");
 

@@ -14,6 +14,7 @@ import { issueCertificate } from "./authority.mjs";
 /** @typedef {"discovery" | "jwks" | "authorization" | "token" | "userinfo"} Endpoint */
 /** @typedef {{status: number, body: any}} Answer */
 /** @typedef {{header: Json, claims: Json, key: import("node:crypto").KeyObject}} Token */
+/** @typedef {"RS256" | "ES256" | "ES512" | "EdDSA"} Algorithm */
 
 /** @type {Record<string, Endpoint>} */
 const ENDPOINTS = {
@@ -30,11 +31,11 @@ const LOGIN_PAGE = `<!doctype html><html lang="en"><title>Provider</title><link 
 <button data-testid="provider-allow">Allow</button>
 <button name="deny" value="yes" data-testid="provider-deny">Deny</button></form></html>`;
 
-/** @param {"RS256" | "ES256"} [algorithm] */
+/** @param {Algorithm} [algorithm] */
 export function newSigningKey(algorithm = "RS256") {
-  return algorithm === "RS256"
-    ? generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey
-    : generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
+  if (algorithm === "RS256") return generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
+  if (algorithm === "EdDSA") return generateKeyPairSync("ed25519").privateKey;
+  return generateKeyPairSync("ec", { namedCurve: algorithm === "ES256" ? "P-256" : "P-521" }).privateKey;
 }
 
 export class OpenIdProvider {
@@ -42,10 +43,18 @@ export class OpenIdProvider {
   clientSecret = `client-secret-${randomUUID()}`;
   /** The claims of each person by login, which is also the `sub`. @type {Record<string, Json>} */
   accounts = {};
+  /** Logins that can neither sign in nor use a refresh token. @type {Set<string>} */
+  disabled = new Set();
+  /** The `sid` of each login's latest sign-in. @type {Record<string, string>} */
+  sids = {};
+  /** Drops every connection. */
+  down = false;
   /** Changes an ID token before it is signed. @type {((token: Token) => void) | undefined} */
   alterToken;
   /** Changes the answers of an endpoint. @type {Partial<Record<Endpoint, (answer: Answer) => void>>} */
   alterAnswer = {};
+  /** Answers instead of the provider if it returns true. @type {((...args: Parameters<http.RequestListener>) => unknown) | undefined} */
+  intercept;
   /** By how much the provider's clock is ahead, in tokens and in the header `Date`. */
   clockSeconds = 0;
   /** The endpoints that were asked, in order. @type {Endpoint[]} */
@@ -56,6 +65,7 @@ export class OpenIdProvider {
   /** @type {Map<Endpoint, (() => void)[]>} */
   #held = new Map();
   #redirects = ["http://localhost/none"];
+  #logoutUrl = "http://localhost/none";
   #options;
   #server;
   #provider;
@@ -65,17 +75,25 @@ export class OpenIdProvider {
 
   /**
    * With `tls`, `certificate` is the provider's authority. Without `claimsInToken`, only userinfo has the
-   * name, the address and the groups.
+   * name, the address and the groups. `client` overrides the registered client metadata. Refresh tokens
+   * rotate on every use.
    * @param {{accounts?: Record<string, Json>, tls?: boolean, claimsInToken?: boolean,
-   *   algorithm?: "RS256" | "ES256"}} [options]
+   *   algorithm?: Algorithm, refreshTokens?: boolean, client?: Json}} [options]
    */
-  static async start({ accounts = {}, tls = false, claimsInToken = false, algorithm = "RS256" } = {}) {
+  static async start({
+    accounts = {},
+    tls = false,
+    claimsInToken = false,
+    algorithm = "RS256",
+    refreshTokens = true,
+    client = {},
+  } = {}) {
     const provider = new OpenIdProvider();
     const files = tls ? await issueCertificate() : undefined;
     const serve = provider.#serve.bind(provider);
     provider.accounts = accounts;
     provider.certificate = files?.authority ?? "";
-    provider.#options = { claimsInToken, algorithm };
+    provider.#options = { claimsInToken, algorithm, refreshTokens, client };
     provider.#server = files ? https.createServer(files, serve) : http.createServer(serve);
     await once(provider.#server.listen(0, "127.0.0.1"), "listening");
     // The chat is at localhost, so a browser treats the provider as another site.
@@ -116,6 +134,33 @@ export class OpenIdProvider {
     this.#configure();
   }
 
+  /**
+   * Sends a back-channel logout for one session, or without `sid` for all. Throws unless the chat accepts it.
+   * @type {(page: string, providerId: number, login: string | undefined, sid?: string) => Promise<void>}
+   */
+  async logOut(page, providerId, login, sid) {
+    this.#logoutUrl = `${page.replace(/\/$/, "")}/api/v1/providers/${providerId}/backchannel-logout`;
+    this.#configure();
+    await (await this.#provider.Client.find(this.clientId)).backchannelLogout(login, sid);
+  }
+
+  /** A JWT with these claims, after `alterToken`. @param {Json} claims */
+  sign(claims, header = { alg: this.#options.algorithm, kid: this.#keyId }) {
+    const token = { header, claims, key: this.#key };
+    this.alterToken?.(token);
+    const signed = [token.header, token.claims]
+      .map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"))
+      .join(".");
+    const { alg } = token.header;
+    if (alg === "none") return `${signed}.`;
+    const digest = alg.startsWith("Ed") ? null : `sha${alg.slice(2)}`;
+    const signature =
+      alg === "HS256"
+        ? createHmac(digest, this.clientSecret).update(signed).digest()
+        : sign(digest, Buffer.from(signed), { key: token.key, dsaEncoding: "ieee-p1363" });
+    return `${signed}.${signature.toString("base64url")}`;
+  }
+
   /** Leaves requests to an endpoint unanswered until `behave`. @param {Endpoint} endpoint */
   hang(endpoint) {
     this.#held.set(endpoint, []);
@@ -130,6 +175,8 @@ export class OpenIdProvider {
   behave() {
     this.alterToken = undefined;
     this.alterAnswer = {};
+    this.intercept = undefined;
+    this.down = false;
     this.clockSeconds = 0;
     for (const release of [...this.#held.values()].flat()) release();
     this.#held.clear();
@@ -175,15 +222,24 @@ export class OpenIdProvider {
   #configure() {
     // Cookies ignore ports, so two providers need different names.
     const cookie = (/** @type {string} */ name) => `${name}_${new URL(this.issuer).port}`;
+    const { algorithm, refreshTokens, client } = this.#options;
     this.#provider = new Provider(this.issuer, {
       clients: [
         {
           client_id: this.clientId,
           client_secret: this.clientSecret,
           redirect_uris: this.#redirects,
-          id_token_signed_response_alg: this.#options.algorithm,
+          id_token_signed_response_alg: algorithm,
+          grant_types: ["authorization_code", ...(refreshTokens ? ["refresh_token"] : [])],
+          backchannel_logout_uri: this.#logoutUrl,
+          backchannel_logout_session_required: true,
+          ...client,
         },
       ],
+      scopes: ["openid", ...(refreshTokens ? ["offline_access"] : [])],
+      rotateRefreshToken: true,
+      enabledJWA: { idTokenSigningAlgValues: [algorithm], userinfoSigningAlgValues: [algorithm] },
+      httpOptions: () => ({ signal: AbortSignal.timeout(60_000) }),
       jwks: { keys: [{ ...this.#key.export({ format: "jwk" }), kid: this.#keyId }] },
       claims: {
         email: ["email", "email_verified", "xms_edov", "hd"],
@@ -202,10 +258,24 @@ export class OpenIdProvider {
         keys: [this.clientSecret],
         names: { session: cookie("session"), interaction: cookie("interaction"), resume: cookie("resume") },
       },
-      features: { devInteractions: { enabled: false } },
+      features: {
+        devInteractions: { enabled: false },
+        backchannelLogout: { enabled: true },
+        jwtUserinfo: { enabled: true },
+      },
       pkce: { required: () => true },
-      ttl: { AccessToken: 600, Grant: 3600, IdToken: 600, Interaction: 600, Session: 3600 },
-      findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ ...this.accounts[sub], sub }) }),
+      ttl: {
+        AccessToken: 600,
+        Grant: 3600,
+        IdToken: 600,
+        Interaction: 600,
+        RefreshToken: 3600,
+        Session: 3600,
+      },
+      findAccount: (_, sub) =>
+        this.disabled.has(sub)
+          ? undefined
+          : { accountId: sub, claims: () => ({ ...this.accounts[sub], sub }) },
       renderError: (context, error) => {
         context.body = error;
       },
@@ -215,7 +285,12 @@ export class OpenIdProvider {
       const endpoint = ENDPOINTS[context.path];
       if (endpoint === "token" && context.body?.id_token) {
         context.body.id_token = this.#signAgain(context.body.id_token);
-        this.issued.push(context.oidc.params.code, context.body.id_token, context.body.access_token);
+        const { id_token, access_token, refresh_token } = context.body;
+        this.issued.push(
+          ...[context.oidc.params.code, id_token, access_token, refresh_token].filter(Boolean),
+        );
+        const code = context.oidc.entities.AuthorizationCode;
+        if (code) this.sids[code.accountId] = code.sid;
       }
       const alter = this.alterAnswer[endpoint];
       if (alter === undefined) return;
@@ -233,23 +308,28 @@ export class OpenIdProvider {
     const endpoint = ENDPOINTS[pathname];
     if (endpoint !== undefined) this.requests.push(endpoint);
     if (this.#held.has(endpoint)) await new Promise((release) => this.#held.get(endpoint).push(release));
+    if (this.down) return request.socket.destroy();
+    if (this.intercept?.(request, response)) return;
     // Only for the gateway: a browser would take the provider's cookies for expired by this date.
     if (pathname.startsWith("/.well-known/")) {
       response.setHeader("date", new Date(Date.now() + this.clockSeconds * 1000).toUTCString());
     }
     if (!pathname.startsWith("/interaction/")) return this.#handle(request, response);
-    if (request.method === "GET") return response.setHeader("content-type", "text/html").end(LOGIN_PAGE);
     await this.#finishLogin(request, response).catch((error) => response.writeHead(400).end(String(error)));
   }
 
   /** @type {http.RequestListener} */
   async #finishLogin(request, response) {
+    const { params, prompt, session } = await this.#provider.interactionDetails(request, response);
+    // A person who is signed in at the provider consents without a form.
+    if (request.method === "GET" && prompt.name === "login") {
+      return response.setHeader("content-type", "text/html").end(LOGIN_PAGE);
+    }
     const form = new URLSearchParams(await text(request));
-    const accountId = form.get("login");
-    if (form.has("deny") || !Object.hasOwn(this.accounts, accountId)) {
+    const accountId = form.get("login") ?? session?.accountId;
+    if (form.has("deny") || !Object.hasOwn(this.accounts, accountId) || this.disabled.has(accountId)) {
       return this.#provider.interactionFinished(request, response, { error: "access_denied" });
     }
-    const { params } = await this.#provider.interactionDetails(request, response);
     const grant = new this.#provider.Grant({ accountId, clientId: this.clientId });
     grant.addOIDCScope(params.scope);
     const result = { login: { accountId }, consent: { grantId: await grant.save() } };
@@ -261,16 +341,6 @@ export class OpenIdProvider {
     if (this.alterToken === undefined && this.clockSeconds === 0) return original;
     const [header, claims] = original.split(".", 2).map((part) => JSON.parse(Buffer.from(part, "base64url")));
     for (const time of ["iat", "exp", "auth_time"]) if (time in claims) claims[time] += this.clockSeconds;
-    const token = { header, claims, key: this.#key };
-    this.alterToken?.(token);
-    const signed = [token.header, token.claims]
-      .map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"))
-      .join(".");
-    if (token.header.alg === "none") return `${signed}.`;
-    const signature =
-      token.header.alg === "HS256"
-        ? createHmac("sha256", this.clientSecret).update(signed).digest()
-        : sign("sha256", Buffer.from(signed), { key: token.key, dsaEncoding: "ieee-p1363" });
-    return `${signed}.${signature.toString("base64url")}`;
+    return this.sign(claims, header);
   }
 }

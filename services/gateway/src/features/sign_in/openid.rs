@@ -8,6 +8,11 @@ pub(super) mod diagnosis;
 pub(super) mod discovery;
 mod exchange;
 mod id_token;
+mod jwt;
+mod logout;
+pub(super) mod refresh;
+mod token_endpoint;
+mod userinfo;
 
 use std::time::Duration;
 
@@ -19,7 +24,7 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use ops::clock::now_ms;
 use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
-use proto::v1::{ConfirmSession, Nonce, Proof, Provider, SignInMethod};
+use proto::v1::{ConfirmSession, Nonce, OpenIdProvider, Proof, Provider, SignInMethod};
 use reqwest::Url;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -37,7 +42,9 @@ use crate::shared::extract::{JsonBody, Params, TrustedOrigin, path_id};
 use crate::shared::limits::sign_in::{CLOCK_LEEWAY, FLOWS_PER_BROWSER_MAX, REDIRECT_FOR};
 use crate::shared::proxies::ClientAddress;
 use crate::shared::state::SharedState;
-use frames::ErrorCode::{self, ConfirmationNeeded, Forbidden, ProviderFailed, Unauthenticated};
+use frames::ErrorCode::{
+    self, BadRequest, ConfirmationNeeded, Forbidden, ProviderFailed, Unauthenticated,
+};
 use frames::ids::{Cid, UserId};
 use frames::{ProviderProblem, RedirectAnswer, RedirectPurpose, StartRedirect};
 
@@ -45,6 +52,14 @@ use exchange::{Secrets, Vouched};
 
 /// Each flow has a cookie of its own, so that two tabs do not end each other's.
 const FLOW_COOKIE: &str = "chatterbox_flow_";
+
+/// The errors in a redirect that a request for offline access may have caused.
+const OFFLINE_DENIALS: [&str; 4] = [
+    "invalid_scope",
+    "invalid_request",
+    "unauthorized_client",
+    "consent_required",
+];
 
 pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
 where
@@ -56,6 +71,11 @@ where
             |op| op.fails(&[Unauthenticated, Forbidden, ConfirmationNeeded, ProviderFailed]);
         get "/api/v1/sign-in/callback" => callback, "endRedirect", "Where a provider sends the browser back to",
             |op| op.responds(303, "To the page, with the result in its parameter `sign_in`", &[]);
+        post "/api/v1/providers/{id}/backchannel-logout" => logout::receive,
+            "backchannelLogout", "Receives the form field `logout_token` from an OpenID Connect provider",
+            |op| op.takes("application/x-www-form-urlencoded")
+                .responds(200, "The sessions are revoked", &[])
+                .fails(&[BadRequest, ErrorCode::TooLarge, ErrorCode::Behind, ErrorCode::NoQuorum]);
     }
 }
 
@@ -72,6 +92,9 @@ struct Flow {
     caller: Option<(UserId, [u8; 32])>,
     secrets: Secrets,
     started_ms: u64,
+    /// The flow asks for a refresh token.
+    #[serde(default)]
+    offline: bool,
 }
 
 impl Content for Flow {
@@ -91,8 +114,12 @@ struct Answer {
     error: Option<String>,
 }
 
-/// The value of `?sign_in=`, and the cookies to set.
-type Ending = (&'static str, Vec<HeaderValue>);
+/// Where the browser goes next, and the cookies to set.
+type Next = (String, Vec<HeaderValue>);
+
+fn result_url(page: &Url, result: &str) -> String {
+    format!("{page}?sign_in={result}")
+}
 
 fn cookie_name(state: &str) -> String {
     let begin = state.chars().filter(char::is_ascii_alphanumeric).take(8);
@@ -131,12 +158,6 @@ async fn start(
         }
         caller = Some((identity.user.id, identity.token_hash));
     }
-    let endpoints = state.clients.ask(provider, async |client| {
-        discovery::endpoints(&client, settings).await
-    });
-    let endpoints = endpoints
-        .await
-        .map_err(|trouble| trouble.into_error(provider))?;
     let flow = Flow {
         provider: provider.id,
         version: provider.version,
@@ -144,20 +165,11 @@ async fn start(
         caller,
         secrets: Secrets::random(),
         started_ms: now_ms(),
+        offline: purpose != RedirectPurpose::Confirm && provider.sync_minutes() > 0,
     };
-    let mut url =
-        exchange::authorization_url(&endpoints, settings, &redirect_url(&page), &flow.secrets);
-    if purpose != RedirectPurpose::SignIn {
-        // A session at the provider must not answer for the person. Google knows no `login`.
-        let prompt = if claims::is_google(settings) {
-            "select_account"
-        } else {
-            "login"
-        };
-        url.query_pairs_mut()
-            .append_pair("prompt", prompt)
-            .append_pair("max_age", "0");
-    }
+    let (url, cookie) = state
+        .begin_flow(&flow, provider, settings, &page, &headers)
+        .await?;
     // Browsers send the oldest cookies first.
     let earlier: Vec<&str> = cookies::names(&headers)
         .filter(|name| name.starts_with(FLOW_COOKIE))
@@ -166,15 +178,8 @@ async fn start(
     let removals = surplus
         .iter()
         .filter_map(|name| cookies::removal(name, &headers));
-    let sealed = state.key().await?.seal(&flow)?;
-    let cookie = cookies::lasting(
-        &cookie_name(&flow.secrets.state),
-        &sealed,
-        REDIRECT_FOR,
-        &headers,
-    );
     Ok(with_cookies(
-        Json(RedirectAnswer { url: url.into() }),
+        Json(RedirectAnswer { url }),
         cookie.into_iter().chain(removals),
     ))
 }
@@ -191,9 +196,10 @@ async fn callback(
         headers.insert("x-forwarded-proto", HeaderValue::from_static("https"));
     }
     let ended = Box::pin(state.end_flow(&answer, &page, client, &headers)).await;
-    let (result, mut cookies) = ended.unwrap_or_else(|error| (result_of(&error), Vec::new()));
+    let (url, mut cookies) =
+        ended.unwrap_or_else(|error| (result_url(&page, result_of(&error)), Vec::new()));
     cookies.extend(cookies::removal(&cookie_name(&answer.state), &headers));
-    Ok(with_cookies(Redirect::to(&format!("{page}?sign_in={result}")), cookies).into_response())
+    Ok(with_cookies(Redirect::to(&url), cookies).into_response())
 }
 
 fn no_public_url() -> Error {
@@ -203,6 +209,7 @@ fn no_public_url() -> Error {
 fn result_of(error: &Error) -> &'static str {
     match error.code {
         _ if error.is_temporary() => "unavailable",
+        ErrorCode::ProviderFailed => "unreachable",
         ErrorCode::NotAdmitted => "not_admitted",
         ErrorCode::LinkNeeded => "link_needed",
         ErrorCode::NameTaken => "taken",
@@ -211,15 +218,54 @@ fn result_of(error: &Error) -> &'static str {
 }
 
 impl SignIn {
+    async fn begin_flow(
+        &self,
+        flow: &Flow,
+        provider: &Provider,
+        settings: &OpenIdProvider,
+        page: &Url,
+        headers: &HeaderMap,
+    ) -> Result<Next, Error> {
+        let endpoints = self.clients.ask(provider, async |client| {
+            discovery::endpoints(&client, settings).await
+        });
+        let endpoints = endpoints
+            .await
+            .map_err(|trouble| trouble.into_error(provider))?;
+        // To link or confirm, a session at the provider must not answer for the person.
+        let prompt = match flow.purpose {
+            RedirectPurpose::SignIn => None,
+            // Google knows no `login`.
+            _ if claims::is_google(settings) => Some("select_account"),
+            _ => Some("login"),
+        };
+        let (redirect, secrets) = (redirect_url(page), &flow.secrets);
+        let mut url = exchange::authorization_url(
+            &endpoints,
+            settings,
+            &redirect,
+            secrets,
+            prompt,
+            flow.offline,
+        );
+        if prompt.is_some() {
+            url.query_pairs_mut().append_pair("max_age", "0");
+        }
+        let sealed = self.key().await?.seal(flow)?;
+        let cookie = cookies::lasting(&cookie_name(&secrets.state), &sealed, REDIRECT_FOR, headers);
+        Ok((url.into(), Vec::from_iter(cookie)))
+    }
+
     async fn end_flow(
         &self,
         answer: &Answer,
         page: &Url,
         client: ClientAddress,
         headers: &HeaderMap,
-    ) -> Result<Ending, Error> {
+    ) -> Result<Next, Error> {
+        let end = |result: &str| (result_url(page, result), Vec::new());
         let Some(sealed) = cookies::value(headers, &cookie_name(&answer.state)) else {
-            return Ok(("expired", Vec::new()));
+            return Ok(end("expired"));
         };
         let (key, setup) = tokio::try_join!(self.key(), self.setup())?;
         let opened = key
@@ -243,48 +289,50 @@ impl SignIn {
                 ProviderProblem::IssuerDiffers,
                 "the redirect names another issuer",
             )),
+            (Some(error), _) if flow.offline && OFFLINE_DENIALS.contains(&error.as_str()) => {
+                Err(Trouble::new(ProviderProblem::NoRefreshToken, error))
+            }
             (Some(error), _) => Err(exchange::refusal_in_redirect(error)),
             (None, _) => {
-                let (redirect, secrets) = (redirect_url(page), &flow.secrets);
+                let (redirect, flow) = (redirect_url(page), &flow);
                 let redeem = async |client: std::sync::Arc<_>| {
-                    exchange::redeem(
-                        &client,
-                        provider,
-                        settings,
-                        &redirect,
-                        secrets,
-                        &answer.code,
-                    )
-                    .await
+                    exchange::redeem(&client, provider, settings, &redirect, flow, &answer.code)
+                        .await
                 };
                 self.clients.ask(provider, redeem).await
             }
         };
         let vouched = match vouched {
             Ok(vouched) => vouched,
-            Err(trouble) => {
-                return Ok((
-                    self.fail_flow(&flow, provider, trouble, client).await,
-                    Vec::new(),
-                ));
+            // A client that is not allowed offline access still signs people in, without rechecks.
+            Err(trouble) if trouble.problem == ProviderProblem::NoRefreshToken => {
+                let retry = Flow {
+                    offline: false,
+                    secrets: Secrets::random(),
+                    ..flow
+                };
+                return self
+                    .begin_flow(&retry, provider, settings, page, headers)
+                    .await;
             }
+            Err(trouble) => return Ok(end(self.fail_flow(&flow, provider, trouble, client).await)),
         };
         match (flow.purpose, flow.caller) {
             (RedirectPurpose::Link, Some(_)) => {
                 self.admit(provider, &vouched.person, Occasion::Link, flow.caller)
                     .await?;
-                Ok(("linked", Vec::new()))
+                Ok(end("linked"))
             }
             (RedirectPurpose::Confirm, Some(caller)) => {
                 let is_recent = |at_ms| at_ms + CLOCK_LEEWAY.as_millis() as u64 >= flow.started_ms;
                 let is_recent = vouched.authenticated_ms.map(is_recent);
-                Ok((
-                    self.confirm_by(provider, &vouched, is_recent, caller, nonce)
-                        .await?,
-                    Vec::new(),
-                ))
+                let confirmed = self.confirm_by(provider, &vouched, is_recent, caller, nonce);
+                Ok(end(confirmed.await?))
             }
-            _ => self.sign_in_by(provider, &vouched, nonce, headers).await,
+            _ => {
+                self.sign_in_by(provider, &vouched, nonce, page, headers)
+                    .await
+            }
         }
     }
 
@@ -324,22 +372,30 @@ impl SignIn {
         provider: &Provider,
         vouched: &Vouched,
         nonce: Nonce,
+        page: &Url,
         headers: &HeaderMap,
-    ) -> Result<Ending, Error> {
+    ) -> Result<Next, Error> {
         let user = self
             .admit(provider, &vouched.person, Occasion::SignIn, None)
             .await?;
         let by = FirstFactor::Provider(provider.id);
+        let provider_session = vouched.provider_session;
         let proof = Proof {
+            provider_session: provider_session.map(Vec::from).unwrap_or_default(),
             nonces: vec![nonce],
             ..by.into()
         };
         let new = NewSession::new(Cid(Uuid::now_v7()), None, headers)?;
         match self.start_session(&new, user, proof).await {
-            Ok(signed_in) => Ok(("signed_in", signed_in.1)),
+            Ok(signed_in) => Ok((result_url(page, "signed_in"), signed_in.1)),
             Err(error) if error.code == ErrorCode::SecondFactorNeeded => {
-                let cookie = self.pending_cookie(Pending { user, by }, headers).await?;
-                Ok(("second_factor", Vec::from_iter(cookie)))
+                let pending = Pending {
+                    user,
+                    by,
+                    provider_session,
+                };
+                let cookie = self.pending_cookie(pending, headers).await?;
+                Ok((result_url(page, "second_factor"), Vec::from_iter(cookie)))
             }
             Err(error) => Err(error),
         }

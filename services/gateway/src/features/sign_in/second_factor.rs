@@ -88,6 +88,7 @@ async fn complete(
         .verify_factor(&account, factor, purpose, &headers)
         .await?;
     proof.first = Proof::from(pending.by).first;
+    proof.provider_session = pending.provider_session.map(Vec::from).unwrap_or_default();
     proof.nonces.push(nonce);
     state.start_session(&new, pending.user, proof).await
 }

@@ -28,6 +28,9 @@ pub(super) type SignedIn = WithCookies<Json<MeAnswer>>;
 pub(super) struct Pending {
     pub(super) user: UserId,
     pub(super) by: FirstFactor,
+    /// SHA-256 of the ID token's `sid`, for back-channel logout.
+    #[serde(default)]
+    pub(super) provider_session: Option<[u8; 32]>,
 }
 
 #[derive(Clone, Copy, Serialize, Deserialize)]

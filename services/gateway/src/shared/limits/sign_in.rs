@@ -34,6 +34,14 @@ pub(crate) const PROVIDER_ANSWER_BYTES_MAX: usize = 1024 * 1024;
 pub(crate) const PUBLISHED_KEPT_FOR: Duration = Duration::from_secs(10 * 60);
 /// Between two fetches of the keys that tokens with an unknown signature cause.
 pub(crate) const KEYS_FETCHED_AFTER: Duration = Duration::from_secs(60);
+/// Redirects within a provider that the test of its settings follows.
+pub(crate) const PROVIDER_REDIRECTS_MAX: usize = 5;
+/// One use of a refresh token. It is long, because giving up loses the token if the provider rotates it.
+pub(crate) const REFRESH_TIMEOUT: Duration = Duration::from_secs(20);
+/// The body of a back-channel logout request.
+pub(crate) const LOGOUT_BYTES_MAX: usize = 16 * 1024;
+/// Leaves time for a provider's retries. The state machine remembers a nonce for a day at most.
+pub(crate) const LOGOUT_TOKEN_VALID_FOR: Duration = Duration::from_secs(60 * 60);
 
 /// Parentheses within each other in an LDAP filter.
 pub(crate) const FILTER_DEPTH_MAX: usize = 20;
@@ -46,8 +54,8 @@ pub(crate) const DIRECTORY_READ_TIMEOUT: Duration = Duration::from_secs(5 * 60);
 pub(crate) const COMPARISON_PACE: Pace = Pace {
     find_pause: Duration::from_millis(100),
     parallel_max: 4,
-    // An attempt that is cancelled has kept its changes, so the next one has fewer to make.
-    timeout: Duration::from_secs(15 * 60),
+    // Enough to recheck 10,000 people at an OpenID Connect provider.
+    timeout: Duration::from_secs(2 * 60 * 60),
     retry_pause_min: Duration::from_secs(10),
     retry_pause_max: Duration::from_secs(10 * 60),
 };

@@ -1,9 +1,10 @@
 //! What a provider publishes: its endpoints and its keys, and how requests to it are sent.
 
 use std::sync::Arc;
-use std::time::SystemTime;
+use std::sync::atomic::AtomicBool;
+use std::time::{Duration, SystemTime};
 
-use jsonwebtoken::jwk::Jwk;
+use jsonwebtoken::jwk::{AlgorithmParameters, Jwk, PublicKeyUse};
 use proto::v1::OpenIdProvider;
 use reqwest::header::{ACCEPT, DATE, HeaderMap};
 use reqwest::{RequestBuilder, StatusCode, Url};
@@ -18,16 +19,61 @@ use crate::shared::limits::sign_in::{
 };
 use frames::ProviderProblem;
 
+pub(super) const JSON: &str = "application/json";
+
 #[derive(Debug)]
 pub(in crate::features::sign_in) struct Endpoints {
     pub(super) authorization: Url,
     pub(super) token: Url,
     pub(super) userinfo: Option<Url>,
     keys: Url,
-    /// Otherwise the secret goes into the form.
+    /// The listed places for the client secret: the header, the form.
     pub(super) takes_basic: bool,
+    pub(super) takes_form: bool,
+    pub(super) offline: Offline,
     /// Seconds by which the provider's clock was ahead, if its answer has a date.
     pub(super) ahead_s: Option<i64>,
+}
+
+/// How a sign-in asks for a refresh token that outlives the session at the provider.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Offline {
+    /// `offline_access` with `prompt=consent`: OpenID Connect Core, section 11.
+    ScopeAndConsent,
+    /// Entra ID needs no `prompt=consent`, which stops people in tenants where only admins may consent.
+    Scope,
+    /// Google has `access_type=offline` instead of the scope.
+    AccessType,
+    /// The scope is not listed, and an unknown scope may end on the provider's error page. The provider
+    /// may send a refresh token anyway.
+    NotOffered { lists_refresh_grant: bool },
+}
+
+impl Offline {
+    fn of(settings: &OpenIdProvider, metadata: &Value) -> Self {
+        let is_configured = settings
+            .scopes
+            .split(' ')
+            .any(|one| one == "offline_access");
+        if super::claims::is_google(settings) {
+            Self::AccessType
+        } else if metadata["cloud_instance_name"].is_string() {
+            Self::Scope
+        } else if is_configured || lists(&metadata["scopes_supported"], "offline_access") {
+            Self::ScopeAndConsent
+        } else {
+            let lists_refresh_grant = lists(&metadata["grant_types_supported"], "refresh_token");
+            Self::NotOffered {
+                lists_refresh_grant,
+            }
+        }
+    }
+}
+
+fn lists(array: &Value, wanted: &str) -> bool {
+    array
+        .as_array()
+        .is_some_and(|all| all.iter().any(|one| one == wanted))
 }
 
 /// The cache of one provider. Its locks are held during a request, so that a burst makes only one.
@@ -35,6 +81,10 @@ pub(in crate::features::sign_in) struct Endpoints {
 pub(in crate::features::sign_in) struct Published {
     endpoints: Mutex<Option<(Instant, Arc<Endpoints>)>>,
     keys: Mutex<Keys>,
+    /// The last successful token request had the client secret in the form.
+    pub(super) form_has_worked: AtomicBool,
+    /// Userinfo has had the groups claim for someone, so that claim is not confined to ID tokens.
+    pub(super) userinfo_has_groups: AtomicBool,
 }
 
 #[derive(Debug, Default)]
@@ -49,17 +99,48 @@ pub(super) struct Fetched {
     pub(super) headers: HeaderMap,
     /// `Null` if it is not JSON.
     pub(super) body: Value,
+    pub(super) bytes: Vec<u8>,
+}
+
+impl Fetched {
+    /// The OAuth error code; empty if there is none.
+    pub(super) fn error(&self) -> &str {
+        self.body["error"].as_str().unwrap_or_default()
+    }
+
+    pub(super) fn is_transient(&self) -> bool {
+        self.status.is_server_error() || matches!(self.status.as_u16(), 408 | 429)
+    }
+
+    /// Whether the status is one with which OAuth rejects a token.
+    pub(super) const fn is_rejection(&self) -> bool {
+        matches!(self.status.as_u16(), 400 | 401 | 403)
+    }
+
+    pub(super) fn unexpected(&self, endpoint: &str) -> Trouble {
+        let problem = match self.is_transient() {
+            true => ProviderProblem::Unreachable,
+            false => ProviderProblem::BadAnswer,
+        };
+        Trouble::new(problem, format!("{endpoint} answers {}", self.status))
+    }
 }
 
 pub(super) async fn fetch(request: RequestBuilder) -> Result<Fetched, Trouble> {
+    fetch_as(request, JSON, PROVIDER_REQUEST_TIMEOUT).await
+}
+
+pub(super) async fn fetch_as(
+    request: RequestBuilder,
+    media_type: &str,
+    timeout: Duration,
+) -> Result<Fetched, Trouble> {
     // The address may contain a code.
     let failed = |error: reqwest::Error| match error.is_timeout() {
         true => Trouble::timeout(),
         false => Trouble::of_connection(&error.without_url()),
     };
-    let request = request
-        .header(ACCEPT, "application/json")
-        .timeout(PROVIDER_REQUEST_TIMEOUT);
+    let request = request.header(ACCEPT, media_type).timeout(timeout);
     let mut response = request.send().await.map_err(failed)?;
     let mut bytes = Vec::new();
     while let Some(chunk) = response.chunk().await.map_err(failed)? {
@@ -74,6 +155,7 @@ pub(super) async fn fetch(request: RequestBuilder) -> Result<Fetched, Trouble> {
         status: response.status(),
         headers: std::mem::take(response.headers_mut()),
         body: serde_json::from_slice(&bytes).unwrap_or_default(),
+        bytes,
     })
 }
 
@@ -82,11 +164,7 @@ async fn fetch_document(client: &Client, url: &Url) -> Result<Fetched, Trouble> 
     match (fetched.status, fetched.body.is_object()) {
         (StatusCode::OK, true) => Ok(fetched),
         (StatusCode::OK, false) => Err(Trouble::bad_answer(format!("{url} is not JSON"))),
-        (status, _) if status.is_server_error() => Err(Trouble::new(
-            ProviderProblem::Unreachable,
-            format!("{url} answers {status}"),
-        )),
-        (status, _) => Err(Trouble::bad_answer(format!("{url} answers {status}"))),
+        _ => Err(fetched.unexpected(url.as_str())),
     }
 }
 
@@ -121,7 +199,7 @@ pub(super) async fn endpoints(
     let required = |name: &str| {
         optional(name).ok_or_else(|| Trouble::bad_answer(format!("{url} lacks {name}")))
     };
-    let methods = body["token_endpoint_auth_methods_supported"].as_array();
+    let methods = &body["token_endpoint_auth_methods_supported"];
     let date = headers
         .get(DATE)
         .and_then(|date| httpdate::parse_http_date(date.to_str().ok()?).ok());
@@ -130,7 +208,9 @@ pub(super) async fn endpoints(
         token: required("token_endpoint")?,
         keys: required("jwks_uri")?,
         userinfo: optional("userinfo_endpoint"),
-        takes_basic: methods.is_none_or(|all| all.iter().any(|one| one == "client_secret_basic")),
+        takes_basic: !methods.is_array() || lists(methods, "client_secret_basic"),
+        takes_form: lists(methods, "client_secret_post"),
+        offline: Offline::of(settings, &body),
         ahead_s: date.and_then(|date| {
             // A cache on the way keeps the date of the first answer.
             let age = headers
@@ -165,7 +245,16 @@ pub(super) async fn keys(
     // A key of an unknown kind must not hide the others.
     let listed = body["keys"].as_array().into_iter().flatten();
     let known = listed.filter_map(|key| serde_json::from_value(key.clone()).ok());
-    let known: Arc<[Jwk]> = known.filter(super::id_token::is_for_signatures).collect();
+    let known: Arc<[Jwk]> = known.filter(is_for_signatures).collect();
     keys.known = Some((Instant::now(), Arc::clone(&known)));
     Ok(known)
+}
+
+const fn is_for_signatures(key: &Jwk) -> bool {
+    use AlgorithmParameters::{EllipticCurve, OctetKeyPair, RSA};
+    matches!(key.algorithm, RSA(_) | EllipticCurve(_) | OctetKeyPair(_))
+        && matches!(
+            key.common.public_key_use,
+            None | Some(PublicKeyUse::Signature)
+        )
 }

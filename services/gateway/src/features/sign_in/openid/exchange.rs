@@ -2,29 +2,19 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use proto::v1::{OpenIdProvider, Provider};
 use reqwest::{StatusCode, Url};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use sha2::{Digest as _, Sha256};
 
-use super::claims;
-use super::discovery::{self, Endpoints, Fetched, fetch};
-use super::id_token::{self, Tokens};
+use super::discovery::{self, Endpoints, Fetched, Offline};
+use super::{Flow, claims, id_token, logout, refresh, token_endpoint, userinfo};
 use crate::features::sign_in::admission::Person;
 use crate::features::sign_in::clients::Client;
 use crate::features::sign_in::trouble::Trouble;
 use crate::shared::auth::Token;
+use crate::shared::limits::sign_in::PROVIDER_REQUEST_TIMEOUT;
 use frames::ProviderProblem;
-
-/// What RFC 6749, section 2.3.1, has encoded in the header. Providers that do not decode it still get
-/// usual secrets unchanged.
-const RESERVED: &AsciiSet = &NON_ALPHANUMERIC
-    .remove(b'-')
-    .remove(b'_')
-    .remove(b'.')
-    .remove(b'~');
 
 /// The random values of one flow.
 #[derive(Serialize, Deserialize)]
@@ -49,20 +39,43 @@ pub(super) struct Vouched {
     pub(super) person: Person,
     /// When the provider last asked the person, if it says so.
     pub(super) authenticated_ms: Option<u64>,
+    pub(super) provider_session: Option<[u8; 32]>,
 }
 
+/// `offline`: asks for a refresh token, if the provider has a way to.
 pub(super) fn authorization_url(
     endpoints: &Endpoints,
     settings: &OpenIdProvider,
     redirect: &str,
     secrets: &Secrets,
+    prompt: Option<&str>,
+    offline: bool,
 ) -> Url {
     let mut url = endpoints.authorization.clone();
+    let mut scopes: Vec<&str> = settings.scopes.split(' ').collect();
+    scopes.retain(|scope| *scope != "offline_access");
+    let mut prompts = Vec::from_iter(prompt);
+    match offline.then_some(endpoints.offline) {
+        Some(Offline::ScopeAndConsent) => {
+            scopes.push("offline_access");
+            prompts.push("consent");
+        }
+        Some(Offline::Scope) => scopes.push("offline_access"),
+        Some(Offline::AccessType) => {
+            url.query_pairs_mut().append_pair("access_type", "offline");
+            prompts.push("consent");
+        }
+        Some(Offline::NotOffered { .. }) | None => {}
+    }
+    if !prompts.is_empty() {
+        url.query_pairs_mut()
+            .append_pair("prompt", &prompts.join(" "));
+    }
     url.query_pairs_mut().extend_pairs([
         ("response_type", "code"),
         ("client_id", &settings.client_id),
         ("redirect_uri", redirect),
-        ("scope", &settings.scopes),
+        ("scope", &scopes.join(" ")),
         ("state", &secrets.state),
         ("nonce", &secrets.nonce),
         (
@@ -74,16 +87,17 @@ pub(super) fn authorization_url(
     url
 }
 
-/// A visitor can write the parameter `error`, so only a code gets into the audit log.
-pub(super) fn refusal_in_redirect(error: &str) -> Trouble {
-    let is_code = error.len() <= 40
+/// Only a code gets into the logs: other text may come from a visitor, or quote a token.
+pub(super) fn error_code(error: &str) -> &str {
+    let is_code = (1..=40).contains(&error.len())
         && error
             .bytes()
             .all(|byte| byte.is_ascii_lowercase() || byte == b'_');
-    Trouble::new(
-        ProviderProblem::RequestRefused,
-        if is_code { error } else { "an unknown error" },
-    )
+    if is_code { error } else { "an unknown error" }
+}
+
+pub(super) fn refusal_in_redirect(error: &str) -> Trouble {
+    Trouble::new(ProviderProblem::RequestRefused, error_code(error))
 }
 
 pub(super) async fn request_tokens(
@@ -94,94 +108,75 @@ pub(super) async fn request_tokens(
     secrets: &Secrets,
     code: &str,
 ) -> Result<Fetched, Trouble> {
-    let mut form = vec![
+    let grant = [
         ("grant_type", "authorization_code"),
         ("code", code),
         ("redirect_uri", redirect),
-        ("code_verifier", &secrets.verifier),
+        ("code_verifier", secrets.verifier.as_str()),
     ];
-    let (id, secret) = (&settings.client_id, &settings.client_secret);
-    let mut request = client.outgoing.post(&endpoints.token)?;
-    if secret.is_empty() {
-        form.push(("client_id", id));
-    } else if endpoints.takes_basic {
-        request = request.basic_auth(
-            utf8_percent_encode(id, RESERVED),
-            Some(utf8_percent_encode(secret, RESERVED)),
-        );
-    } else {
-        form.extend([("client_id", id.as_str()), ("client_secret", secret)]);
-    }
-    let fetched = fetch(request.form(&form)).await?;
-    let error = fetched.body["error"].as_str().unwrap_or_default();
-    if fetched.status == StatusCode::UNAUTHORIZED
-        || matches!(error, "invalid_client" | "unauthorized_client")
-    {
-        return Err(Trouble::new(ProviderProblem::ClientRefused, error));
-    }
-    if fetched.status.is_server_error() {
-        let detail = format!("the token endpoint answers {}", fetched.status);
-        return Err(Trouble::new(ProviderProblem::Unreachable, detail));
-    }
-    Ok(fetched)
+    token_endpoint::request(
+        client,
+        endpoints,
+        settings,
+        &grant,
+        PROVIDER_REQUEST_TIMEOUT,
+    )
+    .await
 }
 
+/// The problem `NoRefreshToken`: the flow may succeed without offline access.
 pub(super) async fn redeem(
     client: &Client,
     provider: &Provider,
     settings: &OpenIdProvider,
     redirect: &str,
-    secrets: &Secrets,
+    flow: &Flow,
     code: &str,
 ) -> Result<Vouched, Trouble> {
     let endpoints = discovery::endpoints(client, settings).await?;
     let Fetched { status, body, .. } =
-        request_tokens(client, &endpoints, settings, redirect, secrets, code).await?;
+        request_tokens(client, &endpoints, settings, redirect, &flow.secrets, code).await?;
     let (Some(id), StatusCode::OK) = (body["id_token"].as_str(), status) else {
         let error = body["error"].as_str().unwrap_or("no ID token");
-        return Err(Trouble::bad_answer(format!(
-            "the token endpoint answers {status}: {error}"
-        )));
+        let problem = match error {
+            // Keycloak says `not_allowed` if the person lacks the role `offline_access`.
+            "not_allowed" | "invalid_scope" if flow.offline => ProviderProblem::NoRefreshToken,
+            _ => ProviderProblem::BadAnswer,
+        };
+        return Err(Trouble::new(
+            problem,
+            format!("the token endpoint answers {status}: {error}"),
+        ));
     };
     let access = body["access_token"].as_str().unwrap_or_default();
-    let verify = async |in_doubt| {
-        let keys = discovery::keys(client, &endpoints, in_doubt).await?;
-        id_token::verify(&Tokens { id, access }, &keys, settings, &secrets.nonce)
-    };
-    let token = match verify(false).await {
-        Err(trouble) if trouble.problem == ProviderProblem::NoKeys => verify(true).await?,
-        verified => verified?,
-    };
-    let userinfo = userinfo(client, &endpoints, access).await?;
-    if userinfo.is_object() && userinfo["sub"] != token["sub"] {
+    let token = id_token::verify(client, &endpoints, settings, id, access).await?;
+    token.ensure(
+        token.claims["nonce"] == flow.secrets.nonce,
+        "has another nonce",
+    )?;
+    let subject = token.claims["sub"].as_str().unwrap_or_default();
+    let userinfo = userinfo::read(client, &endpoints, settings, access, subject).await?;
+    let sources = [&token.claims, &userinfo];
+    let mut person = claims::person(provider, settings, sources);
+    if person.name.is_empty() {
+        claims::username(sources).clone_into(&mut person.name);
+    }
+    // A link is permanent, so it must not rest on claims that are missing only this time.
+    let lacks_claims = person.name.is_empty()
+        || (provider.links_by_address && person.address.is_empty())
+        || !claims::settle_domain(provider, sources, &person);
+    if userinfo.is_null() && lacks_claims {
         return Err(Trouble::bad_answer(
-            "userinfo is about another person than the ID token",
+            "userinfo rejects the access token, and the ID token lacks a name or a verified email address",
         ));
     }
-    Ok(Vouched {
-        person: claims::person(provider, settings, [&token, &userinfo]),
-        authenticated_ms: token["auth_time"]
-            .as_u64()
-            .map(|seconds| seconds.min(u64::from(u32::MAX)) * 1000),
-    })
-}
-
-/// Some providers have the claims only here. Others refuse the request, and have them all in the token.
-async fn userinfo(
-    client: &Client,
-    endpoints: &Endpoints,
-    access_token: &str,
-) -> Result<Value, Trouble> {
-    let Some(url) = &endpoints.userinfo else {
-        return Ok(Value::Null);
-    };
-    let fetched = fetch(client.outgoing.get(url)?.bearer_auth(access_token)).await?;
-    match fetched.status {
-        StatusCode::OK => Ok(fetched.body),
-        status if status.is_server_error() => Err(Trouble::new(
-            ProviderProblem::Unreachable,
-            format!("userinfo answers {status}"),
-        )),
-        _ => Ok(Value::Null),
+    // After offline access was denied, a refresh token would expire with the session at the provider.
+    if flow.offline {
+        refresh::usable_token(provider, &body).clone_into(&mut person.refresh_token);
     }
+    Ok(Vouched {
+        person,
+        authenticated_ms: token.time_ms("auth_time"),
+        provider_session: logout::session_hash(&token.claims),
+    })
 }
