@@ -1,5 +1,7 @@
 //! From the markup of Slack, and the links and mentions that Mattermost shares with it, to Markdown.
 
+use proto::names::{inert, slack_id};
+
 use crate::Dialect;
 use crate::emoji::with_emoji;
 use crate::links::link;
@@ -127,7 +129,7 @@ fn with_atoms<'a>(line: &str, atoms: &mut impl Iterator<Item = &'a String>) -> S
 }
 
 /// Code at the beginning of the text, and what follows it.
-fn code(text: &str, dialect: Dialect) -> Option<(String, &str)> {
+pub(crate) fn code(text: &str, dialect: Dialect) -> Option<(String, &str)> {
     let literal = |code: &str| match dialect {
         Dialect::Mrkdwn | Dialect::Plain => unescaped(code),
         Dialect::Markdown => code.to_owned(),
@@ -170,7 +172,7 @@ fn address(text: &str) -> Option<(String, &str)> {
     Some((unescaped(address), text.get(address.len()..)?))
 }
 
-fn tag(text: &str) -> Option<(String, &str)> {
+pub(crate) fn tag(text: &str) -> Option<(String, &str)> {
     let inner = text.strip_prefix('<')?;
     let (tag, after) = inner.split_at(inner.find(['<', '>'])?);
     Some((reference(tag)?, after.strip_prefix('>')?))
@@ -192,6 +194,10 @@ fn reference(tag: &str) -> Option<String> {
             _ if target.contains('^') => label,
             _ => return None,
         },
+        // An unresolved id must not match an account or room that is named like it.
+        sign @ ('@' | '#') if label.is_empty() && slack_id(&target[1..], "UCD").is_some() => {
+            format!("{sign}{}", inert(&target[1..]))
+        }
         '@' if label.is_empty() => target.to_owned(),
         '@' => format!("@{}", label.trim_start_matches('@')),
         '#' if label.is_empty() => target.to_owned(),
@@ -297,6 +303,7 @@ mod tests {
             ("a\n```x &lt; *y*``` b", "a\n```\nx < *y*\n```\n b"),
             ("Error: ```cut off", "Error: \n```\ncut off\n```"),
             ("&amp;lt;", "&lt;"),
+            ("<@U00000001>", "@\u{2063}U00000001"),
             (
                 "<https://a.example/x|Alert *1*>",
                 "[Alert **1**](https://a.example/x)",

@@ -6,12 +6,20 @@
 use proto::names::{SEPARATOR, exact, inert, slack_id};
 use serde_json::Value;
 
-use crate::markup::unescaped;
+use crate::Dialect;
+use crate::markup::{self, unescaped};
 use crate::mrkdwn::escaped;
 use crate::payload::text;
 
 /// The fields whose text is shown. In the others, such as `value` of a button, `<@U1>` is the bot's own data.
-const SHOWN: [&str; 5] = ["text", "pretext", "title", "fallback", "footer"];
+const SHOWN: [&str; 6] = [
+    "author_name",
+    "text",
+    "pretext",
+    "title",
+    "fallback",
+    "footer",
+];
 
 /// Rich text has elements instead of `<…>`: their types, and the fields with their ids.
 const ELEMENTS: [(&str, &str); 2] = [("user", "user_id"), ("channel", "channel_id")];
@@ -101,24 +109,27 @@ fn visit(value: &mut Value, is_field: bool, change: &mut impl FnMut(Part<'_>)) {
 
 /// Replaces the content of each `<target|label>` outside of code, if `content_for` has one for its target.
 fn with_tags(text: &str, mut content_for: impl FnMut(&str, &str) -> Option<String>) -> String {
-    let mut parts = text.split('<');
-    let mut out = parts.next().unwrap_or_default().to_owned();
-    let (all_ticks, mut ticks) = (text.matches('`').count(), out.matches('`').count());
-    for part in parts {
-        let is_code = ticks % 2 == 1 && ticks < all_ticks;
-        let tag = part.split_once('>').filter(|_| !is_code);
-        let changed = tag.and_then(|(tag, after)| {
+    let (mut out, mut rest) = (String::with_capacity(text.len()), text);
+    while let Some((before, from)) = rest.find(['`', '<']).map(|at| rest.split_at(at)) {
+        out.push_str(before);
+        // Uses the converter's parsers, so that both agree on what is code.
+        let parsed = markup::code(from, Dialect::Mrkdwn).or_else(|| markup::tag(from));
+        let (source, after) =
+            from.split_at(parsed.map_or(1, |(_, after)| from.len() - after.len()));
+        rest = after;
+        let changed = source.strip_prefix('<').and_then(|tag| {
+            let tag = tag.strip_suffix('>')?;
             let (target, label) = tag.split_once('|').unwrap_or((tag, ""));
-            Some(format!("{}>{after}", content_for(target, label)?))
+            Some(format!("<{}>", content_for(target, label)?))
         });
         // `cc<@U1>` must not become the email address `cc@Ann`.
-        if changed.is_some() && out.ends_with(|c: char| c.is_alphanumeric() || c == '/') {
+        let word = before.trim_end_matches('_');
+        if changed.is_some() && word.ends_with(|c: char| c.is_alphanumeric() || c == '/') {
             out.push(SEPARATOR);
         }
-        out.push('<');
-        out.push_str(changed.as_deref().unwrap_or(part));
-        ticks += part.matches('`').count();
+        out.push_str(changed.as_deref().unwrap_or(source));
     }
+    out.push_str(rest);
     out
 }
 
@@ -139,6 +150,11 @@ mod tests {
         let mut name_of = |id: &str| Some(names.iter().find(|one| one.0 == id)?.1.to_owned());
         for (sent, shown, returned) in [
             ("cc<@U00000001>s", "cc¦@Ann¦s", "cc<@U00000001>s"),
+            (
+                "it`s\n<@U00000001>\nit`s",
+                "it`s\n@Ann¦\nit`s",
+                "it`s\n<@U00000001>\nit`s",
+            ),
             ("<@U00000002>", "@¦Ann @¦ home", "<@U00000002>"),
             ("<@U00000003>", "@ann@a.example¦", "<@U00000003>"),
             ("<@U00000009>", "@¦U00000009", "<@U00000009>"),
@@ -150,7 +166,7 @@ mod tests {
         ] {
             let mut payload = json!({"text": sent});
             add_names(&mut payload, &mut name_of);
-            let markdown = crate::payload::shown(&payload, crate::Dialect::Mrkdwn);
+            let markdown = crate::payload::shown(&payload, Dialect::Mrkdwn);
             assert_eq!(markdown.replace(SEPARATOR, "¦"), shown);
             remove_names(&mut payload);
             assert_eq!(payload["text"], returned);
