@@ -57,8 +57,12 @@ function describedOperations({ paths, components: { schemas } }) {
   return [...routes, ...frames];
 }
 
-/** The routes that are added to axum directly, and so are missing from OpenAPI. @returns {Operation[]} */
-function undescribedRoutes() {
+/**
+ * The routes in the source that OpenAPI lacks. Some are added to axum directly. Others are new: the gateway serves
+ * the committed description, which may be out of date.
+ * @type {(described: Operation[]) => Operation[]}
+ */
+function undescribedRoutes(described) {
   const files = readdirSync(GATEWAY, { recursive: true }).filter((file) => file.endsWith(".rs"));
   const source = files.map(gatewaySource).join("\n");
   const calls = [
@@ -76,6 +80,14 @@ function undescribedRoutes() {
       routes.some(({ route }) => route === known),
       `cannot find ${known} in the source`,
     );
+  const declared = [...source.matchAll(/^\s*(\w+)\s+"(\/[^"]*)"\s*=>/gm)];
+  const missing = new Map(
+    declared.map(([, method, route]) => [`${method.toUpperCase()} ${route}`, { route, methods: [method] }]),
+  );
+  for (const { name, prefix } of described.filter((one) => one.prefix))
+    assert.ok(missing.delete(name.replace(" ", ` ${prefix}`)), `cannot find ${name} in the source`);
+  assert.equal(source.match(/\.api_route(_with)?\(/g).length, 1, "declare routes with api_routes!");
+  routes.push(...missing.values());
   // The router's fallback serves the web app.
   routes.push({ route: "/", methods: ["get"] });
   return routes
@@ -115,5 +127,5 @@ export async function listOperations(client) {
     parameters: fieldsOf(tool.inputSchema),
   }));
   const described = describedOperations(await client.api("GET", "/openapi.json"));
-  return [...described, ...undescribedRoutes(), ...slackMethods(), ...tools];
+  return [...described, ...undescribedRoutes(described), ...slackMethods(), ...tools];
 }
