@@ -12,6 +12,7 @@ mod dialogue;
 mod grpc;
 mod openapi;
 mod outside;
+mod script;
 mod settings;
 mod shape;
 
@@ -26,11 +27,13 @@ use crate::{Cluster, ports};
 
 pub use commands::{flags, operate};
 pub use grpc::names as grpc;
+pub(crate) use outside::{GIF, PREVIEW_NETWORKS};
 pub use outside::{Outside, Request};
+pub use script::run as run_script;
 pub use settings::{accepts as accepts_settings, of as settings};
 
 /// The commits that count as released, oldest first.
-pub const RELEASES: &[&str] = &["34fe70b", "2925fb2b"];
+pub const RELEASES: &[&str] = &["34fe70b", "2925fb2b", "07c3d153"];
 /// The first release had neither these routes, nor a description of them, nor the program
 /// `chatterbox`.
 const NOT_IN_FIRST_RELEASE: [&str; 3] = ["additions", "flags", "openapi"];
@@ -65,7 +68,7 @@ pub async fn observe(programs: Option<&Path>) -> Result<(Names, Names)> {
     Ok((answers, metrics))
 }
 
-/// Like [`observe`] for what later releases added. Returns the shapes of the answers together with
+/// Like [`observe`] for what release 2925fb2b added. Returns the shapes of the answers together with
 /// the metrics of all three services, and the gateway's OpenAPI description.
 ///
 /// # Errors

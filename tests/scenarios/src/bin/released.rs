@@ -1,12 +1,12 @@
 //! Records the interfaces of a release into `fixtures/released/COMMIT`, which must contain the
-//! release's `operate.sh`:
+//! release's `operate.sh` and `requests.txt`:
 //!
 //! ```text
-//! cargo run -p scenarios --features tools --bin released -- COMMIT DIRECTORY
+//! cargo run -p scenarios --features tools --bin released -- COMMIT DIRECTORY DESCRIPTORS
 //! ```
 //!
-//! DIRECTORY has the programs of that commit. The gRPC contract is that of the current sources, so
-//! the tool refuses to run if `proto/` differs from the commit.
+//! DIRECTORY has the binaries of that commit. DESCRIPTORS is the gRPC contract that their build wrote:
+//! `DIRECTORY/build/proto-*/out/descriptor.bin`.
 
 #![allow(clippy::print_stdout, reason = "the output of a command")]
 
@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;
 
-use anyhow::{Context as _, Result, bail, ensure};
+use anyhow::{Result, bail, ensure};
 use scenarios::released::{self, Names};
 
 /// Some frames and values depend on timing. Only what every round shows is recorded.
@@ -23,20 +23,19 @@ const ROUNDS: usize = 3;
 #[tokio::main]
 async fn main() -> Result<()> {
     let args: Vec<String> = std::env::args().skip(1).collect();
-    let [release, programs] = args.as_slice() else {
-        bail!("usage: released COMMIT DIRECTORY");
+    let [release, programs, descriptors] = args.as_slice() else {
+        bail!("usage: released COMMIT DIRECTORY DESCRIPTORS");
     };
     let programs = Some(Path::new(programs));
-    git(&["diff", "--quiet", release, "--", ":(top)proto/chatterbox"])
-        .context("the .proto files must be those of the release")?;
     let makefile = git(&["show", &format!("{release}:Makefile")])?;
     let mut recordings = BTreeMap::from([
         ("flags", released::flags(programs)?),
-        ("grpc", released::grpc()?),
+        ("grpc", released::grpc(&std::fs::read(descriptors)?)?),
         ("make", released::make_targets(&makefile)),
         ("settings", released::settings(programs)?),
     ]);
     for _ in 0..ROUNDS {
+        let responses = released::run_script(release, programs).await?;
         let (answers, metrics) = released::observe(programs).await?;
         let (additions, openapi) = released::observe_additions(programs).await?;
         for (name, names) in [
@@ -45,6 +44,7 @@ async fn main() -> Result<()> {
             ("commands", released::operate(release, programs)?),
             ("metrics", metrics),
             ("openapi", openapi),
+            ("responses", responses),
         ] {
             recordings
                 .entry(name)

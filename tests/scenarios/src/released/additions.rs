@@ -7,14 +7,11 @@ use serde_json::{Value, json};
 
 use super::Names;
 use super::client::Client;
-use super::outside::{Outside, Request, path_of_link};
+use super::outside::{GIF, Outside, Request, path_of_link};
 
 const GENERAL: u64 = 1;
 /// The year 2200.
 const FAR_AHEAD_MS: u64 = 7_258_118_400_000;
-/// A GIF of one pixel.
-const PICTURE: &[u8] =
-    b"GIF89a\x01\0\x01\0\x80\0\0\0\0\0\xff\xff\xff,\0\0\0\0\x01\0\x01\0\0\x02\x02D\x01\0;";
 /// The headers by which programs and push services check a request.
 const SENT_HEADERS: [&str; 8] = [
     "authorization",
@@ -170,7 +167,7 @@ async fn upload(olga: &mut Client) -> Result<String> {
         // dot.gif, 1, 1 and 00TI:j in base64.
         let metadata = "filename ZG90LmdpZg==,width MQ==,height MQ==,blurhash MDBUSTpq";
         let begin = tus(olga, Method::POST, "/api/v1/uploads")
-            .header("upload-length", PICTURE.len())
+            .header("upload-length", GIF.len())
             .header("upload-metadata", metadata);
         let (headers, _) = olga.exchange("POST uploads", 201, begin).await?;
         let location = headers.get("location").context("a location")?;
@@ -179,7 +176,7 @@ async fn upload(olga: &mut Client) -> Result<String> {
     let (kept, given_up) = (&paths[0], &paths[1]);
     let options = olga.http(Method::OPTIONS, kept);
     olga.exchange("OPTIONS uploads/ID", 204, options).await?;
-    let (first, second) = PICTURE.split_at(20);
+    let (first, second) = GIF.split_at(20);
     for (method, offset, part) in [(Method::PATCH, 0, first), (Method::POST, 20, second)] {
         let progress = tus(olga, Method::HEAD, kept);
         olga.exchange("HEAD uploads/ID", 200, progress).await?;
@@ -239,7 +236,7 @@ async fn downloads(olga: &mut Client, notes: &str, picture: &str) -> Result<()> 
     let (headers, body) = olga
         .exchange("GET files/ID", 200, olga.http(Method::GET, &path))
         .await?;
-    ensure!(body == PICTURE, "the picture has changed: {body:?}");
+    ensure!(body == GIF, "the picture has changed: {body:?}");
     let tag = headers.get("etag").context("an ETag")?;
     let cached = olga.http(Method::GET, &path).header("if-none-match", tag);
     olga.exchange("GET files/ID", 304, cached).await?;

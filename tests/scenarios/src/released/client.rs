@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 use super::{Names, shape};
 
-const WITHIN: Duration = Duration::from_secs(20);
+pub(super) const WITHIN: Duration = Duration::from_secs(20);
 /// The headers of responses that programs read.
 const HEADERS: [&str; 12] = [
     "accept-ranges",
@@ -136,30 +136,13 @@ impl Client {
         request.bearer_auth(&self.token)
     }
 
-    /// Sends a request that must be answered with this status. Notes the media type, the headers
-    /// that programs read and, for JSON, the shape of the response.
     pub(super) async fn exchange(
         &mut self,
         topic: &str,
         status: u16,
         request: RequestBuilder,
     ) -> Result<(HeaderMap, Vec<u8>)> {
-        let response = request.timeout(WITHIN).send().await?;
-        let (found, headers) = (response.status().as_u16(), response.headers().clone());
-        let body = response.bytes().await?.to_vec();
-        let said = String::from_utf8_lossy(&body);
-        ensure!(found == status, "{topic}: {found} {said}");
-        let lines = self.names.entry(topic.to_owned()).or_default();
-        lines.insert(format!("status {status}"));
-        let known = HEADERS.iter().filter(|name| headers.contains_key(**name));
-        lines.extend(known.map(|name| format!("header {name}")));
-        let media_type = headers.get("content-type");
-        let media_type = media_type.and_then(|value| value.to_str().ok()?.split(';').next());
-        lines.extend(media_type.map(|media_type| format!("type {media_type}")));
-        if media_type == Some("application/json") {
-            shape::add(&serde_json::from_slice(&body)?, "", lines);
-        }
-        Ok((headers, body))
+        exchange(&mut self.names, topic, status, request).await
     }
 
     /// Opens the socket, and reads until all rooms are live.
@@ -226,4 +209,30 @@ impl Client {
         ensure!(answer["t"] == wanted, "{frame}: {answer}");
         Ok(answer)
     }
+}
+
+/// Sends a request that must be answered with this status. Notes the media type, the headers that
+/// programs read and, for JSON, the shape of the response.
+pub(super) async fn exchange(
+    names: &mut Names,
+    topic: &str,
+    status: u16,
+    request: RequestBuilder,
+) -> Result<(HeaderMap, Vec<u8>)> {
+    let response = request.timeout(WITHIN).send().await?;
+    let (found, headers) = (response.status().as_u16(), response.headers().clone());
+    let body = response.bytes().await?.to_vec();
+    let said = String::from_utf8_lossy(&body);
+    ensure!(found == status, "{topic}: {found} {said}");
+    let lines = names.entry(topic.to_owned()).or_default();
+    lines.insert(format!("status {status}"));
+    let known = HEADERS.iter().filter(|name| headers.contains_key(**name));
+    lines.extend(known.map(|name| format!("header {name}")));
+    let media_type = headers.get("content-type");
+    let media_type = media_type.and_then(|value| value.to_str().ok()?.split(';').next());
+    lines.extend(media_type.map(|media_type| format!("type {media_type}")));
+    if media_type == Some("application/json") {
+        shape::add(&serde_json::from_slice(&body)?, "", lines);
+    }
+    Ok((headers, body))
 }

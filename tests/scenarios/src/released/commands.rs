@@ -36,8 +36,12 @@ pub fn operate(release: &str, programs: Option<&Path>) -> Result<Names> {
         String::from_utf8_lossy(&script.stderr)
     );
     let mut names = Names::new();
-    for name in ["status", "nodes", "log"] {
-        let text = std::fs::read_to_string(directory.path().join(format!("{name}.json")))?;
+    for entry in std::fs::read_dir(directory.path())? {
+        let file = entry?.file_name();
+        let Some(name) = file.to_str().and_then(|file| file.strip_suffix(".json")) else {
+            continue;
+        };
+        let text = std::fs::read_to_string(directory.path().join(&file))?;
         let lines = names.entry(name.to_owned()).or_default();
         for value in serde_json::Deserializer::from_str(&text).into_iter::<Value>() {
             shape::add(&value?, "", lines);

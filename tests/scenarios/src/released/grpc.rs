@@ -8,12 +8,12 @@ use prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
 
 use super::Names;
 
-/// Of the contract that this program was built with.
+/// `descriptors`: an encoded `FileDescriptorSet`.
 ///
 /// # Errors
 /// When the descriptors cannot be read.
-pub fn names() -> Result<Names> {
-    let set = FileDescriptorSet::decode(proto::v1::FILE_DESCRIPTOR_SET)?;
+pub fn names(descriptors: &[u8]) -> Result<Names> {
+    let set = FileDescriptorSet::decode(descriptors)?;
     let mut names = Names::new();
     for file in set
         .file

@@ -1,5 +1,5 @@
 //! The servers that a gateway calls, on loopback: a program with webhooks and slash commands, a push
-//! service and a mail server.
+//! service, a site with images, an identity provider's discovery document and a mail server.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -14,8 +14,14 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
-/// The address of the page in links. Tests replace it by that of their gateway.
-const PUBLIC_URL: &str = "http://chat.invalid";
+/// The address of the page in links. Tests replace it by that of their gateway. Without HTTPS,
+/// passkeys need a name below `localhost`.
+pub(super) const PUBLIC_URL: &str = "http://chat.localhost";
+/// An image of one pixel, served at every path that ends with `.gif`.
+pub(crate) const GIF: &[u8] =
+    b"GIF89a\x01\0\x01\0\x80\0\0\0\0\0\xff\xff\xff,\0\0\0\0\x01\0\x01\0\0\x02\x02D\x01\0;";
+/// The setting that lets a gateway fetch link previews from these servers.
+pub(crate) const PREVIEW_NETWORKS: &str = "CHATTERBOX_GATEWAY_LINK_PREVIEW_NETWORKS";
 /// The generator of P-256, which is a valid public key of a browser.
 const BROWSER_KEY: &str =
     "BGsX0fLhLEJH-Lzm5WOkQPJ3A32BLeszoPShOUXYmMKWT-NC4v4af5uO5-tKfA-eFivOM1drMV7Oy7ZAaDe_UfU";
@@ -45,7 +51,7 @@ impl Request {
     }
 }
 
-/// Answers each HTTP request with the text "answer of PATH", and accepts each mail, until it is
+/// Answers each webhook with the text "answer of PATH", and accepts each mail, until it is
 /// dropped.
 #[derive(Debug)]
 pub struct Outside {
@@ -180,15 +186,27 @@ async fn serve_http(stream: TcpStream, requests: &mpsc::Sender<Request>) -> Resu
         };
         headers.insert(name.to_ascii_lowercase(), value.trim().to_owned());
     }
-    let mut body = vec![0; headers.get("content-length").context("a length")?.parse()?];
+    let length = headers.get("content-length").map_or("0", String::as_str);
+    let mut body = vec![0; length.parse()?];
     stream.read_exact(&mut body).await?;
-    let answer = json!({"text": format!("answer of {path}")}).to_string();
-    let response = format!(
-        "HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-type: application/json\r\n\
-         content-length: {}\r\n\r\n{answer}",
+    let answer = if path == "/.well-known/openid-configuration" {
+        let url = format!("http://{}", stream.get_ref().local_addr()?);
+        json!({"issuer": url, "authorization_endpoint": url, "token_endpoint": url, "jwks_uri": url})
+    } else {
+        json!({"text": format!("answer of {path}")})
+    };
+    let (media_type, answer) = match path.ends_with(".gif") {
+        true => ("image/gif", GIF.to_vec()),
+        false => ("application/json", serde_json::to_vec(&answer)?),
+    };
+    let head = format!(
+        "HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-type: {media_type}\r\n\
+         content-length: {}\r\n\r\n",
         answer.len()
     );
-    stream.write_all(response.as_bytes()).await?;
+    stream
+        .write_all(&[head.into_bytes(), answer].concat())
+        .await?;
     Ok(requests
         .send(Request {
             path,

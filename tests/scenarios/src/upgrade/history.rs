@@ -1,5 +1,6 @@
 //! What a fixture stores of an import, of retention and of an erased account.
 
+use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
@@ -7,12 +8,17 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 use wire::Account;
 
+use super::make::run_cli;
 use super::{EXPORT, SOON, ask};
-use crate::slack_export::{BEGIN, SlackExport, import};
+use crate::slack_export::{BEGIN, SlackExport};
 use crate::{Client, Cluster};
 
 /// Returns the imported rooms, which the owner has joined.
-pub(super) async fn add(cluster: &Cluster, owner: &Account) -> Result<Vec<u64>> {
+pub(super) async fn add(
+    cluster: &Cluster,
+    programs: Option<&Path>,
+    owner: &Account,
+) -> Result<Vec<u64>> {
     let mut export = SlackExport::new(cluster.directory().join(EXPORT))?;
     export.person("U1", "Hanna")?;
     export.person("U2", "Ivo")?;
@@ -36,10 +42,9 @@ pub(super) async fn add(cluster: &Cluster, owner: &Account) -> Result<Vec<u64>> 
     )?;
     export.message(
         "gossip",
-        json!({"user": "U1", "text": "Goes with its time"}),
+        json!({"user": "U1", "text": "Goes with its time", "reactions": [{"name": "eyes", "users": ["U1"]}]}),
     )?;
-    let (report, is_imported) = import(cluster, "slack", export.folder(), &[]).await?;
-    ensure!(is_imported, "{report}");
+    run_cli(cluster, programs, &["import", "slack"], export.folder()).await?;
 
     let base = &cluster.gateway_urls[0];
     let mut client = Client::with(base, owner.clone());

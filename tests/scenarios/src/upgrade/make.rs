@@ -3,10 +3,16 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use proto::v1::chat_client::ChatClient;
+use proto::v1::command::Body;
+use proto::v1::submit_response::Kind;
+use proto::v1::{Command, Outcome, PostMessage, SubmitRequest, outcome};
 use tempfile::TempDir;
+use tokio_stream::StreamExt as _;
+use uuid::Uuid;
 use wire::Account;
 
 use super::conversation::{NAMES, PASSWORD, arrive, live, live_on};
@@ -15,7 +21,7 @@ use super::{
     sign_in, slack_bot, working_day,
 };
 use crate::client::GENERAL;
-use crate::released::Outside;
+use crate::released::{Outside, PREVIEW_NETWORKS};
 use crate::{Client, Cluster};
 
 /// A fixture lies in the repository for ever.
@@ -50,6 +56,7 @@ const OWNER_PATHS: &[&str] = &[
     "bots",
     "hooks",
     "invitations",
+    "link-previews",
     "outgoing-hooks",
     "retention",
     "sign-in/settings",
@@ -65,7 +72,7 @@ const OWNER_PATHS: &[&str] = &[
 pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
     let mut outside = Outside::at(integrations::ADDRESS).await?;
     let mut settings = outside.gateway_settings();
-    settings.push((pictures::NETWORKS.0, pictures::NETWORKS.1.to_owned()));
+    settings.push((PREVIEW_NETWORKS, "127.0.0.1".to_owned()));
     let mut cluster = Cluster::start_of(programs, REPLICAS, &[], &settings).await?;
     let base = cluster.gateway_urls[0].clone();
     let mut people = Vec::new();
@@ -75,15 +82,18 @@ pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
     let files = send_files(&mut people[2].0).await?;
     let mut rooms = live(&mut people).await?;
     let older = keep_state(&mut cluster).await?;
+    let (mut lena, _) = arrive(&base, "Lena", None).await?;
+    let private = serde_json::json!({"t": "create", "name": "links", "private": true});
+    let unseen_room = lena.change(private).await?["room"].as_u64();
     let tail = live_on(&base, &mut people).await?;
     rooms.iter_mut().take(2).for_each(|rooms| rooms.push(tail));
-    pictures::add(&base, &people[0].1).await?;
-    let (protected, of_sign_in) = sign_in::add(&cluster, &people[0].1, &mut outside).await?;
+    pictures::add(&base, &people[0].1, &outside).await?;
+    let (protected, emil, of_sign_in) = sign_in::add(&cluster, &people[0].1, &mut outside).await?;
     let integrations = integrations::add(&base, &people, &mut outside).await?;
     rooms[0].push(integrations.reminder_room);
     let assistant = slack_bot::add(&base, &people[0].1).await?;
     working_day::add(&base, &people).await?;
-    rooms[0].extend(history::add(&cluster, &people[0].1).await?);
+    rooms[0].extend(history::add(&cluster, programs, &people[0].1).await?);
     let mut seen = Seen {
         people: Vec::new(),
         files,
@@ -100,8 +110,19 @@ pub async fn make(programs: Option<&Path>) -> Result<PathBuf> {
         person.password = (index < 2).then(|| PASSWORD.to_owned());
         seen.people.push(person);
     }
+    let (client, paths) = (Client::with(&base, emil.clone()), ["me".to_owned()]);
+    let emil = read_view(&client, &emil, "Emil", &[], &paths).await?;
+    seen.people.push(emil);
+    // Without a gateway, the preview of this link stays queued.
+    cluster.gateways.remove(0).stop(SOON)?;
+    let link = PostMessage {
+        room: unseen_room.context("a private room")?,
+        body: outside.url("/queued.gif"),
+        ..Default::default()
+    };
+    submit(&cluster, lena.user, Body::PostMessage(link)).await?;
     let backup = cluster.directory().join(BACKUP);
-    back_up(&cluster, programs, &backup).await?;
+    run_cli(&cluster, programs, &["backup"], &backup).await?;
     // A replica that had not applied the end of the log would be no less right, but another fixture.
     cluster.equal_chains(&cluster.all(), SOON).await?;
     cluster.stop()?;
@@ -129,15 +150,44 @@ async fn send_files(client: &mut Client) -> Result<Vec<(String, String)>> {
     Ok(files)
 }
 
-/// The backup is written by the same version as the rest.
-async fn back_up(cluster: &Cluster, programs: Option<&Path>, to: &Path) -> Result<()> {
+/// Submits a command to the leader, as a gateway does.
+pub(super) async fn submit(cluster: &Cluster, author: u64, body: Body) -> Result<outcome::Result> {
+    let mut chat = ChatClient::new(cluster.channel(cluster.leader(SOON).await?).await?);
+    let command = Command {
+        cid: Uuid::now_v7().into_bytes().to_vec().into(),
+        author,
+        body: Some(body),
+        ..Default::default()
+    };
+    let request = SubmitRequest {
+        command: Some(command),
+        ..Default::default()
+    };
+    let requests = tokio_stream::once(request).chain(tokio_stream::pending());
+    let answer = chat.submit(requests).await?.into_inner().message().await?;
+    match answer.and_then(|answer| answer.kind) {
+        Some(Kind::Outcome(Outcome {
+            result: Some(result),
+            ..
+        })) if !matches!(result, outcome::Result::Refusal(_)) => Ok(result),
+        other => bail!("the command failed: {other:?}"),
+    }
+}
+
+/// Unlike [`Cluster::ctl`], runs the CLI of the version that writes the fixture.
+pub(super) async fn run_cli(
+    cluster: &Cluster,
+    programs: Option<&Path>,
+    command: &[&str],
+    path: &Path,
+) -> Result<()> {
     let output = tokio::process::Command::new(crate::released::program(programs, "chatterctl")?)
-        .arg("backup")
-        .arg(to)
+        .args(command)
+        .arg(path)
         .args(["--membership", &cluster.membership_url])
         .output()
         .await?;
-    ensure!(output.status.success(), "backup: {output:?}");
+    ensure!(output.status.success(), "{command:?}: {output:?}");
     Ok(())
 }
 

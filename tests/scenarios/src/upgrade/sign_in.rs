@@ -1,21 +1,23 @@
-//! What a fixture stores of sign-in: a policy, a provider with a linked account, a second factor, a
-//! password link and an invitation by mail.
+//! What a fixture stores of sign-in: a policy, identity providers, a linked account with its session,
+//! an authenticator app, a passkey, a password link and an invitation by email.
 
 use anyhow::{Context as _, Result, bail, ensure};
 use proto::v1::apply_identity::Occasion;
 use proto::v1::chat_client::ChatClient;
 use proto::v1::command::Body;
-use proto::v1::submit_response::Kind;
+use proto::v1::proof::First;
 use proto::v1::{
-    ApplyIdentity, Command, GetSettingsRequest, Outcome, QueryRequest, SubmitRequest, outcome,
-    query_request, query_response,
+    ApplyIdentity, GetSettingsRequest, Proof, QueryRequest, StartSession, outcome, query_request,
+    query_response,
 };
+use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use uuid::Uuid;
 use wire::Account;
 
 use super::conversation::PASSWORD;
+use super::make::submit;
 use super::{SOON, ask};
 use crate::released::Outside;
 use crate::{Cluster, authenticator};
@@ -27,14 +29,16 @@ pub struct Protected {
     pub password: String,
     /// It is unused.
     pub recovery_code: String,
+    /// Of its passkey.
+    pub user_handle: String,
 }
 
-/// Returns the owner's paths that show what was stored, too.
+/// Also returns the session of Emil, who uses SSO, and the owner's paths that show what was stored.
 pub(super) async fn add(
     cluster: &Cluster,
     owner: &Account,
     outside: &mut Outside,
-) -> Result<(Protected, Vec<String>)> {
+) -> Result<(Protected, Account, Vec<String>)> {
     let base = &cluster.gateway_urls[0];
     let by_owner =
         async |method: &str, path: &str, body| ask(base, &owner.token, method, path, body).await;
@@ -58,12 +62,38 @@ pub(super) async fn add(
     });
     by_owner("POST", "providers", json!({"provider": provider})).await?;
     let linked = admit_person_of_provider(cluster).await?;
+    // Disabled, so that no later test connects to it.
+    let ldap = json!({
+        "name": "Office",
+        "enabled": false,
+        "creates_accounts": true,
+        "default_role": "member",
+        "secret": "a secret of the service account",
+        "directory": {
+            "url": outside.url("").replace("http", "ldaps"),
+            "bind_dn": "cn=chat,dc=example",
+            "base_dn": "dc=example",
+            "compare_minutes": 60,
+        },
+    });
+    by_owner("POST", "providers", json!({"provider": ldap})).await?;
     let invitation = json!({"email": "fay@chat.invalid", "role": "member"});
     by_owner("POST", "invitations/mail", invitation).await?;
     outside.mailed_link().await?;
 
     let greta = Account::sign_up_with(&cluster.gateway_urls, "Greta", PASSWORD, SOON).await?;
     let mut codes = authenticator::add_app(base, &greta.token).await?;
+    let challenge = ask(
+        base,
+        &greta.token,
+        "POST",
+        "me/passkey-challenge",
+        json!({}),
+    )
+    .await?;
+    let mut passkey = authenticator::passkey(&challenge, None)?;
+    let user_handle = serde_json::from_value(passkey["user_handle"].take())?;
+    ask(base, &greta.token, "POST", "me/passkeys", passkey).await?;
     let link = json!({"secret": Uuid::now_v7().simple().to_string()});
     by_owner(
         "POST",
@@ -75,13 +105,14 @@ pub(super) async fn add(
         name: "Greta".to_owned(),
         password: PASSWORD.to_owned(),
         recovery_code: codes.pop().context("a recovery code")?,
+        user_handle,
     };
-    let paths = [linked, greta.user].map(|user| format!("people/{user}/sign-in"));
-    Ok((protected, paths.into()))
+    let paths = [linked.user, greta.user].map(|user| format!("people/{user}/sign-in"));
+    Ok((protected, linked, paths.into()))
 }
 
 /// Sends what a gateway does once the provider has vouched for someone. Returns the new account.
-async fn admit_person_of_provider(cluster: &Cluster) -> Result<u64> {
+async fn admit_person_of_provider(cluster: &Cluster) -> Result<Account> {
     let mut chat = ChatClient::new(cluster.channel(cluster.leader(SOON).await?).await?);
     let settings = GetSettingsRequest {
         with_providers: true,
@@ -97,7 +128,7 @@ async fn admit_person_of_provider(cluster: &Cluster) -> Result<u64> {
     else {
         bail!("the response has no settings");
     };
-    ensure!(settings.providers.len() == 1, "a fixture has one provider");
+    ensure!(settings.providers.len() == 1, "expected one provider");
     let identity = ApplyIdentity {
         occasion: Occasion::SignIn.into(),
         provider: settings.providers[0].id,
@@ -107,23 +138,20 @@ async fn admit_person_of_provider(cluster: &Cluster) -> Result<u64> {
         address: "emil@chat.invalid".to_owned(),
         ..Default::default()
     };
-    let command = Command {
-        cid: Uuid::now_v7().into_bytes().to_vec().into(),
-        body: Some(Body::ApplyIdentity(identity)),
+    let created = submit(cluster, 0, Body::ApplyIdentity(identity)).await?;
+    let outcome::Result::AccountCreated(account) = created else {
+        bail!("no account was created: {created:?}");
+    };
+    let (user, token) = (account.user, "e".repeat(43));
+    let session = StartSession {
+        token_hash: digest(&SHA256, token.as_bytes()).as_ref().to_vec(),
+        proof: Some(Proof {
+            first: Some(First::Provider(settings.providers[0].id)),
+            provider_session: vec![1; 32],
+            ..Default::default()
+        }),
         ..Default::default()
     };
-    let request = SubmitRequest {
-        command: Some(command),
-        ..Default::default()
-    };
-    let requests =
-        tokio_stream::StreamExt::chain(tokio_stream::once(request), tokio_stream::pending());
-    let answer = chat.submit(requests).await?.into_inner().message().await?;
-    match answer.and_then(|answer| answer.kind) {
-        Some(Kind::Outcome(Outcome {
-            result: Some(outcome::Result::AccountCreated(account)),
-            ..
-        })) => Ok(account.user),
-        other => bail!("no account was created: {other:?}"),
-    }
+    submit(cluster, user, Body::StartSession(session)).await?;
+    Ok(Account { user, token })
 }

@@ -1,4 +1,4 @@
-//! What a fixture stores of groups, the team's settings, threads and the list "Later".
+//! What a fixture stores of profiles, groups, the team's settings, threads and the list "Later".
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -19,6 +19,8 @@ const SCHEDULED_IN: Duration = Duration::from_secs(3);
 
 pub(super) async fn add(base: &str, people: &[(Client, Account)]) -> Result<()> {
     let (owner, (ben_client, ben)) = (&people[0].1, &people[1]);
+    let profile = json!({"title": "Designer", "pronouns": "he/him", "time_zone": "Europe/Berlin"});
+    ask(base, &ben.token, "PATCH", "me", profile).await?;
     let group = json!({"name": "design", "description": "Who draws", "members": [ben.user]});
     ask(base, &owner.token, "POST", "groups", group).await?;
     let team = json!({"default_rooms": [GENERAL], "call_url": "https://meet.example.org/{room}"});
@@ -30,10 +32,17 @@ pub(super) async fn add(base: &str, people: &[(Client, Account)]) -> Result<()> 
     // Ben follows this thread and has not read its reply.
     let root = post(base, owner, json!({"body": "@design, a new logo?"})).await?;
     post(base, owner, json!({"body": "A blue one", "reply_to": root})).await?;
+    let broadcast = json!({"body": "@here, or red", "reply_to": root, "also_in_room": true});
+    post(base, owner, broadcast).await?;
 
     let save = format!("{base}/api/v1/later/saved/{GENERAL}/{root}");
     let response = reqwest::Client::new().put(save).bearer_auth(&ben.token);
     response.send().await?.error_for_status()?;
+    let cancelled = json!({"at_ms": FAR_MS, "text": "Cancelled"});
+    ask(base, &ben.token, "POST", "reminders", cancelled).await?;
+    let id = ben_client.get("/api/v1/reminders").await?["reminders"][0]["id"].take();
+    let path = format!("reminders/{}", id.as_str().context("a reminder")?);
+    ask(base, &ben.token, "DELETE", &path, json!({})).await?;
     let reminder = json!({"at_ms": FAR_MS, "room": GENERAL, "seq": root});
     ask(base, &ben.token, "POST", "later/reminders", reminder).await?;
     fail_to_send_later(base, ben, ben_client).await
@@ -53,6 +62,8 @@ async fn fail_to_send_later(base: &str, author: &Account, reader: &Client) -> Re
     ask(base, &author.token, "POST", "later/scheduled", reply).await?;
     let mut socket = Client::with(base, author.clone());
     socket.connect().await?;
+    let react = json!({"t": "react", "room": GENERAL, "seq": root, "emoji": "👋", "on": true});
+    socket.change(react).await?;
     let delete = json!({"t": "delete", "room": GENERAL, "seq": root});
     socket.change(delete).await?;
 

@@ -24,6 +24,17 @@ async fn understands_a_client_of_later_releases() -> Result<()> {
     nothing_is_missing(&recorded("openapi")?, &description)
 }
 
+/// From the third release on, a script uses the routes, frames, Slack methods and MCP tools that the
+/// release added.
+#[tokio::test(flavor = "multi_thread")]
+async fn answers_the_request_script_of_each_release() -> Result<()> {
+    for release in &RELEASES[2..] {
+        let responses = released::run_script(release, None).await?;
+        nothing_is_missing(&recorded_of(release, "responses")?, &responses)?;
+    }
+    Ok(())
+}
+
 /// Protects manifests and scripts: each flag and each variable of the services is taken.
 #[test]
 fn accepts_released_settings() -> Result<()> {
@@ -34,7 +45,8 @@ fn accepts_released_settings() -> Result<()> {
 /// numbers of their fields stay.
 #[test]
 fn keeps_the_grpc_contract() -> Result<()> {
-    nothing_is_missing(&recorded("grpc")?, &released::grpc()?)
+    let contract = released::grpc(proto::v1::FILE_DESCRIPTOR_SET)?;
+    nothing_is_missing(&recorded("grpc")?, &contract)
 }
 
 /// Also covers the commands that no script below can run, such as `rescue` and `backup fetch`.

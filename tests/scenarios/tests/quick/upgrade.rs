@@ -42,8 +42,10 @@ fixtures! {
     restores_the_backup_of_2925fb2b: restores("state14-log2"),
     revives_the_condemned_cluster_of_2925fb2b: revives("state14-log2-condemned"),
     revives_the_quarantined_cluster_of_2925fb2b: revives("state14-log2-quarantined"),
+    opens_the_data_of_07c3d153: opens("state20-log2"),
+    restores_the_backup_of_07c3d153: restores("state20-log2"),
     // No release has the present format yet.
-    opens_state_20: migrates("state20-log2"),
+    opens_state_21: migrates("state21-log2"),
 }
 
 #[test]

@@ -63,10 +63,22 @@ async fn sees_all(client: &Client, person: &Person) -> Result<()> {
             ensure!(file["size"] == size, "{file}: {size} bytes");
         }
         let place = format!("{}: room {room}", person.name);
-        let then = Value::Array(then.clone());
+        let then = without_deleted_reactions(then);
         says_all(&then, &Value::Array(now), &place)?;
     }
     Ok(())
+}
+
+/// Releases up to 07c3d153 still showed the emoji of reactions to a deleted message.
+fn without_deleted_reactions(history: &[Value]) -> Value {
+    let mut events = history.to_vec();
+    for event in events.iter_mut().filter(|event| event["emoji"].is_string()) {
+        let target = history.iter().find(|target| target["seq"] == event["of"]);
+        if target.is_some_and(|target| target["deleted"] == true) {
+            event["emoji"] = "".into();
+        }
+    }
+    Value::Array(events)
 }
 
 /// Everyone signs in, or without a password uses the stored session, and writes in each room.

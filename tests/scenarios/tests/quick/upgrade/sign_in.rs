@@ -1,6 +1,7 @@
 //! The addresses, sessions and second factors of a fixture count under today's rules for signing in.
 
 use anyhow::{Context as _, Result, ensure};
+use scenarios::authenticator;
 use scenarios::upgrade::{Protected, Seen, ask};
 use serde_json::json;
 use wire::Account;
@@ -44,6 +45,7 @@ async fn needs_its_second_factor(base: &str, token: &str, account: &Protected) -
         name,
         password,
         recovery_code,
+        user_handle,
     } = account;
     let without = Account::sign_in(&[base.to_owned()], name, password, SOON).await;
     let refusal = without
@@ -52,7 +54,12 @@ async fn needs_its_second_factor(base: &str, token: &str, account: &Protected) -
         .to_string();
     ensure!(refusal.contains("second_factor_needed"), "{refusal}");
     let with_code = json!({"name": name, "password": password, "code": recovery_code});
-    ask(base, token, "POST", "sign-in", with_code)
-        .await
-        .map(drop)
+    ask(base, token, "POST", "sign-in", with_code).await?;
+
+    let purpose = json!({"purpose": "sign_in"});
+    let challenge = ask(base, token, "POST", "sign-in/passkey-challenge", purpose).await?;
+    let proof = json!({"passkey": authenticator::passkey(&challenge, Some(user_handle.as_str()))?});
+    let me = ask(base, token, "POST", "sign-in/passkey", proof).await?;
+    ensure!(me["user"]["name"] == *name, "the passkey signs in as {me}");
+    Ok(())
 }
