@@ -161,3 +161,8 @@ pub fn is_emoji_name(name: &str) -> bool {
     let is_allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'-' | b'+');
     (1..=EMOJI_NAME_BYTES_MAX).contains(&name.len()) && name.bytes().all(is_allowed)
 }
+
+/// The longest refresh token that is stored. Signed tokens have up to about 2 kB.
+pub const REFRESH_TOKEN_BYTES_MAX: usize = 8192;
+/// How many of the affected accounts a held sync names.
+pub const HELD_SYNC_USERS_MAX: usize = 20;

@@ -1,10 +1,26 @@
 //! The rules of sign-in that both the state machine and gateways apply.
 
+use crate::v1::change_sign_in::Change;
 use crate::v1::provider::Kind;
 use crate::v1::{
-    AccountSignIn, Factors, LdapDirectory, OpenIdProvider, Provider, Role, SecondFactorRule,
-    SignInPolicy,
+    AccountSignIn, ChangeSignIn, Factors, LdapDirectory, OpenIdProvider, Provider, Role,
+    SecondFactorRule, SignInPolicy,
 };
+
+const DEFAULT_RECHECK_MINUTES: u32 = 60;
+
+impl ChangeSignIn {
+    /// Whether the command has a field that batch version 12 lacks.
+    pub(crate) const fn controls_sync(&self) -> bool {
+        match &self.change {
+            Some(Change::Sync(_)) => true,
+            Some(Change::Provider(provider)) => {
+                matches!(provider.openid(), Some(openid) if openid.recheck_minutes.is_some())
+            }
+            _ => false,
+        }
+    }
+}
 
 impl Factors {
     /// Recovery codes alone do not count.
@@ -53,9 +69,31 @@ impl Provider {
         }
     }
 
-    /// When the next comparison is due, in milliseconds since 1970. `None`: there are none.
-    pub fn next_comparison_ms(&self) -> Option<u64> {
-        let minutes = u64::from(self.directory()?.compare_minutes);
-        (self.enabled && minutes > 0).then(|| self.compared_ms.saturating_add(minutes * 60_000))
+    /// The interval between syncs; 0: they run only on request.
+    pub fn sync_minutes(&self) -> u32 {
+        match &self.kind {
+            Some(Kind::Directory(directory)) => directory.compare_minutes,
+            Some(Kind::Openid(openid)) => openid.recheck_minutes.unwrap_or(DEFAULT_RECHECK_MINUTES),
+            None => 0,
+        }
+    }
+
+    /// When the next sync is due, in milliseconds since 1970. `None`: none is planned.
+    pub fn next_sync_ms(&self) -> Option<u64> {
+        match u64::from(self.sync_minutes()) {
+            _ if !self.enabled => None,
+            _ if self.sync_request != 0 => Some(0),
+            0 => None,
+            minutes => Some(self.compared_ms.saturating_add(minutes * 60_000)),
+        }
+    }
+
+    /// Whether the provider decides who has access, so that users must not unlink it themselves.
+    pub fn governs_accounts(&self) -> bool {
+        self.creates_accounts
+            || self.sync_minutes() > 0
+            || !self.allowed_domains.is_empty()
+            || !self.allowed_groups.is_empty()
+            || !self.roles.is_empty()
     }
 }

@@ -1,7 +1,7 @@
 //! Which programs understand which command. Gateways and leaders both ask, so that during an upgrade
 //! no command reaches a replica that is too old for it.
 
-use crate::v1::{Command, command};
+use crate::v1::{Command, Import, ImportRoom, command, import};
 
 /// The highest batch version that the first release understands.
 pub const BATCH_VERSION_RELEASED: u32 = 7;
@@ -14,6 +14,19 @@ pub const BATCH_VERSION_GUARDED: u32 = 12;
 #[must_use]
 pub const fn batch_version_needed(command: &Command) -> u32 {
     match &command.body {
+        Some(command::Body::ReportIdentity(_)) => 13,
+        Some(command::Body::Import(Import {
+            step:
+                Some(
+                    import::Step::Access(_)
+                    | import::Step::Room(ImportRoom {
+                        retention_of: 1.., ..
+                    }),
+                ),
+            ..
+        })) => 13,
+        Some(command::Body::FinishComparison(finish)) if finish.held.is_some() => 13,
+        Some(command::Body::ChangeSignIn(change)) if change.controls_sync() => 13,
         Some(
             command::Body::RenewLease(_)
             | command::Body::RecordTestMail(_)

@@ -383,6 +383,7 @@ fn body(command: &Command) -> (&'static str, Value) {
             json!({"occasion": c.occasion().as_str_name(), "provider": c.provider, "name": c.name}),
         ),
         Body::FinishComparison(c) => ("finish_comparison", json!({"provider": c.provider})),
+        Body::ReportIdentity(c) => ("report_identity", json!({"provider": c.provider})),
         Body::Import(c) => ("import", import::summary(c)),
         Body::RecordTransfer(c) => (
             "record_transfer",

@@ -12,8 +12,8 @@ use crate::features::presence::PresenceService;
 use crate::features::reminders::job::ReminderJob;
 use crate::features::retention::job::RetentionJob;
 use crate::features::sign_in::SignIn;
-use crate::features::sign_in::directory::comparison::ComparisonJob;
 use crate::features::sign_in::expiry::ExpiryJob;
+use crate::features::sign_in::sync::SyncJob;
 use crate::shared::config::Options;
 use crate::shared::jobs::Jobs;
 use crate::shared::outgoing::for_link_previews;
@@ -32,7 +32,7 @@ pub(crate) fn start(
     jobs.add(ReminderJob::new(replicas));
     jobs.add(ExpiryJob::new(replicas));
     jobs.add(RetentionJob(replicas.clone()));
-    jobs.add(ComparisonJob(sign_in.clone()));
+    jobs.add(SyncJob(sign_in.clone()));
     if let Some(outgoing) = outgoing {
         jobs.add(PushJob::new(replicas, presence, outgoing, options));
         jobs.add(WebhookJob::new(replicas, outgoing));

@@ -123,7 +123,8 @@ async fn drain(app: &App) {
     app.hub.drain();
     app.sockets.close();
     tracing::info!(sockets = app.sockets.len(), "draining connections");
-    let (_, _, closed) = tokio::join!(
+    let (_, _, _, closed) = tokio::join!(
+        timeout(DRAIN_TIMEOUT, app.sign_in.stop_rechecks()),
         timeout(DRAIN_TIMEOUT, app.jobs.stop()),
         timeout(DRAIN_TIMEOUT, app.auth.token_uses.report(&app.replicas)),
         timeout(DRAIN_TIMEOUT + CLOSE_TIMEOUT, app.sockets.wait()),

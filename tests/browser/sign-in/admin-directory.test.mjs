@@ -106,7 +106,7 @@ test("saves the directory, whose people then sign in with their roles", async ()
   await form.addMapping("roles", "leads", "moderator");
   await checkOnPhone("provider-mappings");
   await form.save();
-  await expect(form.field("comparison")).toContainText("Last comparison:");
+  await expect(form.field("comparison")).toContainText("Last sync:");
   for (const [login, role] of [
     ["ann@example.org", "moderator"],
     ["ben", "member"],
@@ -124,16 +124,35 @@ test("shows that a comparison has failed, and that a later one has deactivated w
   await form.field("edit").tap();
   await expect(await form.finds("unreachable")).toContainText("can't reach this server");
   await form.save();
-  await expect(olga.id("comparison-error")).toContainText("The last comparison with a directory failed");
-  await expect(form.field("comparison")).toHaveText("Not compared since the last change");
+  await expect(olga.id("comparison-error")).toContainText("The last sync failed");
+  await expect(form.field("comparison")).toHaveText("Not synced since the last change");
   await checkOnPhone("provider-comparison-failed");
   await directory.up();
   await directory.remove("ben");
   await saveAgain();
-  await expect(form.field("comparison")).toContainText("Last comparison:");
+  await expect(form.field("comparison")).toContainText("Last sync:");
   await expect(olga.id("comparison-error")).toHaveCount(0);
   await olga.id("administration-section").selectOption("audit");
   await expect(olga.id("audit-entry").first()).toContainText("The provider OpenLDAP deactivated Ben Roy");
+});
+
+test("holds a sync that would deactivate everyone until the owner approves it", async () => {
+  await directory.setGroup("staff", ["ann", "cy"]);
+  const cy = await Person.visit(browser, cluster);
+  await enterPassword(cy, "cy", DIRECTORY_PASSWORD);
+  await cy.id("composer").waitFor();
+  await cy.close();
+  await directory.addPeople({ dee: { cn: "Dee", mail: "dee@example.org" } });
+  await directory.setGroup("staff", ["dee"]);
+  await olga.id("administration-section").selectOption("providers");
+  await form.field("sync").tap();
+  await expect(form.field("held")).toContainText(/from 2 of 2 people.*Ann Lee, Cy/);
+  await checkOnPhone("provider-sync-held");
+  await form.field("approve").tap();
+  await olga.id("confirm").tap();
+  await expect(form.field("held")).toHaveCount(0);
+  const deactivations = async () => JSON.stringify(await api(olga, "GET", "/audit")).match(/"deactivated"/g).length;
+  await expect.poll(deactivations).toBe(3);
 });
 
 test("fits on a phone in German, too", async () => {

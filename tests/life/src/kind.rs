@@ -116,6 +116,7 @@ kinds! {
     ChangeSignIn = 4,
     ApplyIdentity = 5,
     FinishComparison = 2,
+    ReportIdentity = 3,
     EndExpiredSessions = 2,
     Import = 12,
     RecordTransfer = 2,

@@ -180,6 +180,7 @@ fn reports_a_sign_in_with_a_used_challenge_or_without_the_second_factor() {
     let start = StartSession {
         token_hash: vec![6; 32],
         proof: Some(Proof {
+            provider_session: Vec::new(),
             first: Some(First::PasswordSlot(1025)),
             second: None,
             nonces: vec![nonce],

@@ -3,6 +3,17 @@ export type paths = Record<string, never>;
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        AccessChange: {
+            /** @description An explanation in English. */
+            detail: string;
+            kind: components["schemas"]["AccessChangeKind"];
+            /** @description Empty if the change concerns no single person. */
+            person: string;
+            /** @description Empty if the change concerns no single room. */
+            room: string;
+        };
+        /** @enum {string} */
+        AccessChangeKind: "older_export" | "needs_review" | "private_room" | "public_room" | "deactivated" | "role_lowered" | "removed" | "not_added" | "new_admin" | "matched" | "added" | "other_readers";
         /**
          * @description The role of an account: docs/protocol.md, section 1.2, has the permissions. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
          * @enum {string}
@@ -122,7 +133,7 @@ export interface components {
          * @description What an entry of the audit log is about. `other`: A later version of the replicas has recorded it.
          * @enum {string}
          */
-        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "other";
+        AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "other";
         /** @description Answers `GET /api/v1/audit`. */
         AuditAnswer: {
             /** @description The newest first. Can be empty although there are older ones. */
@@ -246,10 +257,10 @@ export interface components {
             kind: components["schemas"]["BotTroubleKind"];
         };
         /**
-         * @description `floods`: It writes faster than its limit allows, and calls were refused. `unacknowledged`: It has acknowledged none of 100 events in a row, or has stopped reading its socket. `answers_itself`: It has posted 50 messages in a row into a room, and does not get its own ones back until that ends. `missed_events`: It was away for more than 7 days, and has missed the older events.
+         * @description `floods`: It writes faster than its limit allows, and calls were refused. `unacknowledged`: It has acknowledged none of 100 events in a row, or has stopped reading its socket. `answers_itself`: It has posted 50 messages in a row into a room, and does not get its own ones back until that ends. `missed_events`: It was away for more than 7 days, and has missed the older events. `ambiguous_name`: It used a name that matches several rooms or people, and the call was rejected.
          * @enum {string}
          */
-        BotTroubleKind: "floods" | "unacknowledged" | "answers_itself" | "missed_events";
+        BotTroubleKind: "floods" | "unacknowledged" | "answers_itself" | "missed_events" | "ambiguous_name";
         /** @description Answers `GET /api/v1/bots`. */
         BotsAnswer: {
             bots: components["schemas"]["BotEntry"][];
@@ -355,6 +366,8 @@ export interface components {
             active?: boolean | null;
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
             cid: string;
+            /** @description The caller's password, needed to deactivate the caller's own account. */
+            current?: string | null;
             role?: ("owner" | "admin" | "moderator" | "member" | "guest" | "bot") | null;
         };
         /** @description `PATCH /api/v1/later/scheduled/{id}`. What is absent stays. */
@@ -983,7 +996,7 @@ export interface components {
             what: "finding";
         };
         /** @enum {string} */
-        FindingReason: "event" | "not_a_message" | "unknown_room" | "malformed" | "limit" | "picture_unusable" | "file_not_included" | "file_deleted" | "file_withheld" | "file_too_large" | "fetch_failed" | "missing" | "differs" | "shortened" | "access";
+        FindingReason: "event" | "not_a_message" | "unknown_room" | "malformed" | "limit" | "picture_unusable" | "file_not_included" | "file_deleted" | "file_withheld" | "file_too_large" | "fetch_failed" | "missing" | "differs" | "shortened" | "access" | "deleted_here";
         /** @description Follows or leaves a thread. */
         FollowClientFrame: {
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
@@ -1069,6 +1082,14 @@ export interface components {
              * @enum {string}
              */
             what: "heard";
+        };
+        /** @description A sync that changed nothing, because it would have removed access from too many people. */
+        HeldSync: {
+            affected: number;
+            /** @description The accounts that the sync checked. */
+            total: number;
+            /** @description At most 20 of the affected accounts. */
+            users: components["schemas"]["UserId"][];
         };
         /** @description The first frame: names the gateway and its limits. */
         HelloServerFrame: {
@@ -1175,6 +1196,8 @@ export interface components {
         };
         /** @description The counts at its top level are those of the whole export, whether new or not. */
         ImportReport: {
+            /** @description Every access change that this run has made, or that an import would make. */
+            access: components["schemas"]["AccessChange"][];
             /** @description What this run has added, or what an import would add. */
             added: components["schemas"]["TransferCounts"];
             by_room: components["schemas"]["ImportRoomReport"][];
@@ -1657,6 +1680,8 @@ export interface components {
             /** @description The confirmed address by which the caller signs in and gets a new password. */
             email?: string;
             has_password: boolean;
+            /** @description The ids of the providers that only an admin can unlink. */
+            managed_by?: number[];
             passkeys: components["schemas"]["PasskeyEntry"][];
             /** @description The providers that the account is linked to. */
             providers: components["schemas"]["ProviderName"][];
@@ -1745,6 +1770,8 @@ export interface components {
             groups_claim: string;
             /** @description Exactly as the provider writes it, to the last slash. */
             issuer: string;
+            /** @description How often the provider is asked whether people still have access: 0 for never, or at least 5.  Left out: the stored value, or 60. */
+            recheck_minutes?: number;
             /** @description Separated by spaces. Empty: `openid email profile`. */
             scopes: string;
         };
@@ -1841,6 +1868,8 @@ export interface components {
             has_second_factor: boolean;
             id: components["schemas"]["UserId"];
             providers: components["schemas"]["ProviderName"][];
+            /** @description An identity provider has rejected the person, who must sign in through it again. */
+            rejected?: boolean;
         };
         /** @description Pins or unpins a message. */
         PinClientFrame: {
@@ -1931,12 +1960,18 @@ export interface components {
             step: components["schemas"]["ProviderStep"];
         };
         ProviderEntry: {
-            /** @description The last comparison with a directory, in milliseconds since 1970. Left out if there was none  since the last change. */
+            /** @description The last sync, in milliseconds since 1970. Left out if there was none  since the last change. */
             compared_ms?: number;
             has_secret: boolean;
+            /** @description Present while a sync waits for an owner's approval. */
+            held_sync?: components["schemas"]["HeldSync"];
             id: number;
+            /** @description The URL to register for back-channel logout. Left out for LDAP, and without `public_url`. */
+            logout_url?: string;
             /** @description Without its secret. */
             provider: components["schemas"]["ProviderSettings"];
+            /** @description The linked accounts that cannot be rechecked, because the OpenID Connect provider issued no  refresh token for them. */
+            unchecked_accounts: number;
         };
         /**
          * @description `openid`: The browser is sent to it. `directory`: Its names and passwords work in `POST /api/v1/sign-in`.
@@ -1949,10 +1984,10 @@ export interface components {
             name: string;
         };
         /**
-         * @description `address_refused`: The address is neither public nor in `outgoing_networks`, or it lacks TLS. `certificate`: It is expired, for another name, or from an unknown authority. `no_tls`: The directory offers no TLS at this port in this way. `bad_answer`: The answer is not that of a provider or directory. `clock`: The clocks differ by more than a minute. `no_keys`: The provider has no key of a supported kind. `client_refused`: The client id or the secret is wrong. `redirect_refused`: The provider does not allow `redirect_url`, or does not know the client. `request_refused`: The provider does not allow the scopes or the code flow. `no_public_url`: The operator has not set `public_url`. `bind_refused`: The service account or its password is wrong. `no_people`: The filter finds no one. `incomplete`: The directory stops before the last person. `attribute_missing`: People lack the attribute in `detail`. `groups_missing`: No one is in the groups in `detail`. `person_not_allowed`: The person is not in an allowed domain or group.
+         * @description `address_refused`: The address is neither public nor in `outgoing_networks`, or it lacks TLS. `certificate`: It is expired, for another name, or from an unknown authority. `no_tls`: The directory offers no TLS at this port in this way. `bad_answer`: The answer is not that of a provider or directory. `clock`: The clocks differ by more than a minute. `no_keys`: The provider has no key of a supported kind. `client_refused`: The client id or the secret is wrong. `redirect_refused`: The provider does not allow `redirect_url`, or does not know the client. `request_refused`: The provider does not allow the scopes or the code flow. `no_public_url`: The operator has not set `public_url`. `bind_refused`: The service account or its password is wrong. `no_people`: The filter finds no one. `incomplete`: The directory stops before the last person. `attribute_missing`: People lack the attribute in `detail`. `groups_missing`: No one is in the groups in `detail`. `person_not_allowed`: The person is disabled, expired, or not in an allowed domain or group. `not_checked`: The provider's answer neither confirms nor rules out a problem. `no_refresh_token`: The provider does not offer refresh tokens, so people cannot be rechecked.
          * @enum {string}
          */
-        ProviderProblem: "unreachable" | "timeout" | "issuer_differs" | "base_missing" | "filter_invalid" | "person_not_found" | "person_ambiguous" | "address_refused" | "certificate" | "no_tls" | "bad_answer" | "clock" | "no_keys" | "client_refused" | "redirect_refused" | "request_refused" | "no_public_url" | "bind_refused" | "no_people" | "incomplete" | "attribute_missing" | "groups_missing" | "person_not_allowed";
+        ProviderProblem: "unreachable" | "timeout" | "issuer_differs" | "base_missing" | "filter_invalid" | "person_not_found" | "person_ambiguous" | "address_refused" | "certificate" | "no_tls" | "bad_answer" | "clock" | "no_keys" | "client_refused" | "redirect_refused" | "request_refused" | "no_public_url" | "bind_refused" | "no_people" | "incomplete" | "attribute_missing" | "groups_missing" | "person_not_allowed" | "not_checked" | "no_refresh_token";
         /** @description A service that vouches for people. It has either `openid` or `directory`. */
         ProviderSettings: {
             /** @description Only people with a verified address in one of these domains; empty: all. */
@@ -1984,7 +2019,7 @@ export interface components {
             trusts_addresses: boolean;
         };
         /** @enum {string} */
-        ProviderStep: "discovery" | "clock" | "keys" | "client" | "redirect" | "connection" | "service_account" | "people" | "groups" | "person";
+        ProviderStep: "discovery" | "clock" | "keys" | "client" | "redirect" | "userinfo" | "refresh_token" | "connection" | "service_account" | "people" | "groups" | "person";
         ProviderTest: {
             /** @description In the order in which they ran. The test ends where it cannot go on. */
             checks: components["schemas"]["ProviderCheck"][];
@@ -2407,6 +2442,8 @@ export interface components {
                     groups_claim?: string;
                     /** @description Exactly as the provider writes it, to the last slash. */
                     issuer: string;
+                    /** @description How often the provider is asked whether people still have access: 0 for never, or at least 5.  Left out: the stored value, or 60. */
+                    recheck_minutes?: number | null;
                     /** @description Separated by spaces. Empty: `openid email profile`. */
                     scopes?: string;
                 } | null;
@@ -2681,7 +2718,7 @@ export interface components {
         };
         /** @description Answers `GET /api/v1/sign-in/settings`. */
         SignInSettings: {
-            /** @description Why the last comparison with a directory has failed. Left out if it has not. */
+            /** @description Why the last sync has failed. Left out if it has not. */
             comparison_error?: string;
             policy: components["schemas"]["SignInPolicy"];
             providers: components["schemas"]["ProviderEntry"][];
@@ -2838,6 +2875,13 @@ export interface components {
                 p256dh: string;
             };
         };
+        /** @description `POST /api/v1/providers/{id}/sync`. */
+        SyncProvider: {
+            /** @description The `affected` of the held sync, to approve it. */
+            approve?: number;
+            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            cid: string;
+        };
         /** @description Removes another user's message, as a moderator. */
         TakeAwayClientFrame: {
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
@@ -2928,6 +2972,8 @@ export interface components {
                     groups_claim?: string;
                     /** @description Exactly as the provider writes it, to the last slash. */
                     issuer: string;
+                    /** @description How often the provider is asked whether people still have access: 0 for never, or at least 5.  Left out: the stored value, or 60. */
+                    recheck_minutes?: number | null;
                     /** @description Separated by spaces. Empty: `openid email profile`. */
                     scopes?: string;
                 } | null;
@@ -3228,6 +3274,8 @@ export interface components {
 }
 export type $defs = Record<string, never>;
 export type operations = Record<string, never>;
+export type AccessChange = components["schemas"]["AccessChange"];
+export type AccessChangeKind = components["schemas"]["AccessChangeKind"];
 export type AccountRole = components["schemas"]["AccountRole"];
 export type AccountStorage = components["schemas"]["AccountStorage"];
 export type AckServerFrame = components["schemas"]["AckServerFrame"];
@@ -3331,6 +3379,7 @@ export type GroupMapping = components["schemas"]["GroupMapping"];
 export type GroupsAnswer = components["schemas"]["GroupsAnswer"];
 export type HeaderBlock = components["schemas"]["HeaderBlock"];
 export type HeardClusterEvent = components["schemas"]["HeardClusterEvent"];
+export type HeldSync = components["schemas"]["HeldSync"];
 export type HelloServerFrame = components["schemas"]["HelloServerFrame"];
 export type HookAnswer = components["schemas"]["HookAnswer"];
 export type HookEntry = components["schemas"]["HookEntry"];
@@ -3500,6 +3549,7 @@ export type StartRedirect = components["schemas"]["StartRedirect"];
 export type StateServerFrame = components["schemas"]["StateServerFrame"];
 export type StorageAnswer = components["schemas"]["StorageAnswer"];
 export type SubscribePush = components["schemas"]["SubscribePush"];
+export type SyncProvider = components["schemas"]["SyncProvider"];
 export type TakeAwayClientFrame = components["schemas"]["TakeAwayClientFrame"];
 export type TeamAnswer = components["schemas"]["TeamAnswer"];
 export type TestMailAnswer = components["schemas"]["TestMailAnswer"];

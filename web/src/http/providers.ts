@@ -5,6 +5,7 @@ import type {
   SaveProvider,
   SetSignInPolicy,
   SignInSettings,
+  SyncProvider,
   TestProvider,
 } from "../generated/api.ts";
 import { get, request, withBody } from "./api.ts";
@@ -25,6 +26,10 @@ export async function saveProvider(id: number | undefined, body: SaveProvider): 
 
 export async function deleteProvider(id: number): Promise<void> {
   await request(`api/v1/providers/${id}`, { method: "DELETE" });
+}
+
+export async function syncProvider(id: number, body: SyncProvider): Promise<void> {
+  await request(`api/v1/providers/${id}/sync`, withBody("POST", body));
 }
 
 export function testProvider(body: TestProvider): Promise<ProviderTest> {

@@ -21,7 +21,7 @@ export const de: Words = {
     second_factor_missing: "Dein Team verlangt einen zweiten Faktor. Lade die Seite neu, um ihn einzurichten.",
     confirmation_needed: "Bestätige, dass du es bist, und versuch es noch einmal.",
     locked: "Zu viele falsche Codes. Versuch es später, oder nimm einen Passkey oder Wiederherstellungscode.",
-    passwords_off: "Passwörter sind ausgeschaltet. Melde dich mit dem Konto deiner Organisation an.",
+    passwords_off: "Dieses Konto braucht SSO. Melde dich mit dem Konto deiner Organisation an.",
     link_needed:
       "Ein Konto hier hat schon deine Adresse. Melde dich damit an und verknüpfe es unter Einstellungen › Anmeldung.",
     not_admitted: "Dieses Konto hat keinen Zugang zum Chat. Frag deinen Admin.",

@@ -19,7 +19,7 @@ const errors: Record<ErrorCode, string> = {
   second_factor_missing: "Your team requires a second factor. Reload the page to set one up.",
   confirmation_needed: "Confirm that it's you, and try again.",
   locked: "Too many wrong codes. Try again later, or use a passkey or a recovery code.",
-  passwords_off: "Passwords are turned off. Sign in with your organisation's account.",
+  passwords_off: "This account needs SSO. Sign in with your organisation's account.",
   link_needed: "An account here already has your address. Sign in to it, and link it under Settings › Sign-in.",
   not_admitted: "This account has no access to the chat. Ask your admin.",
   provider_failed: "Your organisation's sign-in service isn't working. Try again later, or tell your admin.",

@@ -54,6 +54,7 @@ export function emptyDraft(kind: ProviderKind): Draft {
     scopes: "",
     groups_claim: "",
     checks_second_factor: false,
+    recheck_minutes: 60,
     url: "",
     bind_dn: "",
     base_dn: "",
@@ -113,6 +114,7 @@ function openIdOf(draft: Draft): OpenIdSettings {
     scopes: distinct(draft.scopes.split(/[\s,]+/)).join(" "),
     groups_claim: draft.groups_claim.trim(),
     checks_second_factor: draft.checks_second_factor,
+    recheck_minutes: draft.recheck_minutes,
   };
 }
 

@@ -60,6 +60,7 @@ pub(super) fn team_change(command: &ChangeSignIn) -> Value {
             json!({"change": "provider", "provider": provider.id, "enabled": provider.enabled})
         }
         Some(Change::DeleteProvider(id)) => json!({"change": "delete_provider", "provider": id}),
+        Some(Change::Sync(sync)) => json!({"change": "sync", "provider": sync.provider}),
         None => json!({"change": null}),
     }
 }

@@ -99,6 +99,7 @@ mod tests {
     #[test]
     fn shows_how_each_person_signs_in() {
         let ann = SignInSummary {
+            is_rejected: false,
             user: 1,
             name: "Ann".to_owned(),
             role: Role::Owner.into(),

@@ -426,6 +426,9 @@ pub struct ChangePerson {
     /// `false` deactivates the account, `true` reactivates it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub active: Option<bool>,
+    /// The caller's password, needed to deactivate the caller's own account.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub current: Option<Password>,
 }
 
 /// `POST /api/v1/people/{id}/password`: replaces a forgotten password.

@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::{Cid, number};
+use crate::ids::{Cid, UserId, number};
 use crate::{AccountRole, Password, limits};
 
 /// The people who must have a second factor.
@@ -47,7 +47,7 @@ pub struct SignInSettings {
     /// What a provider of OpenID Connect must allow. Left out while `public_url` is not set.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub redirect_url: Option<String>,
-    /// Why the last comparison with a directory has failed. Left out if it has not.
+    /// Why the last sync has failed. Left out if it has not.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub comparison_error: Option<String>,
 }
@@ -58,10 +58,39 @@ pub struct ProviderEntry {
     /// Without its secret.
     pub provider: ProviderSettings,
     pub has_secret: bool,
-    /// The last comparison with a directory, in milliseconds since 1970. Left out if there was none
+    /// The last sync, in milliseconds since 1970. Left out if there was none
     /// since the last change.
     #[serde(skip_serializing_if = "super::event::is_zero", default)]
     pub compared_ms: u64,
+    /// Present while a sync waits for an owner's approval.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub held_sync: Option<HeldSync>,
+    /// The linked accounts that cannot be rechecked, because the OpenID Connect provider issued no
+    /// refresh token for them.
+    #[serde(default)]
+    pub unchecked_accounts: u32,
+    /// The URL to register for back-channel logout. Left out for LDAP, and without `public_url`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub logout_url: Option<String>,
+}
+
+/// A sync that changed nothing, because it would have removed access from too many people.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct HeldSync {
+    pub affected: u32,
+    /// The accounts that the sync checked.
+    pub total: u32,
+    /// At most 20 of the affected accounts.
+    pub users: Vec<UserId>,
+}
+
+/// `POST /api/v1/providers/{id}/sync`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct SyncProvider {
+    pub cid: Cid,
+    /// The `affected` of the held sync, to approve it.
+    #[serde(default)]
+    pub approve: u32,
 }
 
 /// A service that vouches for people. It has either `openid` or `directory`.
@@ -141,6 +170,11 @@ pub struct OpenIdSettings {
     /// Its sign-ins satisfy the rule for second factors.
     #[serde(default)]
     pub checks_second_factor: bool,
+    /// How often the provider is asked whether people still have access: 0 for never, or at least 5.
+    /// Left out: the stored value, or 60.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(range(max = *limits::SIGN_IN_MINUTES.end()))]
+    pub recheck_minutes: Option<u32>,
 }
 
 /// Empty texts stand for the values of OpenLDAP, which are in brackets.
@@ -223,6 +257,8 @@ pub enum ProviderStep {
     Keys,
     Client,
     Redirect,
+    Userinfo,
+    RefreshToken,
     Connection,
     ServiceAccount,
     People,
@@ -270,6 +306,10 @@ pub enum ProviderProblem {
     GroupsMissing,
     PersonNotFound,
     PersonAmbiguous,
-    /// The person is not in an allowed domain or group.
+    /// The person is disabled, expired, or not in an allowed domain or group.
     PersonNotAllowed,
+    /// The provider's answer neither confirms nor rules out a problem.
+    NotChecked,
+    /// The provider does not offer refresh tokens, so people cannot be rechecked.
+    NoRefreshToken,
 }

@@ -195,6 +195,9 @@ pub struct MySignIn {
     pub recovery_codes: u32,
     /// The providers that the account is linked to.
     pub providers: Vec<ProviderName>,
+    /// The ids of the providers that only an admin can unlink.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub managed_by: Vec<u64>,
     /// Whether the last second factor must stay.
     pub second_factor_required: bool,
     /// Whether this session may make sensitive changes at present.
@@ -279,6 +282,9 @@ pub struct PersonSignIn {
     pub id: UserId,
     pub has_password: bool,
     pub has_second_factor: bool,
+    /// An identity provider has rejected the person, who must sign in through it again.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub rejected: bool,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub email: Option<String>,
     pub providers: Vec<ProviderName>,

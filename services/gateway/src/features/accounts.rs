@@ -220,15 +220,25 @@ async fn deactivate(
     Caller(caller): Caller,
     JsonBody(request): JsonBody<Deactivate>,
 ) -> Result<WithCookies<NoContent>, Error> {
-    reauthenticate(&auth, &sign_in, &caller, request.current).await?;
-    auth.require_session(&caller).await?;
+    let answer = deactivate_self(&auth, &sign_in, &caller, request).await?;
+    let cookies = auth.cookies().signed_out(&headers, &caller.token_hash);
+    Ok(with_cookies(answer, cookies))
+}
+
+/// Every route that deactivates the caller's own account does it here, so that all need the same proof.
+pub(super) async fn deactivate_self(
+    auth: &Auth,
+    sign_in: &SignIn,
+    caller: &Identity,
+    request: Deactivate,
+) -> Result<NoContent, Error> {
+    reauthenticate(auth, sign_in, caller, request.current).await?;
+    auth.require_session(caller).await?;
     let body = command::Body::SetActive(SetActive {
         user: caller.user.id.0,
         active: false,
     });
-    let answer = submit(&auth, &caller, request.cid, body).await?;
-    let cookies = auth.cookies().signed_out(&headers, &caller.token_hash);
-    Ok(with_cookies(answer, cookies))
+    submit(auth, caller, request.cid, body).await
 }
 
 async fn sessions(

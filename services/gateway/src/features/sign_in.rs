@@ -10,7 +10,7 @@ mod claims;
 mod clients;
 mod codes;
 mod confirmation;
-pub(crate) mod directory;
+mod directory;
 pub(crate) mod expiry;
 mod invitations;
 mod mails;
@@ -24,6 +24,7 @@ mod provider_settings;
 mod second_factor;
 mod sessions;
 mod settings;
+pub(crate) mod sync;
 mod trouble;
 
 use std::sync::Arc;
@@ -74,6 +75,7 @@ pub(crate) struct SignIn {
     /// `None`: this chat sends no mails.
     mailer: Option<Mailer>,
     clients: Arc<Clients>,
+    rechecks: sync::recheck::Locks,
 }
 
 /// How the team signs in.
@@ -94,6 +96,7 @@ impl SignIn {
             config: config.clone(),
             mailer: senders.mailer.clone(),
             clients: Arc::new(Clients::new(config, senders.outgoing.clone())),
+            rechecks: Arc::default(),
         }
     }
 

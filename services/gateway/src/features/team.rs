@@ -5,7 +5,7 @@ mod invitations;
 
 use aide::axum::ApiRouter;
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::{FromRef, Path, State};
 use axum::response::NoContent;
 use proto::v1::{
     self, GetSettingsRequest, GetTeamRequest, Ids, ListPeopleRequest, SetActive, SetRole,
@@ -13,6 +13,8 @@ use proto::v1::{
 };
 use reqwest::Url;
 
+use crate::features::accounts::deactivate_self;
+use crate::features::sign_in::SignIn;
 use crate::shared::auth::Auth;
 use crate::shared::auth::passwords;
 use crate::shared::convert;
@@ -23,20 +25,23 @@ use crate::shared::extract::{
 };
 use crate::shared::replicas::Replicas;
 use crate::shared::state::SharedState;
-use frames::ErrorCode::ConfirmationNeeded;
+use frames::ErrorCode::{ConfirmationNeeded, WrongCredentials};
 use frames::ids::{RoomId, UserId};
 use frames::{
-    ChangePerson, ChangeSettings, ChangeTeam, PeopleAnswer, PersonEntry, ResetPassword,
+    ChangePerson, ChangeSettings, ChangeTeam, Deactivate, PeopleAnswer, PersonEntry, ResetPassword,
     SettingsAnswer, SignUpMode, TeamAnswer,
 };
 
-pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
+pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
+where
+    SignIn: FromRef<S>,
+{
     let own = api_routes! {
         tag "workspace";
         get "/api/v1/people" => list, "getPeople", "The people whom the caller can see";
         patch "/api/v1/people/{id}" => change,
             "changePerson", "Changes a role, or deactivates or reactivates an account",
-            |op| op.fails(&[ConfirmationNeeded]);
+            |op| op.fails(&[ConfirmationNeeded, WrongCredentials]);
         post "/api/v1/people/{id}/password" => reset_password,
             "resetPassword", "Replaces a password at once", |op| op.fails(&[ConfirmationNeeded]);
         get "/api/v1/settings" => settings, "getSettings", "Who can sign up, and the name of the team";
@@ -68,6 +73,7 @@ async fn list(
 }
 
 async fn change(
+    State(sign_in): State<SignIn>,
     State(replicas): State<Replicas>,
     State(auth): State<Auth>,
     _: TrustedOrigin,
@@ -81,6 +87,13 @@ async fn change(
             auth.require_confirmed_if_protected(&caller).await?;
             let role = role.to_wire().into();
             command::Body::SetRole(SetRole { user, role })
+        }
+        (None, Some(false)) if user == caller.user.id.0 => {
+            let request = Deactivate {
+                cid: request.cid,
+                current: request.current,
+            };
+            return deactivate_self(&auth, &sign_in, &caller, request).await;
         }
         (None, Some(active)) => command::Body::SetActive(SetActive { user, active }),
         _ => return Err(Error::bad_request("send either role or active")),

@@ -13,6 +13,7 @@ use proto::v1::{Batch, Command, Outcome, TeamChanges, command, outcome};
 use rusqlite::Connection;
 
 use crate::applied::AppliedEntry;
+use crate::commands::accounts::revocation;
 use crate::commands::producers::SequencePosition;
 use crate::commands::{jobs, nodes, sign_in, team_changes};
 use crate::context::{Answer, Context, command_outcome};
@@ -72,12 +73,20 @@ pub(crate) fn apply_entry(
             let before = rules;
             rules = rules::advance(connection, before, batch.version)?;
             let starts = |rule| rules.has(rule) && !before.has(rule);
-            if (starts(Rule::UNICODE_FOLDING) || starts(Rule::SIGN_IN)) && does_its_part()? {
+            let converting = [
+                Rule::UNICODE_FOLDING,
+                Rule::SIGN_IN,
+                Rule::RECORDED_REVOCATION,
+            ];
+            if converting.into_iter().any(starts) && does_its_part()? {
                 if starts(Rule::UNICODE_FOLDING) {
                     names::fold_stored_names(connection)?;
                 }
                 if starts(Rule::SIGN_IN) {
                     sign_in::adopt_earlier_state(connection)?;
+                }
+                if starts(Rule::RECORDED_REVOCATION) {
+                    revocation::adopt_earlier_state(connection, rules)?;
                 }
             }
             cache.set_rules(rules);
@@ -453,6 +462,7 @@ impl Context<'_> {
             command::Body::ChangeSignIn(command) => self.change_sign_in(author, command),
             command::Body::ApplyIdentity(command) => self.apply_identity(author, &command),
             command::Body::FinishComparison(command) => self.finish_comparison(author, command),
+            command::Body::ReportIdentity(command) => self.report_identity(author, command),
             command::Body::IssueTicket(command) => self.issue_ticket(author, &command),
             command::Body::EndExpiredSessions(_) => self.end_expired_sessions(author),
             command::Body::Import(command) => self.import(author, index, command),

@@ -12,17 +12,17 @@ pub const SQLITE_VERSION_MIN: i32 = 3_051_003;
 /// `PRAGMA application_id` of `state.db`: "CBXS".
 pub const APPLICATION_ID: i32 = 0x4342_5853;
 /// `PRAGMA user_version`: the format that this program writes.
-pub const FORMAT_VERSION: i32 = 20;
+pub const FORMAT_VERSION: i32 = 21;
 /// The format of the first release. Snapshots may have it, too.
 pub const FORMAT_VERSION_OLDEST: i32 = 7;
 /// The formats of the releases, which are migrated (storage/migrate.rs). All others are refused.
-pub const FORMAT_VERSIONS_RELEASED: [i32; 2] = [FORMAT_VERSION_OLDEST, 14];
+pub const FORMAT_VERSIONS_RELEASED: [i32; 3] = [FORMAT_VERSION_OLDEST, 14, 20];
 /// Rows that a migration moves in one transaction: some ten milliseconds, and at most 16 MiB of
 /// texts.
 pub const MIGRATED_ROWS: i64 = 1000;
 /// The highest batch version that this program understands. It writes this version once all voters
 /// understand it. rules.rs lists what each version has changed.
-pub const BATCH_VERSION: u32 = 12;
+pub const BATCH_VERSION: u32 = 13;
 /// The lowest batch version whose programs know the cluster events about bugs.
 pub const BATCH_VERSION_BUG_EVENTS: u32 = 12;
 /// For how many slots upkeep rests after it was skipped.
@@ -72,6 +72,8 @@ pub const UNREAD_MESSAGES_MAX: u32 = 10_000;
 pub const UNREAD_THREADS_MAX: usize = 50;
 /// Edits of deleted messages whose texts are erased with each log entry: about 4 ms.
 pub const ERASED_EDITS_PER_ENTRY: usize = 256;
+/// How long a row of `discarded_texts` stays: far longer than a replica waits to wipe its log.
+pub const DISCARDS_KEPT_MS: u64 = 24 * 60 * 60 * 1000;
 /// Stored answers per author for the commands that dedupe.rs keeps for a limited time. A retry
 /// arrives within seconds, and no user changes that many settings meanwhile.
 pub const RECENT_ANSWERS_MAX: usize = 64;
@@ -192,7 +194,7 @@ pub const MEMBERS_LISTED_MAX: usize = 50_000;
 /// the limit is cleared, which costs one lookup per row.
 pub const CACHED_ROWS_MAX: usize = 32_768;
 /// Per connection; more than there are (queries/plans.rs). Only those that were used take memory.
-pub const STATEMENTS_CACHED_MAX: usize = 640;
+pub const STATEMENTS_CACHED_MAX: usize = 704;
 /// For rows of messages this is 15 % faster than 4 KiB.
 pub const SQLITE_PAGE_BYTES: u32 = 8 * 1024;
 /// Page cache of the writer. A larger transaction spills to the WAL early. Rows are appended to a

@@ -177,6 +177,7 @@ pub(crate) const fn permission_for(body: &Body, rules: Rules) -> Permission {
         | Body::RequestPasswordLink(_)
         | Body::UsePasswordLink(_)
         | Body::FinishComparison(_)
+        | Body::ReportIdentity(_)
         | Body::EndExpiredSessions(_) => Permission::ANONYMOUS,
         // Moving in and out. An operator imports and exports, too.
         Body::Import(_) | Body::SetRetention(_) => Permission::new(Allowed::Owners, &[]),

@@ -253,7 +253,7 @@ command_refusals! {
         limits::SIGN_IN_MINUTES.start(), limits::SIGN_IN_MINUTES.end(), limits::SIGN_IN_HELP_CHARS_MAX;
     ProviderInvalid = 124, BadRequest,
         "provider: needs a name of 1 to {} characters, roles from admin to guest, a default role of member \
-         or guest, lists of at most {}, compare_minutes of 0 or at least {}, and at most {} bytes in all; \
+         or guest, lists of at most {}, a sync interval of 0 or at least {}, and at most {} bytes in all; \
          it keeps its kind",
         limits::SIGN_IN_NAME_CHARS_MAX, limits::PROVIDER_LIST_MAX, limits::SIGN_IN_MINUTES.start(),
         limits::PROVIDER_BYTES_MAX;
@@ -286,6 +286,12 @@ command_refusals! {
     StreamOffset = 144, FileOffset, "offset: the stream has another length: read it again";
     StreamTooLarge = 145, TooLarge,
         "text: a stream can have at most {} bytes: continue in a new message", limits::MESSAGE_BYTES_MAX;
+    ProviderGovernsAccount = 146, Forbidden,
+        "this identity provider manages your account: ask an administrator to unlink it";
+    ProviderSignInNeeded = 147, PasswordsOff,
+        "your identity provider must confirm your account: sign in with single sign-on";
+    HeldSyncChanged = 148, BadRequest,
+        "approve: no held sync affects this number of people: reload the sign-in settings";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";
@@ -346,7 +352,7 @@ mod tests {
             .collect();
         let mut numbers = numbers;
         numbers.sort_unstable();
-        let expected: Vec<u64> = (1..=145).collect();
+        let expected: Vec<u64> = (1..=148).collect();
         assert_eq!(numbers, expected);
         for refusal in CommandRefusal::ALL {
             assert_eq!(

@@ -5,7 +5,7 @@
 use proto::v1;
 use rusqlite::Connection;
 
-use crate::ids::from_sql;
+use crate::ids::UserId;
 use crate::storage::sql::Sql as _;
 
 /// The numbers are stored in `accounts.role` and sent on the wire.
@@ -73,10 +73,13 @@ impl Role {
     }
 }
 
-/// Owners who can sign in.
-pub(crate) fn active_owners(connection: &Connection) -> rusqlite::Result<u64> {
-    let query = "SELECT count(*) FROM accounts a WHERE a.role = 1 AND a.deactivated_slot = 0";
-    connection.value(query, []).map(from_sql)
+/// Whether an owner other than this user can sign in.
+pub(crate) fn has_other_owner(connection: &Connection, user: UserId) -> rusqlite::Result<bool> {
+    connection.exists(
+        "SELECT 1 FROM accounts a WHERE a.role = 1 AND a.deactivated_slot = 0 AND a.id <> ?1
+           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = a.id AND rejected = 1)",
+        [user],
+    )
 }
 
 #[cfg(test)]

@@ -77,6 +77,17 @@ impl Rule {
     pub(crate) const SIGN_IN: Self = Self(12);
     /// The message of a bot, and its edit, can have blocks.
     pub(crate) const BLOCKS: Self = Self(12);
+
+    /// Revoked access is deleted from the state, so that no later change restores it.
+    pub(crate) const RECORDED_REVOCATION: Self = Self(13);
+    /// An identity provider controls the names, email addresses and access of linked accounts.
+    pub(crate) const MANAGED_IDENTITIES: Self = Self(13);
+    /// Deleting a text also removes the data that refers to it.
+    pub(crate) const COMPLETE_DELETION: Self = Self(13);
+    /// An import grants no more access than its source did, and restores nothing that was deleted.
+    pub(crate) const IMPORT_ACCESS: Self = Self(13);
+    /// A mention resolves only to the person whom its writer meant and may see.
+    pub(crate) const EXACT_NAMES: Self = Self(13);
 }
 
 /// All rules up to a batch version.

@@ -176,6 +176,7 @@ impl Draw<'_> {
             Kind::UsePasswordLink => self.use_password_link(),
             Kind::ChangeSignIn => self.change_sign_in(),
             Kind::ApplyIdentity => self.apply_identity(),
+            Kind::ReportIdentity => self.report_identity(),
             Kind::FinishComparison => self.finish_comparison(),
             Kind::EndExpiredSessions => self.end_expired_sessions(),
             Kind::RevokeInvitation => {

@@ -5,11 +5,15 @@ use proto::v1::apply_identity::Occasion;
 use proto::v1::command::Body;
 use proto::v1::proof::{First, Second};
 use proto::v1::{self, Role, change_own_sign_in, change_sign_in, provider, restore_access};
+use sha2::{Digest as _, Sha256};
 
 use crate::generator::draw::Draw;
 use crate::team::{Account, GATEWAY, Purpose};
 
 const NONCE_MS: u64 = 5 * 60 * 1000;
+/// The provider that rejects people. It is never deleted, because the oracle does not know whom that would
+/// deactivate.
+const REPORTING_PROVIDER: u64 = 1;
 
 impl Draw<'_> {
     pub(super) fn start_session(&mut self) -> (u64, Body) {
@@ -128,7 +132,11 @@ impl Draw<'_> {
         let author = self.account(Account::is_owner);
         let change = match self.random.index(10) {
             0..3 => Change::Policy(self.policy()),
-            3 => Change::DeleteProvider(self.id(&[1, 2, 3])),
+            3 => Change::DeleteProvider(self.id(&[2, 3]).max(REPORTING_PROVIDER + 1)),
+            4 => Change::Sync(v1::RequestSync {
+                provider: self.provider_id(),
+                approve: self.random.pick(&[0, 3]),
+            }),
             _ => Change::Provider(self.provider()),
         };
         let change = v1::ChangeSignIn {
@@ -171,9 +179,29 @@ impl Draw<'_> {
                 String::new()
             },
             grants,
+            refresh_token: self.word(&["", "token"]),
             session: self.session(author),
         };
         (author, Body::ApplyIdentity(apply))
+    }
+
+    pub(super) fn report_identity(&mut self) -> (u64, Body) {
+        use v1::report_identity::Report;
+        let report = match self.random.index(4) {
+            0 => Report::Rotated(self.word(&["token", "other"])),
+            1 => Report::Rejected(true),
+            _ => Report::Logout(v1::ProviderLogout {
+                provider_session: vec![1; self.random.pick(&[0, 32])],
+                nonce: Some(self.nonce()),
+            }),
+        };
+        let report = v1::ReportIdentity {
+            provider: REPORTING_PROVIDER,
+            subject: self.word(&["a", "b", "c", "d", "e", ""]),
+            used_token_hash: Sha256::digest(b"token").to_vec(),
+            report: (!self.odd()).then_some(report),
+        };
+        (self.or_anybody(GATEWAY), Body::ReportIdentity(report))
     }
 
     pub(super) fn finish_comparison(&mut self) -> (u64, Body) {
@@ -181,6 +209,12 @@ impl Draw<'_> {
         let finish = v1::FinishComparison {
             provider,
             version: self.provider_version(provider),
+            held: self.chance(300).then(|| v1::HeldSync {
+                affected: 3,
+                total: 4,
+                users: vec![1],
+            }),
+            request: self.random.pick(&[0, u64::MAX]),
         };
         (self.or_anybody(GATEWAY), Body::FinishComparison(finish))
     }
@@ -239,6 +273,7 @@ impl Draw<'_> {
             first: self.chance(850).then_some(first),
             second,
             nonces: vec![self.nonce()],
+            provider_session: vec![1; self.random.pick(&[0, 32])],
         };
         (!self.odd()).then_some(proof)
     }

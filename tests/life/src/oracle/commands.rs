@@ -50,6 +50,7 @@ fn has_permission(team: &Team, author: u64, body: &Body) -> bool {
         | Body::RequestPasswordLink(_)
         | Body::UsePasswordLink(_)
         | Body::FinishComparison(_)
+        | Body::ReportIdentity(_)
         | Body::EndExpiredSessions(_)
         | Body::ExpireMessages(_)
         | Body::ReportTokenUse(_) => author == GATEWAY,

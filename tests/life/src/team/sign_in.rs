@@ -122,6 +122,7 @@ impl Team {
             active: true,
             password_slot: 0,
         });
+        account.name.clone_from(&found.name);
         account.active = apply.occasion() != Occasion::Absent;
         let granted = apply.grants.as_ref().map(|grants| grants.role);
         let mut roles = [Role::Admin, Role::Moderator, Role::Member, Role::Guest].into_iter();

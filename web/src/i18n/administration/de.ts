@@ -69,6 +69,12 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
   sign_in_policy_changed: ({ author }) => `${author} hat die Regeln für die Anmeldung geändert`,
   address_changed: ({ author, user }) =>
     `${author} hat die ${user === "" ? "eigene E-Mail-Adresse" : `E-Mail-Adresse von ${user}`} geändert`,
+  access_revoked: ({ author, user }) => `${author} hat die Sitzungen und Token von ${user} widerrufen`,
+  name_synced: ({ author, user }) => `${author} hat ein Konto in ${user} umbenannt`,
+  sync_held: ({ provider, detail }) =>
+    `Der Abgleich mit ${provider} wurde angehalten: ${detail} Personen würden den Zugang verlieren`,
+  sync_approved: ({ author, provider, detail }) =>
+    `${author} hat dem Abgleich mit ${provider} erlaubt, ${detail} Personen den Zugang zu entziehen`,
   groups_mapped: ({ author, user }) => `${author} hat die Gruppen von ${user} geändert`,
   password_changed: ({ author }) => `${author} hat das eigene Passwort geändert`,
   password_reset: ({ author, user }) => `${author} hat das Passwort von ${user} zurückgesetzt`,
@@ -173,6 +179,8 @@ export const de: AdministrationWords = {
     removeWarning:
       "Authenticator-App, Passkeys und Wiederherstellungscodes gelten danach nicht mehr, und alle Geräte werden abgemeldet. Vergewissere dich zuerst, dass wirklich diese Person darum bittet.",
     removed: "Zweiter Faktor entfernt",
+    rejected:
+      "Der Anbieter hat diese Person abgewiesen. Sie hat erst wieder Zugang, wenn sie sich über ihn anmeldet oder du ihn trennst.",
     unlink: "Trennen",
     unlinkOne: (name, provider) => `${name} von ${provider} trennen`,
     unlinkWarning:
@@ -263,6 +271,10 @@ export const de: AdministrationWords = {
       provider_deleted: "Gelöschte Anbieter",
       provider_linked: "Mit einem Anbieter verknüpfte Konten",
       provider_unlinked: "Von einem Anbieter getrennte Konten",
+      access_revoked: "Von einem Anbieter entzogene Zugänge",
+      name_synced: "Von einem Anbieter geänderte Namen",
+      sync_held: "Angehaltene Abgleiche",
+      sync_approved: "Freigegebene Abgleiche",
       groups_mapped: "Von einem Anbieter geänderte Gruppen",
       member_removed: "Aus Räumen entfernte Personen",
       message_removed: "Entfernte Nachrichten",

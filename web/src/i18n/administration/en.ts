@@ -85,6 +85,11 @@ const sentences: Record<AuditAction, Sentence> = {
   sign_in_policy_changed: ({ author }) => `${author} changed the rules for signing in`,
   address_changed: ({ author, user }) =>
     user === "" ? `${author} changed their email address` : `${author} changed the email address of ${user}`,
+  access_revoked: ({ author, user }) => `${author} revoked the sessions and tokens of ${user}`,
+  name_synced: ({ author, user }) => `${author} renamed an account to ${user}`,
+  sync_held: ({ provider, detail }) => `The sync with ${provider} was held: ${detail} people would lose access`,
+  sync_approved: ({ author, provider, detail }) =>
+    `${author} allowed the sync with ${provider} to remove access from ${detail} people`,
   groups_mapped: ({ author, user }) => `${author} changed the groups of ${user}`,
   password_changed: ({ author }) => `${author} changed their own password`,
   password_reset: ({ author, user }) => `${author} reset the password of ${user}`,
@@ -152,6 +157,10 @@ const actions: Record<AuditAction, string> = {
   provider_deleted: "Deleted providers",
   provider_linked: "Accounts linked to a provider",
   provider_unlinked: "Accounts unlinked from a provider",
+  access_revoked: "Access revoked by a provider",
+  name_synced: "Names changed by a provider",
+  sync_held: "Held syncs",
+  sync_approved: "Approved syncs",
   groups_mapped: "Groups changed by a provider",
   member_removed: "People removed from rooms",
   message_removed: "Removed messages",
@@ -236,6 +245,8 @@ export const en = {
     removeWarning:
       "Their authenticator app, passkeys and recovery codes stop working, and they're signed out everywhere. First make sure that it's really them who asks.",
     removed: "Second factor removed",
+    rejected:
+      "The identity provider has rejected this person. They have no access until they sign in through it again, or you unlink it.",
     unlink: "Unlink",
     unlinkOne: (name: string, provider: string) => `Unlink ${name} from ${provider}`,
     unlinkWarning:

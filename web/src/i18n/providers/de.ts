@@ -11,6 +11,8 @@ const steps: ProviderWords["steps"] = {
   keys: () => "Die Schlüssel des Anbieters sind verwendbar.",
   client: () => "Der Anbieter nimmt Client-ID und Secret an.",
   redirect: () => "Der Anbieter nimmt die Weiterleitungsadresse an.",
+  userinfo: () => "Der Userinfo-Endpunkt antwortet.",
+  refresh_token: () => "Der Anbieter bietet Refresh-Token an.",
   connection: () => "Das Verzeichnis antwortet über eine verschlüsselte Verbindung.",
   service_account: () => "Das Verzeichnis lässt den Chat herein.",
   people: (count) => `Der Filter findet ${many(Number(count), { one: "Person", other: "Personen" })}.`,
@@ -78,6 +80,11 @@ const problems: ProviderWords["problems"] = {
   request_refused: () => [
     "Der Anbieter lehnt diese Art der Anmeldung ab.",
     "Erlaub dem Client beim Anbieter den Authorization Code Flow und alles, was unter „Scopes“ steht.",
+  ],
+  not_checked: () => ["Dieser Schritt ließ sich nicht prüfen.", "Speichere den Anbieter und probiere die Anmeldung aus."],
+  no_refresh_token: () => [
+    "Der Anbieter bietet keine Refresh-Token an. Wer ausscheidet, behält deshalb seine Sitzungen.",
+    "Ergänze offline_access unter „Scopes“, falls der Anbieter es unterstützt. Begrenze sonst die Sitzungsdauer.",
   ],
   no_public_url: () => [
     "Der Chat kennt seine eigene Adresse nicht, also kann der Anbieter niemanden zurückschicken.",
@@ -166,8 +173,8 @@ export const de: ProviderWords = {
     off: "Ausgeschaltet",
     compared: (date) => `Letzter Abgleich: ${date}`,
     notComparedYet: "Seit der letzten Änderung nicht abgeglichen",
-    neverCompared: "Wird nie abgeglichen: Wer ausscheidet, wird nicht deaktiviert",
-    comparisonFailed: "Der letzte Abgleich mit einem Verzeichnis ist fehlgeschlagen:",
+    neverCompared: "Wird nie abgeglichen: Wer ausscheidet, behält den Zugang",
+    comparisonFailed: "Der letzte Abgleich ist fehlgeschlagen:",
     edit: "Bearbeiten",
     view: "Ansehen",
     delete: "Löschen",
@@ -176,6 +183,20 @@ export const de: ProviderWords = {
       "Die Konten bleiben, verlieren aber endgültig ihre Verknüpfung. Wer sich nicht anders anmelden kann, braucht dann einen Link für ein neues Passwort. Sollen die Verknüpfungen bleiben, schalt den Anbieter stattdessen aus.",
     deleted: "Anbieter gelöscht",
     lastWayIn: "Passwörter sind aus, also muss ein Anbieter eingeschaltet bleiben. Erlaub zuerst Passwörter.",
+  },
+  sync: {
+    now: "Jetzt abgleichen",
+    started: "Abgleich gestartet",
+    held: (name, affected, total) =>
+      `Der Abgleich mit ${name} würde ${affected} von ${total} Personen den Zugang entziehen und hat deshalb nichts geändert. Prüfe, ob sich eine Gruppe oder ein Filter geändert hat. Betroffen:`,
+    approve: "Zugang entziehen",
+    approveTitle: (count) => `${count} Personen den Zugang entziehen?`,
+    approveWarning: "Sie werden abgemeldet, und ihre Zugangstoken werden dauerhaft widerrufen.",
+    changed: "Das Ergebnis des Abgleichs hat sich geändert. Prüfe es noch einmal.",
+    unchecked: (name, count) =>
+      `${name} hat für ${many(count, { one: "Konto", other: "Konten" })} kein Refresh-Token ausgestellt. Sperrst du diese Personen dort, bleiben sie hier angemeldet, bis ihre Sitzungen ablaufen.`,
+    limit: "Sitzungen auf 1 Tag begrenzen",
+    limitWarning: "Das gilt für alle, auch für dich. Ältere Sitzungen laufen sofort ab.",
   },
   presets: {
     other: {
@@ -230,6 +251,10 @@ export const de: ProviderWords = {
     },
     base_dn: { label: "Suchbasis", hint: "Unterhalb dieses Eintrags werden Personen gesucht." },
     filter: { label: "Filter", hint: "Nur wen er findet, kann sich anmelden." },
+    recheck_minutes: {
+      label: "Konten erneut prüfen",
+      hint: "Wer beim Anbieter gesperrt ist, verliert Sitzungen, Token und Benachrichtigungen. Fällt der Anbieter aus, wird niemand abgemeldet.",
+    },
     compare_minutes: {
       label: "Konten mit dem Verzeichnis abgleichen",
       hint: "Ein Abgleich deaktiviert, wer ausgeschieden ist, und aktualisiert Rollen und Gruppen. Ist das Verzeichnis nicht erreichbar oder nennt es niemanden, ändert er nichts.",
@@ -285,6 +310,10 @@ export const de: ProviderWords = {
     preset: "Vorlage",
     redirect: "Weiterleitungsadresse",
     redirectHint: "Trag sie beim Anbieter ein. Dort heißt sie vielleicht Redirect-URI oder Callback-URL.",
+    logout: {
+      label: "URL für Back-Channel-Logout",
+      hint: "Trag sie beim Anbieter ein, damit eine Abmeldung dort auch hier gilt.",
+    },
     noRedirect: "Der Chat hat noch keine Weiterleitungsadresse. Bitte den Betreiber, public_url zu setzen.",
     secret: { openid: "Client-Secret", directory: "Passwort des Dienstkontos" },
     secretStored: "Eines ist gespeichert und wird nie angezeigt. Lass das Feld leer, um es zu behalten.",
@@ -336,6 +365,7 @@ export const de: ProviderWords = {
     running: "Test läuft…",
     passed: "Der Test hat kein Problem gefunden.",
     failed: (count) => `Der Test hat ${many(count, { one: "Problem", other: "Probleme" })} gefunden.`,
+    warned: "Der Test wurde mit Warnungen bestanden.",
     outdated: "Du hast die Einstellungen seit diesem Test geändert.",
     detail: "Einzelheiten:",
     takeIssuer: "Diesen Issuer übernehmen und neu testen",

@@ -20,6 +20,8 @@ const steps: Record<ProviderStep, (detail: string) => string> = {
   keys: () => "The provider's keys can be used.",
   client: () => "The provider accepts the client ID and the secret.",
   redirect: () => "The provider accepts the redirect address.",
+  userinfo: () => "The userinfo endpoint answers.",
+  refresh_token: () => "The provider offers refresh tokens.",
   connection: () => "The directory answers over an encrypted connection.",
   service_account: () => "The directory lets the chat in.",
   people: (count) => `The filter finds ${many(Number(count), { one: "person", other: "people" })}.`,
@@ -90,6 +92,11 @@ const problems: Record<ProviderProblem, (found: Circumstances) => [finding: stri
   request_refused: () => [
     "The provider refuses this kind of sign-in.",
     "At the provider, allow the client the authorization code flow and every scope that is listed under “Scopes”.",
+  ],
+  not_checked: () => ["This step could not be checked.", "Save the provider, then try signing in with it."],
+  no_refresh_token: () => [
+    "The provider offers no refresh tokens, so people who leave keep their sessions.",
+    "Add offline_access to “Scopes” if the provider supports it. Otherwise limit the session length.",
   ],
   no_public_url: () => [
     "The chat doesn't know its own address, so the provider can't send people back.",
@@ -173,10 +180,10 @@ export const en = {
     add: { openid: "Add OpenID Connect", directory: "Add a directory (LDAP)" },
     full: (max: number) => `A team can have up to ${max} providers. Delete one first.`,
     off: "Turned off",
-    compared: (date: string) => `Last comparison: ${date}`,
-    notComparedYet: "Not compared since the last change",
-    neverCompared: "Never compared, so people who leave aren't deactivated",
-    comparisonFailed: "The last comparison with a directory failed:",
+    compared: (date: string) => `Last sync: ${date}`,
+    notComparedYet: "Not synced since the last change",
+    neverCompared: "Sync is off, so people who leave keep their access",
+    comparisonFailed: "The last sync failed:",
     edit: "Edit",
     view: "View",
     delete: "Delete",
@@ -185,6 +192,20 @@ export const en = {
       "Accounts stay, but lose their link to it for good. People who have no other way to sign in then need a link for a new password. To keep the links, turn it off instead.",
     deleted: "Provider deleted",
     lastWayIn: "Passwords are off, so one provider must stay on. Allow passwords first.",
+  },
+  sync: {
+    now: "Sync now",
+    started: "Sync started",
+    held: (name: string, affected: number, total: number) =>
+      `The sync with ${name} would remove access from ${affected} of ${total} people, so it changed nothing. Check whether a group or filter has changed. Affected:`,
+    approve: "Remove access",
+    approveTitle: (count: number) => `Remove access from ${count} people?`,
+    approveWarning: "They are signed out, and their access tokens are revoked permanently.",
+    changed: "The result of the sync has changed. Review it again.",
+    unchecked: (name: string, count: number) =>
+      `${name} has issued no refresh token for ${many(count, { one: "account", other: "accounts" })}. If you disable these people there, they stay signed in here until their sessions expire.`,
+    limit: "Limit sessions to 1 day",
+    limitWarning: "This applies to everyone, including you. Older sessions expire now.",
   },
   presets: {
     other: {
@@ -239,13 +260,17 @@ export const en = {
     },
     base_dn: { label: "Search base", hint: "People are looked for below this entry." },
     filter: { label: "Filter", hint: "Only the people whom it finds can sign in." },
+    recheck_minutes: {
+      label: "Recheck accounts",
+      hint: "People who are disabled at the provider lose their sessions, tokens and notifications. If the provider is down, nobody is signed out.",
+    },
     compare_minutes: {
-      label: "Compare accounts with the directory",
-      hint: "A comparison deactivates people who have left, and updates roles and groups. If the directory is down or lists no one, it changes nothing.",
+      label: "Sync accounts",
+      hint: "A sync deactivates people who have left, and updates names, roles and groups. If the directory is down or lists no one, it changes nothing.",
     },
     login_attribute: { label: "Login name", hint: "What people type to sign in. Empty: uid." },
     id_attribute: { label: "Permanent ID", hint: "It must stay when a person is renamed. Empty: entryUUID." },
-    name_attribute: { label: "Shown name", hint: "The name of a new account. Empty: cn." },
+    name_attribute: { label: "Shown name", hint: "The account's name, unless the person chooses another. Empty: cn." },
     email_attribute: { label: "Email address", hint: "Empty: mail." },
     groups_attribute: { label: "Groups", hint: "Empty: memberOf." },
     certificate: {
@@ -291,6 +316,10 @@ export const en = {
     preset: "Preset",
     redirect: "Redirect address",
     redirectHint: "Enter it at the provider, which may call it redirect URI or callback URL.",
+    logout: {
+      label: "Back-channel logout URL",
+      hint: "Enter it at the provider, so that signing someone out there also signs them out here.",
+    },
     noRedirect: "The chat has no redirect address yet. Ask your operator to set public_url.",
     secret: { openid: "Client secret", directory: "Password of the service account" },
     secretStored: "One is stored, and never shown. Leave this empty to keep it.",
@@ -340,6 +369,7 @@ export const en = {
     running: "Testing…",
     passed: "The test found no problem.",
     failed: (count: number) => `The test found ${many(count, { one: "problem", other: "problems" })}.`,
+    warned: "The test passed with warnings.",
     outdated: "You've changed the settings since this test.",
     detail: "Details:",
     takeIssuer: "Use this issuer and test again",

@@ -184,6 +184,7 @@ export const de: SignInWords = {
     notLinked: "nicht verknüpft",
     link: "Verknüpfen",
     linkOne: (name) => `${name} verknüpfen`,
+    managed: "Nur ein Admin kann die Verknüpfung trennen.",
     unlink: "Trennen",
     unlinkOne: (name) => `${name} trennen`,
     unlinkTitle: (name) => `${name} trennen?`,

@@ -173,6 +173,7 @@ export const en = {
     notLinked: "not linked",
     link: "Link",
     linkOne: (name: string) => `Link ${name}`,
+    managed: "Only an admin can unlink it.",
     unlink: "Unlink",
     unlinkOne: (name: string) => `Unlink ${name}`,
     unlinkTitle: (name: string) => `Unlink ${name}?`,

@@ -1,7 +1,6 @@
 //! From what a provider says about a person to an account: who may enter, with which role and groups.
 //!
-//! Must hold: groups that the provider has not named are unknown, not empty. They take no role away,
-//! and they let no one in.
+//! Must hold: unknown groups, as after an incomplete answer, take no access away and let no one in.
 
 use data_encoding::HEXLOWER;
 use proto::v1::apply_identity::Occasion;
@@ -15,8 +14,10 @@ use frames::ErrorCode;
 use frames::ids::UserId;
 use frames::limits::{MAIL_ADDRESS_BYTES_MAX, PERSON_NAME_CHARS_MAX};
 
+const GROUPS_UNKNOWN: &str = "the provider has not named the person's groups";
+
 /// A person for whom a provider vouches.
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub(super) struct Person {
     pub(super) subject: String,
     pub(super) name: String,
@@ -26,6 +27,15 @@ pub(super) struct Person {
     pub(super) domain: String,
     /// `None`: unknown.
     pub(super) groups: Option<Vec<String>>,
+    /// A secret, or empty.
+    pub(super) refresh_token: String,
+}
+
+/// Keeps the refresh token out of logs.
+impl std::fmt::Debug for Person {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "Person({:?})", self.subject)
+    }
 }
 
 impl Person {
@@ -67,7 +77,15 @@ impl Person {
         ) {
             (true, _) => Ok(()),
             (false, Some(_)) => Err("the person is in no allowed group"),
-            (false, None) => Err("the provider has not named the person's groups"),
+            (false, None) => Err(GROUPS_UNKNOWN),
+        }
+    }
+
+    /// Whether a complete answer shows that the person may not sign in.
+    pub(super) fn is_excluded(&self, provider: &Provider) -> bool {
+        match self.check_allowed(provider) {
+            Ok(()) | Err(GROUPS_UNKNOWN) => false,
+            Err(_) => self.groups.is_some() || !self.domain.is_empty(),
         }
     }
 
@@ -106,6 +124,10 @@ impl Person {
             address: self.address.clone(),
             grants: self.grants(provider),
             session: Vec::new(),
+            refresh_token: match occasion {
+                Occasion::SignIn | Occasion::Link => self.refresh_token.clone(),
+                _ => String::new(),
+            },
         }
     }
 }
@@ -161,6 +183,15 @@ impl SignIn {
         let author = owner.map_or(NO_USER, |(user, _)| user);
         let (error, reason) = match person.check_allowed(provider) {
             Err(reason) => {
+                if person.is_excluded(provider) && provider.held_sync.is_none() {
+                    // Deactivates a linked account, as the next sync would. A stranger has none.
+                    let absent = Body::ApplyIdentity(person.command(provider, Occasion::Absent));
+                    if let Err(error) = self.replicas().submit_once(NO_USER, absent).await
+                        && error.is_temporary()
+                    {
+                        return Err(error);
+                    }
+                }
                 let message =
                     "this chat does not let your account at the provider in: ask an administrator";
                 (
@@ -270,6 +301,7 @@ mod tests {
         assert_eq!(granted(&[]), Some((Role::Guest.into(), vec![])));
         assert_eq!(Person::default().grants(&provider), None);
         assert!(Person::default().check_allowed(&provider).is_err());
+        assert!(!Person::default().is_excluded(&provider) && member_of(&[]).is_excluded(&provider));
         assert!(member_of(&["staff"]).check_allowed(&provider).is_ok());
     }
 

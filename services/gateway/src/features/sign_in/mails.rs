@@ -1,4 +1,6 @@
-//! The texts of the mails that let someone in. Plain text: what people wrote cannot become anything else.
+//! The texts of the mails about sign-in. Plain text: what people wrote cannot become anything else.
+
+use proto::v1::HeldSync;
 
 /// Subject and body.
 type Mail = (String, String);
@@ -62,4 +64,18 @@ pub(super) fn claim(language: &str, team: &str, name: &str, link: &str) -> Mail 
             ),
         ),
     }
+}
+
+/// In both languages, because one text goes to all owners.
+pub(super) fn held_sync(team: &str, provider: &str, held: &HeldSync, link: &str) -> Mail {
+    let (affected, total) = (held.affected, held.total);
+    (
+        format!("{team}: the sync with {provider} needs your approval"),
+        format!(
+            "The sync with {provider} would remove access from {affected} of {total} people, so it changed \
+             nothing. Review it under Administration, Sign-in:\n{link}\n\n--\n\nDer Abgleich mit {provider} \
+             würde {affected} von {total} Personen den Zugang entziehen und hat deshalb nichts geändert. \
+             Prüfe ihn unter Verwaltung, Anmeldung.\n"
+        ),
+    )
 }

@@ -90,6 +90,11 @@ async fn get(State(state): State<SignIn>, Device(caller): Device) -> Result<Json
         created_ms: passkey.created_ms,
         used_ms: passkey.used_ms,
     });
+    let is_owner = caller.user.role == frames::AccountRole::Owner;
+    let managing = setup
+        .providers
+        .iter()
+        .filter(|one| !is_owner && one.governs_accounts() && linked.contains(&one.id));
     Ok(Json(MySignIn {
         has_password: !account.password.is_empty(),
         email: Some(sign_in.address).filter(|address| !address.is_empty()),
@@ -97,6 +102,7 @@ async fn get(State(state): State<SignIn>, Device(caller): Device) -> Result<Json
         passkeys: passkeys.collect(),
         recovery_codes: factors.recovery_hashes.len() as u32,
         providers: setup.names(&linked),
+        managed_by: managing.map(|one| one.id).collect(),
         second_factor_required: setup
             .policy
             .requires_second_factor(caller.user.role.to_wire()),

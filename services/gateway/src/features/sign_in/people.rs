@@ -59,6 +59,7 @@ async fn get(
         id: UserId(user),
         has_password: person.has_password,
         has_second_factor: person.has_second_factor,
+        rejected: person.is_rejected,
         providers: setup.names(&person.providers),
         email: Some(person.address).filter(|address| !address.is_empty()),
     }))

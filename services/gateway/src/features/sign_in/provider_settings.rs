@@ -6,11 +6,12 @@ use proto::v1::provider::Kind;
 use proto::v1::{self, LdapDirectory, OpenIdProvider, Provider};
 use reqwest::Url;
 
-use super::directory::connection::certificates;
+use super::clients::certificates::certificates;
 use crate::shared::errors::Error;
+use frames::ids::UserId;
 use frames::{
-    AccountRole, DirectorySettings, GroupMapping, OpenIdSettings, ProviderEntry, ProviderSettings,
-    RoleMapping,
+    AccountRole, DirectorySettings, GroupMapping, HeldSync, OpenIdSettings, ProviderEntry,
+    ProviderSettings, RoleMapping,
 };
 
 pub(super) fn secret_of(provider: &Provider) -> &str {
@@ -51,7 +52,13 @@ pub(super) fn from_json(
         .clone()
         .unwrap_or_else(|| stored.map(secret_of).unwrap_or_default().to_owned());
     let kind = match (settings.openid, settings.directory) {
-        (Some(openid), None) => Kind::Openid(openid_from_json(&openid, secret.trim())?),
+        (Some(openid), None) => {
+            let mut openid = openid_from_json(&openid, secret.trim())?;
+            // Released clients do not know this setting, and must not reset it.
+            let earlier = stored.and_then(|one| one.openid()?.recheck_minutes);
+            openid.recheck_minutes = openid.recheck_minutes.or(earlier);
+            Kind::Openid(openid)
+        }
         (None, Some(directory)) => Kind::Directory(directory_from_json(&directory, secret)?),
         _ => {
             return Err(Error::bad_request(
@@ -101,7 +108,7 @@ pub(super) fn from_json(
         groups: groups.collect::<Result<_, Error>>()?,
         certificate: certificate.to_owned(),
         kind: Some(kind),
-        compared_ms: 0,
+        ..Provider::default()
     };
     let has_moved = stored.is_some_and(|stored| address_of(stored) != address_of(&provider));
     if has_moved && typed.is_none() && !secret_of(&provider).is_empty() {
@@ -143,6 +150,7 @@ fn openid_from_json(settings: &OpenIdSettings, secret: &str) -> Result<OpenIdPro
             .join(" "),
         groups_claim: or_default(&settings.groups_claim, "groups"),
         checks_second_factor: settings.checks_second_factor,
+        recheck_minutes: settings.recheck_minutes,
     })
 }
 
@@ -244,6 +252,7 @@ pub(super) fn to_json(provider: Provider) -> ProviderEntry {
         scopes: one.scopes,
         groups_claim: one.groups_claim,
         checks_second_factor: one.checks_second_factor,
+        recheck_minutes: Some(provider.sync_minutes()),
     });
     let directory = provider.directory().cloned().map(|one| DirectorySettings {
         url: one.url,
@@ -269,6 +278,13 @@ pub(super) fn to_json(provider: Provider) -> ProviderEntry {
         id: provider.id,
         has_secret,
         compared_ms: provider.compared_ms,
+        held_sync: provider.held_sync.map(|held| HeldSync {
+            affected: held.affected,
+            total: held.total,
+            users: held.users.into_iter().map(UserId).collect(),
+        }),
+        unchecked_accounts: 0,
+        logout_url: None,
         provider: ProviderSettings {
             name: provider.name,
             enabled: provider.enabled,

@@ -24,7 +24,7 @@ use frames::ErrorCode::{Behind, ConfirmationNeeded, NotFound};
 use frames::ids::Cid;
 use frames::{
     AccountRole, ProviderName, ProviderStep, ProviderTest, SaveProvider, SecondFactorRule,
-    SetSignInPolicy, SignInMethods, SignInPolicy, SignInSettings, TestProvider,
+    SetSignInPolicy, SignInMethods, SignInPolicy, SignInSettings, SyncProvider, TestProvider,
 };
 
 pub(super) fn routes<S: SharedState>() -> ApiRouter<S>
@@ -43,6 +43,8 @@ where
         put "/api/v1/providers/{id}" => replace, "replaceProvider", "Replaces the settings of a provider",
             |op| op.fails(&[ConfirmationNeeded]);
         delete "/api/v1/providers/{id}" => delete, "deleteProvider", "Deletes a provider, and its links to accounts",
+            |op| op.fails(&[ConfirmationNeeded]);
+        post "/api/v1/providers/{id}/sync" => sync, "syncProvider", "Starts a sync, or approves a held one",
             |op| op.fails(&[ConfirmationNeeded]);
         post "/api/v1/providers/test" => test, "testProvider", "Tries the settings of a provider",
             |op| op.fails(&[NotFound]);
@@ -81,16 +83,35 @@ async fn settings(
         },
         jobs,
     ) = tokio::try_join!(state.setup(), jobs)?;
-    // All directories share one status, so the success of one must not hide the failure of another.
-    let compared = providers
-        .iter()
-        .filter(|one| one.next_comparison_ms().is_some());
-    let oldest_ms = compared
-        .map(|one| one.compared_ms)
-        .min()
-        .unwrap_or(u64::MAX);
+    // All providers share one status. Its error names the provider, and counts until that one has synced.
     let mut statuses = jobs.jobs.unwrap_or_default().statuses.into_iter();
-    let failed = statuses.find(|one| one.kind() == JobKind::Directory && one.failed_ms > oldest_ms);
+    let failed = statuses
+        .find(|status| status.kind() == JobKind::Directory)
+        .filter(|status| {
+            let is_named = |one: &Provider| status.error.starts_with(&format!("{}: ", one.name));
+            let names_any = providers.iter().any(is_named);
+            providers.iter().any(|one| {
+                one.next_sync_ms().is_some()
+                    && (is_named(one) || !names_any)
+                    && status.failed_ms > one.compared_ms
+            })
+        });
+    let (page, mut entries) = (state.page(&headers), Vec::new());
+    for provider in providers {
+        let mut entry = provider_settings::to_json(provider);
+        if entry.provider.openid.is_some() {
+            let request = ListIdentitiesRequest {
+                provider: entry.id,
+                after: String::new(),
+                count_only: true,
+            };
+            entry.unchecked_accounts = state.replicas().reads.query(request).await?.unchecked;
+            entry.logout_url = page
+                .as_ref()
+                .map(|page| format!("{page}api/v1/providers/{}/backchannel-logout", entry.id));
+        }
+        entries.push(entry);
+    }
     Ok(Json(SignInSettings {
         policy: SignInPolicy {
             passwords: !policy.passwords_off,
@@ -103,11 +124,8 @@ async fn settings(
             idle_minutes: policy.idle_minutes,
             help: policy.help,
         },
-        providers: providers
-            .into_iter()
-            .map(provider_settings::to_json)
-            .collect(),
-        redirect_url: state.page(&headers).as_ref().map(openid::redirect_url),
+        providers: entries,
+        redirect_url: page.as_ref().map(openid::redirect_url),
         comparison_error: failed.map(|status| status.error),
     }))
 }
@@ -171,6 +189,20 @@ async fn delete(
         Change::DeleteProvider(id),
     )
     .await
+}
+
+async fn sync(
+    State(state): State<SignIn>,
+    _: TrustedOrigin,
+    Admin(admin): Admin,
+    Path(id): Path<String>,
+    JsonBody(request): JsonBody<SyncProvider>,
+) -> Result<NoContent, Error> {
+    let sync = v1::RequestSync {
+        provider: path_id(&id, "provider")?,
+        approve: request.approve,
+    };
+    change(&state, &admin, request.cid, Change::Sync(sync)).await
 }
 
 async fn test(
@@ -247,6 +279,7 @@ async fn save(
         let request = ListIdentitiesRequest {
             provider: provider.id,
             after: String::new(),
+            count_only: false,
         };
         if !state
             .replicas()

@@ -2,6 +2,7 @@
 
 pub(crate) mod invitations;
 pub(crate) mod profiles;
+pub(crate) mod revocation;
 pub(crate) mod sessions;
 pub(crate) mod settings;
 mod token_parents;

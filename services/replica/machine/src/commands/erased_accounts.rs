@@ -20,7 +20,7 @@ use crate::storage::sql::Sql as _;
 
 /// The rows that belong to one account alone, in an order in which each statement still finds what it
 /// refers to. A limit per account bounds each of them.
-const PERSONAL_ROWS: [&str; 19] = [
+const PERSONAL_ROWS: [&str; 20] = [
     "DELETE FROM invitation_addresses WHERE address COLLATE NOCASE IN (
        SELECT address FROM account_addresses WHERE user = ?1
        UNION ALL SELECT address FROM mail_addresses WHERE user = ?1
@@ -28,6 +28,7 @@ const PERSONAL_ROWS: [&str; 19] = [
     "DELETE FROM account_addresses WHERE user = ?1",
     "DELETE FROM mail_addresses WHERE user = ?1",
     "DELETE FROM identities WHERE user = ?1",
+    "DELETE FROM identity_states WHERE user = ?1",
     "DELETE FROM second_factors WHERE user = ?1",
     "DELETE FROM tickets WHERE user = ?1",
     "DELETE FROM hooks WHERE user = ?1",

@@ -2,8 +2,8 @@
 //!
 //! A message can have any number of edits: a program that updates a status line every few seconds
 //! makes hundreds of thousands. While a command is applied, the replica applies nothing else. So a
-//! deletion erases the text of the message itself and records its edits in `texts_to_forget`. Each
-//! log entry then erases at most [`limits::ERASED_EDITS_PER_ENTRY`] of them.
+//! deletion erases the text of the message itself and records its edits and reactions in
+//! `texts_to_forget`. Each log entry then erases at most [`limits::ERASED_EDITS_PER_ENTRY`] of them.
 //!
 //! Must hold: no read returns the text of an edit whose message is in `texts_to_forget`
 //! (event_rows.rs, search/index.rs), and no erased text stays in a free part of the file (open.rs).
@@ -15,7 +15,7 @@ use rusqlite::params;
 use crate::commands::streams;
 use crate::context::Context;
 use crate::error::StorageError;
-use crate::ids::{RoomId, Seq};
+use crate::ids::{RoomId, Seq, to_sql};
 use crate::limits;
 use crate::rules::Rule;
 use crate::storage::event_kind::room_event_kind;
@@ -46,12 +46,12 @@ impl Context<'_> {
         streams::end(self.connection, room, seq)?;
         if !self.rules.has(Rule::GRADUAL_ERASURE) {
             // The first release erases all of them at once.
-            for (edit, _) in self.edits_after(room, seq, 0, -1)? {
-                self.erase_edit(edit)?;
+            for (edit, _) in self.changes_after(room, seq, 0, -1)? {
+                self.rewrite_event(edit, event_rows::erase_change)?;
             }
             return Ok(());
         }
-        if !self.edits_after(room, seq, 0, 1)?.is_empty() {
+        if !self.changes_after(room, seq, 0, 1)?.is_empty() {
             self.connection.run(
                 "INSERT INTO texts_to_forget (room, seq, after) VALUES (?1, ?2, 0)",
                 params![room, seq],
@@ -75,9 +75,9 @@ impl Context<'_> {
                 break;
             };
             let message = (RoomId(room.cast_unsigned()), Seq(seq.cast_unsigned()));
-            let edits = self.edits_after(message.0, message.1, after, left as i64)?;
+            let edits = self.changes_after(message.0, message.1, after, left as i64)?;
             for (edit, _) in &edits {
-                self.erase_edit(*edit)?;
+                self.rewrite_event(*edit, event_rows::erase_change)?;
             }
             match edits.last() {
                 Some((_, last)) if edits.len() == left => {
@@ -100,20 +100,31 @@ impl Context<'_> {
         Ok(())
     }
 
-    /// The `eid` and `seq` of a message's edits with a `seq` above `after`. `limit`: -1 for all.
-    fn edits_after(
+    /// The `eid` and `seq` of a message's edits and reactions above the `seq` `after`. `limit`: -1 for all.
+    fn changes_after(
         &self,
         room: RoomId,
         seq: Seq,
         after: i64,
         limit: i64,
     ) -> rusqlite::Result<Vec<(i64, i64)>> {
-        self.connection.rows(
-            "SELECT eid, seq FROM events
-             WHERE room = ?1 AND reply_to = ?2 AND kind = ?3 AND seq > ?4 ORDER BY seq LIMIT ?5",
-            params![room, seq, room_event_kind::EDITED, after, limit],
-            |row| Ok((row.get(0)?, row.get(1)?)),
-        )
+        use room_event_kind::{EDITED, REACTION_ADDED, REACTION_REMOVED};
+        let kinds: &[i64] = match self.rules.has(Rule::COMPLETE_DELETION) {
+            true => &[EDITED, REACTION_ADDED, REACTION_REMOVED],
+            false => &[EDITED],
+        };
+        let mut changes: Vec<(i64, i64)> = Vec::new();
+        for kind in kinds {
+            changes.extend(self.connection.rows(
+                "SELECT eid, seq FROM events
+                 WHERE room = ?1 AND reply_to = ?2 AND kind = ?3 AND seq > ?4 ORDER BY seq LIMIT ?5",
+                params![room, seq, kind, after, limit],
+                |row| Ok((row.get::<_, i64>(0)?, row.get::<_, i64>(1)?)),
+            )?);
+        }
+        changes.sort_unstable();
+        changes.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
+        Ok(changes)
     }
 
     pub(crate) fn rewrite_message(
@@ -129,12 +140,22 @@ impl Context<'_> {
         })
     }
 
-    fn erase_edit(&self, eid: i64) -> Result<(), StorageError> {
-        self.rewrite_event(eid, |kind| {
-            if let room_event::Kind::Edited(edited) = kind {
-                event_rows::erase_edit(edited);
-            }
-        })
+    /// Records that a text without an event was deleted, so that replicas wipe it from their logs.
+    pub(crate) fn note_discarded_text(&self) -> rusqlite::Result<()> {
+        if !self.rules.has(Rule::COMPLETE_DELETION) {
+            return Ok(());
+        }
+        self.connection.run(
+            "DELETE FROM discarded_texts WHERE at_ms < ?1
+             AND slot IN (SELECT slot FROM discarded_texts WHERE slot > 0 ORDER BY slot LIMIT 2)",
+            [to_sql(
+                self.timestamp.0.saturating_sub(limits::DISCARDS_KEPT_MS),
+            )],
+        )?;
+        self.connection.run(
+            "INSERT OR IGNORE INTO discarded_texts (slot, at_ms) VALUES (?1, ?2)",
+            [self.slot.0, self.timestamp.0].map(to_sql),
+        )
     }
 
     pub(super) fn event_id_at(&self, room: RoomId, seq: Seq) -> rusqlite::Result<i64> {

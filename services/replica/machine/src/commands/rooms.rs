@@ -77,6 +77,7 @@ impl Context<'_> {
         self.delete_read_marker(user, room)?;
         self.delete_thread_markers(user, room)?;
         self.delete_notification_settings(user, room)?;
+        self.revoke_disallowed(Some(user))?;
         self.cache.set_member(room, user, false);
         let state = self.cache.room_mut(self.connection, room)?;
         let Some(members) = state.members.checked_sub(1) else {

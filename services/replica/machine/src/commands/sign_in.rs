@@ -7,10 +7,13 @@
 pub(crate) mod addresses;
 pub(crate) mod factors;
 pub(crate) mod identities;
+mod identity_profiles;
+pub(crate) mod offboarding;
 pub(crate) mod password_links;
 mod proofs;
 pub(crate) mod providers;
 mod recovery;
+mod syncs;
 pub(crate) mod terms;
 pub(crate) mod tickets;
 

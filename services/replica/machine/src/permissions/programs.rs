@@ -93,6 +93,7 @@ pub(crate) fn joined_at_sign_up(connection: &Connection, user: UserId) -> rusqli
 /// into a room or reading it after being removed. An admin can join a public room at any time.
 pub(crate) const CREATOR_IS_ENTITLED: &str = "EXISTS (SELECT 1 FROM accounts creator
     WHERE creator.id = h.created_by AND creator.deactivated_slot = 0 AND creator.role <= 2
+      AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = h.created_by AND rejected = 1)
       AND (h.room = 0
            OR EXISTS (SELECT 1 FROM rooms WHERE id = h.room AND kind = 1)
            OR EXISTS (SELECT 1 FROM members WHERE room = h.room AND user = h.created_by)))";

@@ -105,10 +105,15 @@ impl Reader {
                 Response::CheckPasswordLink(link.value.ok_or(NotFound("link"))?)
             }
             Request::ListIdentities(request) => {
-                let accounts = self
-                    .linked_accounts(request.provider, &request.after)?
-                    .value;
-                Response::ListIdentities(pb::ListIdentitiesResponse { accounts })
+                let mut found = pb::ListIdentitiesResponse::default();
+                if request.count_only {
+                    found.unchecked = self.unchecked_accounts(request.provider)?.value;
+                } else {
+                    found.accounts = self
+                        .linked_accounts(request.provider, &request.after)?
+                        .value;
+                }
+                Response::ListIdentities(found)
             }
             Request::ListSignIns(request) => {
                 let limit = page_limit(request.limit, crate::limits::SIGN_INS_LISTED_MAX)?;

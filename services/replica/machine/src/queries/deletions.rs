@@ -18,7 +18,7 @@ pub struct Deletions {
 }
 
 impl Reader {
-    /// Searches the slots above `after` for messages that were deleted, and accounts that were erased, by
+    /// Searches the slots above `after` for texts that were deleted, and accounts that were erased, by
     /// `until_ms`. Reads each of their events at most once.
     pub fn deletions(&mut self, after: Slot, until_ms: u64) -> Result<Deletions, Error> {
         let view = self.read(|connection| {
@@ -33,7 +33,11 @@ impl Reader {
                 "SELECT changed_slot, changed_ms FROM erased_accounts
                  WHERE changed_slot > ?1 ORDER BY changed_slot DESC",
             )?;
+            let mut discards = connection.prepare_cached(
+                "SELECT slot, at_ms FROM discarded_texts WHERE slot > ?1 ORDER BY slot DESC",
+            )?;
             for mut newest_first in [
+                discards.query([to_sql(after.0)])?,
                 messages.query([EventId::last_of(after).to_sql(), room_event_kind::DELETED])?,
                 accounts.query([to_sql(after.0)])?,
             ] {

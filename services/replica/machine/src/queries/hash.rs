@@ -55,6 +55,9 @@ const LATER_TABLES: &[&str] = &[
     "erased_accounts",
     "bots",
     "streams",
+    "identity_states",
+    "provider_sessions",
+    "discarded_texts",
 ];
 
 /// Splits a column into the values that format 14 has in its place, and the bytes that this format

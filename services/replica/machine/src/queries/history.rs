@@ -5,15 +5,16 @@
 //! tests/suite/storage/damage.rs.
 
 use prost::Message as _;
-use proto::v1::RoomEvent;
+use proto::v1::{RoomEvent, room_event};
 use rusqlite::{Connection, params};
 
 use crate::error::StorageError;
-use crate::ids::{RoomId, Seq};
+use crate::ids::{RoomId, Seq, from_sql};
 use crate::queries::reader::{Caller, Reader, View};
 use crate::queries::{message_states, rooms, thread_states};
 use crate::refusal::ReadRefusal;
 use crate::storage::event_rows;
+use crate::storage::sql::Sql as _;
 use crate::{Error, limits};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -94,7 +95,38 @@ pub(crate) fn page(
     if limit > 0 {
         require_whole(&events, range, head)?;
     }
+    keep_live_threads_reachable(connection, room, &mut events)?;
     Ok(History { events, head })
+}
+
+/// Clears `none_before` after the deleted first message of a thread that still has replies. The stored
+/// flag cannot know, because a reply may arrive later.
+fn keep_live_threads_reachable(
+    connection: &Connection,
+    room: RoomId,
+    events: &mut [RoomEvent],
+) -> rusqlite::Result<()> {
+    let mut first_thread: Option<Option<i64>> = None;
+    for event in events {
+        if let Some(room_event::Kind::Message(message)) = &mut event.kind
+            && message.none_before
+        {
+            if first_thread.is_none() {
+                // All messages up to this one are deleted, so a live reply comes after it.
+                first_thread = Some(connection.value(
+                    "SELECT min(s.seq) FROM message_states s INDEXED BY threads_by_room
+                     WHERE s.room = ?1 AND s.last_reply > ?2 AND s.seq < ?2 + ?3 AND EXISTS (
+                       SELECT 1 FROM events r INDEXED BY events_by_target
+                       WHERE r.room = ?1 AND r.reply_to = s.seq AND r.kind = 1 AND r.deleted = 0)",
+                    params![room, Seq(event.seq), limits::HISTORY_EVENTS_MAX as i64],
+                )?);
+            }
+            message.none_before = first_thread
+                .flatten()
+                .is_none_or(|seq| from_sql(seq) >= event.seq);
+        }
+    }
+    Ok(())
 }
 
 /// Checks that the page begins or ends at the requested `seq`, and has no gap.

@@ -40,7 +40,8 @@ pub(super) fn addresses(
     let mut statement = connection.prepare_cached(
         "SELECT m.user, m.address, m.language, m.sent_ms, m.mailed_ms
          FROM mail_addresses m CROSS JOIN accounts a ON a.id = m.user
-         WHERE m.user BETWEEN ?1 AND ?2 AND a.deactivated_slot = 0",
+         WHERE m.user BETWEEN ?1 AND ?2 AND a.deactivated_slot = 0
+           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = m.user AND rejected = 1)",
     )?;
     let (mut found, mut addresses) = (statement.query([first, last])?, Vec::new());
     while let Some(row) = found.next()? {

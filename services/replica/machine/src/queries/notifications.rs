@@ -28,9 +28,11 @@ use rusqlite::{Connection, params};
 use crate::commands::mentions::WHOLE_ROOM;
 use crate::commands::notifications::room_settings;
 use crate::commands::read_markers;
+use crate::commands::sign_in::terms;
 use crate::error::StorageError;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql, to_sql_saturating};
 use crate::permissions::programs::is_program;
+use crate::queries::directory::latest_time;
 use crate::queries::mail;
 use crate::queries::reader::{Reader, View};
 use crate::queries::thread_states::ThreadId;
@@ -334,9 +336,12 @@ fn preferences(
     Ok(encoded::read(connection, query, [user])?.unwrap_or_default())
 }
 
-/// The subscriptions of sessions that have not ended, and of access tokens that had not expired at the
+/// The subscriptions of sessions that may read, and of access tokens that had not expired at the
 /// last entry of the log. A time above `i64::MAX` is stored as a negative number.
-fn subscriptions(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<PushSubscription>> {
+fn subscriptions(
+    connection: &Connection,
+    user: UserId,
+) -> Result<Vec<PushSubscription>, StorageError> {
     let subscriptions: Vec<PushSubscription> = connection.rows(
         "SELECT p.token_hash, p.endpoint, p.p256dh, p.auth, ifnull(t.until_ms, 0)
          FROM push_subscriptions p CROSS JOIN sessions s ON s.token_hash = p.token_hash
@@ -357,7 +362,19 @@ fn subscriptions(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<
     if !subscriptions.is_empty() && is_program(connection, user)? {
         return Ok(Vec::new());
     }
-    Ok(subscriptions)
+    let mut allowed = Vec::new();
+    for mut subscription in subscriptions {
+        if let Some(terms) = terms::of(connection, user, &subscription.token_hash)? {
+            if terms.lacks_second_factor
+                || (1..=latest_time(connection, 0)?).contains(&terms.ends_ms)
+            {
+                continue;
+            }
+            subscription.until_ms = terms.ends_ms;
+        }
+        allowed.push(subscription);
+    }
+    Ok(allowed)
 }
 
 /// Whether the user is in the room and has not read the message. `only_in`: the thread by whose

@@ -9,7 +9,7 @@ use rusqlite::{Connection, Row, params};
 
 use crate::commands::groups;
 use crate::commands::sign_in::{
-    addresses, factors, identities, password_links, providers, tickets,
+    addresses, factors, identities, offboarding, password_links, providers, tickets,
 };
 use crate::error::StorageError;
 use crate::ids::{UserId, from_sql, to_sql, to_sql_saturating};
@@ -22,11 +22,15 @@ use crate::{Error, limits, names};
 
 pub(super) fn of(connection: &Connection, user: UserId) -> Result<AccountSignIn, StorageError> {
     let (address, language) = addresses::of(connection, user)?;
+    let mut identities = identities::of(connection, user)?;
+    for identity in &mut identities {
+        identity.state = Some(offboarding::state_of(connection, identity.provider, user)?);
+    }
     Ok(AccountSignIn {
         factors: Some(factors::of(connection, user)?),
         address,
         language,
-        identities: identities::of(connection, user)?,
+        identities,
         role: connection.value("SELECT role FROM accounts WHERE id = ?1", [user])?,
         tickets: tickets::of(connection, user)?,
     })
@@ -72,7 +76,10 @@ impl Reader {
                  WHERE i.provider = ?1 AND i.subject > ?2 ORDER BY i.subject LIMIT ?3",
                 params![to_sql(provider), after, limits::SIGN_INS_LISTED_MAX as i64],
                 |row| {
-                    let identity = identities::from_row(row)?;
+                    let mut identity = identities::from_row(row)?;
+                    let mut state = offboarding::state_of(connection, provider, UserId(identity.user))?;
+                    let has_refresh_token = !std::mem::take(&mut state.refresh_token).is_empty();
+                    identity.state = Some(state);
                     let groups = members.iter();
                     let groups = groups.filter(|(_, users)| users.binary_search(&identity.user).is_ok());
                     let grants = Grants {
@@ -84,8 +91,22 @@ impl Reader {
                         identity: Some(identity),
                         active: row.get(5)?,
                         grants: Some(grants),
+                        has_refresh_token,
                     })
                 },
+            )?)
+        })
+    }
+
+    /// Counts the provider's accounts that have access but no refresh token.
+    pub fn unchecked_accounts(&mut self, provider: u64) -> Result<View<u32>, Error> {
+        self.read(|connection| {
+            Ok(connection.value(
+                "SELECT count(*) FROM identities i CROSS JOIN accounts a ON a.id = i.user
+                 WHERE i.provider = ?1 AND a.deactivated_slot = 0 AND NOT EXISTS (
+                   SELECT 1 FROM identity_states s WHERE s.provider = ?1 AND s.user = i.user
+                     AND (s.rejected = 1 OR s.refresh_token <> ''))",
+                [to_sql(provider)],
             )?)
         })
     }
@@ -148,6 +169,11 @@ fn summary(connection: &Connection, row: &Row<'_>) -> Result<Option<SignInSummar
         has_password: row.get(3)?,
         has_second_factor: sign_in.has_second_factor(),
         providers: sign_in.identities.iter().map(|one| one.provider).collect(),
+        is_rejected: sign_in
+            .identities
+            .iter()
+            .filter_map(|one| one.state.as_ref())
+            .any(|one| one.is_rejected),
         address: sign_in.address,
     }))
 }

@@ -177,6 +177,9 @@ fn remove_cluster(connection: &mut Connection, end_sessions: bool) -> Result<(),
              DELETE FROM tokens WHERE token_hash NOT IN (SELECT token_hash FROM sessions);
              DELETE FROM token_uses WHERE token_hash NOT IN (SELECT token_hash FROM tokens);
              DELETE FROM session_terms WHERE token_hash NOT IN (SELECT token_hash FROM sessions);
+             DELETE FROM provider_sessions;
+             DELETE FROM push_subscriptions;
+             DELETE FROM tickets;
              DELETE FROM password_links;
              UPDATE invitations SET uses_left = 0;"
         ))?;

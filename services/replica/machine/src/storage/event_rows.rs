@@ -9,7 +9,7 @@
 //! programs would drop it when they erase a text (rules.rs).
 
 use prost::Message;
-use proto::v1::{EditedEvent, RoomEvent, UserEvent, room_event};
+use proto::v1::{RoomEvent, UserEvent, room_event};
 use rusqlite::types::ValueRef;
 use rusqlite::{Row, Statement, params_from_iter};
 
@@ -24,7 +24,9 @@ pub(crate) const ROOM_EVENT_COLUMNS: &str =
      coalesce((SELECT f.name FROM former_names f WHERE f.user = e.author AND f.until > e.eid
                ORDER BY f.until LIMIT 1), a.name),
      CASE WHEN e.kind = 70 THEN EXISTS (SELECT 1 FROM texts_to_forget t
-                                        WHERE t.room = e.room AND t.seq = e.reply_to) END
+                                        WHERE t.room = e.room AND t.seq = e.reply_to)
+          WHEN e.kind IN (72, 73) THEN EXISTS (SELECT 1 FROM events target
+            WHERE target.room = e.room AND target.seq = e.reply_to AND target.deleted = 1) END
      FROM events e LEFT JOIN accounts a ON a.id = e.author";
 
 /// Columns before the checksum.
@@ -124,8 +126,8 @@ pub(crate) fn room_event(row: &Row<'_>) -> Result<(EventId, RoomEvent), StorageE
     let mut event: RoomEvent = decode(row.get_ref(8)?)?;
     match &mut event.kind {
         None => return Err(unknown_kind(id)),
-        // The row of a deleted message's edit may still have its text (erasure.rs).
-        Some(room_event::Kind::Edited(edited)) if row.get(11)? => erase_edit(edited),
+        // The row of a deleted message's edit or reaction may not be blank yet (erasure.rs).
+        Some(kind) if row.get::<_, Option<bool>>(11)? == Some(true) => erase_change(kind),
         Some(_) => {}
     }
     event.room = from_sql(row.get(1)?);
@@ -141,10 +143,17 @@ pub(crate) fn room_event(row: &Row<'_>) -> Result<(EventId, RoomEvent), StorageE
     Ok((id, event))
 }
 
-/// Removes what the author wrote from the edit of a deleted message.
-pub(crate) fn erase_edit(edited: &mut EditedEvent) {
-    edited.body.clear();
-    edited.blocks.clear();
+/// Blanks an edit or a reaction of a deleted message.
+pub(crate) fn erase_change(kind: &mut room_event::Kind) {
+    use room_event::Kind::{Edited, ReactionAdded, ReactionRemoved};
+    match kind {
+        Edited(edited) => {
+            edited.body.clear();
+            edited.blocks.clear();
+        }
+        ReactionAdded(reaction) | ReactionRemoved(reaction) => reaction.emoji.clear(),
+        _ => {}
+    }
 }
 
 /// Reads a row with [`USER_EVENT_COLUMNS`].

@@ -169,16 +169,20 @@ fn change_tables(connection: &mut Connection, from: i32) -> Result<(), StorageEr
         transaction.pragma_update(None, "secure_delete", true)?;
         transaction.execute_batch(SET_ASIDE_7)?;
     }
-    transaction.execute_batch(SET_ASIDE_14)?;
+    if from <= 14 {
+        transaction.execute_batch(SET_ASIDE_14)?;
+    }
     // The other tables that a release lacks start empty: they belong to rules that none of its logs
     // uses.
     schema::create_missing(&transaction)?;
     if is_first_release {
         transaction.execute_batch(COPY_7)?;
     }
-    transaction.execute_batch(COPY_14)?;
-    encode_columns(&transaction)?;
-    transaction.execute_batch("DROP TABLE old_accounts; DROP TABLE old_settings;")?;
+    if from <= 14 {
+        transaction.execute_batch(COPY_14)?;
+        encode_columns(&transaction)?;
+        transaction.execute_batch("DROP TABLE old_accounts; DROP TABLE old_settings;")?;
+    }
     transaction.pragma_update(None, "user_version", limits::FORMAT_VERSION)?;
     Ok(transaction.commit()?)
 }
@@ -260,6 +264,6 @@ fn has_table(connection: &Connection, name: &str) -> rusqlite::Result<bool> {
 }
 
 const _: () = assert!(
-    matches!(limits::FORMAT_VERSIONS_RELEASED, [7, 14]) && limits::FORMAT_VERSION == 20,
+    matches!(limits::FORMAT_VERSIONS_RELEASED, [7, 14, 20]) && limits::FORMAT_VERSION == 21,
     "the steps between them are written here"
 );

@@ -172,6 +172,8 @@ CREATE TABLE password_links (
 
 CREATE INDEX password_links_by_user ON password_links (user);
 
+CREATE INDEX password_links_by_creator ON password_links (created_by);
+
 -- Providers and directories. A deleted one keeps an empty row: `max(id) + 1` is the next id.
 CREATE TABLE providers (
     id       INTEGER PRIMARY KEY,
@@ -190,6 +192,29 @@ CREATE TABLE identities (
 
 CREATE UNIQUE INDEX identities_by_user ON identities (user, provider);
 
+-- The `IdentityState` of a row in `identities` (sign_in/offboarding.rs). Filled from batch version 13 on,
+-- as is the next table.
+CREATE TABLE identity_states (
+    provider      INTEGER NOT NULL,
+    user          INTEGER NOT NULL,
+    rejected      INTEGER NOT NULL, -- 0 or 1
+    reported_name TEXT    NOT NULL,
+    assigned_name TEXT    NOT NULL,
+    refresh_token TEXT    NOT NULL, -- a secret; '' for none
+    PRIMARY KEY (provider, user)
+) STRICT, WITHOUT ROWID;
+
+CREATE INDEX identity_states_by_user ON identity_states (user, rejected);
+
+-- The session at an OpenID Connect provider from which a session here was started.
+CREATE TABLE provider_sessions (
+    token_hash BLOB    PRIMARY KEY CHECK (length(token_hash) = 32), -- as in `sessions`
+    provider   INTEGER NOT NULL,
+    sid_hash   BLOB    NOT NULL CHECK (length(sid_hash) = 32)
+) STRICT, WITHOUT ROWID;
+
+CREATE INDEX provider_sessions_by_sid ON provider_sessions (provider, sid_hash);
+
 -- At most one row; without it, the defaults.
 CREATE TABLE settings (
     id       INTEGER PRIMARY KEY CHECK (id = 1),
@@ -206,6 +231,8 @@ CREATE TABLE invitations (
     role        INTEGER NOT NULL, -- as in `accounts`
     room        INTEGER NOT NULL  -- 0: none
 ) STRICT;
+
+CREATE INDEX open_invitations ON invitations (created_by) WHERE uses_left > 0;
 
 -- What an invitation has beyond its row in `invitations`. Without a row, all values are 0.
 CREATE TABLE invitation_terms (
@@ -353,8 +380,8 @@ CREATE TABLE notification_keywords (
 
 CREATE INDEX notification_keywords_by_user ON notification_keywords (user);
 
--- Browsers that receive notifications while the page is closed. Rows of ended sessions count no longer,
--- and are deleted with the next subscription of their owner.
+-- Browsers that receive notifications while the page is closed. From batch version 13 on, a row is
+-- deleted with its session.
 CREATE TABLE push_subscriptions (
     token_hash BLOB    PRIMARY KEY CHECK (length(token_hash) = 32), -- of the session
     user       INTEGER NOT NULL,
@@ -553,7 +580,7 @@ CREATE TABLE removed_messages (
     PRIMARY KEY (room, seq)
 ) STRICT, WITHOUT ROWID;
 
--- Deleted messages whose edits still have their texts. erasure.rs erases them in portions; until
+-- Deleted messages whose edits and reactions are not blank yet. erasure.rs erases them in portions; until
 -- then no read returns them.
 CREATE TABLE texts_to_forget (
     room  INTEGER NOT NULL,
@@ -561,6 +588,13 @@ CREATE TABLE texts_to_forget (
     after INTEGER NOT NULL, -- the `seq` of the last edit whose text is gone; 0 at first
     PRIMARY KEY (room, seq)
 ) STRICT, WITHOUT ROWID;
+
+-- Recent slots that deleted a text without an event, such as a scheduled message. Replicas wipe their
+-- logs up to these slots (queries/deletions.rs).
+CREATE TABLE discarded_texts (
+    slot  INTEGER PRIMARY KEY,
+    at_ms INTEGER NOT NULL
+) STRICT;
 
 -- Each user's own durable events. Of some kinds only the latest event is stored
 -- (`latest_user_events`).
@@ -676,7 +710,8 @@ CREATE TABLE file_usage (
 -- The people, rooms and pictures that imports have brought (commands/import.rs).
 CREATE TABLE imported_names (
     source_key TEXT    PRIMARY KEY,
-    kind       INTEGER NOT NULL, -- 1 a new account, 2 one that existed, 3 a room, 4 a picture
+    kind       INTEGER NOT NULL, -- 1 a new account, 2 one that existed, 3 a room, 4 a picture,
+                                 -- 5 a marker (`id` is its value)
     id         INTEGER NOT NULL,
     name       TEXT    NOT NULL  -- at the time of the import, or of a later erasure
 ) STRICT, WITHOUT ROWID;

@@ -36,7 +36,7 @@ impl Table {
     }
 }
 
-pub(crate) const TABLES: [Table; 70] = [
+pub(crate) const TABLES: [Table; 73] = [
     Table {
         name: "applied",
         columns: "id, slot, chain, timestamp, configuration, crc",
@@ -132,6 +132,16 @@ pub(crate) const TABLES: [Table; 70] = [
         name: "identities",
         columns: "provider, subject, user, address, absent",
         key: &["provider", "subject"],
+    },
+    Table {
+        name: "identity_states",
+        columns: "provider, user, rejected, reported_name, assigned_name, refresh_token",
+        key: &["provider", "user"],
+    },
+    Table {
+        name: "provider_sessions",
+        columns: "token_hash, provider, sid_hash",
+        key: &["token_hash"],
     },
     Table {
         name: "settings",
@@ -304,6 +314,11 @@ pub(crate) const TABLES: [Table; 70] = [
         name: "texts_to_forget",
         columns: "room, seq, after",
         key: &["room", "seq"],
+    },
+    Table {
+        name: "discarded_texts",
+        columns: "slot, at_ms",
+        key: &["slot"],
     },
     Table {
         name: "user_events",

@@ -55,10 +55,12 @@ mod commands {
     mod sign_in {
         mod factors;
         mod identities;
+        mod offboarding;
         mod password_links;
         mod proofs;
         mod providers;
         mod recovery;
+        mod revocation;
         mod terms;
     }
 

@@ -123,3 +123,18 @@ async fn refuses_an_address_whose_link_was_signed_with_a_leaked_key() -> Result<
     }
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn needs_the_password_on_both_routes_that_deactivate_the_own_account() -> Result<()> {
+    let chat = Chat::start().await?;
+    let ann = chat.user_with_role("ann", "admin").await?;
+    let patch = format!("PATCH people/{}", ann.id);
+    for caller in [&ann, &ann.token_with_scope("all").await?] {
+        caller.expect(401, "POST me/deactivate", json!({})).await?;
+        caller.expect(401, &patch, json!({"active": false})).await?;
+    }
+    ann.expect(204, &patch, json!({"active": false, "current": PASSWORD}))
+        .await?;
+    assert!(ann.get("me").await.is_err());
+    Ok(())
+}

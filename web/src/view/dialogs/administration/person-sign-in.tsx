@@ -44,6 +44,7 @@ export function PersonSignIn({ person, close }: { person: PersonEntry; close(): 
           {allWords.value.failed.retry}
         </button>
       )}
+      {ways?.rejected && <p class="warning">{text.rejected}</p>}
       {ways !== undefined && (
         <>
           <ul ref={list} class="browse-list person-ways" data-testid="person-ways" tabIndex={-1}>

@@ -37,6 +37,7 @@ export function LinkedAccounts({ account, changed }: PartProps) {
             key={provider.id}
             provider={provider}
             isLinked={account.providers.some(({ id }) => id === provider.id)}
+            isManaged={account.managed_by?.includes(provider.id) ?? false}
             changed={changed}
           />
         ))}
@@ -48,10 +49,12 @@ export function LinkedAccounts({ account, changed }: PartProps) {
 function Row({
   provider,
   isLinked,
+  isManaged,
   changed,
 }: {
   provider: ProviderName;
   isLinked: boolean;
+  isManaged: boolean;
   changed(): void;
 }) {
   const { providers: text, first, results } = signInWords.value;
@@ -80,16 +83,19 @@ function Row({
       <span class="browse-name">
         <bdi>{name}</bdi>
         <span class="browse-members">{isLinked ? text.linked : text.notLinked}</span>
+        {isManaged && <span class="browse-members">{text.managed}</span>}
       </span>
-      <ConfirmButton
-        action={isLinked ? text.unlink : text.link}
-        label={isLinked ? text.unlinkOne(name) : text.linkOne(name)}
-        testid={isLinked ? "provider-unlink" : "provider-link"}
-        title={text.unlinkTitle(name)}
-        warning={isLinked ? text.unlinkWarning : undefined}
-        isBusy={busy.value}
-        run={isLinked ? unlink : link}
-      />
+      {!isManaged && (
+        <ConfirmButton
+          action={isLinked ? text.unlink : text.link}
+          label={isLinked ? text.unlinkOne(name) : text.linkOne(name)}
+          testid={isLinked ? "provider-unlink" : "provider-link"}
+          title={text.unlinkTitle(name)}
+          warning={isLinked ? text.unlinkWarning : undefined}
+          isBusy={busy.value}
+          run={isLinked ? unlink : link}
+        />
+      )}
       <Failure of={failure} />
       {isAsking.value && (
         <Dialog title={text.linkOne(name)} close={close}>

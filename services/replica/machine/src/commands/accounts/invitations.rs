@@ -11,7 +11,7 @@ use proto::v1::{
 use rusqlite::{Connection, params};
 
 use crate::commands::accounts::sessions::require_token_hash;
-use crate::commands::accounts::settings;
+use crate::commands::accounts::{revocation, settings};
 use crate::commands::sign_in::{addresses, policy};
 use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
@@ -172,18 +172,7 @@ impl Context<'_> {
         command: RevokeInvitation,
     ) -> Result<Answer, CommandError> {
         self.require_role(author, None)?;
-        if self.rules.has(Rule::INVITATION_STATES) {
-            self.connection.run(
-                "INSERT INTO invitation_terms (invitation, until_ms, unlimited, revoked)
-                 SELECT id, 0, 0, 1 FROM invitations WHERE id = ?1 AND uses_left > 0
-                 ON CONFLICT (invitation) DO UPDATE SET revoked = 1",
-                [to_sql(command.invitation)],
-            )?;
-        }
-        self.connection.run(
-            "UPDATE invitations SET uses_left = 0 WHERE id = ?1",
-            [to_sql(command.invitation)],
-        )?;
+        revocation::revoke_invitation(self.connection, self.rules, to_sql(command.invitation))?;
         self.record(
             author,
             AuditAction::InvitationRevoked,

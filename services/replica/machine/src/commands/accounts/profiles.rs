@@ -20,7 +20,7 @@ use crate::error::{CommandError, StorageError};
 use crate::ids::{UserId, to_sql};
 use crate::permissions::programs::{is_program, joined_at_sign_up};
 use crate::refusal::CommandRefusal;
-use crate::roles::{Role, active_owners};
+use crate::roles::{Role, has_other_owner};
 use crate::rules::{Rule, Rules};
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
@@ -162,6 +162,7 @@ impl Context<'_> {
         let policy = sign_in::policy(self.connection)?;
         self.team_changes.sessions |= policy.requires_second_factor(role.to_wire())
             && !policy.requires_second_factor(before.to_wire());
+        self.revoke_disallowed(Some(user))?;
         self.rights_changed(user);
         Ok(self.profile_changed(user)?)
     }
@@ -178,17 +179,21 @@ impl Context<'_> {
             self.skip_messages_of_suspended_hooks()?;
             self.forget_absence(user)?;
         }
+        self.mark_active(user, active)?;
+        if !active {
+            self.revoke_access(author, user)?;
+        }
+        Ok(())
+    }
+
+    /// Changes the account without revoking anything, and so without an event.
+    pub(crate) fn mark_active(&mut self, user: UserId, active: bool) -> Result<(), StorageError> {
         let deactivated_slot = if active { 0 } else { self.slot.0 };
         self.connection.run(
             "UPDATE accounts SET deactivated_slot = ?2 WHERE id = ?1",
             params![user, to_sql(deactivated_slot)],
         )?;
         self.known_account(user)?.active = active;
-        if !active {
-            self.stop_scheduled(user)?;
-            self.end_sessions(author, user, &[])?;
-            self.delete_password_links(user)?;
-        }
         self.rights_changed(user);
         Ok(())
     }
@@ -220,7 +225,7 @@ impl Context<'_> {
         Ok(())
     }
 
-    fn rename_account(&mut self, user: UserId, name: &str) -> Result<(), CommandError> {
+    pub(crate) fn rename_account(&mut self, user: UserId, name: &str) -> Result<(), CommandError> {
         let name = names::person(name, self.rules)?;
         self.require_own_or_new_name(user, &name)?;
         let until = self.next_event_id()?;
@@ -271,7 +276,8 @@ impl Context<'_> {
     /// Refuses to demote or deactivate the last active owner.
     pub(crate) fn require_other_owner(&mut self, user: UserId) -> Result<(), CommandError> {
         let account = self.known_account(user)?;
-        if account.role == Role::Owner && account.active && active_owners(self.connection)? <= 1 {
+        if account.role == Role::Owner && account.active && !has_other_owner(self.connection, user)?
+        {
             return Err(CommandRefusal::LastOwner.into());
         }
         Ok(())

@@ -1,10 +1,9 @@
 //! Sessions: who is signed in, on which devices.
 //!
 //! Must hold: a session begins only with the password that a gateway verified for it, if the
-//! account has one. The end of each session is an event of the user's own stream, so that gateways
-//! close its sockets. Tests: tests/suite/commands/accounts.rs.
+//! account has one. revocation.rs deletes sessions. Tests: tests/suite/commands/accounts.rs.
 
-use proto::v1::{AuditAction, AuditRecord, CreateSession, RevokeSession, user_event};
+use proto::v1::{AuditAction, AuditRecord, CreateSession, RevokeSession};
 use rusqlite::params;
 
 use crate::commands::sign_in::terms::Strength;
@@ -90,34 +89,6 @@ impl Context<'_> {
         )
     }
 
-    /// Ends all sessions of a user except one, and the tokens of the bots that they have created.
-    /// `kept`: the token hash of the exception, or empty.
-    pub(crate) fn end_sessions(
-        &mut self,
-        author: UserId,
-        user: UserId,
-        kept: &[u8],
-    ) -> Result<(), StorageError> {
-        // A token cannot be kept without its parent, which ends here.
-        let kept: &[u8] = if self.has_parent(kept)? { &[] } else { kept };
-        let of_bots = self.bot_tokens_of(user, kept)?;
-        self.end_tokens(author, &of_bots)?;
-        for ended in [
-            "DELETE FROM token_parents WHERE token_hash IN
-               (SELECT token_hash FROM sessions WHERE user = ?1 AND token_hash <> ?2)",
-            "DELETE FROM token_uses WHERE token_hash IN
-               (SELECT token_hash FROM sessions WHERE user = ?1 AND token_hash <> ?2)",
-            "DELETE FROM tokens WHERE token_hash IN
-               (SELECT token_hash FROM sessions WHERE user = ?1 AND token_hash <> ?2)",
-            "DELETE FROM session_terms WHERE token_hash IN
-               (SELECT token_hash FROM sessions WHERE user = ?1 AND token_hash <> ?2)",
-            "DELETE FROM sessions WHERE user = ?1 AND token_hash <> ?2",
-        ] {
-            self.connection.run(ended, params![user, kept])?;
-        }
-        self.emit_user_event(user, user_event::Kind::SessionsEnded(kept.to_vec()))
-    }
-
     /// Ends the oldest session of a device if the account has reached the limit.
     pub(crate) fn end_oldest_session(&mut self, user: UserId) -> Result<(), StorageError> {
         let count: i64 = self.connection.value(
@@ -135,25 +106,6 @@ impl Context<'_> {
             [user],
         )?;
         self.end_session(user, &oldest)
-    }
-
-    /// The caller ends the descendants of an access token.
-    pub(crate) fn end_session(
-        &mut self,
-        user: UserId,
-        token_hash: &[u8],
-    ) -> Result<(), StorageError> {
-        for ended in [
-            "DELETE FROM token_parents WHERE token_hash = ?1",
-            "DELETE FROM token_uses WHERE token_hash = ?1",
-            "DELETE FROM tokens WHERE token_hash = ?1",
-            "DELETE FROM session_terms WHERE token_hash = ?1",
-            "DELETE FROM sessions WHERE token_hash = ?1",
-        ] {
-            self.connection.run(ended, [token_hash])?;
-        }
-        let revoked = user_event::Kind::SessionRevoked(token_hash.to_vec());
-        self.emit_user_event(user, revoked)
     }
 }
 

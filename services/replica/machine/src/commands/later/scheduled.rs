@@ -77,6 +77,7 @@ impl Context<'_> {
             true => std::mem::take(&mut message.files),
             false => Vec::new(),
         };
+        let discards = command.body.is_some() || command.remove_files;
         if let Some(body) = command.body {
             message.body = body;
         }
@@ -96,6 +97,9 @@ impl Context<'_> {
             params![author, message.id, command.token_hash],
         )?;
         self.delete_uploads(author, &removed)?;
+        if discards {
+            self.note_discarded_text()?;
+        }
         self.later_changed(author)?;
         Ok(Answer::done())
     }
@@ -108,6 +112,7 @@ impl Context<'_> {
         let message = self.require_scheduled(author, &command.id)?;
         self.delete_uploads(author, &message.files)?;
         self.remove_scheduled(author, &message)?;
+        self.note_discarded_text()?;
         Ok(Answer::done())
     }
 

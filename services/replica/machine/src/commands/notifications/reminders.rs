@@ -104,6 +104,7 @@ impl Context<'_> {
         let id = to_sql(command.reminder);
         if self.has_reminder(author, id)? {
             self.remove_reminder(id)?;
+            self.note_discarded_text()?;
             self.later_changed(author)?;
         }
         Ok(Answer::done())

@@ -5,7 +5,7 @@
 
 use prost::Message as _;
 use proto::v1::change_own_sign_in::Change;
-use proto::v1::{AuditAction, AuditRecord, ChangeOwnSignIn, Factors, Passkey, SignInMethod};
+use proto::v1::{AuditAction, AuditRecord, ChangeOwnSignIn, Factors, Passkey, Role, SignInMethod};
 use rusqlite::{Connection, params};
 
 use crate::commands::sign_in::terms::Strength;
@@ -15,6 +15,7 @@ use crate::error::{CommandError, StorageError};
 use crate::ids::UserId;
 use crate::limits;
 use crate::refusal::CommandRefusal;
+use crate::rules::Rule;
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 
@@ -88,6 +89,7 @@ impl Context<'_> {
         self.store_factors(author, &factors)?;
         if action == AuditAction::SecondFactorAdded {
             self.strengthen(&command.session, Strength::TwoFactors)?;
+            self.revoke_disallowed(Some(author))?;
         }
         self.profile_changed(author)?;
         let record = AuditRecord {
@@ -124,6 +126,14 @@ impl Context<'_> {
         let has_own_way = (has_password || !factors.passkeys.is_empty())
             && policy(self.connection)?.allows_password(role);
         let is_linked = linked.iter().any(|one| one.provider == provider);
+        // An owner could also delete the provider.
+        if is_linked
+            && self.rules.has(Rule::MANAGED_IDENTITIES)
+            && role != Role::Owner
+            && providers::find(self.connection, provider)?.is_some_and(|one| one.governs_accounts())
+        {
+            return Err(CommandRefusal::ProviderGovernsAccount.into());
+        }
         if is_linked && !has_own_way && !self.has_enabled_provider(author, provider)? {
             return Err(CommandRefusal::LastWayIn.into());
         }

@@ -15,7 +15,7 @@ use rusqlite::{Connection, Row, params};
 
 use crate::commands::notifications::require_gateway;
 use crate::commands::sign_in::providers::{self, mappable_role};
-use crate::commands::sign_in::{NO_ONE, addresses, at_provider};
+use crate::commands::sign_in::{NO_ONE, addresses, at_provider, offboarding};
 use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
 use crate::ids::{UserId, from_sql, to_sql};
@@ -24,6 +24,7 @@ use crate::names::free;
 use crate::permissions::programs::is_program;
 use crate::refusal::CommandRefusal;
 use crate::roles::Role;
+use crate::rules::Rule;
 use crate::storage::sql::Sql as _;
 
 /// From the columns `provider, subject, user, address, absent`.
@@ -34,6 +35,7 @@ pub(crate) fn from_row(row: &Row<'_>) -> rusqlite::Result<Identity> {
         user: from_sql(row.get(2)?),
         address: row.get(3)?,
         is_absent: row.get(4)?,
+        state: None,
     })
 }
 
@@ -43,6 +45,19 @@ pub(crate) fn of(connection: &Connection, user: UserId) -> rusqlite::Result<Vec<
         "SELECT provider, subject, user, address, absent FROM identities
          WHERE user = ?1 ORDER BY provider",
         [user],
+        from_row,
+    )
+}
+
+pub(super) fn find(
+    connection: &Connection,
+    provider: u64,
+    subject: &str,
+) -> rusqlite::Result<Option<Identity>> {
+    connection.find_row(
+        "SELECT provider, subject, user, address, absent FROM identities
+         WHERE provider = ?1 AND subject = ?2",
+        params![to_sql(provider), subject],
         from_row,
     )
 }
@@ -77,12 +92,8 @@ impl Context<'_> {
             _ => require_gateway(author)?,
         }
         let provider = self.unchanged_provider(command.provider, command.version)?;
-        let known = self.connection.find_row(
-            "SELECT provider, subject, user, address, absent FROM identities
-             WHERE provider = ?1 AND subject = ?2",
-            params![to_sql(provider.id), command.subject],
-            from_row,
-        )?;
+        let known = find(self.connection, provider.id, &command.subject)?;
+        let is_new = known.is_none();
         let identity = match (occasion, known) {
             (Occasion::Link, Some(known)) if known.user != author.0 => {
                 return Err(CommandRefusal::IdentityTaken.into());
@@ -96,7 +107,7 @@ impl Context<'_> {
         if occasion == Occasion::Absent {
             self.deactivate_absent(user, &provider)?;
         } else {
-            self.follow_provider(&identity, &provider, command)?;
+            self.follow_provider(&identity, &provider, command, is_new)?;
         }
         let name = self.known_account(user)?.name.clone();
         Ok(outcome::Result::AccountCreated(AccountCreated { user: user.0, name }).into())
@@ -109,7 +120,16 @@ impl Context<'_> {
         command: &ApplyIdentity,
     ) -> Result<Identity, CommandError> {
         // Deactivated accounts count, or their owners would return under a new name.
-        match addresses::holders(self.connection, &command.address, false)?[..] {
+        let mut holders = Vec::new();
+        for holder in addresses::holders(self.connection, &command.address, false)? {
+            // Another subject at the same provider is another person (OpenID Connect Core, section 5.7).
+            if !self.rules.has(Rule::MANAGED_IDENTITIES)
+                || find_for(self.connection, provider.id, holder)?.is_none()
+            {
+                holders.push(holder);
+            }
+        }
+        match holders[..] {
             [] => {}
             [holder] => {
                 let account = self.known_account(holder)?;
@@ -175,7 +195,7 @@ impl Context<'_> {
 
     /// Removing a link that does not exist succeeds, too.
     pub(super) fn unlink(
-        &self,
+        &mut self,
         author: UserId,
         user: UserId,
         provider: u64,
@@ -186,6 +206,11 @@ impl Context<'_> {
         }
         self.connection.run(
             "DELETE FROM identities WHERE user = ?1 AND provider = ?2",
+            params![user, to_sql(provider)],
+        )?;
+        self.clear_rejection(provider, user)?;
+        self.connection.run(
+            "DELETE FROM identity_states WHERE user = ?1 AND provider = ?2",
             params![user, to_sql(provider)],
         )?;
         let provider = providers::find(self.connection, provider)?
@@ -221,6 +246,7 @@ impl Context<'_> {
         identity: &Identity,
         provider: &Provider,
         command: &ApplyIdentity,
+        is_new: bool,
     ) -> Result<(), CommandError> {
         let user = UserId(identity.user);
         let about = at_provider(user, &provider.name);
@@ -231,20 +257,18 @@ impl Context<'_> {
             self.store_active(NO_ONE, user, true)?;
             self.record_numbered(1, NO_ONE, AuditAction::Activated, about.clone())?;
         }
-        if !command.address.is_empty() && command.address != identity.address {
-            self.connection.run(
-                "UPDATE identities SET address = ?3 WHERE user = ?1 AND provider = ?2",
-                params![user, to_sql(provider.id), command.address],
-            )?;
-            // An address that the user has chosen stays.
-            let (present, language) = addresses::of(self.connection, user)?;
-            if present.is_empty() || present.eq_ignore_ascii_case(&identity.address) {
-                self.store_address(user, &command.address, &language)?;
-                if !present.is_empty() {
-                    self.record_numbered(2, NO_ONE, AuditAction::AddressChanged, about.clone())?;
-                }
+        if self.rules.has(Rule::MANAGED_IDENTITIES) {
+            if command.occasion() != Occasion::Present {
+                self.clear_rejection(provider.id, user)?;
             }
+            let mut state = offboarding::state_of(self.connection, provider.id, user)?;
+            if !command.refresh_token.is_empty() && provider.sync_minutes() > 0 {
+                state.refresh_token = offboarding::storable(&command.refresh_token);
+            }
+            self.follow_name(user, &mut state, &command.name, is_new, about.clone())?;
+            self.store_identity_state(provider.id, user, &state)?;
         }
+        self.follow_address(identity, &command.address, about.clone())?;
         match &command.grants {
             Some(grants) => self.grant(user, provider, grants, about),
             None => Ok(()),

@@ -45,6 +45,7 @@ pub(crate) fn find(
         "SELECT l.user, a.name, l.origin, a.role, iif(l.created_by = 0, 1, ifnull(c.role, 0))
          FROM password_links l CROSS JOIN accounts a ON a.id = l.user
          LEFT JOIN accounts c ON c.id = l.created_by AND c.deactivated_slot = 0
+           AND NOT EXISTS (SELECT 1 FROM identity_states WHERE user = c.id AND rejected = 1)
          WHERE l.secret_hash = ?1 AND l.until_ms > ?2 AND a.deactivated_slot = 0",
         params![secret_hash, to_sql_saturating(now_ms)],
         |row| {

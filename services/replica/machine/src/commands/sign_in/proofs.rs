@@ -55,6 +55,11 @@ impl Context<'_> {
             }
             (None, _) => return Err(CommandRefusal::ProofInvalid.into()),
         }
+        let provider = match proof.first {
+            Some(First::Provider(id)) => Some(id),
+            _ => None,
+        };
+        self.require_provider_consent(author, provider)?;
         if proof.second.is_none() && accepted.factors.has_any() {
             return Err(CommandRefusal::SecondFactorNeeded.into());
         }
@@ -65,6 +70,9 @@ impl Context<'_> {
         self.end_oldest_session(author)?;
         self.create_session(&command.token_hash, author, &command.device)?;
         self.begin_terms(&command.token_hash, accepted.strength)?;
+        if let Some(provider) = provider {
+            self.store_provider_session(&command.token_hash, provider, &proof.provider_session)?;
+        }
         self.record(author, AuditAction::SignedIn, accepted.record)?;
         Ok(Answer::done())
     }
@@ -130,7 +138,7 @@ impl Context<'_> {
         let suffices = policy(self.connection)?.allows_password(role)
             && !factors::of(self.connection, user)?.has_any();
         match suffices {
-            true => Ok(()),
+            true => self.require_provider_consent(user, None),
             false => Err(CommandRefusal::PasswordInsufficient.into()),
         }
     }

@@ -5,15 +5,11 @@
 
 use prost::Message as _;
 use proto::v1::change_sign_in::Change;
-use proto::v1::{
-    AuditAction, AuditRecord, ChangeSignIn, FinishComparison, Provider, SecondFactorRule,
-    SignInPolicy,
-};
+use proto::v1::{AuditAction, AuditRecord, ChangeSignIn, Provider, SecondFactorRule, SignInPolicy};
 use rusqlite::{Connection, params};
 
 use crate::commands::accounts::settings;
 use crate::commands::groups;
-use crate::commands::notifications::require_gateway;
 use crate::commands::sign_in::{NO_ONE, at_provider, is_line, policy};
 use crate::context::{Answer, Context};
 use crate::error::{CommandError, StorageError};
@@ -59,19 +55,8 @@ impl Context<'_> {
             Change::Policy(policy) => self.change_policy(author, policy)?,
             Change::Provider(provider) => self.save_provider(author, provider)?,
             Change::DeleteProvider(id) => self.delete_provider(author, id)?,
+            Change::Sync(request) => self.request_sync(author, request)?,
         }
-        Ok(Answer::done())
-    }
-
-    pub(crate) fn finish_comparison(
-        &self,
-        author: UserId,
-        command: FinishComparison,
-    ) -> Result<Answer, CommandError> {
-        require_gateway(author)?;
-        let mut provider = self.unchanged_provider(command.provider, command.version)?;
-        provider.compared_ms = self.timestamp.0;
-        self.store_provider(provider.id, &provider)?;
         Ok(Answer::done())
     }
 
@@ -101,10 +86,14 @@ impl Context<'_> {
             _ => before.idle_since_ms,
         };
         let terms = |one: &SignInPolicy| (one.second_factor, one.session_minutes, one.idle_minutes);
-        self.team_changes.sessions |= terms(&before) != terms(&new);
+        if terms(&before) != terms(&new) {
+            self.revoke_expired()?;
+            self.team_changes.sessions = true;
+        }
         let mut settings = settings::read(self.connection)?;
         settings.sign_in = Some(new);
         settings::write(self.connection, &settings)?;
+        self.revoke_disallowed(None)?;
         Ok(self.record(
             author,
             AuditAction::SignInPolicyChanged,
@@ -112,7 +101,7 @@ impl Context<'_> {
         )?)
     }
 
-    fn save_provider(&self, author: UserId, mut new: Provider) -> Result<(), CommandError> {
+    fn save_provider(&mut self, author: UserId, mut new: Provider) -> Result<(), CommandError> {
         if !is_valid(&new) {
             return Err(CommandRefusal::ProviderInvalid.into());
         }
@@ -137,8 +126,14 @@ impl Context<'_> {
             if !new.enabled {
                 self.require_way_in(&policy(self.connection)?, new.id)?;
             }
+            self.discard_outdated_tokens(&stored, &new)?;
+            let checks = |one: &Provider| one.openid().is_some_and(|one| one.checks_second_factor);
+            if checks(&stored) && !checks(&new) {
+                self.distrust_second_factor_of(new.id)?;
+            }
         }
         (new.version, new.compared_ms) = (self.slot.0, 0);
+        (new.held_sync, new.approved_removals, new.sync_request) = (None, 0, 0);
         self.store_provider(new.id, &new)?;
         Ok(self.record(
             author,
@@ -148,12 +143,13 @@ impl Context<'_> {
     }
 
     /// Deleting a provider that does not exist succeeds, too.
-    fn delete_provider(&self, author: UserId, id: u64) -> Result<(), CommandError> {
+    fn delete_provider(&mut self, author: UserId, id: u64) -> Result<(), CommandError> {
         let Some(stored) = find(self.connection, id)? else {
             return Ok(());
         };
         self.require_way_in(&policy(self.connection)?, id)?;
         self.store_provider(id, &Provider::default())?;
+        self.delete_identity_states(id)?;
         self.connection
             .run("DELETE FROM identities WHERE provider = ?1", [to_sql(id)])?;
         Ok(self.record(
@@ -172,7 +168,7 @@ impl Context<'_> {
         }
     }
 
-    fn store_provider(&self, id: u64, provider: &Provider) -> rusqlite::Result<()> {
+    pub(super) fn store_provider(&self, id: u64, provider: &Provider) -> rusqlite::Result<()> {
         self.connection.run(
             "INSERT OR REPLACE INTO providers (id, provider) VALUES (?1, ?2)",
             params![to_sql(id), provider.encode_to_vec()],
@@ -209,7 +205,5 @@ fn is_valid(provider: &Provider) -> bool {
             .roles
             .iter()
             .all(|one| mappable_role(one.role).is_some())
-        && provider
-            .directory()
-            .is_none_or(|one| is_minutes(one.compare_minutes))
+        && is_minutes(provider.sync_minutes())
 }

@@ -56,6 +56,10 @@ impl Context<'_> {
             Change::UnlinkProvider(provider) => self.unlink(author, user, provider, about)?,
             Change::MakeOwner(_) => self.make_owner(user, about)?,
         }
+        if by_operator {
+            // The locked-out runbook must also work for an owner whom a provider has rejected.
+            self.clear_rejections(user)?;
+        }
         Ok(Answer::done())
     }
 

@@ -6,6 +6,7 @@
 use proto::v1::{SessionTerms, SignInPolicy};
 use rusqlite::{Connection, params};
 
+use crate::commands::accounts::revocation::Accounts;
 use crate::commands::notifications::require_gateway;
 use crate::commands::sign_in::{factors, identities, policy};
 use crate::context::{Answer, Context};
@@ -24,6 +25,17 @@ pub(crate) enum Strength {
     TwoFactors = 1,
     /// A provider that checks a second factor itself.
     Vouched = 2,
+}
+
+/// A limit at which sessions expire.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Limit {
+    Lifetime,
+    Idle,
+}
+
+impl Limit {
+    pub(crate) const ALL: [Self; 2] = [Self::Lifetime, Self::Idle];
 }
 
 /// `None` for an access token, and for a session of another account.
@@ -72,6 +84,28 @@ pub(crate) fn of(
         has_second_factor,
         has_idle_limit: policy.idle_minutes > 0,
     }))
+}
+
+/// The sessions that skipped a second factor which their account has and the policy requires.
+pub(crate) fn without_required_factor(
+    connection: &Connection,
+    accounts: Accounts,
+) -> Result<Vec<Vec<u8>>, StorageError> {
+    let policy = policy(connection)?;
+    let weak: Vec<(Vec<u8>, Option<Role>)> = connection.rows(
+        "SELECT s.token_hash, a.role FROM second_factors f CROSS JOIN accounts a ON a.id = f.user
+         CROSS JOIN sessions s ON s.user = f.user
+         CROSS JOIN session_terms t ON t.token_hash = s.token_hash
+         WHERE f.user BETWEEN ?1 AND ?2 AND t.strength = 0",
+        accounts,
+        |row| Ok((row.get(0)?, Role::from_number(row.get(1)?))),
+    )?;
+    let required = |(hash, role): (Vec<u8>, Option<Role>)| {
+        policy
+            .requires_second_factor(role?.to_wire())
+            .then_some(hash)
+    };
+    Ok(weak.into_iter().filter_map(required).collect())
 }
 
 /// 0: never.
@@ -124,6 +158,21 @@ impl Context<'_> {
         )
     }
 
+    /// Sessions of the provider's accounts no longer count as having passed its second factor.
+    pub(super) fn distrust_second_factor_of(&mut self, provider: u64) -> Result<(), StorageError> {
+        if !self.rules.has(Rule::RECORDED_REVOCATION) {
+            return Ok(());
+        }
+        self.connection.run(
+            "UPDATE session_terms SET strength = 0 WHERE strength = 2 AND token_hash IN (
+               SELECT s.token_hash FROM identities i CROSS JOIN sessions s ON s.user = i.user
+               WHERE i.provider = ?1)",
+            [to_sql(provider)],
+        )?;
+        self.team_changes.sessions = true;
+        self.revoke_disallowed(None)
+    }
+
     /// Refuses anything but a running session of one of the author's devices.
     pub(super) fn require_device_session(
         &self,
@@ -169,31 +218,38 @@ impl Context<'_> {
         (limit_ms > 0).then_some(if has_run { to_sql(before_ms) } else { -1 })
     }
 
-    /// The events close the sockets of these sessions, and their push subscriptions count no longer.
-    pub(crate) fn end_expired_sessions(&mut self, author: UserId) -> Result<Answer, CommandError> {
-        require_gateway(author)?;
+    /// At most `count` sessions that have passed the limit, the oldest first.
+    pub(crate) fn expired_sessions(
+        &self,
+        limit: Limit,
+        count: i64,
+    ) -> Result<Vec<Vec<u8>>, StorageError> {
         let policy = policy(self.connection)?;
         let lifetime_ms = u64::from(policy.session_minutes) * 60_000;
-        let created_before =
-            (lifetime_ms > 0).then_some(to_sql(self.timestamp.0.saturating_sub(lifetime_ms)));
-        let queries = [
-            (
+        let (query, before_ms) = match limit {
+            Limit::Lifetime => (
                 "SELECT token_hash FROM session_terms WHERE created_ms <= ?1
                  ORDER BY created_ms, token_hash LIMIT ?2",
-                created_before,
+                (lifetime_ms > 0).then_some(to_sql(self.timestamp.0.saturating_sub(lifetime_ms))),
             ),
-            (
+            Limit::Idle => (
                 "SELECT token_hash FROM session_terms WHERE active_ms <= ?1
                  ORDER BY active_ms, token_hash LIMIT ?2",
                 self.idle_before(&policy),
             ),
-        ];
-        for (query, before_ms) in queries {
-            let Some(before_ms) = before_ms else { continue };
-            let parameters = [before_ms, limits::COMMAND_EFFECTS_MAX as i64 / 2];
-            let expired: Vec<Vec<u8>> =
-                self.connection.rows(query, parameters, |row| row.get(0))?;
-            for hash in expired {
+        };
+        let Some(before_ms) = before_ms else {
+            return Ok(Vec::new());
+        };
+        Ok(self
+            .connection
+            .rows(query, [before_ms, count], |row| row.get(0))?)
+    }
+
+    pub(crate) fn end_expired_sessions(&mut self, author: UserId) -> Result<Answer, CommandError> {
+        require_gateway(author)?;
+        for limit in Limit::ALL {
+            for hash in self.expired_sessions(limit, limits::COMMAND_EFFECTS_MAX as i64 / 2)? {
                 let user = self.session_owner(&hash)?.ok_or_else(|| {
                     StorageError::Damaged("the terms of a session outlive it".to_owned())
                 })?;

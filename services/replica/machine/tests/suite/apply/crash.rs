@@ -171,7 +171,7 @@ fn names_slots_and_versions_in_errors() {
         "cannot apply the entry of slot s1026: the next slot is s1025"
     );
     assert!(
-        texts[6].contains("has version 13, this program knows versions 1 to 12"),
+        texts[6].contains("has version 14, this program knows versions 1 to 13"),
         "{}",
         texts[6]
     );

@@ -207,11 +207,8 @@ fn ends_invitations_with_the_rights_of_their_author() {
         assert_eq!(is_refused, all, "{ends:?}");
         assert_eq!(invitations(&f, 1).len(), if all { 0 } else { 1 });
         f.one(command(16, 1, returns));
-        let again = f.one(by_invitation(17, "Four", 500));
-        assert!(
-            matches!(again, outcome::Result::AccountCreated(_)),
-            "{again:?}"
-        );
+        let again = f.refused(by_invitation(17, "Four", 500));
+        assert_eq!(code(&again), RefusalCode::SignUpClosed, "{ends:?}");
     }
 }
 

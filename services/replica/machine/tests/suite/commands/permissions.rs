@@ -143,6 +143,7 @@ request_password_link   -
 use_password_link       -
 apply_identity          -
 finish_comparison       -
+report_identity         -
 end_expired_sessions    -
 ";
 
@@ -452,6 +453,7 @@ fn denies_everything_to_deactivated_accounts() {
                             | Body::RequestPasswordLink(_)
                             | Body::UsePasswordLink(_)
                             | Body::FinishComparison(_)
+                            | Body::ReportIdentity(_)
                             | Body::EndExpiredSessions(_)
                             | Body::ExpireMessages(_)
                     );

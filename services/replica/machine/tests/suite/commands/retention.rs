@@ -417,3 +417,73 @@ fn reports_each_deletion_once_when_it_is_old_enough() {
     }
     assert_eq!(after, team.fixture.machine.applied().slot);
 }
+
+#[test]
+fn pages_back_to_the_expired_first_message_of_a_live_thread() {
+    let mut team = Team::new();
+    team.say(ANN, GENERAL, "earlier", 0);
+    let root = team.say(ANN, GENERAL, "root", 0);
+    team.say(ANN, GENERAL, "later", 0);
+    team.wait(2 * DAY_MS);
+    let reply = team.say(BEN, GENERAL, "reply", root);
+    team.applied(OWNER, retention(0, 1, false));
+    team.run_retention();
+    let flags =
+        |team: &Team| Vec::from_iter(team.messages(GENERAL).iter().map(|one| one.none_before));
+    assert_eq!(flags(&team), [true, true, false, false]);
+    team.fixture.fresh(|cid| delete(cid, BEN, GENERAL, reply));
+    assert_eq!(flags(&team), [true, true, true, false]);
+}
+
+#[test]
+fn blanks_the_reactions_of_expired_and_deleted_messages() {
+    let mut team = Team::new();
+    let emoji = ["🦀", "🐙", "🦊"];
+    let [_, deleted, _] = emoji.map(|emoji| {
+        team.wait(DAY_MS);
+        let seq = team.say(ANN, GENERAL, "text", 0);
+        team.fixture
+            .fresh(|cid| react(cid, BEN, GENERAL, seq, emoji));
+        team.fixture
+            .fresh(|cid| crate::support::unreact(cid, BEN, GENERAL, seq, emoji));
+        seq
+    });
+    team.fixture.fresh(|cid| delete(cid, ANN, GENERAL, deleted));
+    team.applied(OWNER, retention(0, 2, false));
+    team.run_retention();
+    let history = format!("{:?}", team.events(GENERAL));
+    assert_eq!(emoji.map(|one| history.contains(one)), [false, false, true]);
+    assert_eq!(team.stored(&emoji), ["🦊"]);
+}
+
+#[test]
+fn wipes_the_log_after_a_reminder_or_a_scheduled_text_is_discarded() {
+    let mut team = Team::new();
+    let (at_ms, text) = (team.now_ms() + DAY_MS, "draft".to_owned());
+    let new = ScheduleMessage {
+        room: GENERAL,
+        body: text.clone(),
+        at_ms,
+        ..Default::default()
+    };
+    let id = team.applied(ANN, Body::ScheduleMessage(new)).outcomes[0]
+        .cid
+        .clone();
+    let added = team.applied(ANN, Body::AddReminder(AddReminder { at_ms, text }));
+    let last = |team: &Team| team.reader().deletions(Slot::GENESIS, at_ms).unwrap().last;
+    assert_eq!(last(&team), None);
+    for body in [
+        Body::DeleteReminder(DeleteReminder {
+            reminder: added.slot.0 << 16,
+        }),
+        Body::ChangeScheduled(ChangeScheduled {
+            id: id.clone(),
+            body: Some("final".to_owned()),
+            ..Default::default()
+        }),
+        Body::DeleteScheduled(DeleteScheduled { id }),
+    ] {
+        let slot = team.applied(ANN, body).slot;
+        assert_eq!(last(&team), Some(slot));
+    }
+}

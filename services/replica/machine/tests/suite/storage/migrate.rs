@@ -133,7 +133,13 @@ const TABLES_14: &str = "
     removed_messages texts_to_forget user_events latest_user_events dedupe recent_answers files
     file_chunks file_usage";
 
-/// Turns a file of this format into one of format 14, except for the values in the messages.
+/// Turns a file of this format into one of format 20.
+const FORMAT_20: &str = "
+    DROP TABLE identity_states; DROP TABLE provider_sessions; DROP TABLE discarded_texts;
+    DROP INDEX password_links_by_creator; DROP INDEX open_invitations;
+    PRAGMA user_version = 20;";
+
+/// Turns a file of format 20 into one of format 14, except for the values in the messages.
 const FORMAT_14: &str = "
     ALTER TABLE mail_addresses DROP COLUMN mailed_ms;
     ALTER TABLE accounts ADD COLUMN colour INTEGER NOT NULL DEFAULT 0;
@@ -192,6 +198,10 @@ const FORMAT_7: &str = "
 /// `format`: that of a release.
 pub(super) fn downgrade(path: &Path, format: i32) {
     let connection = Connection::open(path).unwrap();
+    connection.execute_batch(FORMAT_20).unwrap();
+    if format == 20 {
+        return;
+    }
     drop_later_tables(&connection);
     connection.execute_batch(FORMAT_14).unwrap();
     for (id, details) in messages::<ProfileDetails>(&connection, "id, profile FROM accounts") {
@@ -263,7 +273,7 @@ fn log_of(format: i32) -> Log {
         }),
     ];
     let mut push = |commands| {
-        let version = 11;
+        let version = if format == 14 { 11 } else { 12 };
         let payload = Batch { version, commands }.encode_to_vec();
         log.push(EntryKind::Batch, payload.into()).timestamp.0
     };

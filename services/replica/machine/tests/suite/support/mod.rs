@@ -386,6 +386,10 @@ pub fn as_replayed(effects: &mut [Effect]) {
                     edited.body.clear();
                 }
             }
+            Some(
+                room_event::Kind::ReactionAdded(reaction)
+                | room_event::Kind::ReactionRemoved(reaction),
+            ) if deleted.contains(&(event.room, reaction.target)) => reaction.emoji.clear(),
             _ => {}
         }
     }

@@ -114,6 +114,7 @@ impl Team {
             first,
             second,
             nonces: vec![self.nonce()],
+            provider_session: Vec::new(),
         }
     }
 

@@ -139,6 +139,7 @@ pub(crate) const fn name(body: &Body) -> &'static str {
         Body::ChangeSignIn(_) => "change_sign_in",
         Body::ApplyIdentity(_) => "apply_identity",
         Body::FinishComparison(_) => "finish_comparison",
+        Body::ReportIdentity(_) => "report_identity",
         Body::EndExpiredSessions(_) => "end_expired_sessions",
         Body::Import(_) => "import",
         Body::RecordTransfer(_) => "record_transfer",
@@ -567,6 +568,7 @@ pub(crate) fn workspace_commands(user: u64, password_slot: u64, fresh: u64) -> V
             ..ApplyIdentity::default()
         }),
         Body::FinishComparison(FinishComparison::default()),
+        Body::ReportIdentity(proto::v1::ReportIdentity::default()),
         Body::EndExpiredSessions(EndExpiredSessions {}),
         history::entries(1, Vec::new()),
         history::retention(0, 0, false),

@@ -8,8 +8,9 @@ import { Field } from "../../../elements/field.tsx";
 import { ChoiceField } from "../../../elements/labelled-controls.tsx";
 import { DraftCheck, DraftLines, DraftText, type Editor } from "./draft-fields.tsx";
 import { DAY, HOUR, minuteOptions } from "./minutes.ts";
+import { syncMinutes } from "./use-sign-in-settings.ts";
 
-const COMPARISON_PAUSES = [5, 15, HOUR, 6 * HOUR, DAY];
+const SYNC_INTERVALS = [5, 15, HOUR, 6 * HOUR, DAY];
 const ATTRIBUTES = [
   "login_attribute",
   "id_attribute",
@@ -32,12 +33,14 @@ export function RedirectAddress({ address }: { address: string | undefined }) {
         {text.noRedirect}
       </p>
     );
+  return <UrlToCopy label={text.redirect} hint={text.redirectHint} testid="provider-redirect" address={address} />;
+}
+
+function UrlToCopy({ address, ...field }: Record<"address" | "label" | "hint" | "testid", string>) {
   return (
     <div class="field-row">
       <Field
-        label={text.redirect}
-        testid="provider-redirect"
-        hint={text.redirectHint}
+        {...field}
         readOnly
         value={address}
         onFocus={({ currentTarget }) => currentTarget.select()}
@@ -45,7 +48,7 @@ export function RedirectAddress({ address }: { address: string | undefined }) {
         <button
           type="button"
           class="button"
-          data-testid="provider-redirect-copy"
+          data-testid={`${field.testid}-copy`}
           onClick={() => void copy(address)}
         >
           {allWords.value.people.signUps.copy}
@@ -63,9 +66,10 @@ export function Connection({ editor, stored }: ConnectionProps) {
         <DraftText editor={editor} name="issuer" />
         <DraftText editor={editor} name="client_id" />
         <SecretField editor={editor} stored={stored} />
+        <SyncInterval editor={editor} stored={stored} />
+        {stored?.logout_url && <UrlToCopy {...text.form.logout} testid="provider-logout" address={stored.logout_url} />}
       </>
     );
-  const savedPause = stored?.provider.directory?.compare_minutes ?? 0;
   return (
     <>
       <DraftText editor={editor} name="url" />
@@ -73,14 +77,22 @@ export function Connection({ editor, stored }: ConnectionProps) {
       <SecretField editor={editor} stored={stored} />
       <DraftText editor={editor} name="base_dn" />
       <DraftText editor={editor} name="filter" />
-      <ChoiceField
-        {...text.fields.compare_minutes}
-        testid="provider-compare_minutes"
-        options={minuteOptions(COMPARISON_PAUSES, savedPause, text.form.every)}
-        value={editor.draft.compare_minutes}
-        change={(minutes) => editor.change({ compare_minutes: minutes })}
-      />
+      <SyncInterval editor={editor} stored={stored} />
     </>
+  );
+}
+
+function SyncInterval({ editor, stored }: ConnectionProps) {
+  const text = providerWords.value;
+  const name = editor.draft.kind === "openid" ? "recheck_minutes" : "compare_minutes";
+  return (
+    <ChoiceField
+      {...text.fields[name]}
+      testid={`provider-${name}`}
+      options={minuteOptions(SYNC_INTERVALS, stored ? syncMinutes(stored) : 0, text.form.every)}
+      value={editor.draft[name]}
+      change={(minutes) => editor.change({ [name]: minutes })}
+    />
   );
 }
 

@@ -61,6 +61,7 @@ function fieldOf(problem: ProviderProblem, kind: ProviderKind): Diagnosis["field
     certificate: "certificate",
     client_refused: "client_id",
     request_refused: "scopes",
+    no_refresh_token: "scopes",
     bind_refused: "bind_dn",
     base_missing: "base_dn",
     filter_invalid: "filter",

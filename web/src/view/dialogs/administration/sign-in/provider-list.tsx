@@ -1,4 +1,4 @@
-// The providers and directories of the team, with the state of each directory's comparison.
+// The providers and directories of the team, with the state of each one's sync.
 
 import { useRef } from "preact/hooks";
 
@@ -11,7 +11,8 @@ import { tell } from "../../../elements/toast.tsx";
 import { ConfirmButton } from "../../confirm.tsx";
 import { Failure } from "../../failure.tsx";
 import { useRequest } from "../../use-request.ts";
-import { isCompared, type SettingsProps } from "./use-sign-in-settings.ts";
+import { SyncButton, SyncNotices } from "./provider-sync.tsx";
+import { type SettingsProps, syncMinutes } from "./use-sign-in-settings.ts";
 
 const PROVIDERS_MAX = 10;
 const KINDS: readonly ProviderKind[] = ["openid", "directory"];
@@ -50,6 +51,7 @@ export function ProviderList({ settings, isOwner, reload, open }: ProviderListPr
           return (
             <li key={entry.id} data-provider={name}>
               <Summary entry={entry} />
+              {isOwner && entry.provider.enabled && <SyncButton entry={entry} reload={reload} />}
               <button
                 type="button"
                 class="button button-small"
@@ -75,7 +77,10 @@ export function ProviderList({ settings, isOwner, reload, open }: ProviderListPr
         })}
       </ul>
       {providers.length === 0 && <p class="hint">{text.none}</p>}
-      {comparisonError !== undefined && providers.some(isCompared) && (
+      {providers.map((entry) => (
+        <SyncNotices key={entry.id} entry={entry} settings={settings} isOwner={isOwner} reload={reload} />
+      ))}
+      {comparisonError !== undefined && !providers.some((entry) => entry.held_sync) && (
         <p class="warning" data-testid="comparison-error">
           {text.comparisonFailed} <span lang="en">{comparisonError}</span>
         </p>
@@ -113,9 +118,9 @@ function Summary({ entry }: { entry: ProviderEntry }) {
     <span class="browse-name">
       <bdi>{provider.name}</bdi>
       <span class="browse-members">{facts.join(" · ")}</span>
-      {provider.enabled && provider.directory !== undefined && (
+      {provider.enabled && (
         <span class="browse-members" data-testid="provider-comparison">
-          {isCompared(entry) ? comparison : text.neverCompared}
+          {syncMinutes(entry) > 0 ? comparison : text.neverCompared}
         </span>
       )}
     </span>

@@ -52,8 +52,10 @@ export function ProviderTest({ editor, redirectAddress, test, show }: ProviderTe
     if (busy.value) return text.running;
     if (checks.value === undefined) return "";
     if (JSON.stringify(tested.value) !== JSON.stringify(editor.draft)) return text.outdated;
-    const problems = checks.value.filter(({ problem }) => problem !== undefined).length;
-    return problems === 0 ? text.passed : text.failed(problems);
+    const found = checks.value.flatMap(({ problem }) => problem ?? []);
+    const errors = found.filter((problem) => problem !== "not_checked" && problem !== "no_refresh_token");
+    if (errors.length > 0) return text.failed(errors.length);
+    return found.length === 0 ? text.passed : text.warned;
   };
 
   return (

@@ -9,8 +9,8 @@ import { onListChanged } from "../../../../store/changes.ts";
 import { reasonOf } from "../../../messages/message-requests.ts";
 import { useWorkspace } from "../../../use-workspace.ts";
 
-/** No frame reports the result of a comparison. */
-const COMPARISON_POLL_MS = 3_000;
+/** No frame reports the result of a sync. */
+const SYNC_POLL_MS = 3_000;
 
 export interface SettingsProps {
   settings: SignInSettings;
@@ -19,8 +19,8 @@ export interface SettingsProps {
   reload(): Promise<void>;
 }
 
-export function isCompared({ provider }: ProviderEntry): boolean {
-  return provider.enabled && (provider.directory?.compare_minutes ?? 0) > 0;
+export function syncMinutes({ provider }: ProviderEntry): number {
+  return provider.directory?.compare_minutes ?? provider.openid?.recheck_minutes ?? 0;
 }
 
 export function useSignInSettings() {
@@ -44,11 +44,11 @@ export function useSignInSettings() {
     void reload();
     return onListChanged(workspace, "settings", () => void reload());
   }, []);
-  const hasComparisons = found.value?.providers.some(isCompared) ?? false;
+  const maySync = found.value?.providers.some(({ provider }) => provider.enabled) ?? false;
   useEffect(() => {
-    if (!hasComparisons) return;
-    const timer = setInterval(() => void reload(), COMPARISON_POLL_MS);
+    if (!maySync) return;
+    const timer = setInterval(() => void reload(), SYNC_POLL_MS);
     return () => clearInterval(timer);
-  }, [hasComparisons]);
+  }, [maySync]);
   return { settings: found.value, failure, reload };
 }

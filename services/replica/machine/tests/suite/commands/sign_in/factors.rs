@@ -119,11 +119,25 @@ fn keeps_the_last_factor_while_the_team_requires_one() {
     team.change_own(ANN, Change::RemoveTotp(true)).unwrap();
 }
 
+/// Turns the provider into one that decides nothing about accounts.
+fn make_optional(team: &mut Team, provider: &proto::v1::Provider) -> proto::v1::Provider {
+    let openid = proto::v1::OpenIdProvider {
+        recheck_minutes: Some(0),
+        ..Default::default()
+    };
+    let kind = Some(proto::v1::provider::Kind::Openid(openid));
+    team.save(provider, |one| {
+        (one.creates_accounts, one.kind) = (false, kind)
+    })
+    .unwrap()
+}
+
 #[test]
 fn keeps_the_last_way_in_whether_provider_or_passkey() {
     let mut team = Team::new();
     let provider = team.add_provider();
     let (cleo, session) = newcomer(&mut team, &provider);
+    make_optional(&mut team, &provider);
     let (unlink, remove) = (
         || Change::UnlinkProvider(provider.id),
         || Change::RemovePasskey(vec![1]),
@@ -154,7 +168,8 @@ fn keeps_the_last_way_in_whether_provider_or_passkey() {
 #[test]
 fn counts_neither_a_disabled_provider_nor_a_password_that_is_off_as_a_way_in() {
     let mut team = Team::new();
-    let (first, second) = (team.add_provider(), team.add_provider());
+    let [first, second] =
+        [team.add_provider(), team.add_provider()].map(|one| make_optional(&mut team, &one));
     for provider in [&first, &second] {
         team.link(ANN, provider, "ann").unwrap();
     }

@@ -28,7 +28,7 @@ fn finds_a_person_by_subject_and_never_by_name() {
         (&first, "a", "Ann", 5, "Ann 2"),
         (&first, "A", "ann", 6, "ann 3"),
         (&second, "a", "\u{202e}Cleo\n", 7, "Cleo"),
-        (&first, "a", "Owner", 5, "Ann 2"),
+        (&first, "a", "Owner", 5, "Owner 2"),
         (&first, "b", " ", 8, "User"),
         (&first, "c", &format!("{long}y"), 9, &long),
         (&first, "d", &long, 10, &numbered),
@@ -80,7 +80,7 @@ fn links_by_address_only_if_allowed_and_never_an_owner() {
     );
     team.set_active(ANN, true);
     assert_eq!(arrive(&mut team, &provider, "a", "ANN@x"), Ok(ANN));
-    for address in ["ann@x", "owner@x", "both@x"] {
+    for address in ["owner@x", "both@x"] {
         assert_eq!(
             arrive(&mut team, &provider, "b", address),
             Err(RefusalCode::LinkNeeded),
@@ -275,4 +275,79 @@ fn lets_no_guest_rise_to_the_default_role() {
             .unwrap();
         assert_eq!(team.summary(ANN).role, expected.to_wire() as i32);
     }
+}
+
+fn notified_at(team: &Team, user: u64) -> String {
+    team.reader()
+        .notification_preferences(UserId(user))
+        .unwrap()
+        .value
+        .mail_address
+}
+
+#[test]
+fn gives_a_newcomer_a_new_account_and_the_address_of_someone_who_left() {
+    let mut team = Team::new();
+    let provider = team
+        .save(&staff(), |one| one.links_by_address = true)
+        .unwrap();
+    let leaver = arrive(&mut team, &provider, "old", "dan@x").unwrap();
+    let newcomer = arrive(&mut team, &provider, "new", "dan@x").unwrap();
+    assert_ne!(newcomer, leaver);
+    assert_eq!(team.found_by("dan@x"), Some(leaver));
+    team.apply(NO_ONE, identity(Occasion::Absent, &provider, "old"))
+        .unwrap();
+    assert_eq!(arrive(&mut team, &provider, "new", "dan@x"), Ok(newcomer));
+    team.set_active(leaver, true);
+    assert_eq!(team.found_by("dan@x"), Some(newcomer));
+    assert_eq!(
+        [leaver, newcomer].map(|user| notified_at(&team, user)),
+        ["", "dan@x"]
+    );
+}
+
+#[test]
+fn moves_notifications_with_the_address_but_never_to_a_colleague() {
+    let mut team = Team::new();
+    let provider = team.add_provider();
+    team.set_address(BEN, "ben@x");
+    for (reported, expected) in [("old@x", "old@x"), ("new@x", "new@x"), ("BEN@x", "")] {
+        let user = arrive(&mut team, &provider, "a", reported).unwrap();
+        assert_eq!(
+            [team.summary(user).address, notified_at(&team, user)],
+            [expected; 2]
+        );
+    }
+    assert_eq!(team.found_by("ben@x"), Some(BEN));
+}
+
+#[test]
+fn follows_a_rename_unless_the_user_chose_the_name() {
+    let mut team = Team::new();
+    let provider = team.add_provider();
+    let report = |team: &mut Team, subject, name: &str| {
+        let person = ApplyIdentity {
+            name: name.to_owned(),
+            ..identity(Occasion::SignIn, &provider, subject)
+        };
+        let user = team.apply(NO_ONE, person).unwrap();
+        team.summary(user).name
+    };
+    for (name, expected) in [
+        ("", "User"),
+        ("Cleo", "Cleo"),
+        ("", "Cleo"),
+        ("cleo", "cleo"),
+        ("Ben", "Ben 2"),
+    ] {
+        assert_eq!(report(&mut team, "a", name), expected);
+    }
+    let own = proto::v1::ChangeProfile {
+        name: "Cee".to_owned(),
+        ..Default::default()
+    };
+    team.send(BEN + 1, Body::ChangeProfile(own)).unwrap();
+    assert_eq!(report(&mut team, "a", "Cleo Ray"), "Cee");
+    team.link(ANN, &provider, "b").unwrap();
+    assert_eq!(report(&mut team, "b", "Annabel"), "Ann");
 }

@@ -93,6 +93,7 @@ fn refuses_what_was_done_with_earlier_settings() {
         Body::FinishComparison(FinishComparison {
             provider: one.id,
             version: one.version,
+            ..FinishComparison::default()
         })
     };
     assert_eq!(team.save(&old, |_| {}), Err(RefusalCode::NotAdmitted));

@@ -16,7 +16,7 @@ use crate::support::sign_in::{
 use crate::support::workspace::set_role;
 use crate::support::{Fixture, command, token};
 
-fn access_token(team: &mut Team) -> Vec<u8> {
+pub(super) fn access_token(team: &mut Team) -> Vec<u8> {
     let token_hash = team.fresh_hash();
     let new = CreateToken {
         token_hash: token_hash.clone(),
@@ -178,15 +178,17 @@ fn gives_a_session_nothing_for_the_factor_that_another_one_has_set_up() {
     let with_code = team
         .start_with_password(ANN, Some(Second::TotpStep(11)))
         .unwrap();
-    for session in [token(ANN), vouched, with_code] {
+    for session in [token(ANN), vouched.clone(), with_code] {
         let terms = team.terms(&session).unwrap();
         assert_eq!((terms.ends_ms, terms.lacks_second_factor), (0, false));
     }
-    assert!((1..team.now_ms()).contains(&team.terms(&with_password).unwrap().ends_ms));
+    assert_eq!(team.terms(&with_password), None);
     assert_eq!(
         team.confirm(ANN, &with_password),
         Err(RefusalCode::Forbidden)
     );
+    team.save(&provider, |one| one.kind = staff().kind).unwrap();
+    assert_eq!(team.terms(&vouched), None);
 }
 
 #[test]
