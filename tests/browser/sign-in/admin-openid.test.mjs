@@ -69,7 +69,7 @@ test("leads to a field that is missing, and asks before the form is lost", async
 test("says that the certificate is not trusted, and leads to its field", async () => {
   await form.fill({ name: "Company", issuer: `${provider.issuer}/`, client_id: provider.clientId });
   await form.fill({ secret: provider.clientSecret });
-  await expect(await form.finds("certificate")).toContainText("paste that authority's certificate");
+  await expect(await form.finds("certificate")).toContainText("paste your CA's certificate");
   await form.field("show-field").click();
   await expect(form.field("certificate")).toBeFocused();
   await form.fill({ certificate: provider.certificate });

@@ -210,7 +210,7 @@ fn result_of(error: &Error) -> &'static str {
     match error.code {
         _ if error.is_temporary() => "unavailable",
         ErrorCode::ProviderFailed => "unreachable",
-        ErrorCode::NotAdmitted => "not_admitted",
+        ErrorCode::NotAdmitted | ErrorCode::PasswordsOff => "not_admitted",
         ErrorCode::LinkNeeded => "link_needed",
         ErrorCode::NameTaken => "taken",
         _ => "expired",
