@@ -81,17 +81,26 @@ for (const [name, type] of [
 
 test("a closed team's room that an earlier import left public becomes private", async () => {
   const { source, board, chair, channel } = twoTeams("exposed");
+  const peer = source.user("peer", { teams: [{ name: "exposed" }] });
+  source.bot("scribe", chair);
   await team.move(source);
   const intern = await team.claim("exposed-intern");
   const { id } = await intern.room("exposed");
+  for (const name of ["peer", "scribe"])
+    await intern.request({ t: "invite", room: id, user: (await owner.person(name)).id });
   await owner.ok("PATCH", "/team", { default_rooms: [1, id] });
   board.allow_open_invite = false;
   source.post(channel, chair, "Newer");
-  assert.deepEqual(await changes(source), ["private_room exposed", "removed exposed-intern exposed"]);
+  assert.deepEqual(await changes(source), [
+    "needs_review scribe exposed",
+    "private_room exposed",
+    "removed exposed-intern exposed",
+  ]);
   assert.equal((await intern.ask({ t: "join", room: id })).t, "err");
   assert.deepEqual(await kindsOf(await team.signUp("Latecomer"), "exposed"), []);
   assert.deepEqual(await (await team.claim("exposed-chair")).texts({ id }), ["For the board only", "Newer"]);
-  assert.deepEqual(await changes(source), []);
+  peer.teams = [];
+  assert.deepEqual(await changes(source), ["needs_review peer exposed", "needs_review scribe exposed"]);
 });
 
 test("--public-team opens a closed team, and later imports remember it", async () => {
@@ -197,9 +206,10 @@ test("a later export lowers roles and deactivates, but never overrides an admin"
   slack.channel("browsed", [boss]);
   await team.move(slack, "--keep-roles");
   const [guest, leaver] = [await team.claim("Ben"), await team.claim("Quit")];
-  await guest.room("browsed");
+  for (const room of ["browsed", "general"]) await guest.room(room);
   [ben.is_restricted, quit.deleted, boss.is_admin] = [true, true, false];
   assert.deepEqual(await changes(slack), [
+    "needs_review Ben",
     "deactivated Quit",
     "role_lowered Ben",
     "role_lowered Boss",
@@ -240,7 +250,7 @@ test("a guest loses a public channel, and a deleted user a private one, before n
     slack.user("Gil", { is_restricted: true }),
     slack.user("Wiped"),
   ];
-  const rooms = [slack.channel("project", [amy, gil]), slack.group("vault", [wiped])];
+  const rooms = [slack.channel("project", [amy, gil]), slack.channel("vault", [wiped], { is_mpim: true })];
   await team.move(slack);
   const readers = [await team.claim("Gil"), await team.claim("Wiped")];
   slack.lists.users.pop();

@@ -86,6 +86,7 @@ pub(super) fn review(
     // Roles change last: after an interruption, the next run must still see who is becoming a guest.
     let account_steps = std::mem::take(&mut reviewer.review.steps);
     (0..plan.rooms.len()).try_for_each(|room| reviewer.room(room))?;
+    reviewer.other_rooms_of_new_guests();
     reviewer.unlisted_accounts();
     let mut review = reviewer.review;
     review.steps.extend(account_steps);

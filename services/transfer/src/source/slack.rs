@@ -176,7 +176,11 @@ impl Reader<'_> {
             _ => self.contents.list_room(Room {
                 id: id.to_owned(),
                 name: name.to_owned(),
-                access: if access == Access::Public && value["is_private"] != true {
+                access: if access == Access::Public
+                    && ["is_private", "is_im", "is_mpim"]
+                        .iter()
+                        .all(|flag| value[*flag] != true)
+                {
                     access
                 } else {
                     Access::Private

@@ -12,7 +12,7 @@ use super::{Access, Contents, PersonIndex};
 pub(crate) struct Team {
     /// Every full member of the server can join without an invitation.
     pub(crate) is_open: bool,
-    pub(super) members: BTreeSet<PersonIndex>,
+    pub(crate) members: BTreeSet<PersonIndex>,
 }
 
 impl Contents {

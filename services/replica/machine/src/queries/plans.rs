@@ -214,6 +214,11 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "once per erased account, a list of what admins made",
     ),
     (
+        "SELECT eid, deleted, event, room, author, ts FROM events",
+        "(rowid>?)",
+        "one page of the events in which an import looks for deleted messages",
+    ),
+    (
         "SELECT 1 FROM imported_names LIMIT 1",
         "SCAN imported_names",
         "takes the first row",

@@ -123,13 +123,51 @@ impl Reviewer<'_> {
         }
     }
 
+    /// Whether the export has the account as an active full member of the channel's team.
+    fn is_in_team(&self, index: RoomIndex, user: u64) -> bool {
+        let contents = self.contents;
+        self.listed.get(&user).into_iter().flatten().any(|at| {
+            let mut teams = contents.rooms[index]
+                .teams
+                .iter()
+                .filter_map(|name| contents.teams.get(name));
+            contents.people[*at].is_active
+                && contents.people[*at].role < Role::Guest
+                && teams.any(|team| team.members.contains(at))
+        })
+    }
+
+    /// The export says nothing about the other public rooms that a new guest joined as a member.
+    pub(super) fn other_rooms_of_new_guests(&mut self) {
+        let plan = self.plan;
+        let others = plan.outline.rooms.iter().filter(|room| {
+            room.kind() == RoomKind::Public && !plan.channel_of.contains_key(&room.room)
+        });
+        for room in others {
+            for account in room.members.iter().filter_map(|user| plan.account(*user)) {
+                if self.new_guests.contains(&account.user) {
+                    let detail = format!(
+                        "becomes a guest, but stays in {}, which is not in the export",
+                        room.name
+                    );
+                    self.list(Kind::NeedsReview, &account.name, None, &detail);
+                }
+            }
+        }
+    }
+
     fn make_private(&mut self, index: RoomIndex, here: &OutlineRoom) {
         let (plan, mut members) = (self.plan, self.entitled(index));
         for account in here.members.iter().filter_map(|user| plan.account(*user)) {
-            // A Mattermost export does not list the channels of bots.
-            if account.role() == Role::Bot {
+            if members.contains(&account.user) || self.is_in_team(index, account.user) {
                 members.insert(account.user);
-            } else if !members.contains(&account.user) {
+            } else if account.role() == Role::Bot {
+                // A Mattermost export does not list the channels of bots.
+                members.insert(account.user);
+                let detail =
+                    "this bot stays in the room, which becomes private: check who has its token";
+                self.list(Kind::NeedsReview, &account.name, Some(index), detail);
+            } else {
                 self.list_removal(index, account);
             }
         }
@@ -182,6 +220,19 @@ impl Reviewer<'_> {
                 if removed.insert(user) {
                     self.list_removal(index, account);
                 }
+            }
+        }
+        for account in here.members.iter().filter_map(|user| plan.account(*user)) {
+            let user = account.user;
+            if is_private
+                && plan.routes[index].is_team_only
+                && self.listed.contains_key(&user)
+                && !entitled.contains(&user)
+                && !removed.contains(&user)
+                && !self.is_in_team(index, user)
+            {
+                let detail = "is not in the channel's team, but joined or was invited here";
+                self.list(Kind::NeedsReview, &account.name, Some(index), detail);
             }
         }
         for some in entries.chunks(IMPORT_EVENTS_MAX / 2) {

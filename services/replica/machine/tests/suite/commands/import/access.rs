@@ -58,7 +58,7 @@ fn lowers_and_deactivates_only_imported_accounts_below_owner() {
     (expected[4].role, expected[4].active) = (Role::Guest.into(), false);
     let outline = team.outline("s/");
     assert_eq!(outline.people, expected);
-    assert_eq!(outline.local_changes.unwrap().role_changed, [dora]);
+    assert_eq!(outline.local_changes.unwrap().role_changed, [ADMIN, dora]);
     assert_eq!(
         team.send(NO_ONE, lower(cleo, Role::Admin)),
         Err(RefusalCode::BadRequest)
