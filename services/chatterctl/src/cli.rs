@@ -572,7 +572,7 @@ pub(crate) struct UserArgs {
 pub(crate) struct ChatArgs {
     #[command(flatten)]
     pub(crate) user: UserArgs,
-    /// The name or id of the room to open first.
+    /// The room to open first: its name, or its id as in `id:7`.
     #[arg(long, default_value = "general")]
     pub(crate) room: String,
 }
@@ -581,7 +581,7 @@ pub(crate) struct ChatArgs {
 pub(crate) struct SendArgs {
     #[command(flatten)]
     pub(crate) user: UserArgs,
-    /// The name or id of a room that you are in.
+    /// A room that you are in: its name, or its id as in `id:7`.
     #[arg(long, default_value = "general")]
     pub(crate) room: String,
     /// A file to send with the message. Repeat the option for several.

@@ -151,7 +151,8 @@ test("holds a sync that would deactivate everyone until the owner approves it", 
   await form.field("approve").tap();
   await olga.id("confirm").tap();
   await expect(form.field("held")).toHaveCount(0);
-  const deactivations = async () => JSON.stringify(await api(olga, "GET", "/audit")).match(/"deactivated"/g).length;
+  const deactivations = async () =>
+    JSON.stringify(await api(olga, "GET", "/audit")).match(/"deactivated"/g).length;
   await expect.poll(deactivations).toBe(3);
 });
 

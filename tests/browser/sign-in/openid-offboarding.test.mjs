@@ -235,6 +235,22 @@ test("keeps a token that the provider rotates while the leader is dead", async (
   assert.deepEqual(await lea.access(), KEPT);
 });
 
+test("stores a token that the provider rotates while the gateway stops", async (t) => {
+  const provider = await team.add(t, server);
+  const pia = await enter(provider, "Pia");
+  server.hang("token");
+  await team.owner.ok("POST", `/providers/${provider.id}/sync`, {});
+  await eventually(() => server.hanging).toBe(1);
+  const gateway = async () => (await team.cluster.state()).processes.find(({ name }) => name === "gateway-1");
+  const { pid, restarts } = await gateway();
+  process.kill(pid, "SIGTERM");
+  server.behave();
+  await eventually(async () => (await gateway()).restarts).toBeGreaterThan(restarts);
+  await eventually(() => pia.access().catch(() => undefined)).toEqual(KEPT);
+  await sync(team, provider);
+  assert.deepEqual(await pia.access(), KEPT);
+});
+
 test("has shown no secret, code or token", async () => {
   await team.checkHidden([server.clientSecret, ...server.issued]);
 });

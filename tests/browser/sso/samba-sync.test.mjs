@@ -103,6 +103,7 @@ test("renaming an allowed group signs nobody out until an owner approves", async
   };
   await renameAndSync();
   assert.deepEqual(new Set((await status()).held_sync.users), new Set(clerks.map((one) => one.id)));
+  assert.equal(await team.visitor().signIn(logins[0], SAMBA_PASSWORD), "not_admitted");
   await samba.modify(ldif.rename(samba.groupDn("crew"), "CN=staff"));
   await sync();
   assert.equal((await status()).held_sync, undefined);

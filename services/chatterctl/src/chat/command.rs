@@ -17,7 +17,7 @@ pub(super) enum Command {
 
 pub(super) const HELP: &str = "\
 /rooms          list the rooms that you can join
-/join ROOM      join or open a room, by name or id
+/join ROOM      join or open a room, by name or as id:7
 /create ROOM    create a room
 /leave          leave this room
 /who            list the members of this room

@@ -7,7 +7,6 @@ use anyhow::{Context, bail};
 use frames::ids::{RoomId, Seq};
 use frames::{ClientFrame, RoomSummary, ServerFrame};
 use futures_util::{SinkExt, StreamExt};
-use proto::names::Target;
 use rand::Rng;
 use tokio::sync::mpsc::Receiver;
 use tokio::time::{Instant, sleep_until, timeout};
@@ -262,7 +261,7 @@ impl Chat<'_> {
             Ok(rooms) => rooms,
             Err(failure) => return Ok(vec![Step::Show(format!("! {failure}"))]),
         };
-        match Target::room(name).resolve(rooms, |room| (room.id.0, &room.name)) {
+        match super::find_room(name, rooms, |room| (room.id.0, &room.name)) {
             Err(error) => Ok(vec![Step::Show(format!("! {name}: {error}"))]),
             Ok(Some(room)) if self.client.last(room.id).is_some() => Ok(self.client.open(room.id)),
             Ok(Some(room)) => {

@@ -20,6 +20,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::Context;
+use proto::names::{Target, number};
 use tokio::sync::mpsc;
 
 use crate::cli::ChatArgs;
@@ -85,4 +86,17 @@ async fn ask_name(
         .await
         .context("no name was given; use --name")?;
     Ok(name.trim().to_owned())
+}
+
+/// Finds the room for a name, or for an id such as `id:7`. Bare digits are a name, as released scripts expect.
+fn find_room<T>(
+    text: &str,
+    rooms: impl IntoIterator<Item = T>,
+    key: impl Fn(&T) -> (u64, &str),
+) -> Result<Option<T>, String> {
+    let id = text.strip_prefix("id:").and_then(number);
+    let target = id.map_or_else(|| Target::Name(text.trim_start_matches('#')), Target::Id);
+    target
+        .resolve(rooms, key)
+        .map_err(|ambiguous| ambiguous.message(|id| format!("id:{id}")))
 }

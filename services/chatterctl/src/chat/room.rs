@@ -8,7 +8,6 @@ use std::collections::{BTreeMap, VecDeque};
 
 use frames::ids::{Cid, RoomId, Seq, Slot, UserSeq};
 use frames::{ClientFrame, Cluster, Event, EventKind, Joined, RoomSeqs, ServerFrame};
-use proto::names::{Ambiguous, Target};
 use uuid::Uuid;
 
 /// Waiting requests. A user types too slowly to reach this during an outage.
@@ -113,8 +112,8 @@ impl Client {
     }
 
     /// Finds a room of the user by name or id.
-    fn joined(&self, text: &str) -> Result<Option<RoomId>, Ambiguous> {
-        let found = Target::room(text).resolve(&self.rooms, |(id, room)| (id.0, &room.name))?;
+    fn joined(&self, text: &str) -> Result<Option<RoomId>, String> {
+        let found = super::find_room(text, &self.rooms, |(id, room)| (id.0, &room.name))?;
         Ok(found.map(|(id, _)| *id))
     }
 

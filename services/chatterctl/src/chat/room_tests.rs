@@ -233,13 +233,14 @@ fn opens_the_requested_room_or_none() {
     for (wanted, opened) in [
         ("ops", None),
         ("typo", None),
-        ("2", Some(2)),
+        ("id:2", Some(2)),
+        ("2", Some(4)),
         ("#2", Some(4)),
-        ("9", None),
+        ("id:9", None),
     ] {
         let mut client = Client::new("alice".to_owned(), wanted.to_owned());
         let shown = format!("{:?}", client.on(ready(&rooms)));
         assert_eq!(client.current().map(|(id, _)| id.0), opened, "{wanted}");
-        assert_eq!(shown.contains("ids 2, 3"), wanted == "ops", "{shown}");
+        assert_eq!(shown.contains("ids id:2, id:3"), wanted == "ops", "{shown}");
     }
 }

@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
 use frames::ids::RoomId;
-use proto::names::{Target, number};
 use uuid::Uuid;
 
 use super::api::{Api, Failure};
@@ -130,13 +129,10 @@ fn text(given: Option<String>, has_files: bool) -> anyhow::Result<String> {
 
 async fn room(api: &Api, name: &str) -> anyhow::Result<RoomId> {
     let rooms = repeat(async || api.rooms().await).await?;
-    let found = Target::room(name).resolve(rooms, |room| (room.id.0, &room.name));
-    match found.with_context(|| format!("`{name}` needs --room with an id"))? {
+    let found = super::find_room(name, rooms, |room| (room.id.0, &room.name));
+    match found.map_err(|error| anyhow::anyhow!("--room {name}: {error}"))? {
         Some(room) if room.joined => Ok(room.id),
         Some(_) => bail!("you are not in the room `{name}`; join it first"),
-        None if number(name).is_some() => {
-            bail!("there is no room with the id {name}; for a name, write \"#{name}\"")
-        }
         None => bail!("there is no room `{name}`"),
     }
 }

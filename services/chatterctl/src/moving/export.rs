@@ -78,7 +78,12 @@ fn find_room<'o>(
         .rooms
         .iter()
         .filter(|room| with_private || room.kind() == RoomKind::Public);
-    let found = Target::room(wanted).resolve(rooms, |room| (room.room, &room.name));
+    let target = match Target::room(wanted) {
+        // Released scripts pass a name such as 2026 without `#`.
+        Target::Id(id) if outline.rooms.iter().all(|room| room.room != id) => Target::Name(wanted),
+        target => target,
+    };
+    let found = target.resolve(rooms, |room| (room.room, &room.name));
     match found.with_context(|| format!("--room {wanted}"))? {
         Some(room) => Ok(room),
         None if with_private => bail!(

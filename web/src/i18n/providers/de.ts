@@ -81,7 +81,10 @@ const problems: ProviderWords["problems"] = {
     "Der Anbieter lehnt diese Art der Anmeldung ab.",
     "Erlaub dem Client beim Anbieter den Authorization Code Flow und alles, was unter „Scopes“ steht.",
   ],
-  not_checked: () => ["Dieser Schritt ließ sich nicht prüfen.", "Speichere den Anbieter und probiere die Anmeldung aus."],
+  not_checked: () => [
+    "Dieser Schritt ließ sich nicht prüfen.",
+    "Speichere den Anbieter und probiere die Anmeldung aus.",
+  ],
   no_refresh_token: () => [
     "Der Anbieter bietet keine Refresh-Token an. Wer ausscheidet, behält deshalb seine Sitzungen.",
     "Ergänze offline_access unter „Scopes“, falls der Anbieter es unterstützt. Begrenze sonst die Sitzungsdauer.",

@@ -270,7 +270,10 @@ export const en = {
     },
     login_attribute: { label: "Login name", hint: "What people type to sign in. Empty: uid." },
     id_attribute: { label: "Permanent ID", hint: "It must stay when a person is renamed. Empty: entryUUID." },
-    name_attribute: { label: "Shown name", hint: "The account's name, unless the person chooses another. Empty: cn." },
+    name_attribute: {
+      label: "Shown name",
+      hint: "The account's name, unless the person chooses another. Empty: cn.",
+    },
     email_attribute: { label: "Email address", hint: "Empty: mail." },
     groups_attribute: { label: "Groups", hint: "Empty: memberOf." },
     certificate: {

@@ -313,6 +313,8 @@ fn limits_access_tokens_to_their_scope() {
                 None => assert!(
                     method == "options"
                         || begins("/sign-up /sign-in /check-invitation /mail/")
+// The provider's signature authorizes it.
+|| path == "/providers/{id}/backchannel-logout"
                         || reads && begins("/settings /cluster /openapi.json /docs"),
                     "{method} {path} needs no session"
                 ),

@@ -67,7 +67,7 @@ async fn a_member_cannot_divert_posts_by_naming_a_room() -> Result<()> {
     assert!(String::from_utf8(rejected.stderr)?.contains("use one of the ids"));
 
     assert_eq!(post(&format!("#{slack_id}")).await?["ok"], true);
-    assert!(send(&id).await?.status.success());
+    assert!(send(&format!("id:{id}")).await?.status.success());
     assert_eq!(owner.texts(alerts).await?, json!(["slack", "slack", "cli"]));
     let folder = tempfile::tempdir()?;
     let file = folder.path().join("room.html");
@@ -87,7 +87,7 @@ async fn a_member_cannot_divert_posts_by_naming_a_room() -> Result<()> {
         .over_socket(json!({"t": "leave", "room": alerts}))
         .await?;
     assert_eq!(post(&slack_id).await?["error"], "channel_not_found");
-    assert!(!send(&id).await?.status.success());
+    assert!(!send(&format!("id:{id}")).await?.status.success());
     for decoy in decoys {
         assert_eq!(bob.texts(decoy).await?, json!([]));
     }

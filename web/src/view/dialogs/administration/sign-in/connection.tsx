@@ -33,18 +33,15 @@ export function RedirectAddress({ address }: { address: string | undefined }) {
         {text.noRedirect}
       </p>
     );
-  return <UrlToCopy label={text.redirect} hint={text.redirectHint} testid="provider-redirect" address={address} />;
+  return (
+    <UrlToCopy label={text.redirect} hint={text.redirectHint} testid="provider-redirect" address={address} />
+  );
 }
 
 function UrlToCopy({ address, ...field }: Record<"address" | "label" | "hint" | "testid", string>) {
   return (
     <div class="field-row">
-      <Field
-        {...field}
-        readOnly
-        value={address}
-        onFocus={({ currentTarget }) => currentTarget.select()}
-      >
+      <Field {...field} readOnly value={address} onFocus={({ currentTarget }) => currentTarget.select()}>
         <button
           type="button"
           class="button"
@@ -67,7 +64,9 @@ export function Connection({ editor, stored }: ConnectionProps) {
         <DraftText editor={editor} name="client_id" />
         <SecretField editor={editor} stored={stored} />
         <SyncInterval editor={editor} stored={stored} />
-        {stored?.logout_url && <UrlToCopy {...text.form.logout} testid="provider-logout" address={stored.logout_url} />}
+        {stored?.logout_url && (
+          <UrlToCopy {...text.form.logout} testid="provider-logout" address={stored.logout_url} />
+        )}
       </>
     );
   return (

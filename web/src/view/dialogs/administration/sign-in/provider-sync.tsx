@@ -22,7 +22,14 @@ export function SyncButton({ entry, reload }: Pick<SyncProps, "entry" | "reload"
   const start = () => syncProvider(entry.id, { cid: newCid(), approve: 0 }).then(reload);
   return (
     <>
-      <button type="button" class="button button-small" data-testid="provider-sync" aria-label={`${text.now}, ${entry.provider.name}`} aria-disabled={busy.value} onClick={() => void send(start, () => tell(text.started))}>
+      <button
+        type="button"
+        class="button button-small"
+        data-testid="provider-sync"
+        aria-label={`${text.now}, ${entry.provider.name}`}
+        aria-disabled={busy.value}
+        onClick={() => void send(start, () => tell(text.started))}
+      >
         {text.now}
       </button>
       <Failure of={failure} />
@@ -46,7 +53,17 @@ export function SyncNotices({ entry, settings, isOwner, reload }: SyncProps) {
             {names.length < held.affected && " …"}
           </p>
           {isOwner && (
-            <ConfirmButton action={text.approve} label={`${text.approve}, ${provider.name}`} testid="provider-approve" title={text.approveTitle(held.affected)} warning={text.approveWarning} isBusy={busy.value} run={() => void send(() => syncProvider(id, { cid: newCid(), approve: held.affected }).then(reload))} />
+            <ConfirmButton
+              action={text.approve}
+              label={`${text.approve}, ${provider.name}`}
+              testid="provider-approve"
+              title={text.approveTitle(held.affected)}
+              warning={text.approveWarning}
+              isBusy={busy.value}
+              run={() =>
+                void send(() => syncProvider(id, { cid: newCid(), approve: held.affected }).then(reload))
+              }
+            />
           )}
         </div>
       )}
@@ -54,7 +71,15 @@ export function SyncNotices({ entry, settings, isOwner, reload }: SyncProps) {
         <div class="warning" data-testid="provider-unchecked">
           <p>{text.unchecked(provider.name, unchecked)}</p>
           {isOwner && settings.policy.session_minutes === 0 && (
-            <ConfirmButton action={text.limit} label={text.limit} testid="provider-limit-sessions" title={`${text.limit}?`} warning={text.limitWarning} isBusy={busy.value} run={() => void send(() => setPolicy({ cid: newCid(), policy }).then(reload))} />
+            <ConfirmButton
+              action={text.limit}
+              label={text.limit}
+              testid="provider-limit-sessions"
+              title={`${text.limit}?`}
+              warning={text.limitWarning}
+              isBusy={busy.value}
+              run={() => void send(() => setPolicy({ cid: newCid(), policy }).then(reload))}
+            />
           )}
         </div>
       )}
