@@ -19,8 +19,8 @@ async fn main() -> Result<()> {
     let args: Vec<String> = std::env::args().skip(1).collect();
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
     let path = match args[..] {
-        [] => make(None).await?,
-        [programs] => make(Some(Path::new(programs))).await?,
+        [] => Box::pin(make(None)).await?,
+        [programs] => Box::pin(make(Some(Path::new(programs)))).await?,
         [programs, "--condemned"] => make_stopped(Path::new(programs), End::Condemned).await?,
         [programs, "--quarantined"] => make_stopped(Path::new(programs), End::Quarantined).await?,
         _ => bail!("usage: fixture [DIRECTORY [--condemned | --quarantined]]"),
