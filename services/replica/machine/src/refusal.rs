@@ -361,7 +361,7 @@ mod tests {
             );
             assert!(!refusal.to_wire().message.is_empty());
         }
-        for unknown in [0, 146] {
+        for unknown in [0, 149] {
             assert_eq!(CommandRefusal::from_number(unknown), None);
         }
     }
