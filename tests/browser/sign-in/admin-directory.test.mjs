@@ -156,6 +156,16 @@ test("holds a sync that would deactivate everyone until the owner approves it", 
   await expect.poll(deactivations).toBe(3);
 });
 
+test("shows a provider's three buttons in one row on a desktop", async () => {
+  const phone = olga.page.viewportSize();
+  await olga.page.setViewportSize({ width: 1280, height: 800 });
+  const offsets = await olga.page
+    .locator("[data-provider] > button")
+    .evaluateAll((buttons) => buttons.map((button) => button.offsetTop - buttons[0].offsetTop));
+  await olga.page.setViewportSize(phone);
+  expect(offsets).toEqual([0, 0, 0]);
+});
+
 test("fits on a phone in German, too", async () => {
   await olga.page.keyboard.press("Escape");
   await olga.page.setViewportSize({ width: 1280, height: 800 });
