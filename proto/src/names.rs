@@ -1,4 +1,4 @@
-//! Resolves a name or an id to one room or person, for bots, MCP, the CLI and imports.
+//! Resolves a name or an id to one room or person, for bots, MCP and the CLI.
 //!
 //! Any member can create a private room with the name of another room and invite a bot to it. So the resolver
 //! never ranks candidates, and never falls back from an id to a name.

@@ -20,12 +20,28 @@ pub(crate) mod team_changes;
 pub(crate) mod wakeups;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use proto::v1::{command, outcome};
+use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
 use crate::shared::errors::Error;
 use frames::ids::{Cid, UserId};
+
+/// Retries an idempotent call on transient errors, until a deadline.
+pub(crate) async fn with_retries<T, F: Future<Output = Result<T, Error>>>(
+    until: Instant,
+    pause: Duration,
+    mut attempt: impl FnMut() -> F,
+) -> Result<T, Error> {
+    loop {
+        match attempt().await {
+            Err(error) if error.is_temporary() && Instant::now() < until => sleep(pause).await,
+            result => return result,
+        }
+    }
+}
 
 /// What a feature needs of the replicas. Clones share everything.
 #[derive(Clone, Debug)]

@@ -1,4 +1,4 @@
-//! Who in the export has which account: by the two columns of a mapping file, or by email address.
+//! Maps exported users to accounts, with a two-column mapping file or by email address.
 //!
 //! Must hold: a value that fits several people is an error, and an id means only its owner.
 

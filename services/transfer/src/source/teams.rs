@@ -1,5 +1,5 @@
-//! Who could read a public channel. In the source, "public" ends at the team or workspace; here it means everyone
-//! except guests and bots.
+//! Finds the users who could read a public channel. In the source, "public" covers one team or workspace;
+//! here it covers everyone except guests and bots.
 
 use std::collections::{BTreeSet, HashMap};
 

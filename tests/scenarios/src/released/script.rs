@@ -129,7 +129,7 @@ impl Script {
         Ok(expanded)
     }
 
-    /// Of a whole URL only the path counts, because the gateway's public URL has no server.
+    /// Ignores the host of an absolute URL, because no server listens at the gateway's public URL.
     fn url(&self, path: &str) -> Result<String> {
         let url = reqwest::Url::parse(PUBLIC_URL)?
             .join("/api/v1/")?

@@ -29,7 +29,7 @@ pub struct Protected {
     pub password: String,
     /// It is unused.
     pub recovery_code: String,
-    /// Of its passkey.
+    /// The WebAuthn user handle of the account's passkey.
     pub user_handle: String,
 }
 

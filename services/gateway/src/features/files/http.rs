@@ -27,6 +27,7 @@ use crate::shared::extract::{Caller, Params, READ, TrustedOrigin, WRITE};
 use crate::shared::limits::{
     FILE_CHUNK_BYTES, FILE_READ_TIMEOUT, FILE_RETRY_DELAY, FILE_STORE_TIMEOUT,
 };
+use crate::shared::replicas::with_retries;
 use crate::shared::state::SharedState;
 use frames::ErrorCode::{BadRequest, TooLarge};
 use frames::ids::{FileId, Slot, UserId};
@@ -111,22 +112,15 @@ async fn require_access(
     caller: &Identity,
     file: FileId,
 ) -> Result<(), Error> {
-    let until = Instant::now() + FILE_READ_TIMEOUT;
-    loop {
-        let access = match auth.identify(caller.token_hash).await {
-            Ok(Some(caller)) if !caller.user.second_factor_missing => {
+    let check = || async {
+        match auth.identify(caller.token_hash).await? {
+            Some(caller) if !caller.user.second_factor_missing => {
                 find(files, &caller, file, false).await.map(drop)
             }
-            Ok(_) => Err(Error::unauthenticated()),
-            Err(error) => Err(error),
-        };
-        match access {
-            Err(error) if error.is_temporary() && Instant::now() < until => {
-                sleep(FILE_RETRY_DELAY).await;
-            }
-            access => return access,
+            _ => Err(Error::unauthenticated()),
         }
-    }
+    };
+    with_retries(Instant::now() + FILE_READ_TIMEOUT, FILE_RETRY_DELAY, check).await
 }
 
 /// Uploads a file with one request, as `curl -T` sends it.

@@ -5,7 +5,7 @@ use axum::http::header;
 use axum::http::request::Parts;
 use proto::Query;
 use proto::v1::{command, outcome};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use uuid::Uuid;
 
 use super::limits::RETRIES_FOR;
@@ -14,8 +14,8 @@ use crate::shared::auth::{Auth, Credentials};
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, READ};
 use crate::shared::limits::COMMAND_RETRY_PAUSE;
-use crate::shared::replicas::Replicas;
 use crate::shared::replicas::router::accepted;
+use crate::shared::replicas::{Replicas, with_retries};
 use crate::shared::state::SharedState;
 use frames::ids::{Cid, UserId};
 use frames::{ErrorCode, TokenScope};
@@ -65,13 +65,8 @@ impl Assistant {
 
     /// Reads, also through a change of leader, before which followers may lack the last slot.
     pub(super) async fn query<Q: Query>(&self, request: Q) -> Result<Q::Response, Error> {
-        loop {
-            match self.replicas().reads.query(request.clone()).await {
-                Err(error) if error.is_temporary() && self.arrived.elapsed() < RETRIES_FOR => {}
-                result => return result,
-            }
-            sleep(COMMAND_RETRY_PAUSE).await;
-        }
+        let read = || self.replicas().reads.query(request.clone());
+        with_retries(self.arrived + RETRIES_FOR, COMMAND_RETRY_PAUSE, read).await
     }
 
     /// Counts the command against the user's rate, and waits for it through a change of leader.

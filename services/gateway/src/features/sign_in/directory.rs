@@ -54,7 +54,7 @@ pub(super) enum Login<'a> {
 /// A directory's answer to a password. Visitors must not learn which of the two failures it was.
 pub(super) enum Verdict {
     Accepted(Box<Person>),
-    /// Who was rejected and why, as one line for admins.
+    /// A one-line message for admins that names the user and the reason.
     Rejected(String),
     Unknown,
 }

@@ -1,4 +1,4 @@
-//! The texts of the mails about sign-in. Plain text: what people wrote cannot become anything else.
+//! Sign-in emails. They are plain text, so user input is never interpreted as markup.
 
 use proto::v1::HeldSync;
 

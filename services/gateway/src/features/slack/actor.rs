@@ -9,7 +9,7 @@ use proto::v1::{
     Outcome, ReadMessagesRequest, ReadMessagesResponse, RecordBot, bot_trouble, command, outcome,
     record_bot,
 };
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use uuid::Uuid;
 
 use super::failure::{Failure, NO_CHANNEL};
@@ -18,6 +18,7 @@ use crate::shared::convert;
 use crate::shared::errors::Error;
 use crate::shared::limits::slack::{OUTAGE_WAIT, READ_RETRY_PAUSE};
 use crate::shared::replicas::router::accepted;
+use crate::shared::replicas::with_retries;
 use frames::ids::{Cid, Slot, UserId};
 use frames::{AccountRole, ErrorCode, Me, PersonEntry, RoomKind, RoomSummary};
 
@@ -29,19 +30,11 @@ pub(super) struct Actor {
     pub(super) is_bot: bool,
 }
 
-/// Repeats an attempt that has no effect while it fails for a passing reason.
+/// Retries an idempotent call on transient errors, for at most [`OUTAGE_WAIT`].
 pub(super) async fn patiently<T, F: Future<Output = Result<T, Error>>>(
-    mut attempt: impl FnMut() -> F,
+    attempt: impl FnMut() -> F,
 ) -> Result<T, Error> {
-    let until = Instant::now() + OUTAGE_WAIT;
-    loop {
-        match attempt().await {
-            Err(error) if error.is_temporary() && Instant::now() < until => {
-                sleep(READ_RETRY_PAUSE).await;
-            }
-            result => return result,
-        }
-    }
+    with_retries(Instant::now() + OUTAGE_WAIT, READ_RETRY_PAUSE, attempt).await
 }
 
 /// `unpadded` is the id that a text such as `G20` could also stand for.

@@ -74,8 +74,7 @@ impl Retention {
             Body::AppendFile(_) | Body::DeleteFile(_) => Self::None,
             // A second copy finds no job.
             Body::StoreLinkPreviews(_) => Self::None,
-            Body::SetPicture(_) | Body::IssueTicket(_) => Self::Recent,
-            Body::ReportIdentity(_) => Self::Recent,
+            Body::SetPicture(_) | Body::IssueTicket(_) | Body::ReportIdentity(_) => Self::Recent,
             // Bots send them several times a second. A late beginning would empty its stream, whereas
             // a late piece has the wrong offset.
             Body::RecordBot(_) => Self::Recent,

@@ -26,6 +26,7 @@ pub(crate) fn adopt_earlier_state(
     connection: &Connection,
     rules: Rules,
 ) -> Result<(), StorageError> {
+    // Scans the table once. `user > 0` is always true, so the query plan test does not report it.
     connection.run(
         "DELETE FROM push_subscriptions WHERE user > 0 AND NOT EXISTS
            (SELECT 1 FROM sessions s WHERE s.token_hash = push_subscriptions.token_hash)",
