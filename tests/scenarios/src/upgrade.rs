@@ -255,6 +255,11 @@ pub fn says_all(then: &Value, now: &Value, place: &str) -> Result<()> {
                 says_all(then, now, &format!("{place}[{index}]"))?;
             }
         }
+        // A provider is synced again when its interval has passed since the fixture was recorded.
+        (then, now) if place.ends_with(".compared_ms") => ensure!(
+            then.as_u64() <= now.as_u64(),
+            "{place}: {then} before, {now} now"
+        ),
         (then, now) => ensure!(then == now, "{place}: {then} before, {now} now"),
     }
     Ok(())
