@@ -419,6 +419,16 @@ test("a folder that fits two channels is an error until it has the id of one", a
   assert.deepEqual(await (await team.claim("Flo")).texts("twice"), ["Mine"]);
 });
 
+test("a username with a new email address needs a confirmation", async () => {
+  const source = new MattermostExport("successor");
+  const user = source.user("porter");
+  await team.move(source);
+  user.email = "new-porter@example.org";
+  const [line] = (await (await team.begin(source)).error()).match(/porter,id:\d+/);
+  const report = await team.move(source, "--map", await team.write("confirmed.csv", line));
+  assert.equal(report.added.people, 0);
+});
+
 test("a shared email address or a reused username is an error", async () => {
   const source = new MattermostExport("reuse");
   const user = source.user("desk");

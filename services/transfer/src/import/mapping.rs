@@ -164,6 +164,17 @@ impl<'a> Emails<'a> {
         }
     }
 
+    /// Whether the person and the account both have an email address, and not the same one.
+    pub(super) fn differ(&self, person: PersonIndex, account: u64) -> bool {
+        let there = &self.people[person].address;
+        let found = self.accounts.binary_search_by_key(&account, |one| one.user);
+        found
+            .map(|at| &self.accounts[at].address)
+            .is_ok_and(|here| {
+                !here.is_empty() && !there.is_empty() && !here.eq_ignore_ascii_case(there)
+            })
+    }
+
     /// Mattermost identifies users by name. If Ann gives up hers and Ben takes it, Ben's private rooms must not go
     /// to Ann's account.
     pub(super) fn require_same_user(

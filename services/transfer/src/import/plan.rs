@@ -146,6 +146,7 @@ impl Plan {
             let known = self.known.get(&key_of(index)).map(|known| known.id);
             known.or_else(|| mapped.get(&index).map(|account| account.user))
         };
+        let mut unconfirmed = Vec::new();
         for (index, person) in contents.people.iter().enumerate() {
             let key = key_of(index);
             let (known, mapped) = (self.known.get(&key), mapped.get(&index).copied());
@@ -154,7 +155,10 @@ impl Plan {
                 _ if mapped.is_some() => {}
                 None => matched = emails.account_for(index, &account_of)?,
                 Some(known) if options.format == Format::Mattermost => {
-                    emails.require_same_user(index, known.id, &account_of)?
+                    emails.require_same_user(index, known.id, &account_of)?;
+                    if known.created_account && emails.differ(index, known.id) {
+                        unconfirmed.push(format!("{},id:{}", person.id, known.id));
+                    }
                 }
                 Some(_) => {}
             }
@@ -175,6 +179,12 @@ impl Plan {
                 is_known: known.is_some(),
             });
             self.person_names.push(name);
+        }
+        if !unconfirmed.is_empty() {
+            return Err(Error::Input(format!(
+                "some usernames have another email address than their account here. If a username has a new owner, rename that user and export again. Confirm the others with these lines in a mapping file: {}",
+                unconfirmed.join("; ")
+            )));
         }
         Ok(())
     }
