@@ -99,6 +99,21 @@ const PLACEHOLDERS: &[(&str, &str, &[&str])] = &[
 /// Accepted problems: a part of the statement, a part of the problem, the reason.
 const EXCEPTIONS: &[(&str, &str, &str)] = &[
     (
+        "DELETE FROM push_subscriptions WHERE NOT EXISTS",
+        "SCAN push_subscriptions",
+        "once, when Rule::RECORDED_REVOCATION takes effect",
+    ),
+    (
+        "SELECT record FROM audit ORDER BY id",
+        "SCAN audit",
+        "once per import, for the decisions of admins",
+    ),
+    (
+        "FROM discarded_texts ORDER BY slot LIMIT 2",
+        "SCAN discarded_texts",
+        "takes the first rows",
+    ),
+    (
         "INSERT OR IGNORE INTO session_terms",
         "SCAN sessions",
         "once, when the rule for sign-in begins",

@@ -26,9 +26,8 @@ pub(crate) fn adopt_earlier_state(
     connection: &Connection,
     rules: Rules,
 ) -> Result<(), StorageError> {
-    // Scans the table once. `user > 0` is always true, so the query plan test does not report it.
     connection.run(
-        "DELETE FROM push_subscriptions WHERE user > 0 AND NOT EXISTS
+        "DELETE FROM push_subscriptions WHERE NOT EXISTS
            (SELECT 1 FROM sessions s WHERE s.token_hash = push_subscriptions.token_hash)",
         [],
     )?;
@@ -97,11 +96,15 @@ impl Context<'_> {
             delete_session(self.connection, self.rules, &hash)?;
         }
         if self.rules.has(Rule::RECORDED_REVOCATION) {
-            // A sign-in that waits for its second factor would otherwise start a new session.
-            self.connection
-                .run("DELETE FROM tickets WHERE user = ?1", [user])?;
+            self.revoke_tickets(user)?;
         }
         self.emit_user_event(user, user_event::Kind::SessionsEnded(kept.to_vec()))
+    }
+
+    /// A sign-in that waits for its second factor would otherwise start a new session.
+    pub(crate) fn revoke_tickets(&self, user: UserId) -> rusqlite::Result<()> {
+        self.connection
+            .run("DELETE FROM tickets WHERE user = ?1", [user])
     }
 
     /// The caller revokes the descendants of an access token.

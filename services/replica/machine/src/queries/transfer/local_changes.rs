@@ -17,10 +17,9 @@ use crate::storage::{encoded, event_rows, lookup};
 /// The events that one request scans. If all are deleted messages, the answer has about 1 MB.
 const EVENTS_SCANNED_MAX: u32 = 20_000;
 
-/// Scans the whole audit log. `id > 0` is always true, so the query plan test does not report it.
 pub(super) fn accounts(connection: &Connection) -> Result<LocalChanges, StorageError> {
     let (mut role_changed, mut reactivated) = (BTreeSet::new(), BTreeSet::new());
-    let mut statement = connection.prepare_cached("SELECT record FROM audit WHERE id > 0")?;
+    let mut statement = connection.prepare_cached("SELECT record FROM audit ORDER BY id")?;
     let mut rows = statement.query([])?;
     while let Some(row) = rows.next()? {
         let record: AuditRecord = encoded::decode(row.get_ref(0)?)?;
