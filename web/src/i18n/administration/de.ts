@@ -102,6 +102,7 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
     is_own
       ? `${author} hat ein Zugriffstoken widerrufen`
       : `${author} hat das Zugriffstoken von ${user} widerrufen`,
+  room_made_private: ({ author, room }) => `${author} hat ${nameOf(room)} privat gemacht`,
   room_archived: ({ author, room }) => `${author} hat ${nameOf(room)} archiviert`,
   room_restored: ({ author, room }) => `${author} hat ${nameOf(room)} wiederhergestellt`,
   member_removed: ({ author, user, room }) =>
@@ -282,6 +283,7 @@ export const de: AdministrationWords = {
       emoji_deleted: "Gelöschte Emoji",
       link_previews_enabled: "Linkvorschau eingeschaltet",
       link_previews_disabled: "Linkvorschau ausgeschaltet",
+      room_made_private: "Privat gemachte Räume",
       room_archived: "Archivierte Räume",
       room_restored: "Wiederhergestellte Räume",
       invitation_created: "Neue Einladungen",

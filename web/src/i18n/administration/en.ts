@@ -113,6 +113,7 @@ const sentences: Record<AuditAction, Sentence> = {
   token_created: ({ author }) => `${author} created an access token`,
   token_revoked: ({ author, user, is_own }) =>
     is_own ? `${author} revoked an access token` : `${author} revoked the access token of ${user}`,
+  room_made_private: ({ author, room }) => `${author} made ${nameOf(room)} private`,
   room_archived: ({ author, room }) => `${author} archived ${nameOf(room)}`,
   room_restored: ({ author, room }) => `${author} restored ${nameOf(room)}`,
   member_removed: ({ author, user, room }) => `${author} removed ${user}${place("from", room)}`,
@@ -168,6 +169,7 @@ const actions: Record<AuditAction, string> = {
   emoji_deleted: "Deleted emoji",
   link_previews_enabled: "Link previews turned on",
   link_previews_disabled: "Link previews turned off",
+  room_made_private: "Rooms made private",
   room_archived: "Archived rooms",
   room_restored: "Restored rooms",
   invitation_created: "New invitations",

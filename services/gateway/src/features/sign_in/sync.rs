@@ -163,6 +163,7 @@ impl SyncJob {
                 after = person.user;
                 if person.role == i32::from(Role::Owner)
                     && person.active
+                    && !person.is_rejected
                     && !person.address.is_empty()
                     && let Err(error) = mailer
                         .send_text(&person.address, &subject, text.clone())

@@ -131,6 +131,11 @@ impl Context<'_> {
         team.default_rooms.retain(|id| *id != room.0);
         settings::write(self.connection, &team)?;
         self.team_changes.settings = true;
+        let changed = AuditRecord {
+            room: room.0,
+            ..audit_entry(importer, NO_ONE)
+        };
+        self.record(importer, AuditAction::RoomMadePrivate, changed)?;
         Ok(Answer::done())
     }
 

@@ -145,6 +145,8 @@ impl Context<'_> {
                 AuditAction::AccessRevoked,
                 at_provider(user, &provider.name),
             )?;
+        } else if sessions.is_empty() {
+            self.revoke_tickets(user)?;
         } else {
             for (_, hash) in sessions {
                 self.end_session(user, &hash)?;
@@ -163,11 +165,11 @@ impl Context<'_> {
         if !self.rules.has(Rule::MANAGED_IDENTITIES) {
             return Ok(());
         }
-        // Where rechecks are impossible, a session limit offboards people, unless a password or a
-        // passkey starts the next session.
-        let needs_token = through.is_none()
-            && policy(self.connection)?.session_minutes > 0
+        // Where rechecks are impossible, a session limit offboards people, unless another sign-in
+        // method starts the next session.
+        let needs_token = policy(self.connection)?.session_minutes > 0
             && self.known_account(user)?.role != Role::Owner;
+        let mut unchecked = Vec::new();
         for identity in identities::of(self.connection, user)? {
             let state = state_of(self.connection, identity.provider, user)?;
             let provider = providers::find(self.connection, identity.provider)?.unwrap_or_default();
@@ -175,9 +177,14 @@ impl Context<'_> {
                 && provider.openid().is_some()
                 && provider.governs_accounts()
                 && state.refresh_token.is_empty();
-            if state.is_rejected || needs_token && is_unchecked {
+            if state.is_rejected {
                 return Err(CommandRefusal::ProviderSignInNeeded.into());
             }
+            unchecked.extend(is_unchecked.then_some(Some(identity.provider)));
+        }
+        // One sign-in passes only one provider, so any of several unchecked ones is enough.
+        if needs_token && !unchecked.is_empty() && !unchecked.contains(&through) {
+            return Err(CommandRefusal::ProviderSignInNeeded.into());
         }
         Ok(())
     }

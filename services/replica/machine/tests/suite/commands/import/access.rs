@@ -90,6 +90,11 @@ fn makes_a_room_private_in_steps_and_removes_late_joiners_too() {
         )
     });
     assert_eq!(is_done, [false, true]);
+    let (_, entry) = team.audit().remove(0);
+    assert_eq!(
+        (entry.action(), entry.room),
+        (AuditAction::RoomMadePrivate, room)
+    );
     let after = team.outline("").rooms.remove(1);
     assert_eq!(
         (after.kind(), after.members),

@@ -178,6 +178,32 @@ fn needs_the_provider_under_a_session_limit_if_there_is_no_refresh_token() {
 }
 
 #[test]
+fn a_second_provider_does_not_bypass_the_session_limit() {
+    let (mut team, employer) = linked(ANN, "");
+    let other = team.add_provider();
+    team.link(ANN, &other, "subject").unwrap();
+    arrive(&mut team, &other, "token");
+    team.set_policy(|policy| policy.session_minutes = 60)
+        .unwrap();
+    assert_eq!(
+        team.start(ANN, Some(First::Provider(other.id)), None),
+        Err(RefusalCode::PasswordsOff)
+    );
+    team.start(ANN, Some(First::Provider(employer.id)), None)
+        .unwrap();
+}
+
+#[test]
+fn a_logout_cancels_a_sign_in_that_waits_for_its_second_factor() {
+    let (mut team, _) = linked(ANN, "first");
+    team.send(ANN, Body::IssueTicket(IssueTicket { hash: token(71) }))
+        .unwrap();
+    let logout = logout(&mut team, token(70));
+    report(&mut team, "subject", "", logout).unwrap();
+    assert!(team.credentials(ANN).sign_in.tickets.is_empty() && works(&team, &token(ANN)));
+}
+
+#[test]
 fn lets_only_another_admin_unlink_a_governed_account() {
     let (mut team, provider) = linked(ADMIN, "secret-token");
     let (own, by_admin) = (
