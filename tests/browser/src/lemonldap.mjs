@@ -22,7 +22,7 @@ const PORTAL = "/usr/share/lemonldap-ng/portal";
 /** The filter from docs/admin/openid-connect.md, which hides disabled and expired users. */
 const ACTIVE_USERS =
   "(&(sAMAccountName=$user)(objectClass=person)(!(userAccountControl:1.2.840.113556.1.4.803:=2))" +
-  "(|(accountExpires=0)(accountExpires>=@{[time+11644473600]}0000000)))";
+  "(|(accountExpires=0)(accountExpires>=@{[time+11644473600]}0000001)))";
 
 /** Ends the test file as not run if the portal is not installed. */
 export async function needLemonLdap() {
