@@ -14,6 +14,7 @@ use futures_util::stream::BoxStream;
 use futures_util::{StreamExt as _, stream};
 use proto::v1::{FileChunk, GetFileResponse};
 use sha2::{Digest as _, Sha256};
+use tokio_util::task::AbortOnDropHandle;
 
 use super::range::{Part, parse_range};
 use super::{Files, media_type, names};
@@ -125,8 +126,16 @@ impl Files {
         stream::iter(wanted)
             .map(move |(sha256, from, to)| {
                 let files = files.clone();
+                // A task of its own, because nothing polls this stream while its client pauses. An unread chunk
+                // would fill the HTTP/2 window of the connection that all downloads share.
+                let read =
+                    AbortOnDropHandle::new(tokio::spawn(
+                        async move { files.read(file, &sha256).await },
+                    ));
                 async move {
-                    let bytes = files.read(file, &sha256).await?;
+                    let bytes = read
+                        .await
+                        .map_err(|_| Error::internal("the gateway is shutting down"))??;
                     let index = |position: u64| usize::try_from(position).unwrap_or(usize::MAX);
                     let (from, to) = (index(from), index(to));
                     match to <= bytes.len() {
