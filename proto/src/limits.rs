@@ -43,8 +43,8 @@ pub const GROUPS_MAX: usize = 200;
 pub const GROUP_MEMBERS_MAX: usize = 500;
 /// One line of the list of groups.
 pub const GROUP_DESCRIPTION_CHARS_MAX: usize = 100;
-/// The users who are online, as a message with `@here` carries them through the log: about 3 kB.
-pub const ONLINE_USERS_MAX: usize = 1000;
+/// The users who are online, as a message with `@here` carries them through the log: 2 or 3 bytes each.
+pub const ONLINE_USERS_MAX: usize = 50_000;
 /// Rooms that new members join. Each costs a sign-up two events.
 pub const DEFAULT_ROOMS_MAX: usize = 20;
 /// The address for calls, which becomes part of a message.

@@ -71,6 +71,7 @@ queries! {
     GetJobs(GetJobsRequest) -> GetJobsResponse;
     ListGroups(ListGroupsRequest) -> ListGroupsResponse;
     GetTeam(GetTeamRequest) -> GetTeamResponse;
+    GetTeamChanges(GetTeamChangesRequest) -> TeamChanges;
     CheckInvitation(CheckInvitationRequest) -> CheckInvitationResponse;
     GetPeople(GetPeopleRequest) -> ListPeopleResponse;
     GetLater(GetLaterRequest) -> GetLaterResponse;

@@ -15,6 +15,7 @@ use crate::features::notifications::mail::mailer::Mailer;
 use crate::features::presence::PresenceService;
 use crate::features::sign_in::SignIn;
 use crate::features::slack::Slack;
+use crate::features::team::people::PeopleCache;
 use crate::features::transfer::Transfers;
 use crate::shared::auth::Auth;
 use crate::shared::config::Options;
@@ -32,6 +33,7 @@ use crate::shared::replicas::team_changes::TeamFeed;
 use crate::shared::smtp::Smtp;
 use crate::shared::state::{Config, SharedState};
 use crate::transport::server::port::connection_limiter::ConnectionLimiter;
+use crate::transport::socket::admission::Admission;
 use crate::transport::socket::hub::Hub;
 
 /// The gateway's shared state. There is one per process; every request and every socket holds a
@@ -64,6 +66,8 @@ pub(crate) struct App {
     pub(crate) presence: Arc<PresenceService>,
     /// Changes of people, groups and settings, for the sockets that ask for them.
     pub(crate) team: Arc<TeamFeed>,
+    people: PeopleCache,
+    pub(crate) admission: Admission,
     /// Limits connections to the public port. Each connection holds a permit and returns it on
     /// drop.
     pub(crate) connection_limiter: Arc<ConnectionLimiter>,
@@ -135,6 +139,8 @@ impl App {
             slack,
             senders,
             sign_in,
+            people: PeopleCache::default(),
+            admission: Admission::default(),
             connection_limiter: Arc::new(ConnectionLimiter::new(&options)),
             options,
             replicas,
@@ -220,5 +226,11 @@ impl FromRef<Arc<App>> for Slack {
 impl FromRef<Arc<App>> for Transfers {
     fn from_ref(app: &Arc<App>) -> Self {
         app.transfers.clone()
+    }
+}
+
+impl FromRef<Arc<App>> for PeopleCache {
+    fn from_ref(app: &Arc<App>) -> Self {
+        app.people.clone()
     }
 }

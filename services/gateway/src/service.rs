@@ -120,9 +120,9 @@ fn snapshot(app: &App) -> Snapshot {
 /// checks fail meanwhile, so that load balancers send no new clients.
 async fn drain(app: &App) {
     app.stopping.cancel();
-    app.hub.drain();
     app.sockets.close();
     tracing::info!(sockets = app.sockets.len(), "draining connections");
+    app.hub.drain().await;
     let (_, _, _, closed) = tokio::join!(
         timeout(DRAIN_TIMEOUT, app.sign_in.stop_rechecks()),
         timeout(DRAIN_TIMEOUT, app.jobs.stop()),

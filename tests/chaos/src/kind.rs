@@ -53,6 +53,7 @@ kinds! {
     Truncate = "truncate" weighs 1: "Kills a replica and cuts off the end of one of its files.",
     Clock = "clock" weighs 1: "Moves the wall clock of a replica forwards or backwards.",
     Gateway = "gateway" weighs 1: "Kills a gateway (kill -9) and starts it again.",
+    Storm = "reconnect-storm" weighs 1: "Connects 500 more clients at once, three times; all must become live.",
     Membership = "membership" weighs 1: "Kills the membership service (kill -9) and starts it again.",
     Majority = "majority" weighs 1: "Kills a majority of the voters; until they are back, nothing may be acknowledged.",
     Rolling = "rolling" weighs 1: "Stops and starts every process, one after the other.",

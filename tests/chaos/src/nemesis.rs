@@ -10,6 +10,7 @@ mod heal;
 mod install;
 mod partition;
 mod restart;
+mod storm;
 mod tolerance;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -98,6 +99,7 @@ pub struct Nemesis<G> {
     /// The number of voters at the start.
     target_voters: usize,
     steps: VecDeque<Step>,
+    storm: storm::Storm,
     /// Since when the first step has been waiting.
     waiting: Option<Instant>,
     active: Vec<Active>,
@@ -135,6 +137,7 @@ impl<G: Environment> Nemesis<G> {
             active: Vec::new(),
             settling: Vec::new(),
             exits: BTreeMap::new(),
+            storm: storm::Storm::default(),
             suspect_disks: BTreeSet::new(),
             refused: BTreeSet::new(),
             current,

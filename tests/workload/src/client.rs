@@ -438,6 +438,8 @@ impl Client {
             rooms: seqs(resume),
             focus: None,
             changes: false,
+            changes_since: None,
+            lazy: false,
         };
         socket.write(encode(&start)?).await?;
         loop {

@@ -70,6 +70,8 @@ pub(crate) async fn attempt(
         rooms: RoomSeqs::default(),
         focus: None,
         changes: false,
+        changes_since: None,
+        lazy: false,
     };
     socket.write(encode(&start)?).await?;
     loop {

@@ -438,7 +438,7 @@ export interface components {
             links: components["schemas"]["ClaimLink"][];
         };
         /** @description A frame from a client. */
-        ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["ReadThreadClientFrame"] | components["schemas"]["FollowClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["SlotsClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
+        ClientFrame: components["schemas"]["StartClientFrame"] | components["schemas"]["SendClientFrame"] | components["schemas"]["CreateClientFrame"] | components["schemas"]["DirectClientFrame"] | components["schemas"]["InviteClientFrame"] | components["schemas"]["RemoveClientFrame"] | components["schemas"]["RenameClientFrame"] | components["schemas"]["TopicClientFrame"] | components["schemas"]["ArchiveClientFrame"] | components["schemas"]["JoinClientFrame"] | components["schemas"]["LeaveClientFrame"] | components["schemas"]["EditClientFrame"] | components["schemas"]["DeleteClientFrame"] | components["schemas"]["TakeAwayClientFrame"] | components["schemas"]["WishClientFrame"] | components["schemas"]["ReactClientFrame"] | components["schemas"]["PinClientFrame"] | components["schemas"]["ReadClientFrame"] | components["schemas"]["ReadThreadClientFrame"] | components["schemas"]["FollowClientFrame"] | components["schemas"]["TypingClientFrame"] | components["schemas"]["AwayClientFrame"] | components["schemas"]["WatchClientFrame"] | components["schemas"]["WatchChangesClientFrame"] | components["schemas"]["FocusClientFrame"] | components["schemas"]["SlotsClientFrame"] | components["schemas"]["ResumeClientFrame"] | components["schemas"]["PingClientFrame"];
         Cluster: {
             /** @description The name that the operator gave the cluster. */
             cluster: string;
@@ -997,6 +997,16 @@ export interface components {
         };
         /** @enum {string} */
         FindingReason: "event" | "not_a_message" | "unknown_room" | "malformed" | "limit" | "picture_unusable" | "file_not_included" | "file_deleted" | "file_withheld" | "file_too_large" | "fetch_failed" | "missing" | "differs" | "shortened" | "access" | "deleted_here";
+        /** @description Limits typing notifications to the room on the screen, or turns them off. There is no answer. */
+        FocusClientFrame: {
+            /** @description The id of a room. */
+            room?: number | null;
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "focus";
+        };
         /** @description Follows or leaves a thread. */
         FollowClientFrame: {
             /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
@@ -1111,6 +1121,8 @@ export interface components {
             max_inflight: number;
             /** @description Maximum bytes of a message. */
             max_message: number;
+            /** @description Grows when the gateway accepts new frames. Absent: 0. */
+            minor?: number;
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
@@ -1341,6 +1353,8 @@ export interface components {
             id: components["schemas"]["RoomId"];
             /** @description `public` if it is missing. */
             kind: components["schemas"]["RoomKind"];
+            /** @description The time of its latest event, only in the `ready` of a lazy start. */
+            last_ms?: number;
             /** @description Which messages notify the user. */
             level?: components["schemas"]["NotificationLevel"];
             members: number;
@@ -1564,6 +1578,8 @@ export interface components {
         };
         /** @description Answers `GET /api/v1/rooms/{room}/members`. */
         MembersAnswer: {
+            /** @description More entries match than this page has. */
+            has_more?: boolean;
             members: components["schemas"]["Person"][];
         };
         /** @description Answers `GET /api/v1/mentions`. */
@@ -1826,6 +1842,8 @@ export interface components {
         };
         /** @description Answers `GET /api/v1/people`. */
         PeopleAnswer: {
+            /** @description More entries match than this page has. */
+            has_more?: boolean;
             /** @description Sorted by id. */
             people: components["schemas"]["PersonEntry"][];
         };
@@ -2374,6 +2392,8 @@ export interface components {
         };
         /** @description Answers `GET /api/v1/rooms`. */
         RoomsAnswer: {
+            /** @description More entries match than this page has. */
+            has_more?: boolean;
             /** @description Sorted by name. */
             rooms: components["schemas"]["RoomSummary"][];
         };
@@ -2816,8 +2836,12 @@ export interface components {
         StartClientFrame: {
             /** @description The client wants `changed` frames. */
             changes?: boolean;
+            /** @description With `changes`: the `slot` of the last `changed` frame. A `changed` frame with all later changes follows `ready`. */
+            changes_since?: number | null;
             /** @description The room on the screen, which is replayed first. */
             focus?: number | null;
+            /** @description Replays only `rooms` and `focus`, and limits typing notifications to `focus`. */
+            lazy?: boolean;
             /** @description The highest slot that the client has seen. */
             min_slot: number;
             /** @description The last `seq` of each room that the client has seen. */
@@ -3228,6 +3252,16 @@ export interface components {
             /** @description May be empty if the reminder is about a message. */
             text: string;
         };
+        /** @description Changes the list of `watch`. The gateway sends the presence of the added users. */
+        WatchChangesClientFrame: {
+            add: number[];
+            remove: number[];
+            /**
+             * @description discriminator enum property added by openapi-typescript
+             * @enum {string}
+             */
+            t: "watch_changes";
+        };
         /** @description Replaces the list of users whose presence the client receives. There is no answer. */
         WatchClientFrame: {
             /** @description At most 500. */
@@ -3369,6 +3403,7 @@ export type FileAnswer = components["schemas"]["FileAnswer"];
 export type FileId = components["schemas"]["FileId"];
 export type FindingClusterEvent = components["schemas"]["FindingClusterEvent"];
 export type FindingReason = components["schemas"]["FindingReason"];
+export type FocusClientFrame = components["schemas"]["FocusClientFrame"];
 export type FollowClientFrame = components["schemas"]["FollowClientFrame"];
 export type FollowThread = components["schemas"]["FollowThread"];
 export type ForgotPassword = components["schemas"]["ForgotPassword"];
@@ -3578,6 +3613,7 @@ export type UserSeq = components["schemas"]["UserSeq"];
 export type UserStatus = components["schemas"]["UserStatus"];
 export type VotersClusterEvent = components["schemas"]["VotersClusterEvent"];
 export type WaitingReminder = components["schemas"]["WaitingReminder"];
+export type WatchChangesClientFrame = components["schemas"]["WatchChangesClientFrame"];
 export type WatchClientFrame = components["schemas"]["WatchClientFrame"];
 export type WishClientFrame = components["schemas"]["WishClientFrame"];
 export type WithSecret = components["schemas"]["WithSecret"];

@@ -87,6 +87,8 @@ impl Client {
             rooms: self.seen(),
             focus: self.current,
             changes: false,
+            changes_since: None,
+            lazy: false,
         }
     }
 

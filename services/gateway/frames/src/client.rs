@@ -24,6 +24,12 @@ pub enum ClientFrame {
         /// The client wants `changed` frames.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         changes: bool,
+        /// With `changes`: the `slot` of the last `changed` frame. A `changed` frame with all later changes follows `ready`.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        changes_since: Option<Slot>,
+        /// Replays only `rooms` and `focus`, and limits typing notifications to `focus`.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        lazy: bool,
     },
     /// Posts a message.
     Send {
@@ -188,6 +194,16 @@ pub enum ClientFrame {
     Watch {
         /// At most 500.
         people: Vec<UserId>,
+    },
+    /// Changes the list of `watch`. The gateway sends the presence of the added users.
+    WatchChanges {
+        add: Vec<UserId>,
+        remove: Vec<UserId>,
+    },
+    /// Limits typing notifications to the room on the screen, or turns them off. There is no answer.
+    Focus {
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        room: Option<RoomId>,
     },
     /// Starts or ends the `cluster` frames with slot numbers. A change is answered by a `cluster` frame.
     Slots {

@@ -39,6 +39,9 @@ pub struct MeAnswer {
 pub struct RoomsAnswer {
     /// Sorted by name.
     pub rooms: Vec<RoomSummary>,
+    /// More entries match than this page has.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub has_more: bool,
 }
 
 /// Answers `GET /api/v1/rooms/{room}/events`.
@@ -201,6 +204,9 @@ pub struct UnreadAnswer {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct MembersAnswer {
     pub members: Vec<Person>,
+    /// More entries match than this page has.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub has_more: bool,
 }
 
 /// The body of an HTTP error.

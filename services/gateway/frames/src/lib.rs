@@ -91,6 +91,9 @@ pub struct Joined {
     /// The highest `seq` of its events.
     pub head: Seq,
     pub members: u64,
+    /// The time of its latest event, only in the `ready` of a lazy start.
+    #[serde(skip_serializing_if = "is_zero", default)]
+    pub last_ms: u64,
     /// The cluster room: all users read it, and none can write into it or leave it.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub system: bool,
@@ -220,6 +223,9 @@ pub enum ServerFrame {
     Hello {
         /// Version of the protocol.
         v: u32,
+        /// Grows when the gateway accepts new frames. Absent: 0.
+        #[serde(skip_serializing_if = "is_zero", default)]
+        minor: u64,
         /// The id of the cluster. Clients drop what they have cached from another one.
         cluster: String,
         /// The restore generation: it grows when the cluster is restored from a backup, and clients

@@ -39,6 +39,11 @@ pub enum AccountRole {
 }
 
 impl AccountRole {
+    /// Whether the role sees all people, as `Allowed::Insiders` in the state machine's permissions.
+    pub const fn is_insider(self) -> bool {
+        !matches!(self, Self::Guest | Self::Bot)
+    }
+
     /// Roles that a later version has added get the fewest permissions.
     pub fn from_wire(role: v1::Role) -> Self {
         match role {
@@ -415,6 +420,9 @@ impl From<Me> for PersonEntry {
 pub struct PeopleAnswer {
     /// Sorted by id.
     pub people: Vec<PersonEntry>,
+    /// More entries match than this page has.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub has_more: bool,
 }
 
 /// `PATCH /api/v1/people/{id}`, with either `role` or `active`.

@@ -17,7 +17,6 @@ pub(crate) mod preview;
 #[cfg(any(test, fuzzing))]
 pub(crate) mod properties;
 pub(crate) mod range;
-pub(crate) mod shares;
 pub(crate) mod upload;
 
 use std::sync::Arc;
@@ -33,8 +32,8 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 
 use crate::features::files::preview::Previews;
-use crate::features::files::shares::Shares;
 use crate::shared::errors::Error;
+use crate::shared::limits::shares::Shares;
 use crate::shared::limits::{
     DOWNLOADS_MAX, DOWNLOADS_PER_USER_MAX, FILE_CHUNK_TIMEOUT, FILE_READ_TIMEOUT, FILE_RETRY_DELAY,
     FILE_STORE_REST_TIMEOUT, FILE_STORE_TIMEOUT, UPLOAD_CHUNKS_MAX, UPLOAD_CHUNKS_PER_USER_MAX,

@@ -59,6 +59,8 @@ pub(crate) trait Watcher: Debug + Send + Sync + 'static {
     fn user(&self) -> UserId;
     /// Replaces the users whom the connection watches, and sends their presence.
     fn watch(&self, people: BTreeMap<UserId, Presence>);
+    /// Discards the unsent presence of a user who is no longer watched.
+    fn forget(&self, _user: UserId) {}
     fn push_presence(&self, user: UserId, presence: Presence);
     fn push_profile(&self, presence: Presence, profile: PersonEntry);
 }
@@ -135,6 +137,15 @@ impl PresenceService {
     /// Replaces the users whose presence the connection receives.
     pub(crate) fn watch(&self, connection: &Arc<impl Watcher>, people: Vec<UserId>) {
         self.table().watch(connection, people);
+    }
+
+    pub(crate) fn change_watched(
+        &self,
+        connection: &Arc<impl Watcher>,
+        add: Vec<UserId>,
+        remove: &[UserId],
+    ) {
+        self.table().change_watched(connection, add, remove);
     }
 
     /// Notifies the other members of the room, at all gateways, that a user is typing.

@@ -20,6 +20,7 @@ use crate::shared::limits::{HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX};
 use crate::shared::replicas::Replicas;
 use crate::shared::replicas::reads::Page;
 use crate::shared::replicas::router::accepted;
+use crate::shared::selection::ListQuery;
 use crate::shared::state::SharedState;
 use crate::shared::{convert, validate};
 use frames::ErrorCode::{NotMember, RoomArchived};
@@ -32,12 +33,11 @@ use frames::{
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "rooms";
-        get "/api/v1/rooms" => list, "getRooms", "The rooms that the caller is in or can join",
-            |op| op.without(&["before", "after", "limit"]);
+        get "/api/v1/rooms" => list, "getRooms", "The rooms that the caller is in or can join";
         get "/api/v1/rooms/{room}/events" => events, "getRoomEvents", "A page of a room's history",
             |op| op.fails(&[NotMember]);
         get "/api/v1/rooms/{room}/members" => members, "getRoomMembers", "The members of a room",
-            |op| op.without(&["before", "after", "limit"]).fails(&[NotMember]);
+            |op| op.fails(&[NotMember]);
         get "/api/v1/rooms/{room}/pins" => pins, "getRoomPins", "The pinned messages of a room",
             |op| op.without(&["before", "after"]).fails(&[NotMember]);
         get "/api/v1/rooms/{room}/files" => files,
@@ -77,21 +77,30 @@ pub(super) fn room_id(room: &str) -> Result<RoomId, Error> {
 async fn list(
     State(replicas): State<Replicas>,
     Caller(caller): Caller<READ>,
-    Params(query): Params<PageQuery>,
+    Params(query): Params<ListQuery>,
 ) -> Result<Json<RoomsAnswer>, Error> {
-    let rooms = summaries(&replicas, caller.user.id, query.min_slot).await?;
-    Ok(Json(RoomsAnswer { rooms }))
+    let request = ListRoomsRequest {
+        user: caller.user.id.0,
+        selection: query.selection()?,
+        ..Default::default()
+    };
+    let found = replicas.reads.query_at(query.min_slot, request).await?;
+    Ok(Json(RoomsAnswer {
+        rooms: found.rooms.into_iter().map(convert::summary).collect(),
+        has_more: found.has_more,
+    }))
 }
 
 async fn members(
     State(replicas): State<Replicas>,
     Caller(caller): Caller<READ>,
     Path(room): Path<String>,
-    Params(query): Params<PageQuery>,
+    Params(query): Params<ListQuery>,
 ) -> Result<Json<MembersAnswer>, Error> {
     let request = ListMembersRequest {
         user: caller.user.id.0,
         room: room_id(&room)?.0,
+        selection: query.selection()?,
         ..Default::default()
     };
     let found = replicas.reads.query_at(query.min_slot, request).await?;
@@ -99,7 +108,10 @@ async fn members(
     let members = members
         .map(|one| convert::person(one.user, one.name))
         .collect();
-    Ok(Json(MembersAnswer { members }))
+    Ok(Json(MembersAnswer {
+        members,
+        has_more: found.has_more,
+    }))
 }
 
 async fn events(

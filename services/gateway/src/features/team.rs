@@ -2,14 +2,14 @@
 
 mod groups;
 mod invitations;
+pub(crate) mod people;
 
 use aide::axum::ApiRouter;
 use axum::Json;
 use axum::extract::{FromRef, Path, State};
 use axum::response::NoContent;
 use proto::v1::{
-    self, GetSettingsRequest, GetTeamRequest, Ids, ListPeopleRequest, SetActive, SetRole,
-    SetSignUpMode, command,
+    self, GetSettingsRequest, GetTeamRequest, Ids, SetActive, SetRole, SetSignUpMode, command,
 };
 use reqwest::Url;
 
@@ -28,17 +28,18 @@ use crate::shared::state::SharedState;
 use frames::ErrorCode::{ConfirmationNeeded, WrongCredentials};
 use frames::ids::{RoomId, UserId};
 use frames::{
-    ChangePerson, ChangeSettings, ChangeTeam, Deactivate, PeopleAnswer, PersonEntry, ResetPassword,
-    SettingsAnswer, SignUpMode, TeamAnswer,
+    ChangePerson, ChangeSettings, ChangeTeam, Deactivate, ResetPassword, SettingsAnswer,
+    SignUpMode, TeamAnswer,
 };
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
 where
     SignIn: FromRef<S>,
+    people::PeopleCache: FromRef<S>,
 {
     let own = api_routes! {
         tag "workspace";
-        get "/api/v1/people" => list, "getPeople", "The people whom the caller can see";
+        get "/api/v1/people" => people::list, "getPeople", "The people whom the caller can see";
         patch "/api/v1/people/{id}" => change,
             "changePerson", "Changes a role, or deactivates or reactivates an account",
             |op| op.fails(&[ConfirmationNeeded, WrongCredentials]);
@@ -52,24 +53,6 @@ where
             "changeTeam", "Changes the default rooms, or the address for calls";
     };
     own.merge(invitations::routes()).merge(groups::routes())
-}
-
-async fn list(
-    State(replicas): State<Replicas>,
-    Caller(caller): Caller<READ>,
-    Params(query): Params<Freshness>,
-) -> Result<Json<PeopleAnswer>, Error> {
-    let request = ListPeopleRequest {
-        user: caller.user.id.0,
-        ..Default::default()
-    };
-    let found = replicas.reads.query_at(query.min_slot, request).await?;
-    let people = found
-        .people
-        .into_iter()
-        .map(PersonEntry::from_wire)
-        .collect();
-    Ok(Json(PeopleAnswer { people }))
 }
 
 async fn change(

@@ -16,9 +16,9 @@ use tokio::sync::{Semaphore, mpsc};
 use tokio_stream::wrappers::ReceiverStream;
 
 use crate::features::files::Files;
-use crate::features::files::shares::Shares;
 use crate::shared::auth::Auth;
 use crate::shared::errors::Error;
+use crate::shared::limits::shares::Shares;
 use crate::shared::limits::{EXPORTS_MAX, EXPORTS_PER_USER_MAX};
 use crate::shared::state::Config;
 use frames::ErrorCode;

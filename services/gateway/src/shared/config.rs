@@ -38,7 +38,7 @@ ops::settings! {
         /// Password attempts per minute and account.
         #[range(1..=1_000_000)]
         pub sign_ins_per_minute: u32 = 10,
-        /// Password attempts per minute and address.
+        /// Failed sign-ins per minute and IP address.
         #[range(1..=1_000_000)]
         pub sign_ins_per_minute_address: u32 = 60,
         /// Memory per password hash, in KiB. Lower values than the default are for tests only.
@@ -61,13 +61,16 @@ ops::settings! {
         pub hsts_seconds: u32 = 86_400,
         /// Open connections to the public port, WebSockets included.
         #[range(1..=1_000_000)]
-        pub connections: u32 = 16_000,
-        /// Open connections per address (IPv6: per /64), WebSockets included.
+        pub connections: u32 = 19_000,
+        /// Anonymous connections per IP address (IPv6: per /64). Each account can have as many of its own.
         #[range(1..=1_000_000)]
         pub connections_per_address: u32 = 1_000,
-        /// HTTP requests per second and address, sustained; twice as many in a burst.
+        /// Anonymous HTTP requests per second and IP address, sustained; twice as many in a burst.
         #[range(1..=1_000_000)]
         pub requests_per_second_address: u32 = 500,
+        /// The same per account, for signed-in requests; 0: the value of `requests_per_second_address`.
+        #[range(0..=1_000_000)]
+        pub requests_per_second_account: u32 = 0,
         /// Size of a request's head in bytes, with its first line.
         // Lower limits reject browsers that have a few cookies of neighbouring sites.
         #[range(8 * 1024..=256 * 1024)]
@@ -106,7 +109,7 @@ ops::settings! {
         pub sockets_per_user: u32 = 16,
         /// Open WebSockets in total.
         #[range(1..=1_000_000)]
-        pub sockets: u32 = 10_000,
+        pub sockets: u32 = 16_000,
         /// Size of a file in MiB; 0: no files can be sent.
         #[range(0..=4096)]
         pub file_mib: u32 = 1024,

@@ -290,6 +290,7 @@ pub(crate) fn joined(room: v1::JoinedRoom) -> Joined {
         head: Seq(room.head),
         members: room.members,
         system: room.system,
+        last_ms: room.last_ms,
         read: Seq(room.read_seq),
         unread: room.unread,
         unread_more: room.unread_more,

@@ -14,7 +14,9 @@ use proto::v1::{Refusal, RefusalCode};
 use tonic::Code;
 
 use crate::shared::limits::HTTP_RETRY_MS;
+use crate::shared::limits::overload::OVERLOAD_RETRY_MS;
 use crate::shared::limits::sign_in::LOCKED_RETRY_MS;
+use crate::shared::telemetry::overload::{self, Queue};
 use frames::ids::Cid;
 use frames::{ErrorAnswer, ErrorBody, ErrorCode, ServerFrame};
 
@@ -84,6 +86,15 @@ impl Error {
             retry_ms: Some(retry_ms),
             ..Self::new(ErrorCode::Overloaded, message)
         }
+    }
+
+    /// Counts and logs the overload. The retry time is random, so that rejected clients do not return together.
+    pub(crate) fn queue_full(queue: Queue) -> Self {
+        overload::queue_full(queue);
+        Self::overloaded(
+            "the server is overloaded; try again shortly",
+            rand::random_range(OVERLOAD_RETRY_MS),
+        )
     }
 
     pub(crate) fn no_quorum() -> Self {
@@ -242,6 +253,7 @@ impl Error {
             Code::PermissionDenied => Self::new(ErrorCode::NotMember, "join the room first"),
             Code::InvalidArgument => Self::bad_request(message()),
             Code::Unavailable if status.message().contains(BEHIND) => Self::behind(),
+            Code::ResourceExhausted | Code::DeadlineExceeded => Self::queue_full(Queue::Reads),
             Code::Unimplemented => Self::internal("this needs newer replicas: finish the upgrade"),
             _ => Self::internal("a replica did not answer"),
         }
@@ -260,7 +272,11 @@ impl Error {
 pub(crate) fn another_replica_may_answer(status: &tonic::Status) -> bool {
     !matches!(
         status.code(),
-        Code::NotFound | Code::PermissionDenied | Code::InvalidArgument
+        Code::NotFound
+            | Code::PermissionDenied
+            | Code::InvalidArgument
+            | Code::ResourceExhausted
+            | Code::DeadlineExceeded
     )
 }
 

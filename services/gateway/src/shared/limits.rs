@@ -3,11 +3,15 @@
 
 pub(crate) mod user_limiter;
 
+pub(crate) mod overload;
 pub(crate) mod quota;
+pub(crate) mod shares;
 pub(crate) mod sign_in;
 pub(crate) mod slack;
 pub(crate) mod token_bucket;
 
+use std::collections::HashMap;
+use std::hash::Hash;
 use std::time::Duration;
 
 pub(crate) use frames::limits::{
@@ -16,6 +20,14 @@ pub(crate) use frames::limits::{
 };
 
 use crate::shared::jobs::Pace;
+
+/// Removes unused entries whenever a map would grow, which takes constant time per insertion on average.
+fn prune<K: Eq + Hash, V>(map: &mut HashMap<K, V>, mut is_used: impl FnMut(&mut V) -> bool) {
+    if map.len() == map.capacity() {
+        map.retain(|_, value| is_used(value));
+        map.reserve(map.len());
+    }
+}
 
 /// A frame from a client. It is larger than a message, since JSON may write a character as
 /// `\u0000`.
@@ -83,6 +95,12 @@ pub(crate) const REPLAY_PAGE: u32 = 100;
 /// Rooms that one socket replays at the same time. Each may hold a page in memory, and replicas
 /// have a bounded number of readers.
 pub(crate) const REPLAYS_MAX: usize = 4;
+/// Entries in one page of people or rooms.
+pub(crate) const LIST_PAGE_MAX: u32 = 500;
+/// Ids in the URL of such a page.
+pub(crate) const LIST_IDS_MAX: usize = 100;
+/// Compressed files of the web app in memory: more than it has.
+pub(crate) const PAGE_FILES_CACHED_MAX: usize = 1000;
 pub(crate) const HISTORY_PAGE_MAX: u32 = 200;
 pub(crate) const HISTORY_PAGE_DEFAULT: u32 = 50;
 /// Entries of the audit log in one answer of a replica, which returns no more.
@@ -124,16 +142,14 @@ pub(crate) const MARKERS_PER_SOCKET_MAX: usize = 4;
 pub(crate) const MARKER_SETTLE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Updates from the pollers that wait to be merged into the view.
 pub(crate) const CLUSTER_UPDATES_MAX: usize = 64;
-pub(crate) const SESSIONS_CACHED_MAX: usize = 10_000;
-/// Users whose request rate is kept after their last socket has closed.
-pub(crate) const USER_LIMITS_MAX: usize = 10_000;
-/// Requests in progress, for the API and for webhooks each. Further ones get `overloaded`.
+pub(crate) const SESSIONS_CACHED_MAX: usize = 50_000;
+/// Requests in progress, for the API and for webhooks each. Further ones wait.
 pub(crate) const HTTP_CONCURRENT_MAX: usize = 256;
 pub(crate) const HTTP_BODY_BYTES_MAX: usize = 64 * 1024;
 /// Larger bodies, as webhooks may have them, that are in memory at the same time: 64 MiB.
 pub(crate) const HTTP_LARGE_BODIES_MAX: usize = 64;
 /// Upgrades to a WebSocket in progress. All clients of a gateway that has stopped come at once.
-pub(crate) const SOCKET_UPGRADES_MAX: usize = 10_000;
+pub(crate) const SOCKET_UPGRADES_MAX: usize = 20_000;
 /// Requests for files in progress: twice the connections that one address has by default.
 pub(crate) const FILE_REQUESTS_MAX: usize = 2000;
 /// Until the response to a request for a file begins. It may wait for other downloads and for a preview.
@@ -278,9 +294,9 @@ pub(crate) const PROBES_READY_MAX: usize = 1;
 pub(crate) const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
-/// For a read from one replica, before the next one is tried.
+/// After this time a read leaves a replica that is unreachable or lags.
 pub(crate) const READ_ATTEMPT_TIMEOUT: Duration = Duration::from_millis(700);
-/// For the last replica that is tried. Replicas themselves wait up to 2 s for a slot.
+/// For a read from one replica. Replicas themselves wait up to 2 s for a slot.
 pub(crate) const READ_LAST_TIMEOUT: Duration = Duration::from_millis(2500);
 /// A read that the leader leaves unanswered for this long makes the gateway poll the replicas at once.
 pub(crate) const READ_SLOW_AFTER: Duration = SUBMIT_SLOW_AFTER;

@@ -3,6 +3,7 @@
 // From the connection to the answer.
 pub(crate) mod port;
 
+mod client_limits;
 mod request_limits;
 pub(super) mod routes;
 

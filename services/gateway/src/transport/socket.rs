@@ -1,6 +1,7 @@
 //! WebSockets: a session per socket, a queue per session, and one hub that distributes events.
 
 // The life of a socket.
+pub(crate) mod admission;
 pub(crate) mod upgrade;
 
 mod session;

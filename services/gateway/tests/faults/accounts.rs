@@ -160,7 +160,7 @@ async fn limits_password_attempts_per_account() {
     assert_eq!(sign_in(&gateway, "bob", PASSWORD).await.0, 200);
 }
 
-/// The attempts from one address are counted over all names.
+/// The failed attempts from one address are counted over all names.
 #[tokio::test(flavor = "multi_thread")]
 async fn limits_password_attempts_per_address() {
     let cluster = FakeCluster::start().await;
@@ -169,6 +169,10 @@ async fn limits_password_attempts_per_address() {
         ..cluster.options()
     })
     .await;
+    sign_up(&gateway, "alice").await;
+    for _ in 0..6 {
+        assert_eq!(sign_in(&gateway, "alice", PASSWORD).await.0, 200);
+    }
     for number in 0..4 {
         let name = format!("name{number}");
         assert_eq!(sign_in(&gateway, &name, "wrong").await.0, 401);

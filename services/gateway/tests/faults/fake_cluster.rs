@@ -85,6 +85,7 @@ pub(crate) enum Held {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Traffic {
     pub(crate) status_polls: u64,
+    pub(crate) held_answers: u64,
     pub(crate) server_polls: u64,
     /// Requests on status streams, …
     pub(crate) status_requests: u64,
@@ -320,6 +321,7 @@ impl FakeCluster {
     async fn hold(&self, kind: Held, about: u64) {
         let mut held = self.held.subscribe();
         if *held.borrow() == kind {
+            self.count(|all| all.held_answers += 1);
             self.held_answers.send_modify(|held| {
                 held.insert(about);
             });

@@ -21,6 +21,7 @@ mod cluster_frames;
 mod fanout;
 mod http;
 mod markers;
+mod overload;
 mod presence;
 mod proxies;
 mod quiet;

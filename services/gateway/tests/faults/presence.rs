@@ -176,3 +176,56 @@ async fn limits_typing_and_presence_frames_but_not_messages() {
     let refused = timeout(SOON, refused).await.unwrap();
     assert!(refused["message"].as_str().unwrap().contains("500"));
 }
+
+/// Returns when the gateway has handled the frame.
+async fn handled(client: &mut Client, frame: Value) {
+    client.write(frame).await;
+    client.write(json!({"t": "ping", "n": 1})).await;
+    client.wait_for(|frame| frame["t"] == "pong").await;
+}
+
+#[tokio::test]
+async fn sends_typing_only_for_the_room_in_focus() {
+    let (_cluster, gateway) = crate::client::start().await;
+    let mut reader = gateway.person("reader").await;
+    for (name, room) in [("ann", None), ("ben", Some(9)), ("cy", Some(GENERAL))] {
+        handled(&mut reader, json!({"t": "focus", "room": room})).await;
+        handled(
+            &mut gateway.person(name).await,
+            json!({"t": "typing", "room": GENERAL}),
+        )
+        .await;
+        if room == Some(GENERAL) {
+            assert_eq!(
+                reader.wait_for(|frame| frame["t"] == "typing").await["person"]["name"],
+                name
+            );
+        } else {
+            reader.send(GENERAL, &cid(), name).await;
+            assert!(typing_before(&mut reader, name).await.is_empty());
+        }
+    }
+}
+
+#[tokio::test]
+async fn watches_by_differences() {
+    let (_cluster, gateway) = crate::client::start().await;
+    let (mut alice, mut bob) = (gateway.person("alice").await, gateway.person("bob").await);
+    watch(&mut alice, &[bob.user, 70]).await;
+    sees(&mut alice, bob.user, "online").await;
+    for (add, remove) in [(71, bob.user), (72, 0)] {
+        alice
+            .write(json!({"t": "watch_changes", "add": [add], "remove": [remove]}))
+            .await;
+        let frame = alice.wait_for(|frame| frame["t"] == "presence").await;
+        assert_eq!(frame["people"], json!([{"id": add, "presence": "offline"}]));
+        handled(&mut bob, json!({"t": "away", "away": true})).await;
+    }
+    alice
+        .write(json!({"t": "watch_changes", "add": Vec::from_iter(100..598), "remove": []}))
+        .await;
+    assert_eq!(
+        alice.wait_for(|frame| frame["t"] == "err").await["code"],
+        "bad_request"
+    );
+}

@@ -23,6 +23,7 @@ pub(crate) mod replay;
 pub(crate) mod retention;
 pub(crate) mod rooms;
 pub(crate) mod search;
+pub(crate) mod selection;
 pub(crate) mod sign_in;
 pub(crate) mod storage;
 pub(crate) mod thread_states;

@@ -148,6 +148,15 @@ impl TailHub {
         self.lock().team_changes.after(slot)
     }
 
+    /// The same for a reader that needs all changes up to a slot.
+    pub(crate) fn team_changes_between(&self, after: Slot, up_to: Slot) -> TeamChanges {
+        let state = self.lock();
+        match after.max(up_to) <= state.last {
+            true => state.team_changes.after(after).unwrap_or_default(),
+            false => TeamChanges::EVERYTHING,
+        }
+    }
+
     fn lock(&self) -> MutexGuard<'_, State> {
         // A poisoned lock is usable: every change is complete before its guard is dropped.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)

@@ -322,6 +322,7 @@ async fn answers_every_kind_of_read_on_a_follower() {
         shard: 0,
         user,
         min_slot,
+        ..Default::default()
     };
     let state = chat
         .get_user_state(request)
@@ -335,6 +336,7 @@ async fn answers_every_kind_of_read_on_a_follower() {
         shard: 0,
         user,
         min_slot,
+        ..Default::default()
     };
     let rooms = chat
         .list_rooms(request)
@@ -352,6 +354,7 @@ async fn answers_every_kind_of_read_on_a_follower() {
         user,
         room: 1,
         min_slot,
+        ..Default::default()
     };
     let members = chat
         .list_members(request)
@@ -371,6 +374,7 @@ async fn rejects_invalid_reads_with_a_status_code() {
         shard,
         user,
         min_slot,
+        ..Default::default()
     };
 
     let request = pb::GetSessionRequest {

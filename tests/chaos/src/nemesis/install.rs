@@ -14,7 +14,7 @@ use crate::kind::Kind;
 use crate::limits::{
     CLOCK_JUMP_MS, IN_FLIGHT, POLL_INTERVAL, REPLACEMENT_TIMEOUT, RESTART_TIMEOUT, SCALE_TIMEOUT,
 };
-use crate::record::{Fault, Outcome};
+use crate::record::{Fault, Outcome, Violation};
 use crate::schedule::Step;
 use crate::watch::View;
 
@@ -160,7 +160,7 @@ impl<G: Environment> Nemesis<G> {
                 .ok_or_else(|| "there is no leader".to_owned())
         };
         match kind {
-            Kind::Delay | Kind::Loss | Kind::Scale => Ok(Vec::new()),
+            Kind::Delay | Kind::Loss | Kind::Scale | Kind::Storm => Ok(Vec::new()),
             Kind::Gateway => {
                 let gateways: Vec<Name> = self
                     .environment
@@ -230,6 +230,18 @@ impl<G: Environment> Nemesis<G> {
             Kind::Pause | Kind::PauseLeader => {
                 self.environment.pause(&one).await?;
                 Injection::new(targets, End::Resume, "paused")
+            }
+            Kind::Storm => {
+                let result = self.storm.run(&self.environment.gateway_urls()).await;
+                let words = result.unwrap_or_else(|error| {
+                    let (kind, words) = (step.kind.to_string(), format!("{error:#}"));
+                    self.done.violations.push(Violation {
+                        kind,
+                        words: words.clone(),
+                    });
+                    words
+                });
+                Injection::new(targets, End::Nothing, words)
             }
             Kind::Restart => {
                 self.environment.stop(&one).await?;

@@ -26,7 +26,7 @@ pub(super) const fn requirement(kind: Kind) -> Requirement {
     match kind {
         Kind::Clock | Kind::Delay | Kind::Loss | Kind::Gateway | Kind::Membership => Nothing,
         Kind::Halves | Kind::Chain => AllVoters,
-        Kind::Majority | Kind::Rolling | Kind::PowerAll | Kind::Scale => Quiet,
+        Kind::Majority | Kind::Rolling | Kind::Storm | Kind::PowerAll | Kind::Scale => Quiet,
         Kind::Kill
         | Kind::KillLeader
         | Kind::Pause

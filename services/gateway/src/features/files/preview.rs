@@ -22,10 +22,10 @@ use tokio::process::Command;
 use tokio::time::timeout;
 
 use self::conversion::Purpose;
-use super::shares::Shares;
 use super::{Files, download, media_type};
 use crate::shared::convert;
 use crate::shared::errors::Error;
+use crate::shared::limits::shares::Shares;
 use crate::shared::limits::{
     PREVIEW_SOURCE_MAX, PREVIEW_TIMEOUT, PREVIEWS_CACHED_BYTES_MAX, SVG_PREVIEW_BYTES_MAX,
 };

@@ -174,13 +174,39 @@ impl PresenceTable {
         self.watched.insert(connection.id(), people);
     }
 
+    pub(super) fn change_watched(
+        &mut self,
+        connection: &Arc<impl Watcher>,
+        add: Vec<UserId>,
+        remove: &[UserId],
+    ) {
+        let id = connection.id();
+        let mut watched = BTreeSet::from_iter(self.watched.remove(&id).unwrap_or_default());
+        for user in remove.iter().filter(|user| watched.remove(user)) {
+            self.remove_watcher(*user, id);
+            connection.forget(*user);
+        }
+        for user in add.into_iter().filter(|user| watched.insert(*user)) {
+            self.watchers
+                .entry(user)
+                .or_default()
+                .insert(id, connection.clone());
+            connection.push_presence(user, self.presence_of(user));
+        }
+        self.watched.insert(id, watched.into_iter().collect());
+    }
+
     fn unwatch(&mut self, connection: &Arc<impl Watcher>) {
         for user in self.watched.remove(&connection.id()).unwrap_or_default() {
-            if let Some(watchers) = self.watchers.get_mut(&user) {
-                watchers.remove(&connection.id());
-                if watchers.is_empty() {
-                    self.watchers.remove(&user);
-                }
+            self.remove_watcher(user, connection.id());
+        }
+    }
+
+    fn remove_watcher(&mut self, user: UserId, connection: u64) {
+        if let Some(watchers) = self.watchers.get_mut(&user) {
+            watchers.remove(&connection);
+            if watchers.is_empty() {
+                self.watchers.remove(&user);
             }
         }
     }

@@ -67,6 +67,7 @@ async fn confirm(
         .replicas()
         .submit(caller.user.id, request.cid, body)
         .await?;
+    state.auth.rate_limiter.refund_attempt(client);
     Ok(NoContent)
 }
 

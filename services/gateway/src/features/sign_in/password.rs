@@ -91,6 +91,7 @@ async fn sign_in(
                 provider_session: None,
             };
             let cookie = state.pending_cookie(pending, &headers).await?;
+            state.auth.rate_limiter.refund_attempt(client);
             let message = "this account has a second factor: sign in on the page, add its code as `code`, \
                            or use an access token";
             return Err(Refusal(with_cookies(
@@ -109,9 +110,15 @@ async fn sign_in(
             password_slot,
             device: device_name(&headers),
         });
-        return Ok(state.submit_session(&new, user, body).await?);
+        return Ok(state
+            .submit_session(&new, user, body)
+            .await
+            .inspect(|_| state.auth.rate_limiter.refund_attempt(client))?);
     }
-    Ok(state.start_session(&new, user, proof).await?)
+    Ok(state
+        .start_session(&new, user, proof)
+        .await
+        .inspect(|_| state.auth.rate_limiter.refund_attempt(client))?)
 }
 
 impl SignIn {

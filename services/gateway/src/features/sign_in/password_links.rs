@@ -126,6 +126,7 @@ async fn set(
         .auth
         .sessions
         .remove_all_of(frames::ids::UserId(account.user));
+    state.auth.rate_limiter.refund_attempt(client);
     Ok(Json(PasswordLinkAnswer { name: account.name }))
 }
 

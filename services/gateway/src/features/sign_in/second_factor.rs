@@ -90,7 +90,10 @@ async fn complete(
     proof.first = Proof::from(pending.by).first;
     proof.provider_session = pending.provider_session.map(Vec::from).unwrap_or_default();
     proof.nonces.push(nonce);
-    state.start_session(&new, pending.user, proof).await
+    state
+        .start_session(&new, pending.user, proof)
+        .await
+        .inspect(|_| state.auth.rate_limiter.refund_attempt(client))
 }
 
 async fn challenge(
@@ -133,7 +136,10 @@ async fn with_passkey(
     let proof = state
         .verify_factor(&account, factor, PasskeyPurpose::SignIn, &headers)
         .await?;
-    state.start_session(&new, named, proof).await
+    state
+        .start_session(&new, named, proof)
+        .await
+        .inspect(|_| state.auth.rate_limiter.refund_attempt(client))
 }
 
 impl SignIn {

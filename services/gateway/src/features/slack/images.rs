@@ -17,7 +17,6 @@ use super::actor::Actor;
 use super::{Slack, actions, objects};
 use crate::features::files::download;
 use crate::features::files::preview::conversion::Purpose;
-use crate::features::files::shares::Shares;
 use crate::features::link_previews::fetch::{Content, fetch};
 use crate::features::rooms::room_id;
 use crate::shared::blocks::Layout;
@@ -25,6 +24,7 @@ use crate::shared::describe::{ANY_TEXT, Describe as _, api_routes};
 use crate::shared::errors::Error;
 use crate::shared::extract::{Caller, READ, path_id};
 use crate::shared::limits::LINK_TIMEOUT;
+use crate::shared::limits::shares::Shares;
 use crate::shared::limits::slack::{
     IMAGE_FETCHES_MAX, IMAGE_FETCHES_PER_USER_MAX, IMAGE_RETRY_AFTER, IMAGES_CACHED_BYTES_MAX,
 };

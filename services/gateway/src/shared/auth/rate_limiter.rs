@@ -1,4 +1,4 @@
-//! Rate limits: password attempts per account and address, and all HTTP requests per address.
+//! Rate limits: password attempts and HTTP requests, each per account and per address.
 //!
 //! In: the account that is tried, and the client's address. Out: permission, or the time to wait.
 //! Must hold: an account that does not exist is limited like one that does, so that the limit does
@@ -17,6 +17,7 @@ use crate::shared::limits::token_bucket::{Rate, TokenBucket};
 use crate::shared::proxies::ClientAddress;
 use crate::shared::telemetry::logs::{LogThrottle, over_limit};
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
+use crate::shared::telemetry::overload::limit_reached;
 use frames::ids::UserId;
 
 /// What an attempt or a request counts for.
@@ -27,8 +28,10 @@ enum Key {
     Name(String),
     /// Password attempts from an address: an IPv4 address, or an IPv6 /64, which one customer has.
     AttemptsFrom(ClientAddress),
-    /// HTTP requests of any kind from such an address.
+    /// Anonymous HTTP requests from such an address.
     RequestsFrom(ClientAddress),
+    /// Signed-in HTTP requests.
+    RequestsOf(UserId),
     /// Checks of invitations from such an address, which must not use up its password attempts.
     InvitationChecksFrom(ClientAddress),
 }
@@ -39,6 +42,7 @@ pub(crate) struct RateLimiter {
     attempts_per_account: Rate,
     attempts_per_address: Rate,
     requests_per_address: Rate,
+    requests_per_account: Rate,
     buckets: Mutex<HashMap<Key, TokenBucket>>,
     attempts_log: LogThrottle,
     requests_log: LogThrottle,
@@ -58,13 +62,18 @@ impl RateLimiter {
             burst: count,
             per_second: f64::from(count) / 60.0,
         };
+        let per_second = |count: u32| Rate {
+            burst: count.saturating_mul(2),
+            per_second: f64::from(count),
+        };
         Self {
             attempts_per_account: per_minute(options.sign_ins_per_minute),
             attempts_per_address: per_minute(options.sign_ins_per_minute_address),
-            requests_per_address: Rate {
-                burst: options.requests_per_second_address.saturating_mul(2),
-                per_second: f64::from(options.requests_per_second_address),
-            },
+            requests_per_address: per_second(options.requests_per_second_address),
+            requests_per_account: per_second(match options.requests_per_second_account {
+                0 => options.requests_per_second_address,
+                count => count,
+            }),
             buckets: Mutex::default(),
             attempts_log: LogThrottle::default(),
             requests_log: LogThrottle::default(),
@@ -80,9 +89,15 @@ impl RateLimiter {
             })
     }
 
+    /// Takes back an attempt that has succeeded, so that a whole office can sign in.
+    pub(crate) fn refund_attempt(&self, client: ClientAddress) {
+        self.adjust(&Key::AttemptsFrom(client.prefix()), 1.0);
+    }
+
     /// Counts the check of an invitation from this address.
     pub(crate) fn invitation_check_from(&self, client: ClientAddress) -> Result<(), Error> {
         self.take(Key::InvitationChecksFrom(client.prefix()))
+            .inspect_err(|_| over_limit(&self.attempts_log, client, "sign_ins_per_minute_address"))
     }
 
     /// Counts an HTTP request from this address.
@@ -94,6 +109,23 @@ impl RateLimiter {
             })
     }
 
+    /// Fails if this address is over its limit, but counts nothing.
+    pub(crate) fn check_request_from(&self, client: ClientAddress) -> Result<(), Error> {
+        self.request_from(client)
+            .map(|()| self.adjust(&Key::RequestsFrom(client.prefix()), 1.0))
+    }
+
+    /// Counts a request that was already served. The bucket goes into debt, so parallel requests cannot evade it.
+    pub(crate) fn charge_request_from(&self, client: ClientAddress) {
+        self.adjust(&Key::RequestsFrom(client.prefix()), -1.0);
+    }
+
+    /// Counts a signed-in HTTP request.
+    pub(crate) fn request_of(&self, user: UserId) -> Result<(), Error> {
+        self.take(Key::RequestsOf(user))
+            .inspect_err(|_| limit_reached("requests_per_second_account"))
+    }
+
     /// Counts a password attempt for this account.
     pub(crate) fn attempt_on(&self, account: AttemptedAccount<'_>) -> Result<(), Error> {
         let key = match account {
@@ -101,6 +133,7 @@ impl RateLimiter {
             AttemptedAccount::Unknown(name) => Key::Name(name.trim().to_lowercase()),
         };
         self.take(key).inspect_err(|_| {
+            limit_reached("sign_ins_per_minute");
             METRICS.limited_sign_ins.inc();
         })
     }
@@ -108,6 +141,7 @@ impl RateLimiter {
     fn rate(&self, key: &Key) -> Rate {
         let (rate, client) = match key {
             Key::Account(_) | Key::Name(_) => return self.attempts_per_account,
+            Key::RequestsOf(_) => return self.requests_per_account,
             Key::AttemptsFrom(client) | Key::InvitationChecksFrom(client) => {
                 (self.attempts_per_address, client)
             }
@@ -117,6 +151,13 @@ impl RateLimiter {
         Rate {
             burst: rate.burst.saturating_mul(factor),
             per_second: rate.per_second * f64::from(factor),
+        }
+    }
+
+    fn adjust(&self, key: &Key, tokens: f64) {
+        let mut buckets = self.buckets.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(bucket) = buckets.get_mut(key) {
+            bucket.adjust(self.rate(key), tokens);
         }
     }
 

@@ -56,6 +56,11 @@ impl TokenBucket {
         Err((wait_ms.ceil() as u32).max(1))
     }
 
+    /// Adds or removes tokens without a check.
+    pub(crate) fn adjust(&mut self, rate: Rate, tokens: f64) {
+        self.tokens = (self.tokens + tokens).min(f64::from(rate.burst));
+    }
+
     fn refill(&mut self, rate: Rate, now: Instant) {
         let seconds = now.duration_since(self.filled).as_secs_f64();
         let tokens = self.tokens + seconds * rate.per_second;

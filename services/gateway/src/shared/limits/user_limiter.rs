@@ -8,8 +8,8 @@ use tokio::time::Instant;
 
 use crate::shared::config::Options;
 use crate::shared::errors::Error;
-use crate::shared::limits::USER_LIMITS_MAX;
 use crate::shared::limits::token_bucket::{Rate, TokenBucket};
+use crate::shared::telemetry::overload::limit_reached;
 use frames::ids::UserId;
 
 #[derive(Debug)]
@@ -67,9 +67,12 @@ impl UserLimiter {
         let now = Instant::now();
         let mut users = self.users();
         let usage = self.usage(&mut users, user, now);
-        if usage.sockets >= self.sockets_per_user
-            || self.sockets.load(Ordering::Relaxed) >= self.sockets_max
-        {
+        if usage.sockets >= self.sockets_per_user {
+            limit_reached("sockets_per_user");
+            return None;
+        }
+        if self.sockets.load(Ordering::Relaxed) >= self.sockets_max {
+            limit_reached("sockets");
             return None;
         }
         usage.sockets += 1;
@@ -87,6 +90,7 @@ impl UserLimiter {
         let mut users = self.users();
         let usage = self.usage(&mut users, user, now);
         usage.bucket.take_and_report(self.rate, now).map_err(|ms| {
+            limit_reached("sends_per_second");
             let rate = self.rate;
             let message = format!(
                 "too many requests: the limit is {} at once, then {} per second",
@@ -102,10 +106,9 @@ impl UserLimiter {
         user: UserId,
         now: Instant,
     ) -> &'a mut UserUsage {
-        if users.len() >= USER_LIMITS_MAX {
-            let rate = self.rate;
-            users.retain(|_, usage| usage.sockets > 0 || !usage.bucket.is_full(rate, now));
-        }
+        super::prune(users, |usage| {
+            usage.sockets > 0 || !usage.bucket.is_full(self.rate, now)
+        });
         users.entry(user).or_insert_with(|| UserUsage {
             sockets: 0,
             bucket: TokenBucket::new(self.rate, now),
@@ -117,6 +120,7 @@ impl UserLimiter {
         let mut bucket = self.sign_ups.lock().unwrap_or_else(PoisonError::into_inner);
         bucket
             .take_and_report(self.sign_up_rate, Instant::now())
+            .inspect_err(|_| limit_reached("sign_ups_per_second"))
             .map_err(|ms| Error::rate_limited("too many sign-ups; try again shortly", ms))
     }
 }

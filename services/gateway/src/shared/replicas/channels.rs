@@ -1,7 +1,7 @@
 //! gRPC connections to the replicas, by address. They are opened when they are needed, and
 //! reconnect automatically.
 //!
-//! There are three per replica. HTTP/2 shares one flow-control window among everything on a
+//! There are four per replica. HTTP/2 shares one flow-control window among everything on a
 //! connection, so a stream with a slow reader would otherwise delay the answers to reads.
 
 use std::collections::BTreeMap;
@@ -23,6 +23,8 @@ const WINDOW_BYTES: u32 = 1024 * 1024;
 pub(crate) struct ReplicaChannels {
     /// For calls with a single answer.
     pub(crate) unary: Channel,
+    /// For status requests, so that a replica with many waiting reads does not look unreachable.
+    pub(crate) status: Channel,
     /// For long-lived streams.
     pub(crate) stream: Channel,
     /// For the content of files, which would delay everything else. Its work is done in the background.
@@ -69,6 +71,7 @@ impl Channels {
         let connect = || self.tls.connect_lazy(&endpoint, &[tls::Role::Replica]);
         let channels = ReplicaChannels {
             unary: connect(),
+            status: connect(),
             stream: connect(),
             files: {
                 // A connection works where it was made.

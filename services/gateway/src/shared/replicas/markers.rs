@@ -16,6 +16,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
 use crate::shared::errors::Error;
+use crate::shared::limits::overload::{MARKERS_IN_FLIGHT_MAX, SUBMIT_QUEUE_RESERVE};
 use crate::shared::limits::{
     MARKER_DELAY, MARKER_SETTLE_TIMEOUT, MARKERS_WAITING_MAX, SUBMIT_TIMEOUT,
 };
@@ -57,16 +58,54 @@ pub(crate) struct Marker {
     pub(crate) replies: mpsc::Sender<Reply>,
 }
 
+type Key = (UserId, RoomId, Option<Seq>);
+
+/// The markers that are submitted even beyond [`MARKERS_IN_FLIGHT_MAX`].
+#[derive(Clone, Copy)]
+enum Priority {
+    None,
+    Of(UserId),
+    All,
+}
+
 /// The markers that wait together.
 #[derive(Debug)]
 struct Batch {
     /// By user, room and thread. Of each list only the highest is submitted.
-    markers: BTreeMap<(UserId, RoomId, Option<Seq>), Vec<Marker>>,
+    markers: BTreeMap<Key, Vec<Marker>>,
     count: usize,
     /// When the first of them arrived.
     began: Instant,
     /// Submits them after [`MARKER_DELAY`].
     timer: AbortHandle,
+    /// Some were held back by [`MARKERS_IN_FLIGHT_MAX`], and follow when others are answered.
+    is_due: bool,
+}
+
+impl Batch {
+    fn first_of(&self, user: UserId) -> Option<Key> {
+        let (key, _) = self.markers.range((user, RoomId(0), None)..).next()?;
+        (key.0 == user).then_some(*key)
+    }
+
+    /// Removes the markers with priority, and up to `room` others.
+    fn take(&mut self, priority: Priority, room: usize) -> BTreeMap<Key, Vec<Marker>> {
+        let room = if matches!(priority, Priority::All) {
+            usize::MAX
+        } else {
+            room
+        };
+        let mut taken: BTreeMap<_, _> = std::iter::from_fn(|| self.markers.pop_first())
+            .take(room)
+            .collect();
+        while let Priority::Of(user) = priority
+            && let Some(key) = self.first_of(user)
+        {
+            taken.extend(self.markers.remove_entry(&key));
+        }
+        self.is_due = true;
+        taken
+    }
 }
 
 /// The requests that one submitted marker stands for, and its reply.
@@ -75,6 +114,7 @@ type Submitted = (Vec<Marker>, mpsc::Receiver<Reply>);
 #[derive(Debug, Default)]
 struct State {
     waiting: Option<Batch>,
+    in_flight: usize,
     /// The users with submitted markers. The token is cancelled when their last batch is answered.
     unanswered: HashMap<UserId, CancellationToken>,
 }
@@ -108,11 +148,12 @@ impl Markers {
             let markers = Arc::clone(self);
             let timer = tokio::spawn(async move {
                 sleep(MARKER_DELAY).await;
-                markers.flush();
+                markers.submit_waiting(&mut markers.lock(), Priority::All, |_| true, || ());
             });
             Batch {
                 markers: BTreeMap::new(),
                 count: 0,
+                is_due: false,
                 began: Instant::now(),
                 timer: timer.abort_handle(),
             }
@@ -121,13 +162,13 @@ impl Markers {
         batch.markers.entry(key).or_default().push(marker);
         batch.count += 1;
         if batch.count >= MARKERS_WAITING_MAX {
-            self.submit_waiting(&mut state, |_| true, || ());
+            self.submit_waiting(&mut state, Priority::None, |_| true, || ());
         }
     }
 
-    /// Submits all markers that wait.
+    /// Submits the waiting markers as soon as there is room.
     pub(crate) fn flush(self: &Arc<Self>) {
-        self.submit_waiting(&mut self.lock(), |_| true, || ());
+        self.submit_waiting(&mut self.lock(), Priority::None, |_| true, || ());
     }
 
     /// Submits a command together with all markers that wait.
@@ -137,7 +178,8 @@ impl Markers {
         let (author, is_message) = (submission.key.0, submission.progress);
         let comes_first = |user| user == author || !is_message;
         let submit = || self.submissions.try_send(submission).is_ok();
-        let is_submitted = self.submit_waiting(&mut self.lock(), comes_first, submit);
+        let is_submitted =
+            self.submit_waiting(&mut self.lock(), Priority::Of(author), comes_first, submit);
         is_submitted.then_some(()).ok_or_else(overloaded)
     }
 
@@ -146,9 +188,12 @@ impl Markers {
     pub(crate) async fn settle(self: &Arc<Self>, user: UserId) {
         let unanswered = {
             let mut state = self.lock();
-            let mut waiting = state.waiting.iter().flat_map(|batch| batch.markers.keys());
-            if waiting.any(|(of, ..)| *of == user) {
-                self.submit_waiting(&mut state, |_| true, || ());
+            if state
+                .waiting
+                .as_ref()
+                .is_some_and(|batch| batch.first_of(user).is_some())
+            {
+                self.submit_waiting(&mut state, Priority::Of(user), |_| true, || ());
             }
             state.unanswered.get(&user).cloned()
         };
@@ -163,35 +208,46 @@ impl Markers {
     fn submit_waiting<T>(
         self: &Arc<Self>,
         state: &mut State,
+        priority: Priority,
         comes_first: impl Fn(UserId) -> bool,
         between: impl FnOnce() -> T,
     ) -> T {
-        let Some(batch) = state.waiting.take() else {
+        let Some(batch) = &mut state.waiting else {
             return between();
         };
-        batch.timer.abort();
+        let markers = batch.take(
+            priority,
+            MARKERS_IN_FLIGHT_MAX.saturating_sub(state.in_flight),
+        );
+        let deadline = batch.began + SUBMIT_TIMEOUT;
+        if batch.markers.is_empty() {
+            batch.timer.abort();
+            state.waiting = None;
+        }
+        if markers.is_empty() {
+            return between();
+        }
+        state.in_flight += markers.len();
         let answered = CancellationToken::new();
-        let users = batch
-            .markers
-            .keys()
-            .map(|(user, ..)| (*user, answered.clone()));
+        let users = markers.keys().map(|(user, ..)| (*user, answered.clone()));
         state.unanswered.extend(users);
-        let markers = batch.markers.into_iter();
+        let markers = markers.into_iter();
         let (first, last): (Vec<_>, Vec<_>) =
             markers.partition(|((user, ..), _)| comes_first(*user));
         let submit = |(_, markers)| self.submit_highest(markers);
         let mut submitted: Vec<Submitted> = first.into_iter().map(submit).collect();
         let result = between();
         submitted.extend(last.into_iter().map(submit));
-        let deadline = batch.began + SUBMIT_TIMEOUT;
         tokio::spawn(Arc::clone(self).answer(submitted, deadline, answered));
         result
     }
 
     fn submit_highest(&self, markers: Vec<Marker>) -> Submitted {
         let (replies, reply) = mpsc::channel(1);
-        if let Some(highest) = markers.iter().max_by_key(|marker| marker.position.seq) {
-            // If the router's queue is full, `reply` ends without a value.
+        // If the router's queue has no room, `reply` ends without a value.
+        if let Some(highest) = markers.iter().max_by_key(|marker| marker.position.seq)
+            && self.submissions.capacity() > SUBMIT_QUEUE_RESERVE
+        {
             let _ = self.submissions.try_send(Submission {
                 key: (highest.user, highest.cid),
                 command: command(highest.user, highest.cid, highest.body.clone()),
@@ -209,6 +265,7 @@ impl Markers {
         deadline: Instant,
         answered: CancellationToken,
     ) {
+        let count = submitted.len();
         for (markers, mut reply) in submitted {
             let result = match timeout_at(deadline, reply.recv()).await {
                 Ok(Some(Reply::Final { result, .. })) => result,
@@ -224,5 +281,33 @@ impl Markers {
         answered.cancel();
         let mut state = self.lock();
         state.unanswered.retain(|_, batch| !batch.is_cancelled());
+        state.in_flight -= count;
+        if state.waiting.as_ref().is_some_and(|batch| batch.is_due) {
+            self.submit_waiting(&mut state, Priority::None, |_| true, || ());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn takes_the_markers_of_an_author_beyond_the_limit() {
+        let keys = [(1, 1), (2, 1), (3, 1), (3, 2), (4, 1)];
+        let mut batch = Batch {
+            markers: keys
+                .map(|(user, room)| ((UserId(user), RoomId(room), None), Vec::new()))
+                .into(),
+            count: keys.len(),
+            began: Instant::now(),
+            timer: tokio::spawn(async {}).abort_handle(),
+            is_due: false,
+        };
+        let mut users =
+            |priority, room| Vec::from_iter(batch.take(priority, room).keys().map(|key| key.0.0));
+        assert_eq!(users(Priority::Of(UserId(3)), 1), [1, 3, 3]);
+        assert!(users(Priority::None, 0).is_empty());
+        assert_eq!(users(Priority::All, 0), [2, 4]);
     }
 }

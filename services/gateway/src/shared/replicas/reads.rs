@@ -6,7 +6,6 @@
 //! this gateway has already shown.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use axum::http::uri::PathAndQuery;
 use proto::Query;
@@ -14,8 +13,8 @@ use proto::v1::QueryRequest;
 use proto::v1::chat_client::ChatClient;
 use proto::v1::get_history_request::Range;
 use proto::v1::{
-    GetHistoryRequest, GetSessionRequest, GetSessionResponse, GetUserStateRequest,
-    ListPeopleRequest,
+    GetHistoryRequest, GetSessionRequest, GetSessionResponse, GetTeamChangesRequest,
+    GetUserStateRequest, ListPeopleRequest, TeamChanges,
 };
 use tokio::time::{Instant, sleep, timeout};
 use tonic::Request;
@@ -100,8 +99,14 @@ impl Reads {
             let Some(replica) = self.channels.get(&address) else {
                 continue;
             };
-            let limit = attempt_timeout(candidates.peek().is_none());
-            match timeout(limit, call(replica.unary, min_slot, false, request.clone())).await {
+            let is_last = candidates.peek().is_none();
+            let asked = call(replica.unary, min_slot, false, request.clone());
+            let answer = tokio::select! {
+            biased;
+            answer = timeout(READ_LAST_TIMEOUT, asked) => answer,
+            () = self.wait_until_unfit(&address, min_slot), if !is_last => continue,
+            };
+            match answer {
                 Ok(Ok(answer)) => return Ok(answer),
                 Ok(Err(status)) if !another_replica_may_answer(&status) => return Err(status),
                 Ok(Err(status)) => last = status,
@@ -110,8 +115,38 @@ impl Reads {
             tracing::debug!(address, %last, "a replica did not answer a read");
             self.cluster.poll_now();
         }
-        tracing::warn!(%min_slot, error = last.message(), "no replica answered a read");
+        // Expected during an upgrade.
+        if last.code() != Code::Unimplemented {
+            tracing::warn!(%min_slot, error = last.message(), "no replica answered a read");
+        }
         Err(last)
+    }
+
+    /// Returns if a slow replica is unreachable or lags. One that is only busy keeps the read, because
+    /// repeating it would add to the load.
+    async fn wait_until_unfit(&self, address: &str, min_slot: Slot) {
+        sleep(READ_SLOW_AFTER).await;
+        self.cluster.poll_now();
+        sleep(READ_ATTEMPT_TIMEOUT - READ_SLOW_AFTER).await;
+        let is_unfit = |view: &Arc<View>| {
+            !view
+                .nodes
+                .iter()
+                .any(|node| node.address == address && node.serves() && node.applied() >= min_slot)
+        };
+        // This fails only when the gateway stops.
+        let _ = self.cluster.watch().wait_for(is_unfit).await;
+    }
+
+    /// At least what has changed for the team between a slot and [`Self::seen`].
+    pub(crate) async fn team_changes(&self, after: Slot) -> TeamChanges {
+        if after == Slot(0) {
+            return TeamChanges::EVERYTHING;
+        }
+        let request = GetTeamChangesRequest {
+            after_slot: after.0,
+        };
+        self.query(request).await.unwrap_or(TeamChanges::EVERYTHING)
     }
 
     /// Asks the leader, which first confirms that it still reaches a majority. Follows a change of
@@ -263,14 +298,6 @@ async fn call<Q: Query>(
             Ok(response.await?.into_inner())
         }
         (Err(status), _) => Err(status),
-    }
-}
-
-fn attempt_timeout(is_last: bool) -> Duration {
-    if is_last {
-        READ_LAST_TIMEOUT
-    } else {
-        READ_ATTEMPT_TIMEOUT
     }
 }
 

@@ -27,6 +27,7 @@ use crate::shared::replicas::cluster::Cluster;
 use crate::shared::replicas::markers::Markers;
 use crate::shared::replicas::online::Online;
 use crate::shared::replicas::seen::SeenSlot;
+use crate::shared::telemetry::overload::{self, Queue};
 use frames::SendState;
 use frames::ids::{Cid, Slot, UserId};
 
@@ -66,6 +67,7 @@ pub(crate) enum Reply {
 
 /// The answer to a command that the router has no space for.
 pub(super) fn overloaded() -> Error {
+    overload::queue_full(Queue::Commands);
     Error::overloaded("this gateway has too many commands in flight", 200)
 }
 

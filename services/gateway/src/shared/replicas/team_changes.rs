@@ -7,14 +7,16 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
+use axum::extract::ws::Utf8Bytes;
 use proto::v1::{GetPeopleRequest, TeamChanges};
 use tokio::sync::{Notify, broadcast};
 use tokio::time::sleep;
 
+use crate::shared::convert::serialise;
 use crate::shared::limits::{TEAM_UPDATE_INTERVAL, TEAM_UPDATES_MAX};
 use crate::shared::replicas::reads::Reads;
 use frames::ids::{Slot, UserId};
-use frames::{PersonEntry, Reload};
+use frames::{PersonEntry, Reload, ServerFrame};
 
 /// What has changed up to a slot.
 #[derive(Debug)]
@@ -23,6 +25,16 @@ pub(crate) struct Update {
     /// As an insider sees them.
     pub(crate) people: Vec<PersonEntry>,
     pub(crate) reload: Vec<Reload>,
+    /// The frame for insiders, serialised once.
+    pub(crate) text: Option<Utf8Bytes>,
+}
+
+impl Update {
+    /// Everything that has changed after a slot.
+    pub(crate) async fn since(reads: &Reads, after: Slot) -> Arc<Self> {
+        let slot = reads.seen();
+        Arc::new(read_update(reads, slot, reads.team_changes(after).await).await)
+    }
 }
 
 #[derive(Debug)]
@@ -90,10 +102,20 @@ async fn read_update(reads: &Reads, slot: Slot, changes: TeamChanges) -> Update 
         (Reload::Settings, changes.settings),
     ];
     let changed = kinds.into_iter().filter(|(_, has_changed)| *has_changed);
+    let (people, reload): (_, Vec<_>) = (
+        people.unwrap_or_default(),
+        changed.map(|(kind, _)| kind).collect(),
+    );
+    let text = serialise(&ServerFrame::Changed {
+        slot,
+        people: people.clone(),
+        reload: reload.clone(),
+    });
     Update {
         slot,
-        people: people.unwrap_or_default(),
-        reload: changed.map(|(kind, _)| kind).collect(),
+        people,
+        reload,
+        text,
     }
 }
 

@@ -34,6 +34,7 @@ impl LogThrottle {
 /// Warns that an address is above a limit. A proxy that is missing in the settings looks like one
 /// client, and then all users behind it are rejected together.
 pub(crate) fn over_limit(throttle: &LogThrottle, client: ClientAddress, limit: &'static str) {
+    super::metrics::METRICS.limited(limit);
     if throttle.due() {
         tracing::warn!(
             address = %client.address,

@@ -7,6 +7,7 @@ use ops::metrics::{Counter, Family, Gauge, Histogram, Label, Registry, Unit, dur
 use proto::v1::outcome::Result as CommandResult;
 use proto::v1::{JobKind, Outcome};
 
+use super::overload::{QUEUES, SETTINGS};
 use crate::shared::errors::Error;
 
 const COMMITTED: Label = [("outcome", "committed")];
@@ -93,6 +94,8 @@ pub(crate) struct Metrics {
     pub(crate) wrong_passwords: Counter,
     pub(crate) limited_sign_ins: Counter,
     rejections: Family<Label, Counter>,
+    pub(super) overloads: Family<Label, Counter>,
+    limits: Family<Label, Counter>,
     notifications: Family<Label, Counter>,
     job_attempts: Family<[(&'static str, &'static str); 2], Counter>,
     waiting_jobs: Family<Label, Gauge>,
@@ -109,6 +112,8 @@ pub(crate) static METRICS: LazyLock<Metrics> = LazyLock::new(|| Metrics {
     wrong_passwords: Counter::default(),
     limited_sign_ins: Counter::default(),
     rejections: Family::default(),
+    overloads: Family::default(),
+    limits: Family::default(),
     notifications: Family::default(),
     job_attempts: Family::default(),
     waiting_jobs: Family::default(),
@@ -147,6 +152,11 @@ impl Metrics {
 
     pub(crate) fn rejected(&self, why: Rejection) {
         self.rejections.get_or_create(&why.label()).inc();
+    }
+
+    pub(super) fn limited(&self, setting: &'static str) {
+        debug_assert!(SETTINGS.contains(&setting));
+        self.limits.get_or_create(&[("setting", setting)]).inc();
     }
 
     pub(crate) fn set_pending_commands(&self, commands: usize) {
@@ -226,6 +236,12 @@ fn register_counters(registry: &mut Registry) {
     for why in Rejection::ALL {
         drop(metrics.rejections.get_or_create(&why.label()));
     }
+    for queue in QUEUES {
+        drop(metrics.overloads.get_or_create(&[("queue", queue)]));
+    }
+    for setting in SETTINGS {
+        drop(metrics.limits.get_or_create(&[("setting", setting)]));
+    }
     for result in ["sent", "gone", "refused", "dropped"] {
         drop(metrics.notifications.get_or_create(&[("result", result)]));
     }
@@ -261,6 +277,16 @@ fn register_counters(registry: &mut Registry) {
         "pending_commands",
         "Commands that were submitted to the leader and have no outcome yet",
         metrics.pending_commands.clone(),
+    );
+    registry.register(
+        "overloaded",
+        "Requests and WebSockets told to retry because a queue was full",
+        metrics.overloads.clone(),
+    );
+    registry.register(
+        "limited",
+        "Connections, requests and WebSockets rejected because of a setting",
+        metrics.limits.clone(),
     );
     registry.register(
         "refused",

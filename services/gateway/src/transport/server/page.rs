@@ -2,11 +2,16 @@
 //!
 //! In: `GET` of any path outside the API. Out: a file, or `index.html` for a path without a dot.
 
+use std::sync::LazyLock;
+
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri, header};
 use axum::response::{Html, IntoResponse, Response};
+use quick_cache::sync::Cache;
 use rust_embed::{Embed, EmbeddedFile};
 
 use crate::shared::errors::Error;
+use crate::shared::gzip::Gzipped;
+use crate::shared::limits::PAGE_FILES_CACHED_MAX;
 use frames::ErrorCode;
 
 const INDEX: &str = "index.html";
@@ -31,6 +36,10 @@ const NOT_BUILT: &str = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\
 <p>Build it with <code>make page</code> (or <code>cd web &amp;&amp; npm ci &amp;&amp; npm run build</code>) \
 and rebuild the gateway. The API and <code>/ws</code> work without it.</p>";
 
+/// Scripts and style sheets by the hash of their content.
+static COMPRESSED: LazyLock<Cache<[u8; 32], Gzipped>> =
+    LazyLock::new(|| Cache::new(PAGE_FILES_CACHED_MAX));
+
 #[derive(Embed)]
 #[folder = "../../web/dist"]
 struct Dist;
@@ -39,7 +48,7 @@ struct Dist;
 pub(crate) async fn api_docs(headers: HeaderMap) -> Response {
     const PAGE: &str = "api/v1/docs.html";
     match Dist::get(PAGE) {
-        Some(file) => answer(PAGE, file, &headers),
+        Some(file) => answer(PAGE, file, &headers).await,
         None => Html(NOT_BUILT).into_response(),
     }
 }
@@ -57,7 +66,7 @@ pub(crate) async fn serve(method: Method, uri: Uri, headers: HeaderMap) -> Respo
     }
     let name = if path.is_empty() { INDEX } else { path };
     if let Some(file) = Dist::get(name) {
-        return answer(name, file, &headers);
+        return answer(name, file, &headers).await;
     }
     // A path without a dot is a route of the page, not a file.
     let is_route = !name.rsplit('/').next().unwrap_or_default().contains('.');
@@ -75,7 +84,7 @@ pub(crate) async fn serve(method: Method, uri: Uri, headers: HeaderMap) -> Respo
         return (StatusCode::TEMPORARY_REDIRECT, [to], [cache(REVALIDATE)]).into_response();
     }
     match Dist::get(INDEX) {
-        Some(index) if is_route => answer(INDEX, index, &headers),
+        Some(index) if is_route => answer(INDEX, index, &headers).await,
         None if is_route || name == INDEX => {
             (StatusCode::OK, [cache(REVALIDATE)], Html(NOT_BUILT)).into_response()
         }
@@ -88,7 +97,7 @@ pub(crate) async fn serve(method: Method, uri: Uri, headers: HeaderMap) -> Respo
     }
 }
 
-fn answer(path: &str, file: EmbeddedFile, headers: &HeaderMap) -> Response {
+async fn answer(path: &str, file: EmbeddedFile, headers: &HeaderMap) -> Response {
     let caching = cache(if path.starts_with(HASHED) {
         CACHE_FOREVER
     } else {
@@ -100,7 +109,16 @@ fn answer(path: &str, file: EmbeddedFile, headers: &HeaderMap) -> Response {
     }
     let kind = HeaderValue::from_str(file.metadata.mimetype())
         .unwrap_or(HeaderValue::from_static("application/octet-stream"));
+    let is_code = path.ends_with(".js") || path.ends_with(".css");
+    let compresses = is_code && Gzipped::is_accepted(headers);
     let headers = [caching, (header::ETAG, tag), (header::CONTENT_TYPE, kind)];
+    if compresses {
+        let hash = file.metadata.sha256_hash();
+        let body = COMPRESSED
+            .get_or_insert_async(&hash, Gzipped::new(file.data))
+            .await;
+        return body.map(|body| (headers, body)).into_response();
+    }
     (headers, file.data).into_response()
 }
 

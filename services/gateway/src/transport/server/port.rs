@@ -123,11 +123,13 @@ impl Port {
             true => self.proxy_timeouts,
             false => self.timeouts,
         };
-        let stream = TimedStream::new(stream, Arc::clone(&phase), timeouts, permit);
+        let permit = Arc::new(permit);
+        let stream = TimedStream::new(stream, Arc::clone(&phase), timeouts, Arc::clone(&permit));
         let encrypted = self.certificate.is_some();
         let service = service_fn(|mut request: Request<Incoming>| {
             let (phase, guard) = (Arc::clone(&phase), phase.begin());
             request.extensions_mut().insert(ConnectInfo(peer));
+            request.extensions_mut().insert(Arc::clone(&permit));
             if encrypted {
                 request.extensions_mut().insert(Encrypted);
                 // Like a proxy that ends TLS in front of the gateway.
@@ -149,6 +151,8 @@ impl Port {
         let http = self.http.serve_connection(TokioIo::new(stream), service);
         let mut http = std::pin::pin!(http.with_upgrades());
         let ended = tokio::select! {
+            biased;
+            () = permit.evicted() => return,
             ended = http.as_mut() => ended,
             () = self.stop.cancelled() => {
                 http.as_mut().graceful_shutdown();

@@ -17,9 +17,12 @@ use futures_util::StreamExt as _;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::timeout;
 
+use super::port::connection_limiter::Client;
 use crate::features::integrations::http as hooks;
 use crate::features::slack;
 use crate::shared::errors::Error;
+use crate::shared::limits::overload::REQUEST_WAIT;
+use crate::shared::limits::shares::{Permit, Shares};
 use crate::shared::limits::slack::REQUEST_TIMEOUT;
 use crate::shared::limits::{
     FILE_REQUEST_TIMEOUT, FILE_REQUESTS_MAX, HOOK_BODY_BYTES_MAX, HOOK_REQUEST_TIMEOUT,
@@ -27,6 +30,7 @@ use crate::shared::limits::{
     SOCKET_UPGRADES_MAX,
 };
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
+use crate::shared::telemetry::overload::Queue;
 use frames::ErrorCode;
 
 /// Routes that share their limits. Each group counts its own requests, so a flood of webhooks leaves
@@ -64,7 +68,9 @@ pub(super) struct RequestLimits {
     body_timeout: Duration,
     /// From the end of the body to the head of the response.
     response_timeout: Duration,
-    in_progress: Semaphore,
+    /// Groups without a rate limit do not tell clients apart.
+    in_progress: Shares<Option<Client>>,
+    queue_timeout: Duration,
     /// Bodies above [`HTTP_BODY_BYTES_MAX`] that are in memory, whole or in part.
     large_bodies: Semaphore,
 }
@@ -109,7 +115,15 @@ impl RequestLimits {
             body_bytes_max,
             body_timeout,
             response_timeout,
-            in_progress: Semaphore::new(in_progress_max),
+            in_progress: Shares::new(
+                in_progress_max,
+                if group.has_rate_limit() {
+                    in_progress_max / 2
+                } else {
+                    in_progress_max
+                },
+            ),
+            queue_timeout: REQUEST_WAIT,
             large_bodies: Semaphore::new(HTTP_LARGE_BODIES_MAX),
         }
     }
@@ -119,14 +133,15 @@ impl RequestLimits {
         request: Request,
         handler: impl FnOnce(Request) -> F,
     ) -> Result<Response, Exceeded> {
+        let client = request.extensions().get::<Client>().copied();
         if self.is_upload(&request) {
-            let _in_progress = self.begin()?;
+            let _in_progress = self.begin(client).await?;
             return Ok(handler(request).await);
         }
         let (parts, body) = request.into_parts();
         let read = timeout(self.body_timeout, self.read(body)).await;
         let (bytes, _large_body) = read.map_err(|_| Exceeded::BodyTime)??;
-        let _in_progress = self.begin()?;
+        let _in_progress = self.begin(client).await?;
         let response = handler(Request::from_parts(parts, Body::from(bytes)));
         let response = timeout(self.response_timeout, response).await;
         response.map_err(|_| Exceeded::ResponseTime)
@@ -143,9 +158,12 @@ impl RequestLimits {
             && !request.body().is_end_stream()
     }
 
-    fn begin(&self) -> Result<SemaphorePermit<'_>, Exceeded> {
-        let permit = self.in_progress.try_acquire();
-        permit.map_err(|_| Exceeded::InProgress)
+    async fn begin(&self, client: Option<Client>) -> Result<Permit, Exceeded> {
+        let permit = self
+            .in_progress
+            .acquire_within(client, self.queue_timeout)
+            .await;
+        permit.ok_or(Exceeded::InProgress)
     }
 
     /// The whole body, with its permit if it is a large one.
@@ -183,9 +201,7 @@ impl RequestLimits {
                 Error::bad_request("the body of the request took too long")
             }
             Exceeded::BodyBroken => Error::bad_request("the body of the request ended early"),
-            Exceeded::LargeBodies | Exceeded::InProgress => {
-                Error::overloaded("this gateway is overloaded", 500)
-            }
+            Exceeded::LargeBodies | Exceeded::InProgress => Error::queue_full(Queue::Requests),
             Exceeded::ResponseTime => Error::internal("the request timed out"),
         };
         let status = match exceeded {
@@ -235,7 +251,8 @@ mod tests {
     async fn refuses_requests_while_too_many_are_in_progress() {
         for group in GROUPS {
             let limits = RequestLimits {
-                in_progress: Semaphore::new(1),
+                in_progress: Shares::new(1, 1),
+                queue_timeout: Duration::ZERO,
                 ..RequestLimits::new(group, NEVER)
             };
             let waiting = limits.run(Request::new(Body::empty()), |_| pending::<Response>());
@@ -252,9 +269,26 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn queues_the_flood_of_one_client_and_serves_the_others() {
+        let limits = RequestLimits::new(Group::Api, NEVER);
+        let begin = |user| {
+            Box::pin(tokio::task::unconstrained(
+                limits.begin(Some(Client::Account(frames::ids::UserId(user)))),
+            ))
+        };
+        let running: Vec<_> = std::iter::from_fn(|| begin(1).now_or_never()).collect();
+        let mut waiting = begin(1);
+        assert!(waiting.as_mut().now_or_never().is_none());
+        assert!(begin(2).now_or_never().unwrap().is_ok());
+        drop(running);
+        assert!(waiting.await.is_ok());
+    }
+
+    #[tokio::test]
     async fn counts_uploads_as_in_progress() {
         let limits = RequestLimits {
-            in_progress: Semaphore::new(0),
+            in_progress: Shares::new(0, 0),
+            queue_timeout: Duration::ZERO,
             ..RequestLimits::new(Group::Files, NEVER)
         };
         let mut upload = Request::new(Body::from(vec![0_u8; 2 * HTTP_BODY_BYTES_MAX]));

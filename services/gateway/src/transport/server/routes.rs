@@ -23,12 +23,11 @@ use crate::features::{
     transfer,
 };
 use crate::shared::errors::Error;
-use crate::shared::extract::{Encrypted, Proxied, peer};
-use crate::shared::limits::quota;
+use crate::shared::extract::Encrypted;
 use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::router::for_client;
-use crate::shared::telemetry::metrics::METRICS;
 use crate::transport::openapi;
+use crate::transport::server::client_limits::{limit_connections, limit_rate};
 use crate::transport::server::request_limits::{Group, RequestLimits, enforce};
 use crate::transport::server::{health, page};
 use crate::transport::socket::upgrade::upgrade;
@@ -178,68 +177,6 @@ fn is_no_file(_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions) ->
 
 async fn name_client(client: ClientAddress, request: Request, next: Next) -> Response {
     for_client(client, next.run(request)).await
-}
-
-async fn limit_rate(
-    State(app): State<Arc<App>>,
-    client: ClientAddress,
-    request: Request,
-    next: Next,
-) -> Response {
-    // Not for every request: the health checks of a proxy are its own and name no client.
-    if client.shared && app.auth.proxy_warnings.unnamed.due() {
-        let header = &app.auth.trusted_proxies.header;
-        // Collected, because the iterator prints all headers of the request, with their secrets.
-        let values: Vec<_> = request.headers().get_all(header).iter().collect();
-        tracing::warn!(
-            proxy = %client.address,
-            %header,
-            ?values,
-            "a trusted proxy names no client in this header, so all users behind it share its \
-             limits. Configure it to add the client's address, and list only proxies in \
-             trusted_proxies"
-        );
-    }
-    let answer = async {
-        match app.auth.rate_limiter.request_from(client) {
-            Ok(()) => next.run(request).await,
-            Err(error) => error.into_response(),
-        }
-    };
-    quota::with_headers(answer).await
-}
-
-async fn limit_connections(
-    State(app): State<Arc<App>>,
-    mut request: Request,
-    next: Next,
-) -> Response {
-    let peer = peer(request.extensions());
-    if !app.auth.trusted_proxies.contains(peer) {
-        let header = &app.auth.trusted_proxies.header;
-        app.auth
-            .proxy_warnings
-            .check_unlisted(peer, request.headers(), header);
-        // The client's connection has a permit already.
-        return next.run(request).await;
-    }
-    let client = app.auth.trusted_proxies.client(peer, request.headers());
-    match app.connection_limiter.acquire_for_request(client) {
-        Ok(permit) => {
-            let permit = Arc::new(permit);
-            // A WebSocket keeps the permit for as long as it is open.
-            request
-                .extensions_mut()
-                .insert(Proxied::new(Arc::clone(&permit)));
-            let response = next.run(request).await;
-            drop(permit);
-            response
-        }
-        Err(why) => {
-            METRICS.rejected(why);
-            Error::rate_limited("too many connections from this address", 1000).into_response()
-        }
-    }
 }
 
 async fn add_security_headers(

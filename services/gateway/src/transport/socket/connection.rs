@@ -1,7 +1,7 @@
 //! A connection: the handle through which the rest of the gateway reaches a socket and its session.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use tokio::sync::mpsc;
 
@@ -13,6 +13,9 @@ use frames::{Joined, NotificationSettings, PersonEntry, Presence, ReadMarker, Se
 use super::CloseReason;
 use super::outbox::{Outbox, Pushed};
 
+/// The focus of a client that has not named one.
+const ALL_ROOMS: u64 = u64::MAX;
+
 /// An open socket with a session, as the hub and the other sessions see it.
 #[derive(Debug)]
 pub(crate) struct Connection {
@@ -23,6 +26,8 @@ pub(crate) struct Connection {
     pub(crate) outbox: Outbox,
     /// Whether its `cluster` frames have slot numbers, and follow them.
     pub(super) wants_slots: AtomicBool,
+    /// The room whose typing notifications it gets; 0: none.
+    focus: AtomicU64,
     inbox: mpsc::Sender<SessionEvent>,
 }
 
@@ -39,8 +44,18 @@ impl Connection {
             token_hash,
             outbox: Outbox::default(),
             wants_slots: AtomicBool::new(false),
+            focus: AtomicU64::new(ALL_ROOMS),
             inbox,
         }
+    }
+
+    pub(super) fn set_focus(&self, room: Option<RoomId>) {
+        self.focus
+            .store(room.map_or(0, |room| room.0), Ordering::Relaxed);
+    }
+
+    pub(super) fn shows(&self, room: RoomId) -> bool {
+        [ALL_ROOMS, room.0].contains(&self.focus.load(Ordering::Relaxed))
     }
 
     /// Notifies the session. If even its inbox is full, the client is too slow and the socket is
@@ -86,6 +101,10 @@ impl Watcher for Connection {
 
     fn watch(&self, people: BTreeMap<UserId, Presence>) {
         self.outbox.watch(people);
+    }
+
+    fn forget(&self, user: UserId) {
+        self.outbox.forget_presence(user);
     }
 
     fn push_presence(&self, user: UserId, presence: Presence) {

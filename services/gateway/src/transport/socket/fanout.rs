@@ -18,7 +18,7 @@ use frames::ids::{RoomId, Seq, Slot, UserId};
 use frames::{EventKind, ServerFrame};
 
 use super::connection::Connection;
-use super::outbox::Pushed;
+use super::outbox::{Pushed, Urgency};
 
 /// An event, serialised once for all subscribers, and a reply once more for the followers of its
 /// thread. No client learns who else follows.
@@ -27,6 +27,8 @@ pub(super) struct EventFrame {
     text: Utf8Bytes,
     /// The ids of the followers, ascending, and their text.
     followed: Option<(Arc<[u64]>, Utf8Bytes)>,
+    /// Someone has joined or left.
+    is_notice: bool,
 }
 
 impl EventFrame {
@@ -37,6 +39,13 @@ impl EventFrame {
             _ => Vec::new(),
         };
         let (room, event) = (RoomId(event.room), convert::event(event).ok()?);
+        let is_notice = matches!(
+            event.kind,
+            EventKind::Joined
+                | EventKind::Left
+                | EventKind::Added { .. }
+                | EventKind::Removed { .. }
+        );
         let mut frame = ServerFrame::RoomEvent { room, event };
         let text = convert::serialise(&frame)?;
         let mut followed = None;
@@ -47,7 +56,11 @@ impl EventFrame {
             *following = true;
             followed = Some((followers.into(), convert::serialise(&frame)?));
         }
-        Some(Self { text, followed })
+        Some(Self {
+            text,
+            followed,
+            is_notice,
+        })
     }
 
     fn text_for(&self, user: UserId) -> &Utf8Bytes {
@@ -93,6 +106,7 @@ pub(super) struct Room {
     /// The latest events, serialised.
     ring: VecDeque<(Seq, EventFrame)>,
     ring_bytes: usize,
+    /// Ordered by the id of the connection.
     subscribers: Vec<Subscriber>,
 }
 
@@ -126,28 +140,28 @@ impl Room {
             .map(|subscriber| &*subscriber.connection)
     }
 
+    fn find(&self, connection: u64) -> Result<usize, usize> {
+        self.subscribers
+            .binary_search_by_key(&connection, |subscriber| subscriber.connection.id)
+    }
+
     /// Adds a subscriber, or makes it replay again.
     pub(super) fn subscribe(&mut self, connection: &Arc<Connection>) {
-        match self
-            .subscribers
-            .iter_mut()
-            .find(|subscriber| subscriber.connection.id == connection.id)
-        {
-            Some(subscriber) => subscriber.state = Progress::Replaying,
-            None => self.subscribers.push(Subscriber {
-                connection: Arc::clone(connection),
-                state: Progress::Replaying,
-            }),
+        match self.find(connection.id) {
+            Ok(at) => self.subscribers[at].state = Progress::Replaying,
+            Err(at) => self.subscribers.insert(
+                at,
+                Subscriber {
+                    connection: Arc::clone(connection),
+                    state: Progress::Replaying,
+                },
+            ),
         }
     }
 
     pub(super) fn unsubscribe(&mut self, connection: u64) {
-        if let Some(at) = self
-            .subscribers
-            .iter()
-            .position(|subscriber| subscriber.connection.id == connection)
-        {
-            self.subscribers.swap_remove(at);
+        if let Ok(at) = self.find(connection) {
+            self.subscribers.remove(at);
         }
     }
 
@@ -170,23 +184,19 @@ impl Room {
         if end < self.head || self.floor.is_none_or(|floor| last < floor) {
             return false;
         }
-        let Some(subscriber) = self
-            .subscribers
-            .iter_mut()
-            .find(|subscriber| subscriber.connection.id == connection.id)
-        else {
+        let Ok(index) = self.find(connection.id) else {
             // It unsubscribed during the replay, so there is nothing left to do.
             return true;
         };
         let mut at = last;
         for (seq, frame) in self.ring.iter().filter(|(seq, _)| *seq > last) {
-            if overflows(connection, frame) {
+            if overflows(connection, frame, Urgency::Now) {
                 connection.report_lag();
                 return true;
             }
             at = *seq;
         }
-        subscriber.state = Progress::Live(at);
+        self.subscribers[index].state = Progress::Live(at);
         connection.push_event(&ServerFrame::Live { room, head: at });
         true
     }
@@ -208,6 +218,10 @@ impl Room {
         }
         self.head = self.head.max(seq);
         self.store(seq, frame);
+        let urgency = match frame.is_notice {
+            true => Urgency::of_notice(self.subscribers.len()),
+            false => Urgency::Now,
+        };
         for subscriber in &mut self.subscribers {
             let Progress::Live(last) = subscriber.state else {
                 continue;
@@ -218,7 +232,8 @@ impl Room {
             subscriber.state = Progress::Live(seq);
             let connection = &subscriber.connection;
             let is_next = seq == last.next();
-            if !is_next && connection.outbox.force_lag() || is_next && overflows(connection, frame)
+            if !is_next && connection.outbox.force_lag()
+                || is_next && overflows(connection, frame, urgency)
             {
                 connection.report_lag();
             }
@@ -248,9 +263,9 @@ impl Room {
     }
 }
 
-fn overflows(connection: &Connection, frame: &EventFrame) -> bool {
+fn overflows(connection: &Connection, frame: &EventFrame, urgency: Urgency) -> bool {
     let text = frame.text_for(connection.user);
-    connection.outbox.push_event(text.clone()) == Pushed::Overflowed
+    connection.outbox.push_event_with(text.clone(), urgency) == Pushed::Overflowed
 }
 
 #[cfg(test)]
@@ -274,7 +289,14 @@ mod tests {
 
     fn event(room: &mut Room, seq: u64) {
         let (text, followed) = (format!("e{seq}").into(), None);
-        room.publish(Seq(seq), &EventFrame { text, followed });
+        room.publish(
+            Seq(seq),
+            &EventFrame {
+                is_notice: false,
+                text,
+                followed,
+            },
+        );
     }
 
     async fn sent(connection: &Connection) -> Vec<String> {
@@ -377,6 +399,7 @@ mod tests {
     async fn marks_a_reply_in_the_ring_only_for_its_followers() {
         let mut room = Room::new(Slot(100));
         let frame = EventFrame {
+            is_notice: false,
             text: "reply".into(),
             followed: Some(([2].into(), "followed".into())),
         };

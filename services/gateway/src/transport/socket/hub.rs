@@ -17,11 +17,12 @@ use axum::extract::ws::Utf8Bytes;
 use futures_util::future::BoxFuture;
 use proto::v1::{RoomEvent, UserEvent, effect, room_event, user_event};
 use tokio::sync::{Notify, watch};
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use crate::features::presence::Sockets;
 use crate::shared::auth::session_cache::SessionCache;
 use crate::shared::convert;
+use crate::shared::limits::overload::{HANDOVER_GROUP_MIN, HANDOVER_GROUPS_MAX, HANDOVER_PAUSE};
 use crate::shared::replicas::seen::SeenSlot;
 use crate::shared::replicas::tail::LogConsumer;
 use frames::ReadMarker;
@@ -305,10 +306,26 @@ impl Hub {
         }
     }
 
-    /// Notifies all sessions that the gateway is shutting down.
-    pub(crate) fn drain(&self) {
-        for UserSubscription { connection, .. } in self.lock().subscriptions.values().flatten() {
-            connection.notify(SessionEvent::Drain);
+    /// Tells the sessions, group by group, that the gateway is stopping. The others are served meanwhile.
+    pub(crate) async fn drain(&self) {
+        let connections: Vec<_> = self
+            .lock()
+            .subscriptions
+            .values()
+            .flatten()
+            .map(|one| Arc::clone(&one.connection))
+            .collect();
+        let size = connections
+            .len()
+            .div_ceil(HANDOVER_GROUPS_MAX)
+            .max(HANDOVER_GROUP_MIN);
+        for (number, group) in connections.chunks(size).enumerate() {
+            if number > 0 {
+                sleep(HANDOVER_PAUSE).await;
+            }
+            group
+                .iter()
+                .for_each(|connection| connection.notify(SessionEvent::Drain));
         }
     }
 }
@@ -449,7 +466,7 @@ impl Sockets for Hub {
         if let Some(entry) = self.lock().rooms.get(&room) {
             for connection in entry
                 .connections()
-                .filter(|connection| connection.user != user)
+                .filter(|connection| connection.user != user && connection.shows(room))
             {
                 connection.outbox.push_typing(room, user, text.clone());
             }

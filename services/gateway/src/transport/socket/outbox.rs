@@ -12,8 +12,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use axum::extract::ws::Utf8Bytes;
 use tokio::sync::Notify;
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout_at};
 
+use crate::shared::limits::overload::{COALESCE_DELAY, IMMEDIATE_RECIPIENTS_MAX};
 use crate::shared::limits::{
     FLUSH_BYTES_MAX, FLUSH_FRAMES_MAX, OUTBOX_BACKLOG_AFTER, OUTBOX_BYTES_MAX, OUTBOX_FRAMES_KEPT,
     OUTBOX_FRAMES_MAX,
@@ -36,6 +37,25 @@ enum Class {
     Control,
 }
 
+/// When a frame is written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Urgency {
+    Now,
+    /// With the next urgent frame, or after [`COALESCE_DELAY`].
+    Soon,
+}
+
+impl Urgency {
+    /// For a frame that nobody waits for.
+    pub(super) const fn of_notice(recipients: usize) -> Self {
+        if recipients > IMMEDIATE_RECIPIENTS_MAX {
+            Self::Soon
+        } else {
+            Self::Now
+        }
+    }
+}
+
 /// What happened to an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[must_use]
@@ -50,8 +70,10 @@ pub(crate) enum Pushed {
 struct Queue {
     frames: VecDeque<(Class, Utf8Bytes)>,
     bytes: usize,
-    /// When a frame last entered an empty queue.
+    /// When the first waiting frame was due.
     busy_since: Instant,
+    /// No waiting frame is urgent, so the writer sleeps until `busy_since`.
+    is_delayed: bool,
     /// Typing and presence.
     presence: PresenceQueue,
     /// Set from an overflow until `resume`. Events are dropped meanwhile.
@@ -93,6 +115,7 @@ impl Default for Outbox {
             bytes: 0,
             busy_since: Instant::now(),
             presence: PresenceQueue::default(),
+            is_delayed: false,
             lagging: false,
             ping: false,
             close: None,
@@ -113,13 +136,17 @@ impl Outbox {
 
     /// Adds an event, or another frame of a replay.
     pub(crate) fn push_event(&self, text: Utf8Bytes) -> Pushed {
+        self.push_event_with(text, Urgency::Now)
+    }
+
+    pub(super) fn push_event_with(&self, text: Utf8Bytes, urgency: Urgency) -> Pushed {
         let mut queue = self.lock();
         if queue.lagging || queue.close.is_some() {
             return Pushed::Queued;
         }
         if queue.fits(text.len()) {
             queue.push(Class::Event, text);
-            self.wake_for_first(queue);
+            self.wake(queue, urgency);
             METRICS.queued_events.inc();
             return Pushed::Queued;
         }
@@ -148,24 +175,29 @@ impl Outbox {
     /// Adds a frame that must be delivered. If it does not fit, the socket is closed.
     pub(crate) fn push(&self, frame: &ServerFrame) {
         if let Some(text) = crate::shared::convert::serialise(frame) {
-            self.push_text(Class::Control, text);
+            self.push_text(Class::Control, text, Urgency::Now);
         }
     }
 
     /// Adds the state of the cluster, and removes an older one that still waits.
     pub(crate) fn push_cluster(&self, text: Utf8Bytes) {
-        self.push_text(Class::Cluster, text);
+        self.push_text(Class::Cluster, text, Urgency::Now);
     }
 
     /// Adds a frame of another sender, unless it could crowd out the answers to the client's requests.
     pub(crate) fn push_unless_busy(&self, text: Utf8Bytes) {
         let has_space = self.lock().is_half_empty();
         if has_space {
-            self.push_text(Class::Control, text);
+            self.push_text(Class::Control, text, Urgency::Now);
         }
     }
 
-    fn push_text(&self, class: Class, text: Utf8Bytes) {
+    /// As [`Self::push`], for a frame that was serialised once for all sockets.
+    pub(super) fn push_shared(&self, text: Utf8Bytes, urgency: Urgency) {
+        self.push_text(Class::Control, text, urgency);
+    }
+
+    fn push_text(&self, class: Class, text: Utf8Bytes, urgency: Urgency) {
         let mut queue = self.lock();
         if queue.close.is_some() {
             return;
@@ -181,14 +213,24 @@ impl Outbox {
             METRICS.closed_slow_clients.inc();
             queue.close = Some(CloseReason::Slow);
         }
-        self.wake_for_first(queue);
+        self.wake(queue, urgency);
     }
 
-    /// Behind another frame, the writer is awake or about to be, and takes both.
-    fn wake_for_first(&self, queue: MutexGuard<'_, Queue>) {
-        let is_first = queue.frames.len() <= 1;
+    /// Behind an urgent frame, the writer is awake or about to be, and takes both.
+    fn wake(&self, mut queue: MutexGuard<'_, Queue>, urgency: Urgency) {
+        let (is_first, was_delayed) = (queue.frames.len() <= 1, queue.is_delayed);
+        queue.is_delayed = urgency == Urgency::Soon
+            && (is_first || was_delayed)
+            && queue.frames.len() < FLUSH_FRAMES_MAX;
+        let wakes = is_first || was_delayed != queue.is_delayed;
+        if wakes {
+            queue.busy_since = Instant::now();
+            if queue.is_delayed {
+                queue.busy_since += COALESCE_DELAY;
+            }
+        }
         drop(queue);
-        if is_first {
+        if wakes {
             self.ready.notify_one();
         }
     }
@@ -216,6 +258,10 @@ impl Outbox {
     pub(crate) fn push_profile(&self, presence: Presence, profile: PersonEntry) {
         self.lock().presence.profile(presence, profile);
         self.ready.notify_one();
+    }
+
+    pub(super) fn forget_presence(&self, user: UserId) {
+        self.lock().presence.forget(user);
     }
 
     /// Replaces the presence of all watched users.
@@ -287,14 +333,24 @@ impl Outbox {
                 return next;
             }
             self.ready.notified().await;
+            if let Some(due) = self.delayed_until() {
+                // Boxed, because few of the open sockets need a timer.
+                let _ = Box::pin(timeout_at(due, self.ready.notified())).await;
+            }
             // A write costs more than all other work for a frame. The tasks that are ready run
             // first, so that an event, its acknowledgement and the next events share one.
             tokio::task::yield_now().await;
         }
     }
 
+    fn delayed_until(&self) -> Option<Instant> {
+        let queue = self.lock();
+        (queue.is_delayed && queue.close.is_none()).then_some(queue.busy_since)
+    }
+
     fn take(&self) -> Option<Next> {
         let mut queue = self.lock();
+        queue.is_delayed = false;
         if std::mem::take(&mut queue.ping) {
             return Some(Next::Ping);
         }
@@ -351,9 +407,6 @@ impl Queue {
     }
 
     fn push(&mut self, class: Class, text: Utf8Bytes) {
-        if self.frames.is_empty() {
-            self.busy_since = Instant::now();
-        }
         self.bytes += text.len();
         self.frames.push_back((class, text));
     }
@@ -505,5 +558,32 @@ mod tests {
             let _ = outbox.take();
         }
         outbox.wait_until_half_empty().await;
+    }
+
+    #[tokio::test]
+    async fn delays_notices_until_a_message_or_their_timer() {
+        let outbox = Outbox::default();
+        for texts in [&["joined", "left", "message"][..], &["joined", "left"]] {
+            let mut next = Box::pin(outbox.next());
+            for text in texts {
+                for _ in 0..3 {
+                    assert!(futures_util::FutureExt::now_or_never(next.as_mut()).is_none());
+                }
+                let urgency = if *text == "message" {
+                    Urgency::Now
+                } else {
+                    Urgency::Soon
+                };
+                assert_eq!(
+                    outbox.push_event_with((*text).into(), urgency),
+                    Pushed::Queued
+                );
+            }
+            assert_eq!(outbox.delayed_until().is_none(), texts.contains(&"message"));
+            assert_eq!(
+                next.await,
+                Next::Frames(texts.iter().map(|text| (*text).into()).collect())
+            );
+        }
     }
 }

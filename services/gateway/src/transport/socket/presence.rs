@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::pin::Pin;
 use std::sync::Arc;
 
+use proto::v1::{ListPeopleRequest, Selection};
 use tokio::time::Instant;
 
 use crate::shared::errors::Error;
@@ -20,16 +21,22 @@ const FRAME_RATE: Rate = Rate {
     per_second: PRESENCE_FRAMES_PER_SECOND,
 };
 
-type Lookup = Pin<Box<dyn Future<Output = Result<Vec<UserId>, Error>> + Send>>;
+/// The requested people whom the user can see.
+pub(super) struct Watchable {
+    people: Vec<UserId>,
+    is_insider: bool,
+}
+
+type Lookup = Pin<Box<dyn Future<Output = Result<Watchable, Error>> + Send>>;
 
 /// What a session keeps for typing and presence.
 pub(super) struct PresenceState {
     bucket: TokenBucket,
     /// The users that the client wants to watch.
-    requested: Vec<UserId>,
+    requested: BTreeSet<UserId>,
     /// A pending lookup of the users that a guest or bot can see. A newer one replaces it.
     lookup: Option<Lookup>,
-    /// The role allows watching everyone, and has not changed since the session began.
+    /// The role allows watching everyone, and has not changed since it was read.
     sees_everyone: bool,
     /// The user is away from this device.
     pub(super) is_idle: bool,
@@ -39,16 +46,15 @@ impl PresenceState {
     pub(super) fn new(role: AccountRole) -> Self {
         Self {
             bucket: TokenBucket::new(FRAME_RATE, Instant::now()),
-            requested: Vec::new(),
+            requested: BTreeSet::new(),
             lookup: None,
             is_idle: false,
-            // The same roles as `Allowed::Insiders` in services/replica/machine/src/permissions.rs.
-            sees_everyone: !matches!(role, AccountRole::Guest | AccountRole::Bot),
+            sees_everyone: role.is_insider(),
         }
     }
 
     /// Waits for the pending lookup. Returns the users that may be watched.
-    pub(super) async fn watchable(&mut self) -> Result<Vec<UserId>, Error> {
+    pub(super) async fn watchable(&mut self) -> Result<Watchable, Error> {
         match &mut self.lookup {
             Some(lookup) => {
                 let watchable = lookup.as_mut().await;
@@ -63,10 +69,13 @@ impl PresenceState {
 impl Session {
     /// An error goes to the client; the session continues.
     pub(super) fn on_presence_frame(&mut self, frame: ClientFrame) -> Result<(), Error> {
-        self.presence
-            .bucket
-            .take(FRAME_RATE, Instant::now())
-            .map_err(|ms| Error::rate_limited("too many typing and presence frames", ms))?;
+        // A dropped difference would leave the client with a wrong list. The limit for all frames applies.
+        if !matches!(frame, ClientFrame::WatchChanges { .. }) {
+            self.presence
+                .bucket
+                .take(FRAME_RATE, Instant::now())
+                .map_err(|ms| Error::rate_limited("too many typing and presence frames", ms))?;
+        }
         match frame {
             // The cluster room is read-only, and only members can type in the others.
             ClientFrame::Typing { room }
@@ -87,18 +96,40 @@ impl Session {
                     let message = format!("people: at most {WATCHED_MAX}");
                     return Err(Error::bad_request(message));
                 }
-                let people: BTreeSet<UserId> = people.into_iter().collect();
                 self.presence.requested = people.into_iter().collect();
                 self.watch();
             }
+            ClientFrame::WatchChanges { add, remove } => self.change_watched(add, &remove)?,
             _ => {}
+        }
+        Ok(())
+    }
+
+    fn change_watched(&mut self, add: Vec<UserId>, remove: &[UserId]) -> Result<(), Error> {
+        let mut requested = self.presence.requested.clone();
+        for user in remove {
+            requested.remove(user);
+        }
+        requested.extend(&add);
+        if requested.len() > WATCHED_MAX {
+            return Err(Error::bad_request(format!(
+                "add: a socket can watch at most {WATCHED_MAX} people"
+            )));
+        }
+        self.presence.requested = requested;
+        match self.presence.sees_everyone {
+            true => self
+                .app
+                .presence
+                .change_watched(&self.connection, add, remove),
+            false => self.watch(),
         }
         Ok(())
     }
 
     /// Watches the requested users, or those of them that the user can see.
     fn watch(&mut self) {
-        let requested = self.presence.requested.clone();
+        let requested: Vec<UserId> = self.presence.requested.iter().copied().collect();
         if self.presence.sees_everyone {
             self.presence.lookup = None;
             self.app.presence.watch(&self.connection, requested);
@@ -106,16 +137,36 @@ impl Session {
         }
         let (app, user) = (Arc::clone(&self.app), self.user.id);
         self.presence.lookup = Some(Box::pin(async move {
-            let people = app.replicas.reads.people(user).await?;
-            let known: BTreeSet<UserId> = people.iter().map(|person| person.id).collect();
-            let requested = requested.into_iter();
-            Ok(requested.filter(|user| known.contains(user)).collect())
+            let ids: Vec<u64> = requested.iter().chain([&user]).map(|user| user.0).collect();
+            let selection = Some(Selection {
+                ids,
+                limit: u32::MAX,
+                ..Default::default()
+            });
+            let request = ListPeopleRequest {
+                user: user.0,
+                selection,
+                ..Default::default()
+            };
+            let _turn = app.admission.read(user).await;
+            let found = app.replicas.reads.query(request).await?.people;
+            let own = found.iter().find(|person| person.user == user.0);
+            let visible = found.iter().map(|person| UserId(person.user));
+            Ok(Watchable {
+                people: visible
+                    .filter(|user| requested.binary_search(user).is_ok())
+                    .collect(),
+                is_insider: own.is_some_and(|own| AccountRole::from_wire(own.role()).is_insider()),
+            })
         }));
     }
 
-    pub(super) fn on_watchable(&self, watchable: Result<Vec<UserId>, Error>) {
+    pub(super) fn on_watchable(&mut self, watchable: Result<Watchable, Error>) {
         match watchable {
-            Ok(people) => self.app.presence.watch(&self.connection, people),
+            Ok(Watchable { people, is_insider }) => {
+                self.presence.sees_everyone = is_insider;
+                self.app.presence.watch(&self.connection, people);
+            }
             // Without permission nothing is sent. The client can ask again.
             Err(error) => {
                 self.app.presence.watch(&self.connection, Vec::new());
@@ -127,7 +178,9 @@ impl Session {
     /// Called when the user's role or rooms changed, which may change whom a guest can see.
     pub(super) fn refresh_watched(&mut self, role_changed: bool) {
         self.presence.sees_everyone &= !role_changed;
-        if !self.presence.sees_everyone && !self.presence.requested.is_empty() {
+        if !self.presence.sees_everyone
+            && (!self.presence.requested.is_empty() || self.presence.lookup.is_some())
+        {
             self.watch();
         }
     }

@@ -51,6 +51,11 @@ impl PresenceQueue {
         self.profiles.insert(profile.id, profile);
     }
 
+    pub(super) fn forget(&mut self, user: UserId) {
+        self.presence.remove(&user);
+        self.profiles.remove(&user);
+    }
+
     pub(super) fn watch(&mut self, people: BTreeMap<UserId, Presence>) {
         self.profiles.retain(|user, _| people.contains_key(user));
         self.presence = people;

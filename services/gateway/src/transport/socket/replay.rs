@@ -30,6 +30,8 @@ pub(super) enum ReplayFrom {
     After(Seq),
     /// The client has nothing: it gets the newest events.
     Nothing,
+    /// The client has nothing and wants no history: it gets a `gap` up to this event.
+    Head(Seq),
 }
 
 /// Replays a room until the connection is live in it, lags, or has left the room.
@@ -40,7 +42,16 @@ pub(super) async fn replay(
     from: ReplayFrom,
 ) {
     let mut last = match from {
-        ReplayFrom::After(seq) => seq,
+        ReplayFrom::After(seq) | ReplayFrom::Head(seq @ Seq(0)) => seq,
+        ReplayFrom::Head(to) => {
+            connection.outbox.wait_until_half_empty().await;
+            connection.push_event(&ServerFrame::Gap {
+                room,
+                from: Seq(1),
+                to,
+            });
+            to
+        }
         ReplayFrom::Nothing => match send_newest(&app, &connection, room).await {
             Some(last) => last,
             None => return,
@@ -107,6 +118,7 @@ async fn read_page(
     limit: u32,
 ) -> Option<EventsAnswer> {
     loop {
+        let turn = app.admission.read(connection.user).await;
         // The state contains at least this slot, and the hub has everything above it.
         let as_of: Slot = app.hub.position()?;
         match app
@@ -126,6 +138,7 @@ async fn read_page(
             }
             Err(error) => tracing::debug!(%room, %error, "retrying a replay"),
         }
+        drop(turn);
         if connection.outbox.is_lagging() {
             return None;
         }

@@ -84,7 +84,9 @@ pub(super) fn from_frame(frame: ClientFrame) -> Option<Result<Request, (Cid, Err
         | ClientFrame::Slots { .. }
         | ClientFrame::Typing { .. }
         | ClientFrame::Away { .. }
-        | ClientFrame::Watch { .. } => {
+        | ClientFrame::Watch { .. }
+        | ClientFrame::WatchChanges { .. }
+        | ClientFrame::Focus { .. } => {
             return None;
         }
         frame => from_room_frame(frame)?,

@@ -30,7 +30,7 @@ use crate::shared::replicas::cluster::SlotsWanted;
 use crate::shared::replicas::markers::Marker;
 use crate::shared::replicas::router::{Reply, Submission, command};
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
-use crate::shared::telemetry::traces;
+use crate::shared::telemetry::{overload, traces};
 use frames::ids::{Cid, RoomId, Seq, UserSeq};
 use frames::{
     ByeReason, ClientFrame, Joined, Me, NotificationSettings, ReadMarker, RoomSeqs, ServerFrame,
@@ -45,6 +45,7 @@ use super::{CloseReason, requests, writer};
 use crate::shared::limits::user_limiter::SocketPermit;
 
 const VERSION: u32 = 1;
+const MINOR_VERSION: u64 = 1;
 
 pub(super) const START_COMES_FIRST: CloseReason =
     CloseReason::BadRequest("bad_request: start comes first");
@@ -78,6 +79,8 @@ pub(super) struct Session {
     pub(super) markers: Vec<Cid>,
     /// As in [`Parameters`].
     pub(super) markers_may_wait: bool,
+    /// As `lazy` in `start`.
+    pub(super) is_lazy: bool,
     /// Set while the client wants slot numbers.
     pub(super) slot_watch: Option<SlotsWanted>,
     /// A ping was sent since the client's last frame.
@@ -125,10 +128,16 @@ pub(super) async fn run(
         presence: PresenceState::new(identity.user.role),
         user: identity.user,
         team_updates: Box::pin(std::future::pending()),
-        new_terms: terms::next(&app, identity.token_hash, app.auth.sessions.watch_terms()),
+        new_terms: terms::next(
+            &app,
+            user,
+            identity.token_hash,
+            app.auth.sessions.watch_terms(),
+        ),
         in_flight: 0,
         markers: Vec::new(),
         markers_may_wait: parameters.markers_may_wait,
+        is_lazy: false,
         slot_watch: None,
         pinged: false,
         malformed: 0,
@@ -229,7 +238,7 @@ impl Session {
             () = self.team_updates.as_mut() => {}
             (terms, changes) = self.new_terms.as_mut() => {
                 self.user.terms = terms.ok_or(Some(CloseReason::Unauthenticated))?;
-                self.new_terms = terms::next(&self.app, self.connection.token_hash, changes);
+                self.new_terms = terms::next(&self.app, self.user.id, self.connection.token_hash, changes);
             }
             watchable = self.presence.watchable() => self.on_watchable(watchable),
             () = idle.as_mut(), if drained.is_none() => {
@@ -255,6 +264,7 @@ impl Session {
         let view = self.app.replicas.cluster.view();
         ServerFrame::Hello {
             v: VERSION,
+            minor: MINOR_VERSION,
             cluster: view.cluster_id.clone(),
             restore_generation: view.restore_generation,
             gateway: self.app.options.name.clone(),
@@ -298,6 +308,7 @@ impl Session {
         // Checked before parsing, which is the expensive part of a flood.
         if matches!(message, Some(Ok(_))) && bucket.take(*rate, Instant::now()).is_err() {
             METRICS.rejected(Rejection::Frames);
+            overload::limit_reached("frames_per_second");
             return Err(Some(CloseReason::TooManyFrames));
         }
         let text = match message {
@@ -353,13 +364,15 @@ impl Session {
         match frame {
             ClientFrame::Ping { n } => self.pong(n),
             ClientFrame::Resume { rooms } => self.resume(&rooms),
+            ClientFrame::Focus { room } => self.connection.set_focus(room),
             ClientFrame::Slots { on } => self.on_slots(on),
             ClientFrame::Start { .. } => {
                 self.malformed(None, "start: already received".to_owned())?;
             }
             frame @ (ClientFrame::Typing { .. }
             | ClientFrame::Away { .. }
-            | ClientFrame::Watch { .. }) => {
+            | ClientFrame::Watch { .. }
+            | ClientFrame::WatchChanges { .. }) => {
                 if let Err(error) = self.on_presence_frame(frame) {
                     self.send(&error.frame(None));
                 }

@@ -12,11 +12,13 @@
 
 use std::sync::Arc;
 
+use proto::v1::GetUserStateRequest;
 use tokio::time::{Instant, sleep};
 
-use crate::shared::convert::UserState;
+use crate::shared::convert::{UserState, user_state};
 use crate::shared::errors::Error;
 use crate::shared::limits::{CATCH_UP_TIMEOUT, OVERLOADED_BACKOFF};
+use crate::shared::replicas::team_changes::Update;
 use frames::ids::{RoomId, Slot};
 use frames::{ClientFrame, Joined, Me, RoomSeqs, ServerFrame};
 
@@ -36,16 +38,30 @@ impl Session {
             rooms,
             focus,
             changes,
+            changes_since,
+            lazy,
         } = start
         else {
             return Err(START_COMES_FIRST);
         };
-        // Subscribed before anything is read, so that no change falls between the two.
-        let updates = changes.then(|| self.app.team.subscribe());
+        self.is_lazy = lazy;
+        if lazy {
+            self.connection.set_focus(focus);
+        }
         if !self.app.hub.wait_for(min_slot, CATCH_UP_TIMEOUT).await {
             return Err(self.behind(&Error::behind()));
         }
         self.app.replicas.router.markers.settle(self.user.id).await;
+        let turn = self
+            .app
+            .stopping
+            .run_until_cancelled(self.app.admission.start(self.user.id))
+            .await;
+        let _turn = turn
+            .ok_or(CloseReason::Drain)?
+            .map_err(|error| self.behind(&error))?;
+        // Subscribed before anything is read, so that no change falls between the two.
+        let updates = changes.then(|| self.app.team.subscribe());
         let at = self
             .app
             .hub
@@ -60,6 +76,11 @@ impl Session {
         let heads = joined.iter().map(|room| (room.id, room.head));
         self.app.hub.learn_heads(heads, as_of);
         self.rooms = joined.iter().map(|room| room.id).collect();
+        let missed = match changes_since.filter(|_| changes) {
+            Some(slot) => Some(Update::since(&self.app.replicas.reads, slot).await),
+            None => None,
+        };
+        let replays = first_replays(&joined, &rooms, focus, lazy);
         let (user, user_seq) = (self.user.clone(), self.user_seq);
         self.send(&ServerFrame::Ready {
             user,
@@ -70,10 +91,12 @@ impl Session {
         self.send_cluster();
         if let Some(updates) = updates {
             let (app, connection) = (Arc::clone(&self.app), Arc::clone(&self.connection));
-            let forward = team_updates::forward(app, connection, updates, self.user.role);
+            let forward = team_updates::forward(app, connection, missed, updates, self.user.role);
             self.team_updates = Box::pin(forward);
         }
-        self.replay_all(&rooms, focus);
+        for (room, from) in replays {
+            self.queue_replay(room, from);
+        }
         Ok(())
     }
 
@@ -87,8 +110,15 @@ impl Session {
     }
 
     async fn read_state(&mut self, min_slot: Slot) -> Result<UserState, CloseReason> {
-        let state = self.app.replicas.reads.user_state(self.user.id, min_slot);
-        state.await.map_err(|error| self.behind(&error))
+        let request = GetUserStateRequest {
+            user: self.user.id.0,
+            with_last_ms: self.is_lazy,
+            ..Default::default()
+        };
+        let state = self.app.replicas.reads.query_at(min_slot, request).await;
+        state
+            .map(user_state)
+            .map_err(|status| self.behind(&status.into()))
     }
 
     /// Tells the client why it has to try again, maybe at another gateway.
@@ -160,15 +190,6 @@ impl Session {
         Ok((joined, newer.applied))
     }
 
-    /// The room on the screen comes first, then those that the client knows, then the others.
-    fn replay_all(&mut self, last: &RoomSeqs, focus: Option<RoomId>) {
-        let mut rooms: Vec<RoomId> = self.rooms.iter().copied().collect();
-        rooms.sort_by_key(|room| (Some(*room) != focus, !last.0.contains_key(room)));
-        for room in rooms {
-            self.queue_replay(room, replay_from(room, last));
-        }
-    }
-
     /// Replays all rooms after `lag`, otherwise those that the client names. A `seq` above the
     /// hub's head is valid here, since the client may have loaded newer events by HTTP.
     pub(super) fn resume(&mut self, last: &RoomSeqs) {
@@ -189,6 +210,22 @@ impl Session {
             self.queue_replay(room, replay_from(room, last));
         }
     }
+}
+
+/// The room on the screen comes first, then those that the client knows, then the others.
+fn first_replays(
+    rooms: &[Joined],
+    last: &RoomSeqs,
+    focus: Option<RoomId>,
+    lazy: bool,
+) -> Vec<(RoomId, ReplayFrom)> {
+    let from = |room: &Joined| match replay_from(room.id, last) {
+        ReplayFrom::Nothing if lazy && Some(room.id) != focus => ReplayFrom::Head(room.head),
+        from => from,
+    };
+    let mut replays: Vec<_> = rooms.iter().map(|room| (room.id, from(room))).collect();
+    replays.sort_by_key(|(room, _)| (Some(*room) != focus, !last.0.contains_key(room)));
+    replays
 }
 
 fn replay_from(room: RoomId, last: &RoomSeqs) -> ReplayFrom {

@@ -9,15 +9,18 @@ use tokio::sync::broadcast::error::RecvError;
 
 use crate::app::App;
 use crate::shared::replicas::team_changes::{Update, read_people};
-use frames::ids::UserId;
+use frames::ids::{Slot, UserId};
 use frames::{AccountRole, PersonEntry, Reload, ServerFrame};
 
 use super::connection::Connection;
+use super::outbox::Urgency;
 
 /// Never returns. `role`: the user's, in a state that was read after the subscription.
+/// `missed` is sent first, even if it is empty, because the client waits for it.
 pub(super) async fn forward(
     app: Arc<App>,
     connection: Arc<Connection>,
+    mut missed: Option<Arc<Update>>,
     mut updates: Receiver<Arc<Update>>,
     role: AccountRole,
 ) {
@@ -26,31 +29,46 @@ pub(super) async fn forward(
         role: Some(role),
     };
     loop {
-        let update = match updates.recv().await {
+        let is_awaited = missed.is_some();
+        let next = match missed.take() {
+            Some(update) => Ok(update),
+            None => updates.recv().await,
+        };
+        let update = match next {
             Ok(update) => update,
             Err(RecvError::Lagged(_)) => {
                 // The older updates that still wait would overwrite what the client loads.
                 updates = updates.resubscribe();
-                Arc::new(Update {
-                    slot: app.hub.position_or_zero(),
-                    people: Vec::new(),
-                    reload: vec![
-                        Reload::People,
-                        Reload::Groups,
-                        Reload::Emoji,
-                        Reload::Settings,
-                    ],
-                })
+                Box::pin(Update::since(&app.replicas.reads, Slot(0))).await
             }
             Err(RecvError::Closed) => std::future::pending().await,
         };
+        if !is_awaited && update.people.is_empty() && update.reload.is_empty() {
+            continue;
+        }
+        // A change of the role since it was read follows as an update of its own.
+        if !is_awaited && update.reload.contains(&Reload::People) {
+            reader.role = None;
+        }
+        reader.learn_role(&update.people);
+        if let Some(text) = &update.text
+            && (update.people.is_empty() || reader.role.is_some_and(AccountRole::is_insider))
+        {
+            let urgency = if is_awaited {
+                Urgency::Now
+            } else {
+                Urgency::of_notice(app.sockets.len())
+            };
+            connection.outbox.push_shared(text.clone(), urgency);
+            continue;
+        }
         let mut reload = update.reload.clone();
-        let people = reader.visible_people(&app, &update).await;
+        let people = Box::pin(reader.visible_people(&app, &update)).await;
         if people.is_none() {
             reload.push(Reload::People);
         }
         let (slot, people) = (update.slot, people.unwrap_or_default());
-        if !people.is_empty() || !reload.is_empty() {
+        if is_awaited || !people.is_empty() || !reload.is_empty() {
             connection.outbox.push(&ServerFrame::Changed {
                 slot,
                 people,
@@ -70,18 +88,7 @@ struct Reader {
 impl Reader {
     /// The changed people whom the user can see. `None`: no replica has answered.
     async fn visible_people(&mut self, app: &App, update: &Update) -> Option<Vec<PersonEntry>> {
-        if update.reload.contains(&Reload::People) {
-            self.role = None;
-        }
-        self.learn_role(&update.people);
-        // The same roles as `Allowed::Insiders` in services/replica/machine/src/permissions.rs.
-        let is_insider = !matches!(
-            self.role,
-            None | Some(AccountRole::Guest | AccountRole::Bot)
-        );
-        if is_insider || update.people.is_empty() {
-            return Some(update.people.clone());
-        }
+        let _turn = app.admission.read(self.user).await;
         let changed: Vec<u64> = update.people.iter().map(|person| person.id.0).collect();
         let with_own = [changed.as_slice(), &[self.user.0]].concat();
         let reads = &app.replicas.reads;

@@ -10,7 +10,7 @@ use tokio::time::sleep;
 use crate::app::App;
 use crate::shared::limits::COMMAND_RETRY_PAUSE;
 use frames::ClientFrame;
-use frames::ids::Slot;
+use frames::ids::{Slot, UserId};
 
 /// The terms, or `None` if the session may have no socket any more; and the signal for the next change.
 pub(super) type NewTerms =
@@ -19,6 +19,7 @@ pub(super) type NewTerms =
 /// Waits for the next change of the policy, and reads the session again.
 pub(super) fn next(
     app: &Arc<App>,
+    user: UserId,
     token_hash: [u8; 32],
     mut changes: watch::Receiver<()>,
 ) -> NewTerms {
@@ -27,11 +28,14 @@ pub(super) fn next(
         // The sender lives as long as `app`.
         let _ = changes.changed().await;
         loop {
+            // All sockets ask at once.
+            let turn = Box::pin(app.admission.read(user)).await;
             // Boxed, because the read would make up most of the memory of every open socket.
             if let Ok(user) = Box::pin(app.auth.find_session(token_hash, Slot(0))).await {
                 let user = user.filter(|user| !user.second_factor_missing);
                 return (user.map(|user| user.terms), changes);
             }
+            drop(turn);
             sleep(COMMAND_RETRY_PAUSE).await;
         }
     })
@@ -47,6 +51,8 @@ pub(super) const fn is_activity(frame: &ClientFrame) -> bool {
             | ClientFrame::Resume { .. }
             | ClientFrame::Slots { .. }
             | ClientFrame::Watch { .. }
+            | ClientFrame::WatchChanges { .. }
+            | ClientFrame::Focus { .. }
             | ClientFrame::Away { away: true }
     )
 }

@@ -102,7 +102,11 @@ pub(crate) async fn upgrade(
     let admitted = admit(&app, &headers).await;
     let parameters = Parameters::of(&uri);
     let sockets = app.sockets.clone();
-    socket.on_upgrade(move |socket| {
+    let user = admitted
+        .as_ref()
+        .ok()
+        .map(|(identity, _)| Extension(identity.user.id));
+    let response = socket.on_upgrade(move |socket| {
         // axum drops the tasks of upgraded connections with the server, so a tracker waits for
         // them.
         sockets.track_future(async move {
@@ -117,13 +121,19 @@ pub(crate) async fn upgrade(
                 Err(close) => reject(socket, close).await,
             }
         })
-    })
+    });
+    (user, response).into_response()
 }
 
 type Admitted = (Identity, SocketPermit);
 
 /// Browsers do not show the status of a rejected upgrade, so rejections are sent as close codes.
 async fn admit(app: &App, headers: &HeaderMap) -> Result<Admitted, CloseReason> {
+    let _turn = app
+        .admission
+        .lookup()
+        .await
+        .map_err(|_| CloseReason::Behind)?;
     let identity = app
         .auth
         .authenticate(headers)

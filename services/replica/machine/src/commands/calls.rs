@@ -22,6 +22,8 @@ use crate::rules::Rule;
 use crate::storage::encoded;
 use crate::storage::sql::Sql as _;
 
+const RELEASED_ONLINE_USERS_MAX: usize = 1000;
+
 /// A text of a message.
 #[derive(Clone, Copy)]
 pub(crate) struct Text<'a> {
@@ -133,7 +135,11 @@ impl Context<'_> {
 
     fn online_members(&self, text: Text<'_>) -> rusqlite::Result<Ids> {
         let online = text.online.map(|online| &online.ids);
-        let Some(online) = online.filter(|ids| ids.len() <= limits::ONLINE_USERS_MAX) else {
+        let limit = match self.rules.has(Rule::HERE_IN_LARGE_TEAMS) {
+            true => limits::ONLINE_USERS_MAX,
+            false => RELEASED_ONLINE_USERS_MAX,
+        };
+        let Some(online) = online.filter(|ids| ids.len() <= limit) else {
             let ids = vec![WHOLE_ROOM];
             return Ok(Ids { ids });
         };

@@ -15,6 +15,7 @@ use proto::v1::query_response::Kind as Response;
 use crate::Error;
 use crate::ids::{FileId, RoomId, UserId};
 use crate::queries::reader::{Caller, Reader};
+use crate::queries::selection::select;
 use crate::refusal::ReadRefusal;
 use QueryError::{NotFound, RoleTooLow};
 
@@ -64,10 +65,9 @@ impl Reader {
                 let sessions = self.sessions(UserId(request.user))?.value;
                 Response::ListSessions(pb::ListSessionsResponse { sessions })
             }
-            Request::ListPeople(request) => {
-                let people = self.people(UserId(request.user))?.value;
-                Response::ListPeople(pb::ListPeopleResponse { people })
-            }
+            Request::ListPeople(request) => Response::ListPeople(
+                self.select_people(UserId(request.user), request.selection.as_ref())?,
+            ),
             Request::GetSettings(request) => {
                 let mut settings = self.settings()?.value;
                 if request.with_providers {
@@ -91,6 +91,8 @@ impl Reader {
                 let groups = self.groups(UserId(request.user))?.value;
                 Response::ListGroups(pb::ListGroupsResponse { groups })
             }
+            // The state does not record these changes. A replica remembers the recent ones, and answers itself.
+            Request::GetTeamChanges(_) => Response::GetTeamChanges(pb::TeamChanges::EVERYTHING),
             Request::GetTeam(request) => Response::GetTeam(self.team(UserId(request.user))?.value),
             Request::ListAudit(request) => {
                 let (user, limit) = (UserId(request.user), request.limit as usize);
@@ -132,12 +134,18 @@ impl Reader {
             // Rooms and their messages.
             Request::ListRooms(request) => {
                 let rooms = self.rooms(UserId(request.user))?.value;
-                Response::ListRooms(pb::ListRoomsResponse { rooms })
+                let (rooms, has_more) = select(rooms, request.selection.as_ref(), |one| {
+                    (one.room, &one.name)
+                });
+                Response::ListRooms(pb::ListRoomsResponse { rooms, has_more })
             }
             Request::ListMembers(request) => {
                 let caller = Caller::from_wire(request.user);
                 let members = self.members(caller, RoomId(request.room))?.value?;
-                Response::ListMembers(pb::ListMembersResponse { members })
+                let (members, has_more) = select(members, request.selection.as_ref(), |one| {
+                    (one.user, &one.name)
+                });
+                Response::ListMembers(pb::ListMembersResponse { members, has_more })
             }
             Request::GetHistory(request) => {
                 Response::GetHistory(messages::history(self, &request)?)
@@ -205,7 +213,10 @@ impl Reader {
             Request::FindPerson(request) => {
                 let people = self.person_by_address(UserId(request.user), &request.address)?;
                 let people = people.value.ok_or(RoleTooLow)?;
-                Response::FindPerson(pb::ListPeopleResponse { people })
+                Response::FindPerson(pb::ListPeopleResponse {
+                    people,
+                    has_more: false,
+                })
             }
 
             // Notifications, and the jobs that send them.

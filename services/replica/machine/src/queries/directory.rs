@@ -236,6 +236,14 @@ impl Reader {
     /// The accounts that `caller` can see, by id; at most [`limits::MEMBERS_LISTED_MAX`]. Guests
     /// and bots see those with whom they share a room.
     pub fn people(&mut self, caller: UserId) -> Result<View<Vec<PersonInfo>>, Error> {
+        self.first_people(caller, limits::MEMBERS_LISTED_MAX as i64)
+    }
+
+    pub(super) fn first_people(
+        &mut self,
+        caller: UserId,
+        limit: i64,
+    ) -> Result<View<Vec<PersonInfo>>, Error> {
         self.read(|connection| {
             let condition = known_accounts(connection, caller)?;
             let mut statement = connection.prepare_cached(&format!(
@@ -243,7 +251,6 @@ impl Reader {
                  FROM accounts a
                  WHERE {condition} ORDER BY a.id LIMIT ?2"
             ))?;
-            let limit = limits::MEMBERS_LISTED_MAX as i64;
             let mut found = statement.query(params![caller, limit])?;
             let mut people = Vec::new();
             while let Some(row) = found.next()? {

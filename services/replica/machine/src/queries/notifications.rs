@@ -199,7 +199,14 @@ fn of_message(
         return Ok(Vec::new());
     }
     let only_in = ThreadId::of_reply(connection, message.room, message.seq)?;
-    let mut reasons = reasons(connection, message, &event, is_direct, only_in.is_some())?;
+    let mut reasons = reasons(
+        connection,
+        message,
+        &event,
+        is_direct,
+        only_in.is_some(),
+        only,
+    )?;
     reasons.remove(&message.author);
     let text = lookup::newest_text(connection, message.room, message.seq)?;
     let text = text.unwrap_or_default();
@@ -248,8 +255,11 @@ fn reasons(
     event: &RoomEvent,
     is_direct: bool,
     thread_only: bool,
+    only: Option<UserId>,
 ) -> rusqlite::Result<BTreeMap<UserId, Reason>> {
     let (room, seq) = (to_sql(message.room.0), to_sql(message.seq.0));
+    let [first, last] = only.map_or([0, i64::MAX], |user| [to_sql(user.0); 2]);
+    let in_room = [room, first, last];
     let mut reasons = BTreeMap::new();
     let mut add = |users: Vec<i64>, reason: Reason| {
         reasons.extend(
@@ -261,8 +271,8 @@ fn reasons(
     let mentioned = "SELECT user FROM mentions WHERE room = ?1 AND seq = ?2";
     let mentioned = users(connection, mentioned, &[room, seq])?;
     if !thread_only {
-        let of_all = "SELECT user FROM notification_settings WHERE room = ?1 AND level = 1";
-        add(users(connection, of_all, &[room])?, Reason::Level);
+        let of_all = "SELECT user FROM notification_settings WHERE room = ?1 AND level = 1 AND user BETWEEN ?2 AND ?3";
+        add(users(connection, of_all, &in_room)?, Reason::Level);
     }
     if let Some(thread) = ThreadId::of_event(event) {
         let followers = thread.followers_behind(connection, message.seq)?;
@@ -285,15 +295,15 @@ fn reasons(
             );
         }
     }
-    let members = "SELECT user FROM members WHERE room = ?1";
+    let members = "SELECT user FROM members WHERE room = ?1 AND user BETWEEN ?2 AND ?3";
     if is_direct {
         if !thread_only {
-            add(users(connection, members, &[room])?, Reason::Direct);
+            add(users(connection, members, &in_room)?, Reason::Direct);
         }
         return Ok(reasons);
     }
     if !thread_only && mentioned.contains(&to_sql(WHOLE_ROOM)) {
-        add(users(connection, members, &[room])?, Reason::Room);
+        add(users(connection, members, &in_room)?, Reason::Room);
     }
     add(mentioned, Reason::Mention);
     Ok(reasons)

@@ -259,11 +259,6 @@ const EXCEPTIONS: &[(&str, &str, &str)] = &[
         "a room has at most PINS_PER_ROOM_MAX",
     ),
     (
-        "FROM rooms r LEFT JOIN members m",
-        "SCAN r",
-        "the list of all rooms",
-    ),
-    (
         "WHERE ?1 = ?1 ORDER BY a.id",
         "SCAN a",
         "the list of all people",

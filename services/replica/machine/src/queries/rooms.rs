@@ -1,5 +1,7 @@
 //! Lists of rooms, and of their members.
 
+use std::collections::BTreeMap;
+
 use proto::v1::{Member, RoomSummary};
 use rusqlite::{Connection, params};
 
@@ -19,31 +21,37 @@ impl Reader {
             let Some(role) = reader_role(connection, user, Read::Own)? else {
                 return Ok(Vec::new());
             };
+            // The ranges skip the keys of private and direct rooms, which begin with `+` and `@`. Blobs sort
+// after all texts.
             let mut statement = connection.prepare_cached(
-                "SELECT r.id, r.name, r.members, m.user IS NOT NULL, r.head, r.kind, r.name_folded,
-                        r.topic, r.archived
-                 FROM rooms r LEFT JOIN members m ON m.room = r.id AND m.user = ?1
-                 WHERE r.kind = 1 AND ?3 OR m.user IS NOT NULL
-                 ORDER BY r.name_folded LIMIT ?2",
+                "SELECT r.id, r.name, r.members, 1, r.head, r.kind, r.name_folded, r.topic, r.archived
+                 FROM members m CROSS JOIN rooms r ON r.id = m.room WHERE m.user = ?1
+                 UNION ALL
+                 SELECT id, name, members, 0, head, kind, name_folded, topic, archived FROM rooms r
+                 WHERE (name_folded BETWEEN '' AND '+' OR name_folded BETWEEN ',' AND '@'
+                        OR name_folded BETWEEN 'A' AND x'') AND kind = 1 AND ?3
+                   AND NOT EXISTS (SELECT 1 FROM members WHERE room = r.id AND user = ?1)
+                 LIMIT ?2",
             )?;
             let limit = limits::ROOMS_LISTED_MAX as i64;
             let mut found = statement.query(params![user, limit, role.is_insider()])?;
-            let mut rooms = Vec::new();
+            let mut rooms = BTreeMap::new();
             while let Some(row) = found.next()? {
-                let kind = row.get(5)?;
-                rooms.push(RoomSummary {
+                let (kind, key): (i64, String) = (row.get(5)?, row.get(6)?);
+let room = RoomSummary {
                     room: from_sql(row.get(0)?),
                     name: row.get(1)?,
                     members: from_sql(row.get(2)?),
                     joined: row.get(3)?,
                     head: from_sql(row.get(4)?),
                     kind: room_kind::to_wire(kind)?.into(),
-                    people: room_kind::people_of(kind, &row.get::<_, String>(6)?)?,
+                    people: room_kind::people_of(kind, &key)?,
                     topic: row.get(7)?,
                     archived: row.get(8)?,
-                });
-            }
-            Ok(rooms)
+};
+rooms.insert(key, room);
+}
+Ok(rooms.into_values().collect())
         })
     }
 

@@ -6,7 +6,7 @@ use rusqlite::Connection;
 use crate::commands::accounts::settings;
 use crate::commands::notifications::room_settings;
 use crate::commands::{cluster_events, read_markers};
-use crate::ids::{RoomId, UserId, from_sql};
+use crate::ids::{RoomId, UserId, from_sql, to_sql};
 use crate::permissions::{Read, reader_role};
 use crate::queries::directory::{PROFILE_COLUMNS, profile_of};
 use crate::queries::reader::{Reader, View};
@@ -30,6 +30,18 @@ fn cluster_room(connection: &Connection) -> rusqlite::Result<JoinedRoom> {
 }
 
 impl Reader {
+    pub(super) fn add_last_times(&mut self, rooms: &mut [JoinedRoom]) -> Result<View<()>, Error> {
+        self.read(|connection| {
+            for room in rooms {
+                let query = "SELECT ts FROM events WHERE room = ?1 AND seq = ?2";
+                room.last_ms = connection
+                    .find_value(query, [room.room, room.head].map(to_sql))?
+                    .map_or(0, from_sql);
+            }
+            Ok(())
+        })
+    }
+
     /// `None` if the account does not exist or is deactivated. The rooms are ordered by id. The last
     /// one is the cluster room, which every user is in.
     pub fn user_state(

@@ -11,6 +11,7 @@ use crate::driver::{CoreRequest, CoreRequestError};
 use crate::errors::RpcError;
 use crate::lifecycle::stage::Member;
 use crate::rpc::admin::changes::not_leader;
+use crate::state::reads::wait_for_slot;
 
 pub(in crate::rpc) async fn answer(
     member: &Member,
@@ -22,6 +23,13 @@ pub(in crate::rpc) async fn answer(
     // A changed password must take effect at once, whatever the caller requests.
     if request.linearizable || matches!(kind, Kind::GetCredentials(_)) {
         min_slot = min_slot.max(read_index(member).await?.0);
+    }
+    if let Kind::GetTeamChanges(request) = kind {
+        wait_for_slot(&member.signals, Slot(min_slot)).await?;
+        let changes = member
+            .tail_hub
+            .team_changes_between(Slot(request.after_slot), Slot(min_slot));
+        return Ok(query_response::Kind::GetTeamChanges(changes));
     }
     let is_search = matches!(kind, Kind::Search(_));
     let work = |reader: &mut Reader| match reader.query(kind) {

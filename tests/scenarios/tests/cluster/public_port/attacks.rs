@@ -228,35 +228,29 @@ async fn attack_slowly(
 
 /// Opens more connections than one address may have, and uses each, so that none counts as silent.
 async fn open_many_connections(environment: &Environment) -> Result<usize> {
-    let (mut open, mut refused) = (Vec::new(), 0);
+    let mut open = Vec::new();
     for _ in 0..2 * CONNECTIONS_PER_ADDRESS {
-        let mut stream = connect_as_attacker(environment.port).await?;
-        let request = b"GET /health/live HTTP/1.1\r\nHost: x\r\n\r\n";
-        let mut text = [0; 12];
-        let answered = match stream.write_all(request).await {
-            Ok(()) => timeout(TIMEOUT, stream.read_exact(&mut text))
-                .await?
-                .is_ok(),
-            Err(_) => false,
-        };
-        if answered {
-            ensure!(&text == b"HTTP/1.1 200");
-            open.push(stream);
-        } else {
-            refused += 1;
-        }
+        open.push(open_idle_connection(environment.port).await?);
     }
-    ensure!(
-        open.len() == CONNECTIONS_PER_ADDRESS,
-        "{} were accepted",
-        open.len()
-    );
-    ensure!(environment.refused("address").await? == refused);
-    // The gateway closes them after the idle timeout.
+    // Each new connection has taken the place of an idle one.
+    for stream in &mut open[..CONNECTIONS_PER_ADDRESS / 2] {
+        read_to_end(stream).await?;
+    }
+    sleep(BYTE_INTERVAL).await;
+    let is_closed = |stream: &&TcpStream| loop {
+        match stream.try_read(&mut [0; 4096]) {
+            Ok(1..) => {}
+            Ok(0) => return true,
+            Err(error) => return error.kind() != std::io::ErrorKind::WouldBlock,
+        }
+    };
+    let closed = open.iter().filter(is_closed).count();
+    ensure!(closed == CONNECTIONS_PER_ADDRESS, "{closed} were closed");
+    // The gateway closes the others after the idle timeout.
     for stream in &mut open {
         read_to_end(stream).await?;
     }
-    Ok(refused)
+    Ok(closed)
 }
 
 /// Continues to send after the refusal, like a browser that has begun an upload. If the gateway
@@ -353,6 +347,12 @@ async fn serves_users_while_slow_and_idle_connections_stay_open() -> Result<()> 
         let refused = environment.refused(reason).await?;
         ensure!(refused == 0, "{refused} connections ended as {reason}");
     }
+    // Without an idle connection to close, the limit rejects a new one.
+    for _ in 2 * SLOW_CLIENTS..CONNECTIONS_PER_ADDRESS {
+        held.push(connect_as_attacker(environment.port).await?);
+    }
+    read_to_end(&mut connect_as_attacker(environment.port).await?).await?;
+    ensure!(environment.refused("address").await? == 1);
     Ok(())
 }
 

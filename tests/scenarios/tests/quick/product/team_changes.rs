@@ -111,3 +111,47 @@ async fn reports_changes_to_those_who_ask_and_may_know() -> Result<()> {
     assert!(frames.is_empty(), "{frames:?}");
     Ok(())
 }
+
+/// The first `changed` frame of a reconnect.
+async fn missed(chat: &Chat, user: &User, since: &Value) -> Result<Value> {
+    let account = Account {
+        user: user.id,
+        token: user.token.clone(),
+    };
+    let mut socket = Socket::open(&chat.gateway.url, &account).await?;
+    let start = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": {}, "changes": true, "changes_since": since});
+    socket.write(start.to_string().into()).await?;
+    Ok(changes_until(&mut socket, |frame| frame["t"] == "changed")
+        .await?
+        .remove(0))
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn sends_a_reconnecting_client_only_what_it_has_missed_and_may_see() -> Result<()> {
+    let chat = Chat::start().await?;
+    let (guest, hidden) = (chat.member("Guest").await?, chat.member("Hidden").await?);
+    hidden
+        .over_socket(json!({"t": "leave", "room": GENERAL}))
+        .await?;
+    chat.change(guest.id, json!({"role": "guest"})).await?;
+    let first = missed(&chat, &chat.owner, &json!(0)).await?;
+    assert_eq!(
+        first["reload"],
+        json!(["people", "groups", "emoji", "settings"])
+    );
+    hidden
+        .expect(204, "PATCH me", json!({"title": "Cook"}))
+        .await?;
+    for (user, title) in [(&chat.owner, json!("Cook")), (&guest, Value::Null)] {
+        let frame = missed(&chat, user, &first["slot"]).await?;
+        assert_eq!(
+            (&frame["people"][0]["title"], &frame["reload"]),
+            (&title, &Value::Null)
+        );
+        assert_eq!(
+            missed(&chat, user, &frame["slot"]).await?["people"],
+            Value::Null
+        );
+    }
+    Ok(())
+}

@@ -187,7 +187,7 @@ impl Monitor {
         };
         let source = StatusSource {
             address: address.to_owned(),
-            channel: channels.unary,
+            channel: channels.status,
             demand: self.pace.watch(),
             updates: self.updates.clone(),
         };

@@ -144,7 +144,9 @@ pub(super) struct TimedStream<S> {
     /// Each byte that arrives postpones `lingering`, but not beyond this time.
     linger_end: Option<Instant>,
     /// Returned when the connection closes, even if it has become a WebSocket.
-    _permit: Permit,
+    permit: Arc<Permit>,
+    /// Whether the connection may be evicted: its last response is written, and no request has begun.
+    is_idle: bool,
 }
 
 impl<S> TimedStream<S> {
@@ -152,7 +154,7 @@ impl<S> TimedStream<S> {
         stream: S,
         phase: Arc<ConnectionPhase>,
         timeouts: Timeouts,
-        permit: Permit,
+        permit: Arc<Permit>,
     ) -> Self {
         Self {
             stream,
@@ -162,7 +164,14 @@ impl<S> TimedStream<S> {
             writing: None,
             lingering: None,
             linger_end: None,
-            _permit: permit,
+            permit,
+            is_idle: false,
+        }
+    }
+
+    fn set_idle(&mut self, is_idle: bool) {
+        if std::mem::replace(&mut self.is_idle, is_idle) != is_idle {
+            self.permit.set_idle(is_idle);
         }
     }
 
@@ -231,6 +240,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for TimedStream<S> {
         let before = buffer.filled().len();
         let read = Pin::new(&mut self.stream).poll_read(context, buffer);
         if buffer.filled().len() > before {
+            self.set_idle(false);
             let mut phase = self.phase.lock();
             if phase.state == Phase::Idle {
                 phase.enter(Phase::Head);
@@ -268,6 +278,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin> AsyncWrite for TimedStream<S> {
 
     fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let flushed = Pin::new(&mut self.stream).poll_flush(context);
+        let is_idle = flushed.is_ready() && self.phase.lock().state == Phase::Idle;
+        self.set_idle(is_idle);
         self.check_stall(flushed, context)
     }
 

@@ -14,7 +14,10 @@ pub(super) fn user_state(
     request: &pb::GetUserStateRequest,
 ) -> Result<pb::GetUserStateResponse, QueryError> {
     let view = reader.user_state(UserId(request.user))?;
-    let state = view.value.ok_or(NotFound("person"))?;
+    let mut state = view.value.ok_or(NotFound("person"))?;
+    if request.with_last_ms {
+        reader.add_last_times(&mut state.rooms)?;
+    }
     Ok(pb::GetUserStateResponse {
         applied: view.applied.0,
         ..state
@@ -35,7 +38,10 @@ pub(super) fn people(
         others.retain(|user| people.iter().all(|person| person.user != *user));
         people.extend(reader.authors(UserId(request.user), &others)?.value);
     }
-    Ok(pb::ListPeopleResponse { people })
+    Ok(pb::ListPeopleResponse {
+        people,
+        has_more: false,
+    })
 }
 
 pub(super) fn credentials(

@@ -83,6 +83,12 @@ fn calls_the_active_members_who_are_online() {
 }
 
 #[test]
+fn notifies_only_online_members_in_a_large_team() {
+    let online: Vec<u64> = (1000..16_000).chain([ANN]).collect();
+    assert_eq!(called(&mut team(), "@here", Some(&online)), [ANN]);
+}
+
+#[test]
 fn calls_the_room_if_presence_is_unknown_or_beyond_a_limit() {
     let mut f = team();
     assert_eq!(called(&mut f, "@here", None), [ROOM]);

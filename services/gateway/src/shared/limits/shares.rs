@@ -3,7 +3,8 @@
 //! A request waits for its user's share first. So one user has at most a share in the common queue, and
 //! cannot delay others by more, however many requests that user sends.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
+use std::hash::Hash;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
@@ -13,11 +14,11 @@ use tokio::time::timeout;
 use frames::ids::UserId;
 
 #[derive(Debug)]
-pub(crate) struct Shares {
+pub(crate) struct Shares<U = UserId> {
     all: Arc<Semaphore>,
     per_user: usize,
     /// Permits and waiting requests keep a user's semaphore alive.
-    users: Mutex<BTreeMap<UserId, Weak<Semaphore>>>,
+    users: Mutex<HashMap<U, Weak<Semaphore>>>,
 }
 
 /// Dropping it frees the place. No semaphore is ever closed, so both parts are present.
@@ -27,7 +28,7 @@ pub(crate) struct Permit {
     _of_user: Option<OwnedSemaphorePermit>,
 }
 
-impl Shares {
+impl<U: Eq + Hash> Shares<U> {
     pub(crate) fn new(total: usize, per_user: usize) -> Self {
         Self {
             all: Arc::new(Semaphore::new(total)),
@@ -36,7 +37,7 @@ impl Shares {
         }
     }
 
-    pub(crate) async fn acquire(&self, user: UserId) -> Permit {
+    pub(crate) async fn acquire(&self, user: U) -> Permit {
         let of_user = self.share_of(user).acquire_owned().await.ok();
         let of_all = Arc::clone(&self.all).acquire_owned().await.ok();
         Permit {
@@ -46,16 +47,16 @@ impl Shares {
     }
 
     /// `None`: no place became free in time.
-    pub(crate) async fn acquire_within(&self, user: UserId, wait: Duration) -> Option<Permit> {
+    pub(crate) async fn acquire_within(&self, user: U, wait: Duration) -> Option<Permit> {
         timeout(wait, self.acquire(user)).await.ok()
     }
 
-    fn share_of(&self, user: UserId) -> Arc<Semaphore> {
+    fn share_of(&self, user: U) -> Arc<Semaphore> {
         let mut users = self.users.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(share) = users.get(&user).and_then(Weak::upgrade) {
             return share;
         }
-        users.retain(|_, share| share.strong_count() > 0);
+        super::prune(&mut users, |share| share.strong_count() > 0);
         let share = Arc::new(Semaphore::new(self.per_user));
         users.insert(user, Arc::downgrade(&share));
         share
@@ -77,7 +78,11 @@ mod tests {
         assert_eq!(granted, [true, true, false, true, false]);
         drop(held);
         assert!(take(4).is_some());
-        assert_eq!(shares.users.lock().unwrap().len(), 1, "idle users are kept");
+        (10..1000).for_each(|user| drop(take(user)));
+        assert!(
+            shares.users.lock().unwrap().len() < 8,
+            "idle users are kept"
+        );
     }
 
     #[test]

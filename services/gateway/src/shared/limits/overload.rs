@@ -1,0 +1,30 @@
+//! The queues that keep a gateway responsive under overload: docs/operate/sizing.md.
+
+use std::ops::Range;
+use std::time::Duration;
+
+/// Sockets in each stage of `Admission`. Their reads are all that a live user's read has to wait for.
+pub(crate) const STAGE_SOCKETS_MAX: usize = 32;
+/// The share of one user.
+pub(crate) const STAGE_SOCKETS_PER_USER_MAX: usize = 8;
+/// For the session lookup of a new socket. With [`START_WAIT`] it is less than the 15 s that the web app allows.
+pub(crate) const LOOKUP_WAIT: Duration = Duration::from_secs(4);
+pub(crate) const START_WAIT: Duration = Duration::from_secs(9);
+/// How long an HTTP request waits for its turn.
+pub(crate) const REQUEST_WAIT: Duration = Duration::from_secs(5);
+/// When a rejected client should retry.
+pub(crate) const OVERLOAD_RETRY_MS: Range<u32> = 1000..4000;
+/// Submitted read markers without an outcome. A message waits behind at most these.
+pub(crate) const MARKERS_IN_FLIGHT_MAX: usize = 256;
+/// The places in the router's queue that read markers leave to other commands.
+pub(crate) const SUBMIT_QUEUE_RESERVE: usize = 256;
+/// With more recipients than this, joins, departures and profile changes wait to share a write.
+pub(crate) const IMMEDIATE_RECIPIENTS_MAX: usize = 200;
+/// How long they wait. Released web apps reload all people if an author stays unknown for a second.
+pub(crate) const COALESCE_DELAY: Duration = Duration::from_millis(500);
+/// A stopping gateway closes its sockets in groups of at least this size, ...
+pub(crate) const HANDOVER_GROUP_MIN: usize = 100;
+/// ... in at most this many groups, ...
+pub(crate) const HANDOVER_GROUPS_MAX: usize = 60;
+/// ... with this pause between them. The whole stop fits into the 10 s that `chatterbox down` allows.
+pub(crate) const HANDOVER_PAUSE: Duration = Duration::from_millis(50);

@@ -1,0 +1,65 @@
+//! The query parameters that search and page a list of people or rooms.
+
+use proto::v1::Selection;
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+use crate::shared::errors::Error;
+use crate::shared::limits::{LIST_IDS_MAX, LIST_PAGE_MAX, SEARCH_CHARS_MAX};
+use frames::ids::Slot;
+
+#[derive(Debug, Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(crate) struct ListQuery {
+    /// A part of the name, ignoring case and accents. The best matches come first.
+    #[schemars(length(max = SEARCH_CHARS_MAX))]
+    q: Option<String>,
+    /// Up to 100 ids, separated by commas.
+    #[schemars(regex(pattern = "^[0-9]{1,15}(,[0-9]{1,15}){0,99}$"))]
+    ids: Option<String>,
+    /// The number of matches to skip.
+    offset: Option<u32>,
+    /// The default is 500 with `q`, `ids` or `offset`, and otherwise the whole list.
+    #[schemars(range(min = 1, max = LIST_PAGE_MAX))]
+    page_size: Option<u32>,
+    /// The highest slot that the client has seen from any gateway: the answer is not older.
+    pub(crate) min_slot: Slot,
+}
+
+impl ListQuery {
+    /// `None`: the whole list.
+    pub(crate) fn selection(&self) -> Result<Option<Selection>, Error> {
+        if let (None, None, None, None) = (&self.q, &self.ids, self.offset, self.page_size) {
+            return Ok(None);
+        }
+        let limit = self.page_size.unwrap_or(LIST_PAGE_MAX);
+        if !(1..=LIST_PAGE_MAX).contains(&limit) {
+            return Err(Error::bad_request(format!(
+                "page_size: use 1 to {LIST_PAGE_MAX}"
+            )));
+        }
+        let text = self.q.clone().unwrap_or_default();
+        if text.chars().count() > SEARCH_CHARS_MAX {
+            return Err(Error::bad_request(format!(
+                "q: use at most {SEARCH_CHARS_MAX} characters"
+            )));
+        }
+        let ids: Option<Vec<u64>> = self
+            .ids
+            .iter()
+            .flat_map(|ids| ids.split(','))
+            .map(proto::names::number)
+            .collect();
+        let ids = ids.filter(|ids| ids.len() <= LIST_IDS_MAX).ok_or_else(|| {
+            Error::bad_request(format!(
+                "ids: give 1 to {LIST_IDS_MAX} numbers, separated by commas"
+            ))
+        })?;
+        Ok(Some(Selection {
+            text,
+            ids,
+            offset: self.offset.unwrap_or(0),
+            limit,
+        }))
+    }
+}

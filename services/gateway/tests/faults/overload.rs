@@ -1,0 +1,80 @@
+//! Busy replicas, and many users behind one IP address.
+
+use std::time::Duration;
+
+use gateway::config::Options;
+use serde_json::json;
+
+use crate::client::{Client, GENERAL, Gateway, cid, start};
+use crate::fake_cluster::{FakeCluster, Held};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn does_not_repeat_a_read_that_a_busy_replica_is_working_on() {
+    let (cluster, gateway) = start().await;
+    let (_, token) = gateway.sign_up("alice").await;
+    cluster.held.send_replace(Held::History);
+    let release = async {
+        cluster.wait_until_held().await;
+        // Longer than `READ_ATTEMPT_TIMEOUT`.
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        cluster.held.send_replace(Held::Nothing);
+    };
+    let ((status, _), ()) =
+        tokio::join!(gateway.get("/api/v1/rooms/1/events", Some(&token)), release);
+    assert_eq!((status, cluster.traffic.borrow().held_answers), (200, 1));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn counts_signed_in_traffic_for_the_account() {
+    let cluster = FakeCluster::start().await;
+    let other = Gateway::start(cluster.options()).await;
+    let gateway = Gateway::start(Options {
+        connections_per_address: 4,
+        requests_per_second_address: 1,
+        ..cluster.options()
+    })
+    .await;
+    let mut office = Vec::new();
+    for number in 0..8 {
+        let (user, token) = other.sign_up(&format!("user{number}")).await;
+        assert_eq!(gateway.get("/api/v1/me", Some(&token)).await.0, 200);
+        let mut client = Client::new(user, token);
+        client.connect(&gateway).await;
+        office.push(client);
+    }
+    for token in [&office[0].token, &"x".repeat(43)] {
+        let mut sent = 0;
+        while gateway.get("/api/v1/me", Some(token)).await.0 != 429 {
+            sent += 1;
+            assert!(sent < 50, "no limit");
+        }
+        assert_eq!(
+            gateway.get("/api/v1/me", Some(&office[1].token)).await.0,
+            200
+        );
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lazy_start_replays_only_the_open_room() {
+    let (cluster, gateway) = start().await;
+    let (user, token) = gateway.sign_up("alice").await;
+    for focus in [Some(GENERAL), None] {
+        let head = cluster.post(user, GENERAL, "old");
+        let mut alice = Client::new(user, token.clone());
+        alice.open(&gateway).await;
+        alice.write(json!({"t": "start", "useq": 0, "min_slot": cluster.slot(), "rooms": {}, "lazy": true, "focus": focus})).await;
+        let ready = alice.wait_for(|frame| frame["t"] == "ready").await;
+        assert!(ready["rooms"][0]["last_ms"].is_u64());
+        let first = alice.wait_for(|frame| frame["room"] == GENERAL).await;
+        match focus {
+            Some(_) => assert_eq!(first["ev"]["seq"], 1),
+            None => assert_eq!(
+                first,
+                json!({"t": "gap", "room": GENERAL, "from": 1, "to": head})
+            ),
+        }
+        alice.send(GENERAL, &cid(), "new").await;
+        alice.wait_for(|frame| frame["ev"]["seq"] == head + 1).await;
+    }
+}
