@@ -157,7 +157,17 @@ tests:
       - {series: 'up{job="membership", instance="m"}', values: "0x121"}
       - {series: 'chatterbox_gateway_refused_total{instance="g2", why="address"}', values: "0+2x121"}
       - {series: 'chatterbox_gateway_refused_total{instance="g2", why="handshake"}', values: "0+9x121"}
+      - {series: 'chatterbox_gateway_overloaded_total{instance="g2", queue="requests"}', values: "0+50x121"}
+      # One reconnect storm is no alert.
+      - {series: 'chatterbox_gateway_overloaded_total{instance="g2", queue="starts"}', values: "0x100 5000x21"}
     alert_rule_test:
+      - eval_time: 9m
+        alertname: ChatterboxOverloaded
+        exp_alerts:
+          - exp_labels: {severity: page, instance: g2, queue: requests}
+            exp_annotations:
+              summary: "g2 is overloaded: its queue of requests is full"
+              runbook: docs/runbooks/cannot-connect.md
       - eval_time: 9m
         alertname: ChatterboxGatewayDown
         exp_alerts:

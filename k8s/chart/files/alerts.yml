@@ -55,6 +55,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses users because of a limit: {{ $labels.why }}"
           runbook: docs/runbooks/cannot-connect.md
+      - alert: ChatterboxOverloaded
+        expr: sum by (instance, queue) (rate(chatterbox_gateway_overloaded_total[1m])) > 1
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} is overloaded: its queue of {{ $labels.queue }} is full"
+          runbook: docs/runbooks/cannot-connect.md
       - alert: ChatterboxMembershipDown
         expr: up{job="membership"} == 0
         for: 5m

@@ -86,6 +86,17 @@ spec:
         labels:
           namespace: chatterbox
           severity: ticket
+      - alert: ChatterboxOverloaded
+        annotations:
+          runbook: docs/runbooks/cannot-connect.md
+          summary: '{{ $labels.instance }} is overloaded: its queue of {{ $labels.queue
+            }} is full'
+        expr: sum by (instance, queue) (rate(chatterbox_gateway_overloaded_total{namespace="chatterbox"}[1m]))
+          > 1
+        for: 5m
+        labels:
+          namespace: chatterbox
+          severity: page
       - alert: ChatterboxMembershipDown
         annotations:
           runbook: docs/runbooks/node-dead.md
