@@ -164,8 +164,9 @@ chaos: ## Break a cluster of its own under load and check it: MODE=local|compose
 		PROFILE='$(PROFILE)' tests/chaos.sh
 
 .PHONY: bench
-bench: ## Compare with ejabberd, etcd and others: SERIES=goals, QUICK=1, PROGRAM=FILE, PUBLISH=1
+bench: ## Compare with ejabberd, etcd and others: SERIES=goals|team, QUICK=1, PROGRAM=FILE, PUBLISH=1
 	@QUICK='$(QUICK)' SERIES='$(SERIES)' SYSTEMS='$(SYSTEMS)' ROUNDS='$(ROUNDS)' OUT='$(OUT)' MESSAGES='$(MESSAGES)' \
+		BASELINE='$(BASELINE)' PEOPLE='$(PEOPLE)' CONNECTED='$(CONNECTED)' STEPS='$(STEPS)' PATIENCE='$(PATIENCE)' CACHE='$(CACHE)' \
 		LOADS='$(LOADS)' WINDOW='$(WINDOW)' PROGRAM='$(PROGRAM)' KEEP='$(KEEP)' PUBLISH='$(PUBLISH)' tests/bench.sh
 
 .PHONY: verify

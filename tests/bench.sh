@@ -5,6 +5,8 @@
 # SERIES=chat,commit   runs only these series (see `load run --help`)
 # SERIES=import        measures imports, without another system
 # MESSAGES=1000,5000   the sizes of these imports
+# SERIES=team          simulates a large organisation; docs/benchmarks.md has its variables, such as
+#                      PEOPLE=1000, STEPS=day,restart and BASELINE=file
 # SYSTEMS=etcd,nats    runs only these systems
 # LOADS=alone,idle     runs only these loads of the chat
 # WINDOW=20            seconds of the load `slow`
@@ -37,15 +39,29 @@ measure_imports() {
         $(print "${MESSAGES:-10000,100000,1000000}" | tr , ' ')
 }
 
+measure_team() {
+    docker/cluster.sh need node npm || exit 1
+    build_program
+    npm_packages tests/browser
+    # A larger young generation saves the generator most of its garbage collections.
+    node --max-semi-space-size=64 tests/team/bench.mjs "$PROGRAM" "$OUT"
+}
+
+# Calls the function $2 if the series $1 is selected, and removes that series from the list.
+run_series() {
+    case ,${SERIES:-}, in
+        ,,) "$2" ;;
+        *,"$1",*)
+            "$2"
+            SERIES=$(print ",$SERIES," | sed "s/,$1,/,/; s/^,//; s/,\$//")
+            [ -n "$SERIES" ] || exit 0
+            ;;
+    esac
+}
+
 # `load` measures all other series.
-case ,${SERIES:-}, in
-    ,,) measure_imports ;;
-    *,import,*)
-        measure_imports
-        SERIES=$(print ",$SERIES," | sed 's/,import,/,/; s/^,//; s/,$//')
-        [ -n "$SERIES" ] || exit 0
-        ;;
-esac
+run_series import measure_imports
+run_series team measure_team
 
 docker/cluster.sh need cargo cc || exit 1
 # The other systems, and protoc, with which etcd's client is generated.

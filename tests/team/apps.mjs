@@ -1,0 +1,198 @@
+// The two versions of the web app: what they load at a start, after a reconnect, and for unknown people.
+// tests/browser/walks/simulated-app.test.mjs compares `CurrentApp` with the real one.
+
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { backoffMs } from "./client.mjs";
+import { User } from "./user.mjs";
+
+const PERSIST = { persists: true };
+const PEOPLE_PAGE = 200;
+const LATEST_EVENTS = 50;
+
+/** The people in a `changed` frame. @param {string} text */
+const idsIn = (text) => Array.from(text.matchAll(/"id":(\d+)/g), (match) => +match[1]);
+/** @type {(text: string) => string[]} */
+const reloadsIn = (text) => JSON.parse(/"reload":(\[.*?\])/.exec(text)?.[1] ?? "[]");
+
+/** Release 07c3d153, which is still open in browsers during an upgrade. It ignores `Retry-After`. */
+export class ReleasedApp extends User {
+  /** The highest id in the loaded list of people, and the highest of an author. */
+  listed = this.organisation.people.at(-1).id;
+  needed = 0;
+
+  async start() {
+    this.isStarting = true;
+    this.get("/cluster");
+    await Promise.race([this.get("/me"), sleep(3_000)]);
+    this.connect();
+    for (const path of ["/people", "/settings", "/emoji", "/groups", "/me/notifications"]) this.get(path);
+  }
+
+  startFields() {
+    return { focus: this.open.id };
+  }
+
+  /** @param {number} attempt */
+  retryPause(attempt) {
+    return backoffMs(attempt);
+  }
+
+  refreshLists() {
+    if (this.isStarting) this.loadSettings();
+    this.isStarting = false;
+    this.loadOwnLists();
+    this.after("lists", 1_000 * (1 + Math.random()), () => {
+      this.loadPeople();
+      this.loadSettings();
+      this.get("/groups");
+      this.get("/emoji", PERSIST);
+    });
+  }
+
+  async loadSettings() {
+    await this.get(`/team?min_slot=${this.slot}`, PERSIST);
+    await this.get("/settings");
+  }
+
+  async loadPeople() {
+    const { needed } = this;
+    if (await this.get(`/people?min_slot=${this.slot}`)) this.listed = Math.max(this.listed, needed);
+  }
+
+  /** @type {User["onEvent"]} */
+  onEvent(room, author, kind) {
+    super.onEvent(room, author, kind);
+    if (author <= this.listed) return;
+    this.needed = Math.max(this.needed, author);
+    this.after("people", 1_000 * (1 + Math.random()), () => this.needed > this.listed && this.loadPeople());
+  }
+
+  /** @param {string} text */
+  onChanged(text) {
+    this.listed = Math.max(this.listed, ...idsIn(text));
+    if (reloadsIn(text).includes("people")) this.loadPeople();
+  }
+
+  watch() {
+    this.send({ t: "watch", people: [...this.shownPeople] });
+  }
+}
+
+/** The web app in this checkout. */
+export class CurrentApp extends User {
+  changesSlot = 0;
+  /** The loaded people beyond the first page; undefined until that page has come. @type {Set<number> | undefined} */
+  known;
+  watched = new Set();
+  outdated = new Set();
+
+  async start() {
+    Object.assign(this, { changesSlot: 0, known: undefined });
+    await this.get("/me", PERSIST);
+    this.connect();
+  }
+
+  /** The tab has shown every second room already. */
+  resume() {
+    super.resume();
+    this.known = new Set([this.person.id]);
+    this.skipsReload = true;
+    for (const room of this.rooms.values()) {
+      if (room !== this.open && (room.id + this.person.id) % 2) room.unloaded = room.last;
+      else for (const id of this.organisation.rooms[room.id].authors) this.known.add(id);
+    }
+  }
+
+  startFields() {
+    this.focus = this.open.id;
+    return { focus: this.focus, lazy: true, changes_since: this.changesSlot };
+  }
+
+  /** @param {number} attempt @param {number} [retryMs] */
+  retryPause(attempt, retryMs) {
+    if (!retryMs) return backoffMs(attempt);
+    const jitter = Math.random();
+    return Math.max(retryMs * (1 + jitter / 2), jitter * Math.min(8_000, 500 * 2 ** attempt));
+  }
+
+  /** @type {User["onReady"]} */
+  onReady(hasMissedUserEvents) {
+    this.watched.clear();
+    super.onReady(hasMissedUserEvents);
+    if (this.skipsReload) for (const id of this.partners) this.known.add(id);
+    this.sendFocus();
+  }
+
+  /** @param {boolean} hasMissedUserEvents */
+  refreshLists(hasMissedUserEvents) {
+    if (hasMissedUserEvents) this.loadOwnLists();
+  }
+
+  /** @param {string} text */
+  onChanged(text) {
+    for (const id of idsIn(text)) this.known?.add(id);
+    if (!this.skipsReload) for (const list of reloadsIn(text)) this.outdated.add(list);
+    this.skipsReload = false;
+    if (this.outdated.size === 0) return;
+    const isSpread = this.known && this.organisation.people.at(-1).id > PEOPLE_PAGE;
+    this.after("lists", isSpread ? 20_000 * Math.random() : 0, () => {
+      for (const list of this.outdated) this.loadList(list);
+      this.outdated.clear();
+    });
+  }
+
+  /** @param {string} list */
+  async loadList(list) {
+    const path = { people: `/people?page_size=${PEOPLE_PAGE}&`, settings: "/team?" }[list] ?? `/${list}?`;
+    await this.get(`${path}min_slot=${this.slot}`, PERSIST);
+    if (list === "settings") await this.get("/settings", PERSIST);
+    if (list !== "people") return;
+    this.known = new Set();
+    this.loadPeople([this.person.id, ...this.shownPeople]);
+  }
+
+  /** @param {number} id */
+  lacks(id) {
+    return id > PEOPLE_PAGE && this.known?.has(id) === false;
+  }
+
+  /** @param {number[]} shown */
+  loadPeople(shown) {
+    const ids = [...new Set(shown)].filter((id) => this.lacks(id)).slice(0, 100);
+    for (const id of ids) this.known.add(id);
+    if (ids.length > 0) this.get(`/people?ids=${ids}&min_slot=${this.slot}`, PERSIST);
+  }
+
+  /** @type {User["onEvent"]} */
+  onEvent(room, author, kind) {
+    if (kind === "joined") return;
+    super.onEvent(room, author, kind);
+    if (kind === "message" && room === this.open && this.lacks(author))
+      this.after(author, Math.random() * Math.min(room.members, 10_000), () => this.loadPeople([author]));
+  }
+
+  /** @param {number} id */
+  async switchTo(id) {
+    super.switchTo(id);
+    this.sendFocus();
+    const room = this.open;
+    if (room.unloaded > 0 && room.last - room.unloaded < LATEST_EVENTS)
+      await this.loadPage(LATEST_EVENTS, PERSIST);
+    this.loadPeople([...this.authors]);
+  }
+
+  sendFocus() {
+    if (!this.isReady || this.focus === this.open.id) return;
+    this.focus = this.open.id;
+    this.send({ t: "focus", room: this.focus });
+  }
+
+  watch() {
+    const shown = this.shownPeople;
+    const add = [...shown].filter((id) => !this.watched.has(id));
+    const remove = [...this.watched].filter((id) => !shown.has(id));
+    this.watched = shown;
+    if (add.length + remove.length > 0) this.send({ t: "watch_changes", add, remove });
+  }
+}
