@@ -125,6 +125,9 @@ test("a room that ends with many events without a row opens at its newest messag
   ben.page.on("request", (request) => request.url().includes("/events?") && pages.push(request.url()));
   await ben.enter("tail");
   await expect(ben.message("The newest one")).toBeInViewport();
-  assert.equal(pages.length, 1, pages.join("\n"));
-  assert.match(pages[0], /before=/);
+  // The newest events, which have no row, and one page before them.
+  assert.deepEqual(
+    pages.map((url) => /before=\d+&limit=(\d+)/.exec(url)?.[1]),
+    ["50", "100"],
+  );
 });

@@ -52,14 +52,18 @@ test("ends a typing notification, and sends none from a private room to non-memb
   await ada.page.locator('[data-testid="choose-person"][data-person="Bob"]').click();
   await bob.enter("plans");
   await ada.page.keyboard.press("Escape");
-  const frames = [];
-  const socket = eve.page.waitForEvent("websocket");
-  await eve.page.reload();
-  (await socket).on("framereceived", ({ payload }) => frames.push(String(payload)));
-  await eve.id("composer").waitFor();
+  // The web app receives `typing` only for its open room. A socket without `focus` receives it for all.
+  await eve.page.evaluate(() => {
+    window.received = [];
+    const socket = new WebSocket(`ws://${location.host}/ws`, "chatterbox.v1.json");
+    socket.onopen = () => socket.send(JSON.stringify({ t: "start", useq: 0, min_slot: 0, rooms: {} }));
+    socket.onmessage = ({ data }) => window.received.push(JSON.parse(data).t);
+  });
+  const frames = () => eve.page.evaluate(() => window.received);
+  await expect.poll(frames).toContain("live");
   await whileTyping(ada, () => typing(bob).filter({ hasText: "Ada is typing…" }).waitFor());
   await typing(bob).waitFor({ state: "detached" });
-  assert.deepEqual(frames.filter((frame) => frame.includes('"typing"')), []);
+  assert.ok(!(await frames()).includes("typing"));
 });
 
 test("shows who is online, and who has gone offline", async () => {

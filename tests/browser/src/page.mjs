@@ -167,6 +167,14 @@ export class Person {
     await this.id(`menu-${action}`).click();
   }
 
+  /** Reloads the web app, and waits for the lists that it loads after connecting. */
+  async restart() {
+    const loaded = ["people", "groups", "emoji", "settings", "later", "me/notifications"].map((list) =>
+      this.page.waitForResponse(new RegExp(`/api/v1/${list}`)).then((response) => response.finished()),
+    );
+    await Promise.all([this.page.reload(), ...loaded]);
+  }
+
   async createRoom(name, { is_private = false } = {}) {
     await this.id("new-room").click();
     await this.id("new-room-name").fill(name);

@@ -76,7 +76,7 @@ export async function upload(options: UploadOptions): Promise<FileId> {
         continue;
       }
       if (!(error instanceof RequestFailed) || !error.temporary) throw error;
-      await pause(clock, backoffMs(failures, random), signal);
+      await pause(clock, backoffMs(failures, random, error.retryMs), signal);
       failures += 1;
     }
   }

@@ -13,7 +13,6 @@ import type {
   ResetPassword,
   SessionEntry,
   SessionsAnswer,
-  SettingsAnswer,
 } from "../generated/api.ts";
 import { get, request, withBody } from "./api.ts";
 
@@ -43,10 +42,6 @@ export async function changePerson(id: number, body: ChangePerson): Promise<void
 
 export async function resetPassword(id: number, body: ResetPassword): Promise<void> {
   await request(`api/v1/people/${id}/password`, withBody("POST", body));
-}
-
-export function settings(): Promise<SettingsAnswer> {
-  return get<SettingsAnswer>("api/v1/settings");
 }
 
 export async function changeSettings(body: ChangeSettings): Promise<void> {

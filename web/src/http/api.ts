@@ -9,9 +9,12 @@ import type {
   MeAnswer,
   MembersAnswer,
   MessagesAnswer,
+  PeopleAnswer,
   Person,
+  PersonEntry,
   RoomsAnswer,
   RoomSummary,
+  SettingsAnswer,
   SignUp,
   SlotAnswer,
   UnreadAnswer,
@@ -23,6 +26,8 @@ export type ReplicaFault = BreakReplica["fault"];
 
 /** Ends requests to a gateway that crashed in the middle of an answer. */
 const ANSWER_MS_MAX = 15_000;
+/** A proxy's maintenance page may name hours, and the gateway may be back much sooner. */
+const RETRY_AFTER_MS_MAX = 300_000;
 
 export async function me(): Promise<Me> {
   return (await get<MeAnswer>("api/v1/me")).user;
@@ -30,6 +35,10 @@ export async function me(): Promise<Me> {
 
 export function cluster(): Promise<Cluster> {
   return get<Cluster>("api/v1/cluster");
+}
+
+export function settings(): Promise<SettingsAnswer> {
+  return get("api/v1/settings");
 }
 
 /** Fault injection: breaks a replica for 8 seconds. */
@@ -55,9 +64,53 @@ export async function rooms(): Promise<RoomSummary[]> {
   return (await get<RoomsAnswer>("api/v1/rooms")).rooms;
 }
 
-export async function members(room: RoomId, min_slot: number): Promise<Person[]> {
-  const path = `api/v1/rooms/${room}/members?min_slot=${min_slot}`;
-  return (await get<MembersAnswer>(path)).members;
+/** Selects a part of a list. An older gateway returns the whole list instead. */
+export interface ListQuery {
+  limit?: number;
+  offset?: number;
+  q?: string;
+  /** At most `IDS_MAX`. */
+  ids?: readonly number[];
+}
+
+export interface ListPage<Item> {
+  items: readonly Item[];
+  hasMore: boolean;
+}
+
+export const IDS_MAX = 100;
+/** A list up to this length is loaded whole, and searched in the browser. */
+export const LIST_PAGE = 200;
+export const SEARCH_PAGE = 50;
+
+export async function findRooms(query: ListQuery): Promise<ListPage<RoomSummary>> {
+  const answer = await list<RoomsAnswer>("api/v1/rooms", 0, query);
+  return { items: answer.rooms, hasMore: answer.has_more === true };
+}
+
+export async function people(min_slot: number, query: ListQuery): Promise<ListPage<PersonEntry>> {
+  const answer = await list<PeopleAnswer>("api/v1/people", min_slot, query);
+  return { items: answer.people, hasMore: answer.has_more === true };
+}
+
+export async function members(room: RoomId, min_slot: number, query: ListQuery): Promise<ListPage<Person>> {
+  const answer = await list<MembersAnswer>(`api/v1/rooms/${room}/members`, min_slot, query);
+  return { items: answer.members, hasMore: answer.has_more === true };
+}
+
+async function list<Answer>(path: string, min_slot: number, { limit, ...query }: ListQuery): Promise<Answer> {
+  try {
+    return await get(`${path}?${parameters({ page_size: limit, ...query, min_slot })}`);
+  } catch (error) {
+    // An older gateway rejects the parameters. During an upgrade it need not be the gateway of the socket.
+    if ((error as RequestFailed).code !== "bad_request") throw error;
+    return get(`${path}?${parameters({ min_slot })}`);
+  }
+}
+
+/** Leaves out zeros and empty texts, which are the defaults. */
+function parameters(values: object): URLSearchParams {
+  return new URLSearchParams(Object.entries(values).filter(([, value]) => value));
 }
 
 export const history: History = {
@@ -148,12 +201,19 @@ async function send<Answer>(path: string, init: RequestInit): Promise<Answer> {
   }
   const answer = parse(text) as (Answer & Partial<ErrorAnswer>) | undefined;
   // A successful response may have a text named `error`, such as the reason why a test mail failed.
-  if (typeof answer?.error === "object") {
-    throw new RequestFailed(answer.error.code, answer.error.message, answer.error.temporary);
-  }
-  if (!response.ok)
-    throw new RequestFailed("internal", `status ${response.status}`, response.status >= 500);
+  if (typeof answer?.error === "object") throw failureOf(response, answer.error);
+  if (!response.ok) throw failureOf(response);
   return answer as Answer;
+}
+
+/** `error` is missing if a proxy has answered. */
+export function failureOf({ status, headers }: Response, error?: ErrorAnswer["error"]): RequestFailed {
+  const header = headers.get("Retry-After") ?? "";
+  const headerMs = /^\d+$/.test(header) ? Number(header) * 1_000 : Date.parse(header) - Date.now();
+  const retryMs = error?.retry_ms ?? (headerMs > 0 ? Math.min(headerMs, RETRY_AFTER_MS_MAX) : undefined);
+  if (error !== undefined) return new RequestFailed(error.code, error.message, error.temporary, retryMs);
+  if (status === 429) return new RequestFailed("rate_limited", "status 429", true, retryMs);
+  return new RequestFailed("internal", `status ${status}`, status >= 500, retryMs);
 }
 
 function parse(text: string): unknown {

@@ -2,6 +2,7 @@
 
 import type { ErrorAnswer, FileId } from "../generated/api.ts";
 import { RequestFailed } from "../sync/history.ts";
+import { failureOf } from "./api.ts";
 
 /** For a part of some megabytes on a slow line. */
 const ANSWER_MS_MAX = 120_000;
@@ -73,14 +74,11 @@ async function request(path: string, init: TusRequest): Promise<Response> {
   if (answer.ok) return answer;
   if (answer.status === 409) throw new OtherOffset();
   const failed = (await answer.json().catch(() => undefined)) as Partial<ErrorAnswer> | undefined;
-  if (failed?.error !== undefined) {
-    const { code, message, temporary } = failed.error;
-    throw new RequestFailed(code, message, temporary);
-  }
+  if (failed?.error !== undefined) throw failureOf(answer, failed.error);
   if (answer.status === 413) throw new PartTooLarge();
   // The answer to HEAD has no body.
   if (answer.status === 404) throw new RequestFailed("not_found", "the upload has expired", false);
-  throw new RequestFailed("internal", `status ${answer.status}`, answer.status >= 500);
+  throw failureOf(answer);
 }
 
 async function answerInTime(path: string, init: TusRequest): Promise<Response> {

@@ -8,7 +8,7 @@ import { type Audience, reachable } from "./unreached.ts";
 
 interface Offer extends Pick<Audience, "writer" | "people" | "groups" | "isDirect"> {
   members: readonly Person[];
-  /** False while `members` has only the authors of the loaded messages. */
+  /** False while `members` has only the authors of the loaded messages, or a part of a large room. */
   hasAllMembers: boolean;
   /** Of the loaded messages, the latest first. */
   authors: readonly UserId[];

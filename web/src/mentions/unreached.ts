@@ -117,8 +117,15 @@ export function reachable(
   return users.filter((id) => id !== writer && people.get(id)?.active !== false);
 }
 
+/** The people whom a text mentions by name or through a group. */
+export function peopleNamedIn(body: string, known: Pick<Audience, "names" | "groups">): UserId[] {
+  return callsIn(body, known).flatMap((call) =>
+    "user" in call ? [call.user] : "group" in call ? call.group.members : [],
+  );
+}
+
 /** Each once. */
-function callsIn(body: string, { names, groups }: Audience): Call[] {
+function callsIn(body: string, { names, groups }: Pick<Audience, "names" | "groups">): Call[] {
   const calls = calledIn(body, names).flatMap((part): Call[] => {
     if (part.kind !== "person") return [];
     const { text, user } = part;

@@ -4,9 +4,8 @@ import { signal } from "@preact/signals";
 
 import type { NotificationPreferences } from "../generated/api.ts";
 import { notifications } from "../http/notifications.ts";
+import { Loader } from "../store/loader.ts";
 import type { Workspace } from "../store/workspace.ts";
-
-const RETRY_MS = 5_000;
 
 /** Undefined until they are loaded. */
 export const preferences = signal<NotificationPreferences | undefined>(undefined);
@@ -20,26 +19,26 @@ export async function currentPreferences(): Promise<NotificationPreferences> {
   return preferences.peek() ?? { ...none, keywords: [], hide_text: false };
 }
 
-export function followPreferences({ engine }: Workspace, until: AbortSignal): void {
-  let retry: number | undefined;
-  const load = () => {
-    clearTimeout(retry);
+export function followPreferences({ engine, retries }: Workspace, until: AbortSignal): void {
+  const loader = new Loader(retries, () => {
     // One after the other, so that an older response cannot replace a newer one.
-    loading = loading.then(async () => {
-      const response = await notifications().catch(() => undefined);
-      if (until.aborted) return;
-      if (response !== undefined) preferences.value = response.preferences;
-      else if (engine.status.kind === "ready") retry = window.setTimeout(load, RETRY_MS);
+    const request = loading.then(async () => {
+      const response = await notifications();
+      if (!until.aborted) preferences.value = response.preferences;
     });
-  };
-  load();
-  // The gateway does not repeat a user event that was lost with a connection.
+    loading = request.catch(() => {});
+    return request;
+  });
+  if (engine.status.kind === "ready") void loader.load();
   const stop = engine.watchUser((frame) => {
-    if (frame.t !== "uev" || frame.preferences) load();
+    // The gateway does not repeat a user event that was lost with a connection.
+    const isOutdated =
+      frame.t === "uev" ? frame.preferences : engine.hasMissedUserEvents || !preferences.peek();
+    if (isOutdated) void loader.load();
   });
   until.addEventListener("abort", () => {
     stop();
-    clearTimeout(retry);
+    loader.stop();
     preferences.value = undefined;
   });
 }

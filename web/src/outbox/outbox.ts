@@ -185,7 +185,7 @@ export class Outbox {
     const { clock, random } = this.options;
     entry.in_flight = false;
     if (entry.progress === "proposed") entry.progress = "queued";
-    entry.not_before_ms = clock.now() + (retry_ms ?? backoffMs(entry.attempt, random));
+    entry.not_before_ms = clock.now() + backoffMs(entry.attempt, random, retry_ms);
     entry.attempt += 1;
     this.options.changed();
     this.pump();

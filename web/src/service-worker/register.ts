@@ -11,10 +11,14 @@ interface TrustedTypes {
   ): { createScriptURL(url: string): string };
 }
 
+/** The browser allows the policy below to be created only once. */
+let isRegistered = false;
+
 export function registerServiceWorker(): void {
   const container: ServiceWorkerContainer | undefined = navigator.serviceWorker;
   // The development server has no worker.
-  if (container === undefined || !import.meta.env.PROD) return;
+  if (container === undefined || !import.meta.env.PROD || isRegistered) return;
+  isRegistered = true;
   void container.register(workerAddress()).catch(() => {
     // Private windows may refuse a worker; the page works without one.
   });

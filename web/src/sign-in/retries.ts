@@ -3,7 +3,8 @@
 // Tests: test/sign-in/retries.test.ts
 
 import type { Clock } from "../clock/clock.ts";
-import { RequestFailed } from "../sync/history.ts";
+import { backoffMs } from "../socket/backoff.ts";
+import { RequestFailed, retryMsOf } from "../sync/history.ts";
 
 const PAUSES_MS = [250, 1_000, 2_000];
 
@@ -13,8 +14,9 @@ export async function withRetries<Answer>(clock: Clock, send: () => Promise<Answ
       return await send();
     } catch (error) {
       if (!isUnanswered(error)) throw error;
+      const delay = backoffMs(0, Math.random, Math.max(pause_ms, retryMsOf(error) ?? 0));
+      await new Promise<void>((resolve) => clock.after(delay, resolve));
     }
-    await new Promise<void>((resolve) => clock.after(pause_ms, resolve));
   }
   return send();
 }
@@ -22,5 +24,5 @@ export async function withRetries<Answer>(clock: Clock, send: () => Promise<Answ
 /** The other temporary errors, such as a rate limit, would get worse by a retry. */
 function isUnanswered(error: unknown): boolean {
   if (!(error instanceof RequestFailed && error.temporary)) return false;
-  return error.code === "internal" || error.code === "behind" || error.code === "no_quorum";
+  return ["internal", "behind", "no_quorum", "overloaded"].includes(error.code);
 }

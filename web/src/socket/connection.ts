@@ -19,7 +19,7 @@ import type { OpenTransport, Transport } from "./transport.ts";
 /** Without a frame for this long the connection is dead, even if the socket still looks open. */
 export const SILENCE_MS_MAX = 35_000;
 
-/** From opening the socket to `ready`. The gateway may wait 2 s for `min_slot`. */
+/** From opening the socket to `ready`. The gateway may queue it for 10 s, and wait 2 s for `min_slot`. */
 export const HANDSHAKE_MS_MAX = 15_000;
 
 /** How long the old socket may take to answer a ping after a wake-up. */
@@ -42,7 +42,7 @@ export type Start = Extract<ClientFrame, { t: "start" }>;
 export type ConnectionStatus =
   | { kind: "stopped"; code: number; reason: string }
   /** `is_refused`: the last socket did not open, and the browser does not say why. */
-  | { kind: "waiting"; is_refused?: boolean }
+  | { kind: "waiting"; is_refused?: boolean; isOverloaded?: boolean }
   | { kind: "connecting" }
   | { kind: "ready" };
 
@@ -58,6 +58,8 @@ export interface ConnectionOptions {
 
 export class Connection {
   status: ConnectionStatus = { kind: "waiting" };
+  /** A gateway has answered the latest attempt with `hello`, but not with `ready`. */
+  isGreeted = false;
 
   private readonly options: ConnectionOptions;
   private transport: Transport | undefined;
@@ -70,6 +72,8 @@ export class Connection {
   private ping_number = 0;
   /** After a `bye`: when the gateway wants the client to reconnect. */
   private reconnect_at_ms: number | undefined;
+  /** Why the gateway has rejected this attempt. */
+  private rejection: Extract<ServerFrame, { t: "err" }> | undefined;
   private cancelRetry: Cancel | undefined;
   private cancelHeartbeat: Cancel | undefined;
   private cancelDeadline: Cancel | undefined;
@@ -120,6 +124,8 @@ export class Connection {
   private connect(): void {
     this.cancelRetry?.();
     this.reconnect_at_ms = undefined;
+    this.rejection = undefined;
+    this.isGreeted = false;
     this.heartbeat_ms = HEARTBEAT_MS;
     this.silent_since_ms = this.options.clock.now();
     // Late events of an older transport are ignored: each one compares itself with the current one.
@@ -155,12 +161,15 @@ export class Connection {
       return;
     }
     if (frame.t === "hello") {
+      this.isGreeted = true;
       this.answerHello(frame);
       return;
     }
+    if (frame.t === "err" && this.isGreeted) this.rejection = frame;
     if (frame.t === "bye") this.reconnectAfter(frame.after_ms);
     if (frame.t === "ready") {
       this.attempt = 0;
+      this.isGreeted = false;
       this.cancelDeadline?.();
       this.options.received(frame);
       // The receiver stops the connection if the frame is for another user.
@@ -256,11 +265,13 @@ export class Connection {
   private retry(is_refused = false): void {
     const { clock, random } = this.options;
     const announced_ms = Math.max(0, (this.reconnect_at_ms ?? 0) - clock.now());
-    const delay_ms = announced_ms > 0 ? announced_ms : backoffMs(this.attempt, random);
+    const isDrained = announced_ms > 0 && this.rejection === undefined;
+    const delay_ms = Math.max(announced_ms, isDrained ? 0 : backoffMs(this.attempt, random, this.rejection?.retry_ms));
+    const isOverloaded = this.rejection?.code === "overloaded";
     this.attempt += 1;
     this.cancelRetry?.();
     this.cancelRetry = clock.after(delay_ms, () => this.connect());
-    this.setStatus(is_refused ? { kind: "waiting", is_refused } : { kind: "waiting" });
+    this.setStatus({ kind: "waiting", ...(is_refused && { is_refused }), ...(isOverloaded && { isOverloaded }) });
   }
 
   private setStatus(status: ConnectionStatus): void {

@@ -35,12 +35,11 @@ export class Activity {
       this.typing.close();
       this.presence.close();
     });
-    this.connected();
   }
 
-  connected(): void {
+  connected(isIncremental: boolean): void {
     this.typing.connected();
-    this.presence.connected();
+    this.presence.connected(isIncremental);
   }
 
   /** A component that calls this is rendered again when the result changes. */

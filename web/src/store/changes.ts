@@ -1,21 +1,29 @@
 // Tells the parts of the page that a list of the whole team has changed on the server
 // (docs/protocol.md, section 2.10).
 
+import { Loader } from "./loader.ts";
 import type { Workspace } from "./workspace.ts";
 
-export type ListKind = "people" | "groups" | "emoji" | "settings";
+/** `workspace.directory` keeps the people up to date itself. */
+export type ListKind = "groups" | "emoji" | "settings";
+
+/** Calls `listener` when the list may have changed, until the returned function is called. */
+export function onListChanged(workspace: Workspace, kind: ListKind, listener: () => void): () => void {
+  return workspace.directory.onChange((kinds) => {
+    if (kinds.includes(kind)) listener();
+  });
+}
 
 /**
- * Calls `listener` when the list has changed, until the returned function is called. `slot` is the
- * `min_slot` for loading it. Changes are not replayed, so the listener is also called soon after
- * each connect. `workspace.people` keeps itself up to date.
+ * Loads a list with retries, and again after each change, until the returned function is called. The first
+ * load waits for the socket, because a change between an earlier load and the connect would be missed.
  */
-export function onListChanged(
-  workspace: Workspace,
-  kind: ListKind,
-  listener: (slot?: number) => void,
-): () => void {
-  return workspace.directory.onChange((kinds) => {
-    if (kinds?.includes(kind) ?? true) listener(workspace.engine.seen_slot);
-  });
+export function followList(workspace: Workspace, kind: ListKind, load: () => Promise<void>): () => void {
+  const loader = new Loader(workspace.retries, load);
+  const stop = onListChanged(workspace, kind, () => void loader.load());
+  if (workspace.directory.hasStarted) void loader.load();
+  return () => {
+    stop();
+    loader.stop();
+  };
 }

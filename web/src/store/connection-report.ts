@@ -12,8 +12,8 @@ import type { ConnectionStatus } from "../socket/connection.ts";
 export const RECONNECTING_AFTER_MS = 2_000;
 /** A page whose first connection has failed this often has a problem, and is not merely loading. */
 export const FIRST_FAILURES_MAX = 3;
-/** A gateway that hangs makes no attempt fail for a long time. */
-export const LOADING_SHOWN_MS = 8_000;
+/** A gateway that hangs makes no attempt fail for a long time. A busy one answers within 10 s. */
+export const LOADING_SHOWN_MS = 11_000;
 export const RECOVERED_SHOWN_MS = 6_000;
 
 export type Banner =
@@ -52,6 +52,8 @@ export class ConnectionReport {
   private readonly blocked = signal<"unknown" | "answered" | "refused" | "proven">("unknown");
   /** The attempts that the first connection has left; none after it. */
   private readonly first_attempts = signal(FIRST_FAILURES_MAX);
+  /** The first connection waits for its turn at a busy gateway, which is no problem to report. */
+  private readonly isQueued = signal(false);
   private last_problem: Banner["kind"] | undefined;
   private was_ready = false;
   private cancelInterrupted: Cancel | undefined;
@@ -93,7 +95,10 @@ export class ConnectionReport {
     else if (status.kind === "waiting" && !status.is_refused) this.blocked.value = "unknown";
     else if (status.kind === "waiting" && this.blocked.value === "answered")
       this.blocked.value = "refused";
-    if (status.kind === "waiting") this.first_attempts.value -= 1;
+    if (status.kind === "waiting") {
+      this.isQueued.value = status.isOverloaded === true && !this.was_ready;
+      this.first_attempts.value -= 1;
+    }
     if (status.kind !== "ready") {
       this.cancelInterrupted ??= this.options.clock.after(RECONNECTING_AFTER_MS, () => {
         this.is_interrupted.value = true;
@@ -106,6 +111,7 @@ export class ConnectionReport {
     // Later, `caughtUp` ends the interruption.
     if (!this.was_ready) this.is_interrupted.value = false;
     this.was_ready = true;
+    this.isQueued.value = false;
     this.first_attempts.value = 0;
   }
 
@@ -140,7 +146,7 @@ export class ConnectionReport {
     if (this.is_interrupted.value) {
       if (this.is_offline.value && status.kind !== "ready") return { kind: "offline" };
       if (this.blocked.value === "proven") return { kind: "blocked" };
-      return { kind: this.first_attempts.value > 0 ? "loading" : "reconnecting" };
+      return { kind: this.first_attempts.value > 0 || this.isQueued.value ? "loading" : "reconnecting" };
     }
     const cluster = this.options.cluster.value;
     const waiting = unsent(this.options.outbox.value).length;

@@ -4,45 +4,35 @@ import { effect, untracked } from "@preact/signals";
 
 import { customEmoji } from "../emoji/custom.ts";
 import { emoji } from "../http/pictures.ts";
-import { backoffMs } from "../socket/backoff.ts";
-import { RequestFailed } from "../sync/history.ts";
-import { onListChanged } from "./changes.ts";
+import { followList } from "./changes.ts";
 import { session } from "./session.ts";
 import type { Workspace } from "./workspace.ts";
 
-/** Only the answer to the latest request counts. */
-let latest = 0;
+/** Requests are numbered, so that a slow answer replaces no later one, nor that of another account. */
+let requested = 0;
+let shown = 0;
 
 export function followEmoji(): void {
   effect(() => {
     const current = session.value;
     if (current.kind !== "signed-in") return;
     const { workspace } = current;
-    const stop = onListChanged(workspace, "emoji", (slot) => void loadEmoji(workspace, slot));
-    untracked(() => void loadEmoji(workspace));
+    const stop = untracked(() => followList(workspace, "emoji", () => loadEmoji(workspace)));
     return () => {
       stop();
-      latest += 1;
+      shown = requested;
       customEmoji.value = new Map();
     };
   });
 }
 
-/** Never rejects: the old list stays until a request succeeds. */
-export async function loadEmoji(workspace: Workspace, slot = workspace.engine.seen_slot): Promise<void> {
-  const own = ++latest;
-  for (let attempt = 0; own === latest; attempt += 1) {
-    try {
-      const entries = await emoji(slot);
-      // A new map would render every message with a colon again, after each connect.
-      const isSame = JSON.stringify(entries) === JSON.stringify([...customEmoji.peek().values()]);
-      if (own === latest && !isSame) customEmoji.value = new Map(entries.map((one) => [one.name, one]));
-      return;
-    } catch (error) {
-      // Without a connection, the next connect loads the list.
-      const isConnected = workspace.status.peek().kind === "ready";
-      if (!(error instanceof RequestFailed && error.temporary && isConnected)) return;
-      await new Promise((resolve) => setTimeout(resolve, backoffMs(attempt, Math.random)));
-    }
-  }
+/** Rejects with `RequestFailed`; the old list then stays. */
+export async function loadEmoji(workspace: Workspace): Promise<void> {
+  const request = ++requested;
+  const entries = await emoji(workspace.engine.seen_slot);
+  if (request <= shown) return;
+  shown = request;
+  // A new map would render every message with a colon again.
+  const isSame = JSON.stringify(entries) === JSON.stringify([...customEmoji.peek().values()]);
+  if (!isSame) customEmoji.value = new Map(entries.map((one) => [one.name, one]));
 }

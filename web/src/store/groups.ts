@@ -2,7 +2,7 @@
 
 import type { GroupsAnswer } from "../generated/api.ts";
 import { get } from "../http/api.ts";
-import { onListChanged } from "./changes.ts";
+import { followList } from "./changes.ts";
 import { groups } from "./names.ts";
 import type { Workspace } from "./workspace.ts";
 
@@ -21,10 +21,7 @@ export async function loadGroups({ engine }: Workspace): Promise<void> {
 
 /** Keeps `groups` up to date until the returned function is called. */
 export function followGroups(workspace: Workspace): () => void {
-  // The next connect loads them again.
-  const load = () => void loadGroups(workspace).catch(() => {});
-  const stop = onListChanged(workspace, "groups", load);
-  load();
+  const stop = followList(workspace, "groups", () => loadGroups(workspace));
   return () => {
     stop();
     shown = requested;

@@ -1,13 +1,14 @@
 // The user's saved messages, reminders and scheduled messages, kept in step with the server. Loaded on
 // demand.
 
-import { batch, computed, effect, type ReadonlySignal, signal, untracked } from "@preact/signals";
+import { batch, computed, type ReadonlySignal, signal, untracked } from "@preact/signals";
 
 import type { LaterAnswer, MessageReference } from "../generated/api.ts";
 import { lists } from "../http/later.ts";
 import { backoffMs } from "../socket/backoff.ts";
 import { changesOf, isExpired } from "../sync/current-message.ts";
 import type { RoomId, Seq } from "../sync/event.ts";
+import { retryMsOf } from "../sync/history.ts";
 import type { Workspace } from "./workspace.ts";
 
 export function laterOf(workspace: Workspace): Later {
@@ -52,8 +53,11 @@ export class Later {
     const connectedRooms = computed(() =>
       workspace.status.value.kind === "ready" ? workspace.rooms.value.map(({ id }) => id).join() : undefined,
     );
-    effect(() => {
-      if (connectedRooms.value !== undefined) untracked(() => void this.reload());
+    let readFor: string | undefined;
+    connectedRooms.subscribe((rooms) => {
+      if (rooms === undefined) return;
+      if (rooms !== readFor || workspace.engine.hasMissedUserEvents || this.failures > 0) void this.reload();
+      readFor = rooms;
     });
   }
 
@@ -100,7 +104,7 @@ export class Later {
       this.error.value = error;
       this.failures += 1;
       const again = () => workspace.status.peek().kind === "ready" && void this.reload();
-      this.retry = setTimeout(again, backoffMs(this.failures, Math.random));
+      this.retry = setTimeout(again, backoffMs(this.failures, Math.random, retryMsOf(error)));
     }
   }
 }

@@ -42,7 +42,7 @@ export class LoadedCopy<Value> {
         this.copy.value = await this.load();
       } catch (error) {
         if (!(error instanceof RequestFailed && error.temporary)) break;
-        const delay = backoffMs(attempt++, Math.random);
+        const delay = backoffMs(attempt++, Math.random, error.retryMs);
         await new Promise<void>((resolve) => this.clock.after(delay, resolve));
       }
     }

@@ -7,6 +7,7 @@ import { browserClock } from "../clock/clock.ts";
 import {
   type Audience,
   outlastsEdit,
+  peopleNamedIn,
   type Unreached,
   unreachedByEdit,
   unreachedByMessage,
@@ -15,9 +16,10 @@ import {
 import { backoffMs } from "../socket/backoff.ts";
 import type { MessageEvent, RoomId, Seq } from "../sync/event.ts";
 import { RequestFailed } from "../sync/history.ts";
+import { findNames, mentionTexts } from "./find-names.ts";
 import { loadGroups } from "./groups.ts";
 import { groups, names } from "./names.ts";
-import { membersOf } from "./room-members.ts";
+import { membersWith } from "./room-members.ts";
 import type { Workspace } from "./workspace.ts";
 
 export interface MentionNotice {
@@ -46,7 +48,7 @@ export function checkMessage(
   room: RoomId,
   message: MessageEvent,
 ): Promise<MentionNotice[]> {
-  return check(workspace, room, message, (audience) => unreachedByMessage(message, audience));
+  return check(workspace, room, message, message.body, (audience) => unreachedByMessage(message, audience));
 }
 
 /** `before`: the message as it was before the edit. */
@@ -59,7 +61,7 @@ export async function checkEdit(
 ): Promise<void> {
   const isAbout = (notice: MentionNotice) => notice.room === room && notice.message.seq === message.seq;
   if (!body.includes("@")) return dismissNotices(isAbout);
-  await check(workspace, room, message, (audience) => {
+  await check(workspace, room, message, body, (audience) => {
     dismissNotices((notice) => isAbout(notice) && !outlastsEdit(notice.unreached, body, audience));
     return unreachedByEdit(before, body, audience);
   });
@@ -69,17 +71,22 @@ async function check(
   workspace: Workspace,
   id: RoomId,
   message: MessageEvent,
+  body: string,
   find: (audience: Audience) => Unreached[],
 ) {
   // A message of the outbox may be committed before the page has these lists.
-  if (workspace.people.peek().length === 0) await workspace.loadPeople();
+  if (!workspace.directory.isLoaded) await workspace.loadPeople();
   if (groups.peek() === undefined) await loadGroups(workspace).catch(() => {});
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     const room = workspace.room(id);
     if (room === undefined) break;
     try {
       const since = room.log.last;
-      const members = new Set((await membersOf(workspace, room)).map((member) => member.id));
+      await findNames(workspace.directory, mentionTexts(body));
+      const named = peopleNamedIn(body, { names: names.peek(), groups: groups.peek() ?? [] });
+      const members = await membersWith(workspace, room, [...named, ...(message.mentions ?? [])]);
+      // Only the directory says who is deactivated.
+      await workspace.directory.require([...named, ...members]);
       if (workspace.engine.status.kind === "stopped") break;
       const notices = find({
         writer: workspace.user.id,
@@ -98,7 +105,8 @@ async function check(
       return notices;
     } catch (error) {
       if (!(error instanceof RequestFailed && error.temporary)) break;
-      await new Promise<void>((resolve) => browserClock.after(backoffMs(attempt, Math.random), resolve));
+      const delay = backoffMs(attempt, Math.random, error.retryMs);
+      await new Promise<void>((resolve) => browserClock.after(delay, resolve));
     }
   }
   return [];

@@ -4,6 +4,7 @@ import { batch, signal } from "@preact/signals";
 
 import type { Cancel, Clock, Random } from "../clock/clock.ts";
 import { backoffMs } from "../socket/backoff.ts";
+import { retryMsOf } from "../sync/history.ts";
 
 /** After a reload, for each of its requests: a busy chat must not make a long list ask more often. */
 export const PAUSE_PER_REQUEST_MS = 500;
@@ -86,6 +87,7 @@ export class PagedList<Item, Cursor> {
     const { clock, random } = this.options;
     this.isOutdated = false;
     this.requests = 0;
+    let backoff = 0;
     try {
       let shown = await this.withNextPage(undefined);
       let pages = 1;
@@ -96,12 +98,12 @@ export class PagedList<Item, Cursor> {
       // The list may have become shorter while the user asked for more.
       this.wantsMore &&= shown.next !== undefined;
       this.show(shown);
-    } catch {
+    } catch (error) {
       // The rows stay as they are until an attempt succeeds.
       this.isOutdated = true;
       this.failures += 1;
+      backoff = backoffMs(this.failures, random, retryMsOf(error));
     }
-    const backoff = this.failures > 0 ? backoffMs(this.failures, random) : 0;
     this.cancelPause = clock.after(this.requests * PAUSE_PER_REQUEST_MS + backoff, () => {
       this.cancelPause = undefined;
       void this.work();

@@ -9,11 +9,13 @@ import { browserRandomBytes, makeCid } from "../outbox/cid.ts";
 import { browserTabs } from "../outbox/tabs.ts";
 import { backoffMs } from "../socket/backoff.ts";
 import type { RoomEvent } from "../sync/event.ts";
-import { RequestFailed } from "../sync/history.ts";
+import { FIRST_ROOM } from "../sync/first-room.ts";
+import { RequestFailed, retryMsOf } from "../sync/history.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
+import { FIRST_FAILURES_MAX } from "./connection-report.ts";
 import { cachedUser, cacheUser, clearCachedUser } from "./offline-cache.ts";
 import { showFromSidebar } from "./open-list.ts";
-import { invitation, passwordLink } from "./route.ts";
+import { invitation, openRoom, passwordLink } from "./route.ts";
 import { storedName } from "./stored-name.ts";
 import { Workspace } from "./workspace.ts";
 
@@ -72,7 +74,6 @@ export function startSession(): void {
 /** Tries until a gateway answers. `has_expired`: a session has just ended. */
 export async function loadSession(has_expired = false): Promise<void> {
   session.value = { kind: "loading", unreachable: false };
-  void loadCluster();
   for (let attempt = 0; !passwordLink.peek(); attempt += 1) {
     try {
       const user = await loadUser();
@@ -91,23 +92,16 @@ export async function loadSession(has_expired = false): Promise<void> {
         openWorkspace(createWorkspace(cached), "offline");
         return;
       }
-      session.value = { kind: "loading", unreachable: true };
-      await sleep(backoffMs(attempt, Math.random));
+      const isBusy = error instanceof RequestFailed && ["overloaded", "rate_limited"].includes(error.code);
+      session.value = { kind: "loading", unreachable: !isBusy && attempt + 1 >= FIRST_FAILURES_MAX };
+      await sleep(backoffMs(attempt, Math.random, retryMsOf(error)));
     }
-  }
-}
-
-export async function loadCluster(): Promise<void> {
-  try {
-    clusterBeforeSignIn.value = await api.cluster();
-  } catch {
-    // The old value stays; the sign-in screen loads it regularly.
   }
 }
 
 export async function loadSettings(): Promise<void> {
   try {
-    settings.value = await api.get<SettingsAnswer>("api/v1/settings");
+    settings.value = await api.settings();
   } catch {
     // The old value stays.
   }
@@ -137,7 +131,6 @@ export async function signOut(workspace: Workspace, end?: () => Promise<void>): 
   // The next user of this device may not be in the open room.
   showFromSidebar(undefined);
   session.value = { kind: "signed-out", has_expired: false };
-  void loadCluster();
 }
 
 export function createWorkspace(user: Me): Workspace {
@@ -161,7 +154,8 @@ export function createWorkspace(user: Me): Workspace {
 export function openWorkspace(workspace: Workspace, how: "online" | "offline" = "online"): void {
   cacheUser(workspace.user);
   session.value = { kind: "signed-in", workspace };
-  void loadSettings();
+  // The room that will most likely be opened. Its messages then come without a further round trip.
+  workspace.engine.setFocus(openRoom.peek() ?? workspace.storage.lastRoom ?? FIRST_ROOM);
   if (how === "online") workspace.start();
   else workspace.startOffline();
 }

@@ -3,11 +3,10 @@
 import { effect, signal, untracked } from "@preact/signals";
 
 import type { ChangeTeam, TeamAnswer } from "../generated/api.ts";
+import * as api from "../http/api.ts";
 import * as http from "../http/team.ts";
-import { backoffMs } from "../socket/backoff.ts";
-import { RequestFailed } from "../sync/history.ts";
-import { onListChanged } from "./changes.ts";
-import { loadSettings, newCid, session } from "./session.ts";
+import { followList } from "./changes.ts";
+import { newCid, session, settings } from "./session.ts";
 import type { Workspace } from "./workspace.ts";
 
 /** Undefined until a gateway that has these settings has answered. */
@@ -17,9 +16,9 @@ export const teamSettings = signal<TeamAnswer | undefined>(undefined);
 let loads = 0;
 
 /** Rejects with `RequestFailed`. */
-export async function loadTeam(workspace: Workspace, slot = 0): Promise<void> {
+export async function loadTeam(workspace: Workspace): Promise<void> {
   const load = ++loads;
-  const answer = await http.team(Math.max(slot, workspace.engine.seen_slot));
+  const answer = await http.team(workspace.engine.seen_slot);
   if (load === loads) teamSettings.value = answer;
 }
 
@@ -41,33 +40,15 @@ export function followTeam(): void {
 }
 
 function follow(workspace: Workspace): () => void {
-  let retry: ReturnType<typeof setTimeout> | undefined;
-  let isStopped = false;
-  const reload = async (slot?: number, attempt = 0) => {
-    clearTimeout(retry);
-    try {
-      await loadTeam(workspace, slot);
-      await loadSettings();
-    } catch (error) {
-      // An older gateway refuses for good. The next connection tries again.
-      if (isStopped || !(error instanceof RequestFailed && error.temporary)) return;
-      retry = setTimeout(() => void reload(slot, attempt + 1), backoffMs(attempt, Math.random));
-    }
-  };
-  // The listener is called a while after each connect, but the first screen needs the camera at once.
-  let hasConnected = false;
-  const stopWaiting = workspace.status.subscribe(({ kind }) => {
-    if (kind !== "ready" || hasConnected) return;
-    hasConnected = true;
-    void reload();
-  });
-  const stopListening = onListChanged(workspace, "settings", (slot) => void reload(slot));
+  const stop = followList(workspace, "settings", () =>
+    // Also if an older gateway lacks the first route.
+    loadTeam(workspace).finally(async () => {
+      settings.value = await api.settings();
+    }),
+  );
   return () => {
-    isStopped = true;
     loads += 1;
-    clearTimeout(retry);
-    stopWaiting();
-    stopListening();
+    stop();
     teamSettings.value = undefined;
   };
 }

@@ -42,6 +42,7 @@ export class Threads {
     this.workspace = workspace;
     this.markers = new ThreadMarkers({
       clock: browserClock,
+      random: Math.random,
       ownId: workspace.user.id,
       engine,
       loadCounts: () => unread(engine.seen_slot),

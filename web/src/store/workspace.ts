@@ -3,8 +3,8 @@
 import { batch, type ReadonlySignal, signal, type Signal } from "@preact/signals";
 
 import { browserClock, type Cancel } from "../clock/clock.ts";
-import type { Cluster, ErrorCode, Me, PeopleAnswer, Person, PersonEntry, UserId, UserStatus } from "../generated/api.ts";
-import { get, history, me, unread } from "../http/api.ts";
+import type { Cluster, ErrorCode, Me, Person, UserId, UserStatus } from "../generated/api.ts";
+import { history, me, people, unread } from "../http/api.ts";
 import { browserRandomBytes, makeCid } from "../outbox/cid.ts";
 import { indexedDbStorage } from "../outbox/indexeddb.ts";
 import type { OutboxEntry } from "../outbox/outbox.ts";
@@ -27,6 +27,7 @@ import { DeviceStorage } from "./device-storage.ts";
 import { Directory } from "./directory.ts";
 import { addKnownPeople, clearKnownPeople } from "./known-people.ts";
 import type { Later } from "./later.ts";
+import { Loader, type LoaderOptions } from "./loader.ts";
 import { ObservedRoom } from "./observed-room.ts";
 import { cacheActivity, cachedActivity, cachedRooms, cacheRooms } from "./offline-cache.ts";
 import { type Overview, overviewOf } from "./overview.ts";
@@ -42,6 +43,9 @@ const changesDelay = (rooms: number) => 16 + rooms / 10;
 
 /** While an import or retention sends thousands of events, views hear of a room only this often. */
 const BULK_DELAY_MS = 250;
+
+/** The readers of a room ask for a new author within this time: at most about a thousand per second. */
+const spreadMs = (members: number) => Math.min(members, 10_000);
 
 export interface WorkspaceEvents {
   /** The session expired or was revoked, or another account replaced it. */
@@ -71,15 +75,14 @@ export class Workspace {
   /** Views get their rooms from `rooms`, because those of the engine notify no reader. */
   readonly engine: Omit<Engine, "rooms">;
   readonly storage: DeviceStorage;
-  readonly directory = new Directory({
-    clock: browserClock,
-    random: Math.random,
-    fetch: async (): Promise<PersonEntry[]> =>
-      (await get<PeopleAnswer>(`api/v1/people?min_slot=${this.engine.seen_slot}`)).people,
+  readonly status = signal<ConnectionStatus>({ kind: "connecting" });
+  readonly retries: LoaderOptions = { clock: browserClock, random: Math.random, status: this.status };
+  readonly directory: Directory = new Directory({
+    ...this.retries,
+    fetch: (query) => people(this.engine.seen_slot, query),
   });
-  /** Follows the changes on the server; empty until it is loaded. */
+  /** Follows the changes on the server. Empty until it is loaded, and only a part of a large team. */
   readonly people = this.directory.people;
-  private readonly people_by_id = this.directory.byId;
   /** A component that reads a property of one of these rooms is rendered again when it changes. */
   readonly rooms = signal<readonly RoomSync[]>([]);
   /** The user's files that are being uploaded, and what `attachments` shows of them. */
@@ -93,7 +96,6 @@ export class Workspace {
   /** Requests of an earlier page that were answered; removed by the view, which reports refusals. */
   readonly restored_requests = signal<readonly RestoredRequest[]>([]);
   readonly cluster = signal<Cluster | undefined>(undefined);
-  readonly status = signal<ConnectionStatus>({ kind: "connecting" });
   /** False until the list of rooms is known. */
   readonly is_loaded = signal(false);
   readonly report: ConnectionReport;
@@ -117,6 +119,9 @@ export class Workspace {
   /** The rooms whose changes wait for `BULK_DELAY_MS`. */
   private readonly delayed = new Set<RoomSync>();
   private readonly lacks_quorum = signal(false);
+  private readonly profileLoader = new Loader(this.retries, async () => this.showProfile(await me()));
+  /** The rooms and their sizes when the list of rooms last changed. */
+  private memberships = "";
   private was_ready = false;
   private cancelChanges: Cancel | undefined;
   /** Ends all listeners when the workspace stops. */
@@ -197,14 +202,16 @@ export class Workspace {
         },
         event: (room, event, live) => {
           if (!room.is_system) addKnownPeople([event.author]);
-          this.latest.set(room.id, Math.max(event.ts, this.latest.get(room.id) ?? 0));
+          this.noteActivity(room.id, event.ts);
           if (isBulk(event)) return live && this.delayChanges(room);
           if (event.kind === "message" && event.author.id === user.id) {
             const isNew = this.unsent.delete(event.cid) || live;
             if (isNew && event.body.includes("@")) this.unchecked.value = [...this.unchecked.peek(), [room.id, event]];
           }
           if (!live) return;
-          if (!room.is_system) this.directory.expect([event.author.id]);
+          if (!room.is_system) this.expectPeople([event.author.id]);
+          if (event.kind === "message" && room.id === engine.focus)
+            this.directory.spread(event.author.id, event.mentions ?? [], spreadMs(room.members));
           this.activity.peek()?.typing.messageReceived(room.id, event.author.id);
           events.newEvent(this.observe(room).room, event);
         },
@@ -224,6 +231,11 @@ export class Workspace {
       },
     });
     this.engine = engine;
+    engine.watchUser((frame) => {
+      if (frame.t !== "ready" || frame.user.id !== user.id) return;
+      if (engine.hasMissedUserEvents) this.showProfile(frame.user);
+      for (const { id, last_ms } of frame.rooms) if (last_ms) this.noteActivity(id, last_ms);
+    });
     import("./threads.ts").then(
       (file) => {
         this.threads.value = new file.Threads(this, engine, this.lifetime.signal);
@@ -238,7 +250,6 @@ export class Workspace {
     this.engine.start();
     // If the device cannot store files, there are none.
     void this.files.takeOverClosedTabs().catch(() => {});
-    void this.loadPeople();
     const { signal: until } = this.lifetime;
     this.storage.listen(until);
     if (!navigator.onLine) this.report.networkChanged(false);
@@ -279,22 +290,18 @@ export class Workspace {
     this.cancelChanges?.();
     this.report.stop();
     this.directory.stop();
+    this.profileLoader.stop();
     this.engine.stop();
     this.files.close();
   }
 
-  async loadProfile(): Promise<void> {
-    try {
-      const current = await me();
-      if (current.role !== this.me.peek().role) this.directory.outdate();
-      this.me.value = current;
-    } catch {
-      // The old profile stays until it changes again, or until the next page load.
-    }
+  loadProfile(): Promise<void> {
+    return this.profileLoader.load();
   }
 
-  loadPeople(): Promise<void> {
-    return this.directory.load();
+  /** Loads a small team again. A large one relies on `changed` frames and on searches. */
+  async loadPeople(): Promise<void> {
+    if (!this.directory.isPartial.peek()) await this.directory.load();
   }
 
   /** Undefined if the user is not in the room. */
@@ -306,8 +313,10 @@ export class Workspace {
   nameOf(room: RoomSync): string {
     if (room.kind !== "direct") return room.name;
     const others = room.people.filter((id) => id !== this.user.id);
-    const names = others.map((id) => this.people_by_id.value.get(id)?.name);
-    return names.every((name) => name !== undefined) ? names.join(", ") : room.name;
+    const names = others.map((id) => this.directory.get(id)?.name);
+    if (names.every((name) => name !== undefined)) return names.join(", ");
+    // Until they are loaded: the names that they had when the room was created.
+    return room.name.split(", ").filter((name) => name !== this.user.name).join(", ");
   }
 
   /** The other member of a direct room for two. */
@@ -321,9 +330,9 @@ export class Workspace {
     return room.kind === "direct" ? this.nameOf(room) : `#${room.name}`;
   }
 
-  /** With the current name: events keep the one that the author had. */
+  /** With the current name: events keep the one that the author had. Loads no one, so a join costs no request. */
   named(author: Person): Person {
-    const current = author.id === this.user.id ? this.me.value : this.people_by_id.value.get(author.id);
+    const current = author.id === this.user.id ? this.me.value : this.directory.byId.value.get(author.id);
     return current === undefined ? author : { id: author.id, name: current.name };
   }
 
@@ -334,16 +343,16 @@ export class Workspace {
   }
 
   colourOf(user: number): number {
-    return this.people_by_id.value.get(user)?.colour ?? 0;
+    return this.directory.get(user)?.colour ?? 0;
   }
 
   pictureOf(user: number): string | undefined {
-    return (user === this.user.id ? this.me.value : this.people_by_id.value.get(user))?.picture;
+    return (user === this.user.id ? this.me.value : this.directory.get(user))?.picture;
   }
 
   statusOf(user: number): UserStatus | undefined {
     if (user === this.user.id) return this.me.value.status;
-    return this.people_by_id.value.get(user)?.status;
+    return this.directory.get(user)?.status;
   }
 
   /**
@@ -436,9 +445,9 @@ export class Workspace {
         // The list of rooms arrives before the connection counts as ready.
         if (!was_ready) this.cacheRooms();
         if (!was_ready) void this.loadActivity();
-        this.activity.peek()?.connected();
-        // The gateway does not replay what has changed without a connection.
-        this.directory.outdate();
+        this.activity.peek()?.connected(this.engine.isIncremental);
+        // An older gateway does not report what has changed without a connection.
+        if (!this.engine.isIncremental) this.directory.outdate();
       } else {
         this.activity.peek()?.presence.disconnected();
       }
@@ -451,8 +460,10 @@ export class Workspace {
     const file = await import("./activity.ts").catch(() => {
       // The gateway has a newer version of the page: this one shows no presence.
     });
-    if (file !== undefined && !until.aborted)
-      this.activity.value = new file.Activity((frame) => this.engine.sendIfConnected(frame), until);
+    if (file === undefined || until.aborted) return;
+    const activity = new file.Activity((frame) => this.engine.sendIfConnected(frame), until);
+    activity.connected(this.engine.isIncremental);
+    this.activity.value = activity;
   }
 
   private roomsChanged(rooms: RoomSync[]): void {
@@ -462,8 +473,24 @@ export class Workspace {
     });
     this.cacheRooms();
     // A guest sees only the people of these rooms.
-    if (this.me.peek().role === "guest") this.directory.outdate();
-    this.directory.expect(rooms.flatMap((room) => room.people));
+    const memberships = rooms.map(({ id, members }) => `${id}/${members}`).join();
+    if (this.me.peek().role === "guest" && this.was_ready && memberships !== this.memberships) this.directory.outdate();
+    this.memberships = memberships;
+    if (this.was_ready) this.expectPeople(rooms.flatMap((room) => room.people));
+  }
+
+  /** Otherwise a `changed` frame brings them. */
+  private expectPeople(users: readonly UserId[]): void {
+    if (!this.engine.isIncremental || this.me.peek().role === "guest") this.directory.expect(users);
+  }
+
+  private showProfile(current: Me): void {
+    if (this.was_ready && current.role !== this.me.peek().role) this.directory.outdate();
+    this.me.value = current;
+  }
+
+  private noteActivity(room: RoomId, ms: number): void {
+    this.latest.set(room, Math.max(ms, this.latest.get(room) ?? 0));
   }
 
   /** For the next start without a network. Until the first connection, the list is that of the cache. */

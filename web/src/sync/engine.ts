@@ -105,6 +105,12 @@ export class Engine extends RoomRequests {
   max_message = MESSAGE_BYTES_MAX;
   /** 0: the gateway accepts no files. */
   max_file = 0;
+  /** Announced by `hello`: the gateway knows `lazy`, `changes_since`, `focus` and `watch_changes`. */
+  isIncremental = false;
+  /** Whether the last `ready` was the first one, or followed user events that this client did not get. */
+  hasMissedUserEvents = true;
+  /** The open room. */
+  focus: RoomId | undefined;
 
   private readonly options: EngineOptions;
   private readonly connection: Connection;
@@ -117,7 +123,10 @@ export class Engine extends RoomRequests {
   private user_seq = 0;
   /** The highest slot seen. Answers must include it, so that the page never goes back in time. */
   private min_slot = 0;
-  private focus: RoomId | undefined;
+  /** The open room as the gateway knows it. */
+  private sentFocus: RoomId | undefined;
+  /** All changes of the team up to this slot were received. */
+  private changesSlot = 0;
   /** Rooms that were paused by `lag`. They need a `resume` once their missing events are loaded. */
   private readonly lagging = new Set<RoomId>();
   private readonly live = new Set<RoomId>();
@@ -172,6 +181,7 @@ export class Engine extends RoomRequests {
     });
     this.reads = new ReadMarkers({
       clock,
+      random,
       own_id: options.user.id,
       send: (room, seq, unread) =>
         this.requests.send({ t: "read", cid: this.cid(), room, seq, ...(unread && { unread }) }),
@@ -186,6 +196,10 @@ export class Engine extends RoomRequests {
 
   get status(): ConnectionStatus {
     return this.connection.status;
+  }
+
+  get isGreeted(): boolean {
+    return this.connection.isGreeted;
   }
 
   start(): void {
@@ -258,9 +272,12 @@ export class Engine extends RoomRequests {
     return this.min_slot;
   }
 
-  /** The open room is replayed first after a reconnect. */
+  /** The open room is replayed first after a reconnect, and is the only one with typing notifications. */
   setFocus(room: RoomId | undefined): void {
     this.focus = room;
+    if (!this.is_ready || !this.isIncremental || room === this.sentFocus) return;
+    this.sentFocus = room;
+    this.connection.send({ t: "focus", ...(room !== undefined && { room }) });
   }
 
   sendIfConnected(frame: BestEffortFrame): void {
@@ -304,6 +321,8 @@ export class Engine extends RoomRequests {
     this.max_message = hello.max_message;
     this.max_file = hello.max_file ?? 0;
     this.trace_ppm = hello.trace_ppm;
+    this.isIncremental = (hello.minor ?? 0) >= 1;
+    this.sentFocus = this.focus;
     const { user_seq, min_slot, focus } = this;
     return {
       t: "start",
@@ -311,11 +330,12 @@ export class Engine extends RoomRequests {
       min_slot,
       rooms: this.lastSeqs(),
       changes: true,
+      ...(this.isIncremental && { lazy: true, changes_since: this.changesSlot }),
       ...(focus !== undefined && { focus }),
     };
   }
 
-  /** Leaves out rooms without events, so that the gateway replays their newest ones. */
+  /** Leaves out rooms without events, so that the gateway does not replay them from their beginning. */
   private lastSeqs(): RoomSeqs {
     const known = [...this.rooms.values()].filter((room) => room.log.last > 0);
     return Object.fromEntries(known.map((room) => [room.id, room.log.last]));
@@ -363,6 +383,7 @@ export class Engine extends RoomRequests {
         return this.options.events.presence(frame);
       case "changed":
         this.updateMinSlot(frame.slot);
+        if (this.isIncremental) this.changesSlot = frame.slot;
         return this.options.events.changed(frame);
       case "hello":
       case "pong":
@@ -382,6 +403,7 @@ export class Engine extends RoomRequests {
       this.stopForOtherAccount("another user");
       return;
     }
+    this.hasMissedUserEvents = !this.was_ready || user_seq !== this.user_seq;
     this.user_seq = Math.max(this.user_seq, user_seq);
     this.live.clear();
     this.lagging.clear();
@@ -411,7 +433,7 @@ export class Engine extends RoomRequests {
         this.min_slot = Math.max(this.min_slot, page.slot);
         return page;
       },
-      added: (room, event) => this.eventAdded(room, event),
+      added: (room, event, isHistory) => this.eventAdded(room, event, isHistory),
       changed: (room) => {
         this.outbox.advancedTo(room.id, room.log.last);
         events.room(room);
@@ -421,16 +443,16 @@ export class Engine extends RoomRequests {
     this.rooms.set(joined.id, room);
   }
 
-  private eventAdded(room: RoomSync, event: RoomEvent): void {
+  private eventAdded(room: RoomSync, event: RoomEvent, isHistory: boolean): void {
     this.updateMinSlot(event.slot);
     let own = false;
     if (event.kind === "message" && event.author.id === this.options.user.id) {
       own = this.outbox.has(event.cid);
       this.outbox.eventReceived(event.cid);
     }
-    this.catch_up?.event(room.id, event, own);
+    if (!isHistory) this.catch_up?.event(room.id, event, own);
     if (event.kind === "renamed") this.options.events.rooms();
-    this.options.events.event(room, event, this.live.has(room.id) && event.seq === room.head);
+    this.options.events.event(room, event, !isHistory && this.live.has(room.id) && event.seq === room.head);
   }
 
   private gap(id: RoomId, to: number): void {
@@ -556,6 +578,7 @@ export class Engine extends RoomRequests {
 
   private connectionChanged(status: ConnectionStatus): void {
     if (status.kind === "ready") {
+      this.setFocus(this.focus);
       this.retryNow();
     } else {
       this.live.clear();
@@ -576,6 +599,7 @@ export class Engine extends RoomRequests {
     this.reads.keepOnly(new Set());
     this.min_slot = 0;
     this.user_seq = 0;
+    this.changesSlot = 0;
     this.outbox.repeatAcknowledged();
     this.options.events.rooms();
   }

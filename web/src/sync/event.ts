@@ -11,4 +11,4 @@ export type MessageEvent = Extract<Event, { kind: "message" }>;
 export type ClusterEvent = Extract<Event, { kind: "notice" }>["notice"];
 
 /** Frames without an answer, which may be lost. */
-export type BestEffortFrame = Extract<ClientFrame, { t: "typing" | "away" | "watch" | "slots" }>;
+export type BestEffortFrame = Extract<ClientFrame, { t: "typing" | "away" | "watch" | "watch_changes" | "focus" | "slots" }>;

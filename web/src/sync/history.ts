@@ -15,11 +15,18 @@ export interface History {
 export class RequestFailed extends Error {
   readonly code: ErrorCode;
   readonly temporary: boolean;
+  /** How long the server asks the client to wait. */
+  readonly retryMs: number | undefined;
 
-  constructor(code: ErrorCode, message: string, temporary: boolean) {
+  constructor(code: ErrorCode, message: string, temporary: boolean, retryMs?: number) {
     super(message);
     this.name = "RequestFailed";
     this.code = code;
     this.temporary = temporary;
+    this.retryMs = retryMs;
   }
+}
+
+export function retryMsOf(error: unknown): number | undefined {
+  return error instanceof RequestFailed ? error.retryMs : undefined;
 }

@@ -17,7 +17,7 @@ export type PresenceFrame = Extract<ServerFrame, { t: "presence" }>;
 export interface PresenceOptions {
   clock: Clock;
   /** Drops the frame without a connection. */
-  send(frame: Extract<ClientFrame, { t: "away" | "watch" }>): void;
+  send(frame: Extract<ClientFrame, { t: "away" | "watch" | "watch_changes" }>): void;
   changed(): void;
 }
 
@@ -26,6 +26,9 @@ export class PresenceTracker {
   private readonly states = new Map<UserId, Presence>();
   /** How many parts of the page show a user. */
   private readonly watched = new Map<UserId, number>();
+  /** The watched users as the gateway knows them. */
+  private sent = new Set<UserId>();
+  private isIncremental = false;
   private cancelWatch: Cancel | undefined;
   private cancelAway: Cancel | undefined;
   private is_away = false;
@@ -40,7 +43,9 @@ export class PresenceTracker {
   }
 
   /** The new gateway knows neither the state of this device nor the watched users. */
-  connected(): void {
+  connected(isIncremental = false): void {
+    this.isIncremental = isIncremental;
+    this.sent.clear();
     if (this.is_away || this.stays_away) this.options.send({ t: "away", away: true });
     if (this.watched.size > 0) this.sendWatched();
   }
@@ -103,8 +108,13 @@ export class PresenceTracker {
     this.cancelWatch?.();
     this.cancelWatch = undefined;
     const people = [...this.watched.keys()].slice(0, WATCHED_MAX);
-    for (const user of this.states.keys()) if (!this.watched.has(user)) this.states.delete(user);
-    this.options.send({ t: "watch", people });
+    const before = this.sent;
+    this.sent = new Set(people);
+    for (const user of this.states.keys()) if (!this.sent.has(user)) this.states.delete(user);
+    const add = people.filter((user) => !before.has(user));
+    const remove = [...before].filter((user) => !this.sent.has(user));
+    if (add.length + remove.length === 0) return;
+    this.options.send(this.isIncremental ? { t: "watch_changes", add, remove } : { t: "watch", people });
   }
 
   private scheduleAway(): void {

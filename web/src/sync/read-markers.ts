@@ -5,10 +5,12 @@
 // In: `ready`, `uev`, what the user has seen. Out: `read` requests, requests for unread counts.
 // Tests: test/sync/unread.test.ts
 
-import type { Cancel, Clock } from "../clock/clock.ts";
+import type { Cancel, Clock, Random } from "../clock/clock.ts";
 import type { Joined } from "../generated/api.ts";
+import { backoffMs } from "../socket/backoff.ts";
 import { isBulk } from "./current-message.ts";
 import type { RoomId, Seq } from "./event.ts";
+import { retryMsOf } from "./history.ts";
 import { READ_INTERVAL_MS } from "./limits.ts";
 import type { RoomSync } from "./room-sync.ts";
 import { computeUnread, type GatewayCount, type Unread } from "./unread.ts";
@@ -27,6 +29,7 @@ interface Marker {
 
 export interface ReadMarkersOptions {
   clock: Clock;
+  random: Random;
   own_id: number;
   /**
    * Resolves when the marker is committed; rejects when it is refused. `unread`: sets it back to
@@ -48,6 +51,7 @@ export class ReadMarkers {
   private cancelLoad: Cancel | undefined;
   /** Whether a marker was set back since the counts were requested, whose markers may then be too high. */
   private wasSetBack = false;
+  private failedLoads = 0;
 
   constructor(options: ReadMarkersOptions) {
     this.options = options;
@@ -200,6 +204,7 @@ export class ReadMarkers {
       void this.options
         .loadCounts()
         .then((rooms) => {
+          this.failedLoads = 0;
           this.cancelLoad = undefined;
           for (const joined of rooms) {
             // The cluster counts from a marker that it has moved past imported history, and sends no event for that.
@@ -207,9 +212,13 @@ export class ReadMarkers {
             this.counted(joined);
           }
         })
-        // Without a connection the next `ready` brings the counts.
-        .catch(() => {
-          this.cancelLoad = undefined;
+        .catch((error: unknown) => {
+          const { clock, random, changed } = this.options;
+          this.cancelLoad = clock.after(backoffMs(this.failedLoads++, random, retryMsOf(error)), () => {
+            this.cancelLoad = undefined;
+            // The view asks again, and a count that is still unknown starts the next load.
+            for (const room of this.markers.keys()) changed(room);
+          });
         });
     });
   }

@@ -156,7 +156,7 @@ export class Requests {
     if (request === undefined) return false;
     request.in_flight = false;
     request.not_before_ms =
-      this.options.clock.now() + (retry_ms ?? backoffMs(request.attempt, this.options.random));
+      this.options.clock.now() + backoffMs(request.attempt, this.options.random, retry_ms);
     request.attempt += 1;
     this.pump();
     return true;

@@ -8,7 +8,7 @@ import type { Clock, Random } from "../clock/clock.ts";
 import type { Joined, NotificationLevel, RoomKind, UserId } from "../generated/api.ts";
 import { backoffMs } from "../socket/backoff.ts";
 import type { RoomEvent, RoomId, Seq } from "./event.ts";
-import type { Page, PagePosition } from "./history.ts";
+import { type Page, type PagePosition, RequestFailed, retryMsOf } from "./history.ts";
 import {
   HELD_EVENTS_MAX,
   JUMP_EVENTS_AROUND,
@@ -25,8 +25,8 @@ export interface RoomSyncOptions {
   clock: Clock;
   random: Random;
   page(position: PagePosition, limit: number): Promise<Page>;
-  /** Called for each event that is added to the log. */
-  added(room: RoomSync, event: RoomEvent): void;
+  /** Called for each event that is added to the log. `isHistory`: it fills a gap. */
+  added(room: RoomSync, event: RoomEvent, isHistory: boolean): void;
   changed(room: RoomSync): void;
   /** All missing events are loaded; a `resume` may be due. */
   repaired(room: RoomSync): void;
@@ -170,9 +170,7 @@ export class RoomSync {
       const position = side === "before" ? { before: gap.to + 1 } : { after: gap.from - 1 };
       const limit = Math.min(SCROLL_PAGE_EVENTS, gap.to - gap.from + 1);
       const page = await this.options.page(position, limit);
-      if (isRun(page.events)) {
-        for (const event of this.log.fill(page.events)) this.added(event);
-      }
+      this.fill(page);
     } finally {
       this.filling.delete(key);
       this.options.changed(this);
@@ -188,18 +186,39 @@ export class RoomSync {
     if (this.log.find(seq) === undefined && seq <= this.log.last) {
       const before = seq + JUMP_EVENTS_AROUND + 1;
       const page = await this.options.page({ before }, 2 * JUMP_EVENTS_AROUND);
-      if (isRun(page.events)) for (const event of this.log.fill(page.events)) this.added(event);
+      this.fill(page);
       this.options.changed(this);
     }
     return this.log.find(seq) !== undefined;
   }
 
-  private added(event: RoomEvent): void {
+  /** The end of a gap among the newest events. A lazy start leaves one in each room but the open one. */
+  get missingLatest(): Seq | undefined {
+    const { pieces, last } = this.log;
+    const to = pieces.findLast(({ kind }) => kind === "gap")?.to;
+    // Below the head, a replay is still bringing them.
+    return to !== undefined && last >= this.head && last - to < REPLAY_EVENTS_AFTER_GAP ? to : undefined;
+  }
+
+  /** Loads the events that a replay would have brought. Rejects with the error of the request. */
+  async loadLatest(): Promise<void> {
+    for (let to = this.missingLatest; to !== undefined; to = this.missingLatest) {
+      this.fill(await this.options.page({ before: to + 1 }, REPLAY_EVENTS_AFTER_GAP));
+      this.options.changed(this);
+      if (this.missingLatest === to) throw new RequestFailed("behind", "the newest events are missing", true);
+    }
+  }
+
+  private fill({ events }: Page): void {
+    if (isRun(events)) for (const event of this.log.fill(events)) this.added(event, true);
+  }
+
+  private added(event: RoomEvent, isHistory = false): void {
     if (event.seq > this.details_seq) {
       this.details_seq = event.seq;
       this.updateDetails(event);
     }
-    this.options.added(this, event);
+    this.options.added(this, event, isHistory);
   }
 
   private updateDetails(event: RoomEvent): void {
@@ -252,7 +271,10 @@ export class RoomSync {
         this.gap(this.target - REPLAY_EVENTS_AFTER_GAP);
       }
       const before = this.log.last;
-      const page = await this.nextPage(before);
+      let retryMs: number | undefined;
+      const page = await this.options.page({ after: before }, PAGE_EVENTS_MAX).catch((error: unknown) => {
+        retryMs = retryMsOf(error);
+      });
       if (repair_id !== this.repair_id) return;
       if (page !== undefined) this.appendPage(page);
       if (this.log.last > before) {
@@ -260,20 +282,12 @@ export class RoomSync {
         continue;
       }
       // The gateway is unreachable, or its replica is behind.
-      await this.sleep(backoffMs(attempt, this.options.random));
+      await this.sleep(backoffMs(attempt, this.options.random, retryMs));
       attempt += 1;
       if (repair_id !== this.repair_id) return;
     }
     this.repairing = false;
     this.options.repaired(this);
-  }
-
-  private async nextPage(after: Seq): Promise<Page | undefined> {
-    try {
-      return await this.options.page({ after }, PAGE_EVENTS_MAX);
-    } catch {
-      return undefined;
-    }
   }
 
   private appendPage(page: Page): void {

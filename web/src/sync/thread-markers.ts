@@ -4,11 +4,13 @@
 // In: `ready`, `uev`, states from HTTP responses, what the user has seen.
 // Out: `read_thread` and `follow` requests, requests for unread counts. Tests: test/sync/threads.test.ts
 
-import type { Cancel, Clock } from "../clock/clock.ts";
+import type { Cancel, Clock, Random } from "../clock/clock.ts";
 import type { Joined, ThreadState, UserId } from "../generated/api.ts";
+import { backoffMs } from "../socket/backoff.ts";
 import { changesOf } from "./current-message.ts";
 import type { Engine, UserFrame } from "./engine.ts";
 import type { RoomId, Seq } from "./event.ts";
+import { retryMsOf } from "./history.ts";
 import { READ_INTERVAL_MS } from "./limits.ts";
 import type { RequestFrame } from "./requests.ts";
 import type { RoomRequest } from "./room-requests.ts";
@@ -33,6 +35,7 @@ interface RoomThreads {
 
 export interface ThreadMarkersOptions {
   clock: Clock;
+  random: Random;
   ownId: UserId;
   engine: Engine;
   /** Loads the user's rooms with their unread threads. */
@@ -54,6 +57,7 @@ export class ThreadMarkers {
   /** The last request of each thread, until it is answered. */
   private readonly unanswered = new Map<string, Promise<unknown>>();
   private cancelInterval: Cancel | undefined;
+  private failedLoads = 0;
   private cancelLoad: Cancel | undefined;
   /** The gateway's counts are needed, whatever the logs say. */
   private needsLoad = false;
@@ -232,11 +236,15 @@ export class ThreadMarkers {
     const { connection } = this;
     const { engine, loadCounts, changed } = this.options;
     this.needsLoad = false;
-    const rooms = await loadCounts().catch(() => undefined);
+    let retryMs = RELOAD_RETRY_MS;
+    const rooms = await loadCounts().catch((error: unknown) => {
+      retryMs += backoffMs(this.failedLoads++, this.options.random, retryMsOf(error));
+    });
     this.cancelLoad = undefined;
     // The next `ready` brings the counts.
     if (engine.status.kind !== "ready") return;
-    if (rooms === undefined) return this.reload(RELOAD_RETRY_MS);
+    if (rooms === undefined) return this.reload(retryMs);
+    this.failedLoads = 0;
     if (connection === this.connection) for (const joined of rooms) this.counted(joined);
     if (this.needsLoad) this.scheduleLoad();
     changed();

@@ -61,7 +61,7 @@ export function computeUnread({
   if (gateway_count.head === head) return gateway_count;
   // Add the later events: all of them must be loaded, and none may change a counted message.
   if (from === undefined || from > gateway_count.head + 1 || last < head) return undefined;
-  if (hasChangedSince(pieces, gateway_count)) return undefined;
+  if (isUnread(gateway_count) && hasChangedSince(pieces, gateway_count)) return undefined;
   const later = countAfter(pieces, gateway_count.head, own_id);
   const count = Math.min(UNREAD_MAX, gateway_count.count + later.count);
   return {

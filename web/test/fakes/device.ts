@@ -63,6 +63,8 @@ export class Device {
   readonly restored: [RequestFrame["t"], string | undefined][] = [];
   readonly gateway: FakeGateway;
   readonly caught_up: number[] = [];
+  /** The events that were reported as new. */
+  readonly liveSeqs: number[] = [];
   account_changes = 0;
   /** Makes HTTP requests fail. */
   http_down = false;
@@ -123,7 +125,7 @@ export class Device {
       requests: nothing,
       restored: (frame, error) => this.restored.push([frame.t, error?.code]),
       cluster: nothing,
-      event: nothing,
+      event: (_, { seq }, live) => live && this.liveSeqs.push(seq),
       caughtUp: (missed) => this.caught_up.push(missed),
       team: () => {},
       accountChanged: () => {

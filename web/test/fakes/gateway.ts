@@ -28,6 +28,8 @@ export class FakeGateway {
   reachable = true;
   /** Loses all frames without closing the connection while true. */
   silent = false;
+  /** 0: a gateway of an older release. */
+  minor = 0;
   mangle: (frame: ServerFrame) => Arrival[];
   readonly received: ClientFrame[] = [];
   connections = 0;
@@ -103,6 +105,7 @@ class Session {
       this.push({
         t: "hello",
         v: 1,
+        ...(this.gateway.minor > 0 && { minor: this.gateway.minor }),
         cluster: cluster.name,
         epoch: cluster.restore_generation,
         gateway: "test",
@@ -162,7 +165,7 @@ class Session {
   private answer(frame: ClientFrame): void {
     switch (frame.t) {
       case "start":
-        return this.start(frame.rooms);
+        return this.start(frame);
       case "resume":
         this.is_streaming = true;
         return this.replayAll(frame.rooms);
@@ -194,7 +197,7 @@ class Session {
     }
   }
 
-  private start(rooms: { [room: string]: number }): void {
+  private start({ rooms, lazy, focus }: Extract<ClientFrame, { t: "start" }>): void {
     const { cluster, user } = this.options;
     this.is_streaming = true;
     this.push({ t: "ready", user, useq: cluster.user_seq, rooms: cluster.joined() });
@@ -208,7 +211,9 @@ class Session {
       unwatchRooms();
       cluster.threads?.watchers.delete(threadChanged);
     };
-    this.replayAll(rooms);
+    const skipped = cluster.joined().filter(({ id, head }) => lazy && head > 0 && id !== focus && !(id in rooms));
+    for (const { id, head } of skipped) this.push({ t: "gap", room: id, from: 1, to: head });
+    this.replayAll({ ...rooms, ...Object.fromEntries(skipped.map(({ id, head }) => [id, head])) });
   }
 
   private replayAll(rooms: { [room: string]: number }): void {

@@ -104,6 +104,7 @@ function overtaken(loadCounts: () => Promise<Joined[]>): {
   const clock = new FakeClock();
   const room = emptyRoom(clock);
   const markers = new ReadMarkers({
+    random: () => 0,
     clock,
     own_id: ME,
     send: async () => {},

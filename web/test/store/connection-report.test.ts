@@ -154,3 +154,15 @@ test("stops calling it loading when the first attempt hangs", async () => {
   await clock.advance(RECONNECTING_AFTER_MS + LOADING_SHOWN_MS);
   assert.deepEqual(banner(), { kind: "reconnecting" });
 });
+
+test("reports only loading while a busy gateway postpones the first connection", async () => {
+  const { clock, connection, banner } = setUp(WAITING);
+  for (let attempt = 0; attempt <= FIRST_FAILURES_MAX; attempt += 1) {
+    await clock.advance(10_000);
+    assert.deepEqual(banner(), { kind: "loading" });
+    connection({ kind: "waiting", isOverloaded: true });
+    connection(WAITING);
+  }
+  connection({ kind: "waiting" });
+  assert.deepEqual(banner(), { kind: "reconnecting" });
+});

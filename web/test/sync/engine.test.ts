@@ -315,7 +315,8 @@ test("waits for retry_ms after rate_limited", async () => {
   await device.engine.send(1, "mine");
   await clock.advance(2_900);
   assert.equal(device.gateway.received.filter((frame) => frame.t === "send").length, 1);
-  await clock.advance(200);
+  // Jitter adds up to half of the delay.
+  await clock.advance(200 + 1_500);
   assert.equal(device.gateway.received.filter((frame) => frame.t === "send").length, 2);
 });
 

@@ -15,6 +15,7 @@ async function connected() {
   const device = new Device(clock);
   const { cluster, engine, gateway } = device;
   const markers = new ThreadMarkers({
+    random: () => 0,
     clock,
     ownId: ME.id,
     engine,

@@ -50,6 +50,24 @@ test("watches each shown person once, and again after a reconnect", async () => 
   ]);
 });
 
+test("sends only differences, and everyone again after a reconnect", async () => {
+  const { clock, sent, presence } = start();
+  presence.connected(true);
+  const unwatch = presence.watch([7, 8]);
+  await clock.advance(WATCH_DELAY_MS);
+  presence.watch([8]);
+  await clock.advance(WATCH_DELAY_MS);
+  unwatch();
+  presence.watch([9]);
+  await clock.advance(WATCH_DELAY_MS);
+  presence.connected(true);
+  assert.deepEqual(sent, [
+    { t: "watch_changes", add: [7, 8], remove: [] },
+    { t: "watch_changes", add: [9], remove: [7] },
+    { t: "watch_changes", add: [8, 9], remove: [] },
+  ]);
+});
+
 test("watches at most as many people as the gateway allows", async () => {
   const { clock, sent, presence } = start();
   presence.watch(Array.from({ length: WATCHED_MAX + 1 }, (_, index) => index));

@@ -45,6 +45,7 @@ class Page {
     device.reload();
     await clock.advance(lateMs);
     this.markers = new ThreadMarkers({
+      random: () => 0,
       clock,
       ownId: ME.id,
       engine: device.engine,

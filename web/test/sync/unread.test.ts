@@ -64,6 +64,7 @@ function devices(clock: FakeClock, count: number, room: RoomSync): Cluster {
   for (let n = 0; n < count; n += 1) {
     cluster.devices.push(
       new ReadMarkers({
+        random: () => 0,
         clock,
         own_id: ME,
         send: (id, seq, unread) =>

@@ -160,6 +160,7 @@ export const de: AdministrationWords = {
       deactivated: "Deaktivierte",
     },
     count: (count) => many(count, { one: "Person", other: "Personen" }),
+    first: (count) => `${many(count, { one: "Person", other: "Personen" })} angezeigt`,
     none: "Niemanden gefunden.",
     onlyOwner: "einziger Hauptadmin",
     ownRole: "Deine eigene Rolle ändern?",

@@ -227,6 +227,7 @@ export const en = {
       deactivated: "Deactivated",
     },
     count: (count: number) => many(count, { one: "person", other: "people" }),
+    first: (count: number) => `Showing ${many(count, { one: "person", other: "people" })}`,
     none: "No one found.",
     onlyOwner: "the only owner",
     ownRole: "Change your own role?",

@@ -254,6 +254,7 @@ export const de: OnDemandWords = {
     open: "Öffnen",
     none: "Keinen Raum gefunden.",
     hidden: (count) => `${count.toLocaleString("de")} weitere. Tippe einen Namen, um sie zu finden.`,
+    more: "Es gibt weitere. Tippe einen Namen, um sie zu finden.",
     joinRoom: (name) => `${name} beitreten`,
     openRoom: (name) => `${name} öffnen`,
   },

@@ -248,6 +248,7 @@ export const en = {
     open: "Open",
     none: "No rooms found.",
     hidden: (count: number) => `${count.toLocaleString("en")} more. Type a name to find them.`,
+    more: "There are more. Type a name to find them.",
     joinRoom: (name: string) => `Join ${name}`,
     openRoom: (name: string) => `Open ${name}`,
   },

@@ -3,6 +3,7 @@
 import type { Workspace } from "../../store/workspace.ts";
 import type { RoomEvent } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
+import { useLatest } from "../messages/use-latest.ts";
 
 type NoticeEvent = Extract<RoomEvent, { kind: "notice" }>;
 
@@ -11,8 +12,9 @@ export function clusterRoom(workspace: Workspace): RoomSync | undefined {
   return workspace.rooms.value.find((room) => room.is_system);
 }
 
-export function clusterEvents(workspace: Workspace): NoticeEvent[] {
+export function useClusterEvents(workspace: Workspace): NoticeEvent[] {
   const room = clusterRoom(workspace);
+  useLatest(room);
   if (room === undefined) return [];
   return room.log.pieces
     .flatMap((piece) => (piece.kind === "loaded" ? piece.events : []))

@@ -9,7 +9,7 @@ import { NextIcon } from "../elements/on-demand-icons.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { CLUSTER_PANEL_ID } from "./cluster-chip.tsx";
 import { clusterEventText } from "./event-text.ts";
-import { clusterEvents, clusterRoom } from "./events.ts";
+import { clusterRoom, useClusterEvents } from "./events.ts";
 
 const SHOWN_MAX = 8;
 
@@ -17,12 +17,12 @@ export function RecentEvents() {
   const workspace = useWorkspace();
   const text = serverWords.value;
   const room = clusterRoom(workspace);
+  const events = useClusterEvents(workspace).slice(-SHOWN_MAX).reverse();
   if (room === undefined) return null;
-  const events = clusterEvents(workspace).slice(-SHOWN_MAX).reverse();
   return (
     <section class="recent-events">
       <h3>{text.timeline}</h3>
-      {events.length === 0 && <p>{allWords.value.timeline.nothing}</p>}
+      {room.head === 0 && <p>{allWords.value.timeline.nothing}</p>}
       <ol data-testid="cluster-timeline">
         {events.map((event) => (
           <li key={event.seq} data-what={event.notice.what}>

@@ -9,7 +9,7 @@ import { CheckIcon, CloseIcon } from "../elements/icons.tsx";
 import { NextIcon } from "../elements/on-demand-icons.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { stateOf } from "./cluster-chip.tsx";
-import { clusterEvents } from "./events.ts";
+import { useClusterEvents } from "./events.ts";
 import { duration } from "./event-text.ts";
 import { meaning } from "./meaning.ts";
 
@@ -25,7 +25,7 @@ export function Safety({ cluster, showDetails }: SafetyProps) {
   // Renders again when the outbox changes, because a new latency comes with an ack.
   workspace.outbox.value;
   const latency_ms = workspace.engine.latency.commits_ms.at(-1);
-  const failure = clusterEvents(workspace).findLast(
+  const failure = useClusterEvents(workspace).findLast(
     ({ notice }) => notice.what === "elected" && notice.gap_ms !== undefined,
   );
   const gap_ms = failure?.notice.what === "elected" ? failure.notice.gap_ms : undefined;

@@ -16,6 +16,7 @@ import {
 import { type CommandName, commandIn } from "../../composer/commands.ts";
 import { customSuggestions } from "../../emoji/custom-choices.ts";
 import type { Person } from "../../generated/api.ts";
+import * as api from "../../http/api.ts";
 import { commandWords } from "../../i18n/commands/words.ts";
 import { mentionWords } from "../../i18n/mentions/words.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
@@ -29,6 +30,7 @@ import type { RoomSync } from "../../sync/room-sync.ts";
 import { announce } from "../elements/announcer.tsx";
 import { OnlineNote } from "../mentions/online-note.tsx";
 import "../styles/on-demand/mentions.css";
+import { usePeopleSearch, useSearch } from "../use-search.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { insertText } from "./insert-text.ts";
 import { SuggestionSymbol } from "./suggestion-symbol.tsx";
@@ -68,10 +70,18 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
   const workspace = useWorkspace();
   const shown = useSignal<Suggestions | undefined>(undefined);
   const members = useSignal<readonly Person[]>([]);
-  const requested = useRef<Promise<Person[]> | undefined>(undefined);
+  const requested = useRef<Promise<unknown> | undefined>(undefined);
   const hasAllMembers = useRef(false);
   const emoji = useSignal<readonly Suggestion[] | undefined>(undefined);
   const list_id = useId();
+  /** The text after `@`, for the server's search in a large team. */
+  const searched = useSignal<string | undefined>(undefined);
+  const isLargeRoom = useSignal(false);
+  const foundPeople = usePeopleSearch(searched.value) && workspace.people.value;
+  const foundMembers = useRef<readonly Person[]>([]);
+  foundMembers.current = useSearch(isLargeRoom.value ? searched.value : undefined, (query) =>
+    query.q ? api.members(room.id, workspace.engine.seen_slot, query) : membersOf(workspace, room),
+  ).items.value;
 
   const sources = {
     "@": () => {
@@ -81,31 +91,34 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
         // Until the list is loaded, and without a connection.
         if (members.value.length === 0) members.value = authorsIn(room, () => true);
         void request.then(
-          (people) => {
-            addKnownPeople(people);
-            members.value = people;
-            hasAllMembers.current = true;
+          ({ items, hasMore }) => {
+            addKnownPeople(items);
+            members.value = hasMore ? [...authorsIn(room, (kind) => kind === "message"), ...items] : items;
+            hasAllMembers.current = !hasMore;
+            isLargeRoom.value = hasMore;
             update();
           },
           () => {},
         );
       }
+      const known = new Map([...members.value, ...foundMembers.current].map((person) => [person.id, person]));
+      // Only the directory says who is deactivated.
+      for (const id of known.keys()) workspace.directory.get(id);
       const typed = commands.length > 0 ? (field.current?.value ?? "") : "";
       if (ADDRESSEE.test(typed))
         return workspace.people.value
           .filter(({ id, active }) => active && id !== workspace.user.id)
           .map(({ name }) => ({ name, insert: `@${name}` }));
       if (commandIn(typed)?.name === "invite") {
-        const ids = new Set(members.value.map(({ id }) => id));
         return workspace.people.value
-          .filter(({ id, active }) => active && !ids.has(id))
+          .filter(({ id, active }) => active && !known.has(id))
           .map(({ name }) => ({ name, insert: `@${name}` }));
       }
       const offer = {
         writer: workspace.user.id,
         people: workspace.directory.byId.value,
         groups: groups.value ?? [],
-        members: members.value,
+        members: [...known.values()],
         hasAllMembers: hasAllMembers.current,
         authors: authorsIn(room, (kind) => kind === "message").map(({ id }) => id),
         isDirect: room.kind === "direct",
@@ -163,6 +176,7 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
     // A name without its sign, as after `/invite`.
     const is_unmarked = element.value[partial.start] !== partial.trigger;
     if (is_unmarked && commands.length === 0) return close();
+    searched.value = partial.trigger === "@" && workspace.directory.isPartial.peek() ? partial.typed : undefined;
     const list = suggestionsFor(partial, sources[partial.trigger]());
     const typed_min = partial.trigger === ":" ? EMOJI_SELECTED_FROM : is_unmarked ? 1 : 0;
     const is_selected = partial.typed.length >= typed_min;
@@ -171,7 +185,17 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
   };
   const close = () => {
     shown.value = undefined;
+    searched.value = undefined;
   };
+  useEffect(() => {
+    if (searched.value === undefined) return;
+    const before = shown.value;
+    update();
+    // An answer of the server must not undo the arrow keys.
+    if (before === undefined || before.selected < 1 || shown.value === undefined) return;
+    const selected = shown.value.list.findIndex(({ name }) => name === before.list[before.selected]?.name);
+    if (selected >= 0) shown.value = { ...shown.value, selected };
+  }, [foundPeople, foundMembers.current]);
   const choose = (index: number) => {
     const element = field.current;
     const suggestion = shown.value?.list[index];

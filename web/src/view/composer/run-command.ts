@@ -3,10 +3,11 @@
 import { peopleIn, statusIn } from "../../composer/command-arguments.ts";
 import type { Command } from "../../composer/commands.ts";
 import { replaceEmojiNames } from "../../composer/emoji.ts";
-import * as api from "../../http/api.ts";
 import { commandWords } from "../../i18n/commands/words.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { settingsWords } from "../../i18n/settings/words.ts";
+import { findNames } from "../../store/find-names.ts";
+import { membersWith } from "../../store/room-members.ts";
 import { chooseAway, isAway } from "../../store/away.ts";
 import { openDialog } from "../../store/view-state.ts";
 import { changeStatus } from "../dialogs/change-status.ts";
@@ -80,13 +81,14 @@ async function invite(run: Run, command: Command): Promise<void> {
   const active = () => workspace.people.value.filter((person) => person.active);
   // Someone may have signed up since the list was loaded.
   if ("unknown" in peopleIn(command.text, active())) await workspace.loadPeople();
+  await findNames(workspace.directory, command.text.split(command.text.includes("@") ? "@" : /[,;]/));
   const everyone = active();
   const found = peopleIn(command.text, everyone);
   if ("unknown" in found) throw new Refused(text.unknownPerson(found.unknown.replace(/^@/, "")));
   if (found.people.length === 0) return incomplete(run, command);
-  const members = await api.members(room.id, engine.seen_slot).catch(() => []);
+  const members = await membersWith(workspace, room, found.people).catch(() => new Set());
   const nameOf = (id: number) => everyone.find((person) => person.id === id)?.name ?? "";
-  const is_member = (id: number) => members.some((member) => member.id === id);
+  const is_member = (id: number) => members.has(id);
   const done = found.people
     .filter((id) => !is_member(id))
     .map((id) => engine.addMember(room.id, id).then(() => tell(allWords.value.people.room.added(nameOf(id)))));

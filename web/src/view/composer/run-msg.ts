@@ -5,6 +5,7 @@ import { withEmoji } from "../../composer/with-emoji.ts";
 import type { PersonEntry } from "../../generated/api.ts";
 import { commandWords } from "../../i18n/commands/words.ts";
 import { words } from "../../i18n/language.ts";
+import { findNames } from "../../store/find-names.ts";
 import { showRoom } from "../../store/route.ts";
 import type { Workspace } from "../../store/workspace.ts";
 import type { RoomId } from "../../sync/event.ts";
@@ -19,8 +20,14 @@ export async function messagePerson({ workspace, draft, field }: Run, typed: str
   const text = commandWords.value;
   // With an old list, the message for a new Ann Lee would go to Ann.
   if (workspace.status.value.kind === "ready") await inTime(workspace.loadPeople());
+  const isSearched = await inTime(
+    findNames(workspace.directory, [typed.replace(/^@/, "")]).then(
+      () => true,
+      () => false,
+    ),
+  );
   const people = workspace.people.value;
-  if (people.length === 0) throw new Refused(words.value.errors.internal);
+  if (!workspace.directory.isLoaded || !isSearched) throw new Refused(words.value.errors.internal);
   const found = addresseeIn(typed, people);
   if ("ambiguous" in found) throw new Refused(text.ambiguousPerson(...found.ambiguous));
   const person = "user" in found ? people.find(({ id }) => id === found.user) : undefined;

@@ -16,6 +16,7 @@ import { timeOfDay } from "../elements/dates.ts";
 import { isTouch } from "../layout/typing-hand.ts";
 import { PresenceDot } from "../sidebar/presence-dot.tsx";
 import "../styles/on-demand/directory.css";
+import { useEveryone } from "../use-search.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
@@ -41,7 +42,9 @@ export function Directory({ close }: { close(): void }) {
     return () => workspace.engine.requests.cancel((frame) => frame.t === "direct");
   }, []);
 
-  const everyone = workspace.people.value;
+  // The list is sorted by name and searched by title and role, which the server does not do.
+  const hasEveryone = useEveryone(true);
+  const everyone = hasEveryone ? workspace.people.value : [];
   const listed = useMemo(() => {
     const { compare } = new Intl.Collator(language.value, { numeric: true });
     return everyone
@@ -61,7 +64,7 @@ export function Directory({ close }: { close(): void }) {
       },
     );
 
-  const noList = isLoading.value ? allWords.value.loading : text.notLoaded;
+  const noList = isLoading.value || !hasEveryone ? allWords.value.loading : text.notLoaded;
   return (
     <Dialog title={allWords.value.sidebar.people} close={close}>
       <div class="directory" data-testid="directory" tabIndex={-1} data-autofocus={isTouch() || undefined}>

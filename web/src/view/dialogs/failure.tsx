@@ -1,8 +1,6 @@
 // Why a request was refused, below the button or above the list that it belongs to.
 
-import type { ReadonlySignal } from "@preact/signals";
-
-export function Failure({ of }: { of: ReadonlySignal<string | undefined> }) {
+export function Failure({ of }: { of: { readonly value: string | undefined } }) {
   return (
     <p class="hint hint-error" hidden={of.value === undefined}>
       {of.value}

@@ -6,20 +6,43 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { bestMatches } from "../../composer/rank.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
+import type { SearchedList } from "../../store/searched-list.ts";
+import { RequestFailed } from "../../sync/history.ts";
 import { isTouch } from "../layout/typing-hand.ts";
+import { usePeopleSearch } from "../use-search.ts";
 
 const SHOWN_MAX = 100;
 
+type Source = Pick<SearchedList<{ id: number }>, "hasMore" | "isLoading" | "error" | "loadMore">;
+
+/** For a list that is loaded whole. */
 export function useFind<Item>(items: readonly Item[], nameOf: (item: Item) => string) {
   const typed = useSignal("");
+  return { typed, ...useMatches(typed.value, items, nameOf) };
+}
+
+/** For a list that is made of `workspace.people`. */
+export function useFindPeople<Item>(items: readonly Item[], nameOf: (item: Item) => string) {
+  const typed = useSignal("");
+  return { typed, ...useMatches(typed.value, items, nameOf, usePeopleSearch(typed.value)) };
+}
+
+/** `source`: the search on the server that brings the items. */
+export function useMatches<Item>(typed: string, items: readonly Item[], nameOf: (item: Item) => string, source?: Source) {
   const count = useSignal(SHOWN_MAX);
-  const found = bestMatches(typed.value.trim(), items, nameOf, Number.POSITIVE_INFINITY);
+  const found = bestMatches(typed.trim(), items, nameOf, Number.POSITIVE_INFINITY);
+  const error = source?.error.value;
+  const failure = error === undefined ? undefined : allWords.value.errors[error instanceof RequestFailed ? error.code : "internal"];
   return {
-    typed,
     shown: found.slice(0, count.value),
-    hidden_count: found.length - count.value,
+    /** Infinite if the server has an unknown number of further matches. */
+    hidden_count: source?.hasMore.value ? Number.POSITIVE_INFINITY : found.length - count.value,
+    failure,
+    /** Replaces "nothing found" while the server has not answered. */
+    pending: source?.isLoading.value ? allWords.value.loading : failure,
     showMore() {
       count.value += SHOWN_MAX;
+      source?.loadMore();
     },
   };
 }
@@ -68,7 +91,7 @@ export function HiddenCount({ count, showMore }: { count: number; showMore?: () 
   return (
     <>
       <p class="browse-empty" data-testid="hidden-count">
-        {allWords.value.browse.hidden(count)}
+        {Number.isFinite(count) ? allWords.value.browse.hidden(count) : allWords.value.browse.more}
       </p>
       {showMore !== undefined && (
         <button type="button" class="button button-wide" data-testid="show-more" onClick={showMore}>

@@ -5,6 +5,7 @@ import { useEffect } from "preact/hooks";
 
 import type { CopyState, SlotCopy } from "../../generated/api.ts";
 import * as api from "../../http/api.ts";
+import { poll } from "../../http/poll.ts";
 import { language, words } from "../../i18n/language.ts";
 import { detailWords } from "../../i18n/message-details/words.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
@@ -81,17 +82,17 @@ function useCopies(slot: number): readonly SlotCopy[] | undefined {
   const copies = useSignal<readonly SlotCopy[] | undefined>(undefined);
   useEffect(() => {
     let isOpen = true;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const poll = async () => {
-      const answer = await api.slot(slot).catch(() => undefined);
-      if (!isOpen) return;
-      copies.value = answer?.copies ?? [];
-      timer = setTimeout(poll, POLL_INTERVAL_MS);
-    };
-    void poll();
+    const stop = poll(POLL_INTERVAL_MS, async () => {
+      let found: readonly SlotCopy[] = [];
+      try {
+        found = (await api.slot(slot)).copies;
+      } finally {
+        if (isOpen) copies.value = found;
+      }
+    });
     return () => {
       isOpen = false;
-      clearTimeout(timer);
+      stop();
     };
   }, [slot, copies]);
   return copies.value;

@@ -19,6 +19,7 @@ import { attempt } from "../messages/message-requests.ts";
 import { rememberSearch } from "../panels/search-memory.ts";
 import { roomSymbol } from "../sidebar/room-item.tsx";
 import { isShortcut } from "../../text/shortcut.ts";
+import { usePeopleSearch, useSearch } from "../use-search.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { Dialog } from "./dialog.tsx";
 
@@ -39,18 +40,10 @@ export function Palette({ close }: { close(): void }) {
   const typed = useSignal("");
   const selected = useSignal(0);
   const list_id = useId();
-  const public_rooms = useSignal<readonly RoomSummary[]>([]);
-  useEffect(() => {
-    void workspace.loadPeople();
-    void api.rooms().then(
-      (rooms) => {
-        public_rooms.value = rooms;
-      },
-      () => {
-        // Without a connection only the user's own rooms are found.
-      },
-    );
-  }, []);
+  // Without a connection only the user's own rooms are found.
+  const public_rooms = useSearch(typed.value, api.findRooms).items;
+  usePeopleSearch(typed.value);
+  useEffect(() => void workspace.loadPeople(), []);
   // Not built again for each letter that is typed: there may be thousands of rooms.
   const all = useComputed(() => [
     ...rooms(workspace),

@@ -12,7 +12,7 @@ import { PresenceDot } from "../sidebar/presence-dot.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 import { Dialog } from "./dialog.tsx";
 import { Failure } from "./failure.tsx";
-import { FindField, HiddenCount, useFind } from "./find.tsx";
+import { FindField, HiddenCount, useFindPeople } from "./find.tsx";
 import { useRequest } from "./use-request.ts";
 
 /** Including the user: the limit of the state machine. */
@@ -36,7 +36,7 @@ export function ChoosePerson({ without, everyone = false, choose, finish }: Choo
   const people = workspace.people.value.filter(
     ({ active, id }) => (active || everyone) && !hidden.has(id),
   );
-  const { typed, shown, hidden_count } = useFind(people, ({ name }) => name);
+  const { typed, shown, hidden_count, pending } = useFindPeople(people, ({ name }) => name);
   const row = useRef<HTMLDivElement>(null);
   const pick = (person: PersonEntry) => {
     typed.value = "";
@@ -71,7 +71,7 @@ export function ChoosePerson({ without, everyone = false, choose, finish }: Choo
         ))}
       </ul>
       <HiddenCount count={hidden_count} />
-      {shown.length === 0 && <p class="browse-empty">{text.notFound}</p>}
+      {shown.length === 0 && <p class="browse-empty">{pending ?? text.notFound}</p>}
     </div>
   );
 }
@@ -97,8 +97,10 @@ export function NewDirect({ close }: { close(): void }) {
       is_loaded.value = true;
     });
   }, []);
-  const people = workspace.people.value.filter(({ active }) => active);
-  if (people.length <= 1)
+  const activeCount = workspace.directory.isPartial.value
+    ? Infinity
+    : workspace.people.value.filter(({ active }) => active).length;
+  if (activeCount <= 1)
     return (
       <Dialog title={text.title} close={close}>
         <p>{is_loaded.value ? text.alone : allWords.value.loading}</p>
@@ -150,7 +152,7 @@ export function NewDirect({ close }: { close(): void }) {
         </div>
       )}
       <Failure of={failure} />
-      {chosen.value.length < Math.min(DIRECT_PEOPLE_MAX, people.length) - 1 && (
+      {chosen.value.length < Math.min(DIRECT_PEOPLE_MAX, activeCount) - 1 && (
         <ChoosePerson
           without={[workspace.user.id, ...chosen.value.map((one) => one.id)]}
           choose={(person) => {

@@ -4,6 +4,7 @@ import { useEffect, useId, useRef } from "preact/hooks";
 
 import type { SignUpMode } from "../../generated/api.ts";
 import * as accounts from "../../http/accounts.ts";
+import * as api from "../../http/api.ts";
 import { allWords } from "../../i18n/on-demand/words.ts";
 import { teamWords } from "../../i18n/team/words.ts";
 import { newCid, settings } from "../../store/session.ts";
@@ -23,7 +24,7 @@ const TEAM_CHARS_MAX = 64;
 export function useSettings() {
   const { failure, send } = useRequest();
   useEffect(() => {
-    void send(accounts.settings, (loaded) => {
+    void send(api.settings, (loaded) => {
       settings.value = loaded;
     });
   }, []);

@@ -43,7 +43,7 @@ export function CustomEmoji({ close }: { close(): void }) {
     tell(text.deleted(name));
     // The button that has the focus disappears.
     list.current?.focus();
-    void loadEmoji(workspace);
+    void loadEmoji(workspace).catch(() => {});
   };
   return (
     <Dialog title={text.title} close={close}>
@@ -68,7 +68,7 @@ export function CustomEmoji({ close }: { close(): void }) {
 function Row({ emoji: { name, picture, created_by }, remove }: { emoji: EmojiEntry; remove(): void }) {
   const workspace = useWorkspace();
   const text = emojiWords.value.custom;
-  const creator = created_by === undefined ? "" : workspace.named({ id: created_by, name: "" }).name;
+  const creator = created_by === undefined ? "" : (workspace.directory.get(created_by)?.name ?? "");
   return (
     <li data-testid="custom-emoji" data-name={name}>
       <img loading="lazy" src={pictureAddress(picture)} alt="" />
@@ -129,7 +129,7 @@ function NewEmoji() {
         form.reset();
         file.value = undefined;
         tell(text.added(name));
-        void loadEmoji(workspace);
+        void loadEmoji(workspace).catch(() => {});
       },
     );
   };

@@ -1,7 +1,10 @@
 // What the page needs soon, but not to show a room: this file is not part of the first load.
 
+import { effect } from "@preact/signals";
+
 import { registerServiceWorker } from "../../service-worker/register.ts";
 import { followEmoji } from "../../store/follow-emoji.ts";
+import { session } from "../../store/session.ts";
 import { followTeam } from "../../store/team.ts";
 import { zoneOffset } from "../elements/dates.ts";
 import { watchMentions } from "../mentions/watch.ts";
@@ -17,9 +20,12 @@ import "../styles/on-demand/screen-keyboard.css";
 // The last one, so that it overrides the others.
 import "../styles/on-demand/print.css";
 
+/** Installing the service worker takes requests and CPU time that the first room needs. */
+const WORKER_DELAY_MS = 1_000;
+
 export function afterStart(): void {
   announceEvents();
-  registerServiceWorker();
+  registerAfterFirstScreen();
   warnBeforeLoss();
   noticeProxySignIn();
   followTeam();
@@ -33,5 +39,14 @@ export function afterStart(): void {
   // Browsers have no event for a new time zone, but a user who has travelled returns to the page.
   addEventListener("focus", () => {
     zoneOffset.value = new Date().getTimezoneOffset();
+  });
+}
+
+function registerAfterFirstScreen(): void {
+  effect(() => {
+    const current = session.value;
+    if (current.kind === "signed-out") registerServiceWorker();
+    else if (current.kind === "signed-in" && current.workspace.is_loaded.value)
+      setTimeout(registerServiceWorker, WORKER_DELAY_MS);
   });
 }

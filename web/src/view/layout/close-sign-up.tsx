@@ -14,8 +14,10 @@ import { tell } from "../elements/toast.tsx";
 import { useWorkspace } from "../use-workspace.ts";
 
 export function CloseSignUp({ hide }: { hide(): void }) {
-  const people = useWorkspace().people.value.filter(({ active, role }) => active && role !== "bot");
-  if (people.length < 2 || settings.value?.sign_up !== "open") return null;
+  const { directory } = useWorkspace();
+  const people = directory.people.value.filter(({ active, role }) => active && role !== "bot");
+  // A team of more than one page is past its first steps, and its size is not known here.
+  if (people.length < 2 || directory.isPartial.value || settings.value?.sign_up !== "open") return null;
   return <Offer count={people.length} hide={hide} />;
 }
 

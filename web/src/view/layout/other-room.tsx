@@ -32,7 +32,7 @@ export function OtherRoom({ id, lost }: OtherRoomProps) {
   const load = async () => {
     has_failed.value = false;
     try {
-      rooms.value = await api.rooms();
+      rooms.value = (await api.findRooms({ ids: [id] })).items;
     } catch {
       has_failed.value = true;
     }

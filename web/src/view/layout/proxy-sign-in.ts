@@ -4,6 +4,7 @@
 
 import { computed, effect } from "@preact/signals";
 
+import { backoffMs } from "../../socket/backoff.ts";
 import { session } from "../../store/session.ts";
 import { reload } from "../elements/not-loaded.tsx";
 
@@ -17,16 +18,28 @@ const is_disconnected = computed(
 export function noticeProxySignIn(): void {
   effect(() => {
     if (!is_disconnected.value) return;
-    const timer = setInterval(() => void check(), INTERVAL_MS);
-    return () => clearInterval(timer);
+    let timer: ReturnType<typeof setTimeout>;
+    const schedule = (attempt: number) => {
+      timer = setTimeout(
+        () => {
+          void check();
+          schedule(attempt + 1);
+        },
+        INTERVAL_MS + backoffMs(attempt, Math.random),
+      );
+    };
+    schedule(0);
+    return () => clearTimeout(timer);
   });
 }
 
 async function check(): Promise<void> {
+  const current = session.value;
+  // A socket that reaches a busy gateway has passed the proxy.
+  if (current.kind !== "signed-in" || current.workspace.engine.isGreeted) return;
   // The gateway answers this without a session.
   const answer = await fetch("api/v1/cluster", { redirect: "manual" }).catch(() => undefined);
   if (answer === undefined) return;
   if (answer.type === "opaqueredirect" || answer.status === 401 || answer.status === 403) reload();
-  const current = session.value;
-  if (answer.ok && current.kind === "signed-in") current.workspace.report.httpAnswered();
+  if (answer.ok) current.workspace.report.httpAnswered();
 }

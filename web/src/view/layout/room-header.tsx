@@ -62,7 +62,7 @@ export function RoomHeader({ room }: { room: RoomSync }) {
             onClick={() => openDialog("room-members")}
           >
             <span class="avatars">
-              {latestAuthors(room).map(({ id, name }) => (
+              {latestAuthors(room, workspace.directory.isPartial.value).map(({ id, name }) => (
                 <Avatar key={id} id={id} name={name} colour={workspace.colourOf(id)} small />
               ))}
             </span>
@@ -114,13 +114,13 @@ export function RoomHeader({ room }: { room: RoomSync }) {
   );
 }
 
-/** Those who wrote last, as far as the room is loaded. */
-function latestAuthors(room: RoomSync): Person[] {
+/** Those who wrote last, as far as the room is loaded. In a large team, a join must not load a face. */
+function latestAuthors(room: RoomSync, onlyMessages: boolean): Person[] {
   const found = new Map<number, Person>();
   for (const piece of room.log.pieces.toReversed()) {
     if (piece.kind === "gap") continue;
-    for (const { author } of piece.events.toReversed()) {
-      if (author.id !== 0) found.set(author.id, author);
+    for (const { author, kind } of piece.events.toReversed()) {
+      if (author.id !== 0 && (kind === "message" || !onlyMessages)) found.set(author.id, author);
       if (found.size === FACES_MAX) return [...found.values()];
     }
   }

@@ -78,7 +78,10 @@ export function Shell() {
     inspecting.value = shown_image.value = undefined;
   };
 
-  useEffect(() => loadAll(HANDLERS), []);
+  const isLoaded = workspace.is_loaded.value;
+  useEffect(() => {
+    if (isLoaded) loadAll(HANDLERS);
+  }, [isLoaded]);
   // A dialog, such as that for signing out, must not greet the next user.
   useLayoutEffect(() => closeAll, []);
   useKeyboard();
@@ -86,9 +89,10 @@ export function Shell() {
   useTitle(room);
   useIconBadge();
   useEffect(() => {
-    workspace.engine.setFocus(room?.id);
+    // Not `room`: the default room may have been opened since this render.
+    if (isLoaded) workspace.engine.setFocus(workspace.room(openRoom.peek())?.id);
     if (room !== undefined) workspace.storage.lastRoom = room.id;
-  }, [room?.id]);
+  }, [room?.id, isLoaded]);
 
   return (
     <div

@@ -14,7 +14,7 @@ import { Failure } from "../dialogs/failure.tsx";
 import { usesAndEnd } from "../dialogs/invitations/describe.ts";
 import { OnlyOwnerNote } from "../dialogs/only-owner.tsx";
 import { NewRoom } from "../dialogs/rooms/new-room.tsx";
-import { LinkNote, TeamName, useSettings } from "../dialogs/team-settings.tsx";
+import { LinkNote, TeamName } from "../dialogs/team-settings.tsx";
 import { useRequest } from "../dialogs/use-request.ts";
 import { IconButton } from "../elements/buttons.tsx";
 import { copyToClipboard } from "../elements/clipboard.ts";
@@ -43,6 +43,9 @@ function FirstSteps({ room }: { room: RoomSync }) {
   useEffect(() => {
     if (isFinished) storage.has_hidden_welcome = true;
   }, [isFinished]);
+  useEffect(() => {
+    if (done.hello) storage.write("hello", "done");
+  }, [done.hello]);
   // The team often joins after the steps are done, so this offer outlasts them.
   const offersClosing = useSignal(storage.read("closing-offer") !== "hidden");
   const hideOffer = () => {
@@ -78,7 +81,6 @@ function Card({ done, hide }: CardProps) {
   const has_copied = useSignal(false);
   const link = useSignal<OwnInvitation | undefined>(undefined);
   const inviting = useRequest();
-  const settings_failure = useSettings();
   const invite = () =>
     inviting.send(async () => {
       link.value = await ownInvitation(workspace.user.id);
@@ -154,7 +156,6 @@ function Card({ done, hide }: CardProps) {
       </ul>
       <Failure of={inviting.failure} />
       <TeamName />
-      <Failure of={settings_failure} />
       <OnlyOwnerNote />
       {is_creating.value && (
         <NewRoom
@@ -207,6 +208,6 @@ function stepsDone(workspace: Workspace, room: RoomSync) {
     room: workspace.rooms.value.some(
       ({ id, kind, is_system }) => id !== room.id && kind !== "direct" && !is_system,
     ),
-    hello: untracked(() => workspace.rooms.value.some(hasOwnMessage)),
+    hello: workspace.storage.read("hello") === "done" || untracked(() => workspace.rooms.value.some(hasOwnMessage)),
   };
 }

@@ -60,7 +60,7 @@ function GroupMembers({ group, close }: { group: GroupEntry; close(): void }) {
   const text = mentionWords.value.card;
   const { compare } = new Intl.Collator(language.value);
   const members = group.members
-    .flatMap((id) => workspace.directory.byId.value.get(id) ?? [])
+    .flatMap((id) => workspace.directory.get(id) ?? [])
     .filter(({ active }) => active)
     .sort((a, b) => compare(a.name, b.name));
   const { typed, shown, hidden_count: hiddenCount, showMore } = useFind(members, ({ name }) => name);

@@ -59,14 +59,17 @@ function LoadingGap({ room, from, to, scroller }: GapRowProps) {
     const observer = new IntersectionObserver(
       ([entry]) => {
         if (entry?.isIntersecting !== true || has_failed.value) return;
+        // `useLatest` is loading this gap, with back-off.
+        if (room.missingLatest === to) return;
         if (paging.mayLoad(room.log.pieces)) void load(sideOf(entry, scroller.current));
       },
       { root: scroller.current, rootMargin: ROOT_MARGIN },
     );
     observer.observe(element);
     return () => observer.disconnect();
-  }, [from, to]);
+  }, [from, to, room.missingLatest]);
 
+  const isLoading = is_loading.value || room.missingLatest === to;
   const text = words.value.timeline;
   return (
     <div ref={row} class="gap" data-testid="gap" data-from={from} data-to={to}>
@@ -77,7 +80,7 @@ function LoadingGap({ room, from, to, scroller }: GapRowProps) {
           void load("before");
         }}
       >
-        {is_loading.value
+        {isLoading
           ? words.value.loading
           : has_failed.value
             ? text.gapFailed

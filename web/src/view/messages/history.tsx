@@ -37,6 +37,7 @@ import { useReading } from "./reading.ts";
 import { useRowFocus } from "./row-focus.ts";
 import { RowView } from "./row-view.tsx";
 import { isNearEnd, isNearStart, useScroll } from "./scroll.ts";
+import { useLatest } from "./use-latest.ts";
 
 /** What is new: the line, or above it a strip with replies that are read by the room's marker. */
 const NEWS = ".new-line, .thread-news";
@@ -78,7 +79,8 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
   const reach = useRef<((list: HTMLElement) => void) | undefined>(undefined);
   const { focused, active, listeners } = useRowFocus((row) => showMenu(row, room));
 
-  const all = items(room.log.pieces);
+  const isWaiting = useLatest(room);
+  const all = isWaiting ? [] : items(room.log.pieces);
   const changes = changesOf(room.log.pieces);
   const rendered = useRef({ all, view: view.current });
   if (view.current !== undefined && view.current === rendered.current.view && all !== rendered.current.all)
@@ -189,8 +191,9 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
     keepPosition();
     if (is_following.current) render.value += 1;
   });
-  /** The latest messages may arrive after the room is opened. */
-  const is_loaded = rows.length > 0 && room.log.last >= room.head;
+  /** The latest messages may arrive after the room is opened, and must not count as read before. */
+  const is_loaded =
+    !isWaiting && rows.length > 0 && room.log.last >= room.head && (room.missingLatest ?? 0) <= workspace.readSeq(room);
   const has_opened = useRef(false);
   useLayoutEffect(() => {
     if (has_opened.current || !is_loaded) return;
@@ -298,6 +301,7 @@ export function History({ room, to_latest, addPeople }: HistoryProps) {
         class="history"
         role="log"
         aria-live="off"
+        aria-busy={isWaiting}
         aria-label={words.value.timeline.log(workspace.nameOf(room))}
         data-region="history"
         tabIndex={messages.length === 0 ? 0 : -1}

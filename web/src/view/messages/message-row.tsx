@@ -7,6 +7,7 @@ import { useMemo } from "preact/hooks";
 import { words } from "../../i18n/language.ts";
 import { plainText } from "../../markdown/plain-text.ts";
 import type { OutboxEntry } from "../../outbox/outbox.ts";
+import { loadMentioned } from "../../store/shown-mentions.ts";
 import { editing, isThreadOpen, menu } from "../../store/view-state.ts";
 import type { ShownAuthor, Workspace } from "../../store/workspace.ts";
 import type { CurrentMessage } from "../../sync/current-message.ts";
@@ -54,6 +55,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
   const { room, event, current, is_last_own, is_active, read } = props;
   const { seq, ts, cid } = event;
   const author = workspace.authorOf(event);
+  loadMentioned(workspace.directory, event, current);
   const is_own = author.id === workspace.user.id;
   const is_new = Date.now() - ts < FADING_MS_MAX;
   const of_message = { room: room.id, event, current };

@@ -31,7 +31,7 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
   const card = useRef<HTMLDivElement>(null);
   const text = allWords.value.profile;
   const { presence, account, accounts } = allWords.value.people;
-  const person = workspace.people.value.find((one) => one.id === id);
+  const person = workspace.directory.get(id);
   const name = person?.name ?? knownPeople.value.get(id)?.name ?? "";
   const details = id === workspace.user.id ? workspace.me.value : person;
   const activity = workspace.activity.value;

@@ -2,6 +2,7 @@
 
 import { useRef } from "preact/hooks";
 
+import { hasOnlyMovements } from "../../store/room-members.ts";
 import type { Seq } from "../../sync/event.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { useSeen } from "../layout/seen.ts";
@@ -46,7 +47,9 @@ export function useReading({ room, isAtEnd, returned }: ReadingOptions): Reading
 
   const is_seen = useSeen("room", (was_out_of_sight) => {
     if (was_out_of_sight) returned();
-    if (isAtEnd() && workspace.readSeq(room) >= highest.current) workspace.markRead(room);
+    const marker = workspace.readSeq(room);
+    // A join is never unread, and would make all readers of the room send a marker at once.
+    if (isAtEnd() && marker >= highest.current && !hasOnlyMovements(room, marker)) workspace.markRead(room);
   });
   // What arrives unseen gets the "new" line.
   if (!is_seen && workspace.isUnread(room)) reading.current.line = read;

@@ -1,6 +1,7 @@
 // A message in a list of the panel, with a link to its place in the room.
 
 import { words } from "../../i18n/language.ts";
+import { loadMentioned } from "../../store/shown-mentions.ts";
 import { showMessage } from "../../store/route.ts";
 import { panel } from "../../store/view-state.ts";
 import { changesOf, currentMessage } from "../../sync/current-message.ts";
@@ -21,6 +22,7 @@ export function PanelMessage({ room, event }: { room: RoomSync; event: MessageEv
   const when = dayOf(event.ts) === dayOf(Date.now()) ? timeOfDay : shortDate;
   // Without replies, the message has no link to its thread.
   const current = { ...currentMessage(event, changesOf(room.log.pieces)), replies: 0 };
+  loadMentioned(workspace.directory, event, current);
   const text = words.value;
   return (
     <section class="panel-message" data-testid="panel-message" data-seq={event.seq}>

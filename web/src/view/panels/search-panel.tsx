@@ -16,6 +16,7 @@ import { announce } from "../elements/announcer.tsx";
 import { Avatar } from "../elements/avatar.tsx";
 import { dayName, dayOf, fullDate, timeOfDay } from "../elements/dates.ts";
 import { panelCoversRoom } from "../layout/widths.ts";
+import { usePeopleSearch } from "../use-search.ts";
 import { useWorkspace } from "../use-workspace.ts";
 import { recallSearch, rememberSearch } from "./search-memory.ts";
 import { NO_FILTERS, type SearchFilters, searchQuery } from "./search-query.ts";
@@ -135,6 +136,7 @@ export function SearchPanel({ shown }: { shown: Extract<Panel, { kind: "search" 
             label={text.from}
             value={from}
             names={() => workspace.people.value.map((person) => person.name)}
+            isPerson
             choose={(name) => set({ from: name })}
           />
           <select
@@ -208,13 +210,15 @@ interface NameFilterProps {
   label: string;
   value: string;
   names(): readonly string[];
+  isPerson?: boolean;
   choose(name: string): void;
 }
 
 /** A field that offers names: all of them for a small team, and the best matches for a large one. */
-function NameFilter({ testid, label, value, names, choose }: NameFilterProps) {
+function NameFilter({ testid, label, value, names, isPerson, choose }: NameFilterProps) {
   const list_id = useId();
   const typed: Signal<string> = useSignal(value);
+  usePeopleSearch(isPerson ? typed.value : undefined);
   const shown = bestMatches(typed.value, names(), (name) => name, NAMES_MAX);
   return (
     <>

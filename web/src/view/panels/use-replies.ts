@@ -7,7 +7,7 @@ import * as api from "../../http/api.ts";
 import { backoffMs } from "../../socket/backoff.ts";
 import { changesOf, isExpired } from "../../sync/current-message.ts";
 import type { MessageEvent, RoomEvent, Seq } from "../../sync/event.ts";
-import { RequestFailed } from "../../sync/history.ts";
+import { RequestFailed, retryMsOf } from "../../sync/history.ts";
 import type { RoomSync } from "../../sync/room-sync.ts";
 import { useEvents } from "../layout/use-events.ts";
 import { useWorkspace } from "../use-workspace.ts";
@@ -34,12 +34,16 @@ export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
   log.current = { hasRoot, gaps: log.current.gaps + Number(log.current.hasRoot && !hasRoot) };
   /** Of the loads in a row that have failed for a reason that passes, such as a change of the leader. */
   const failures = useSignal(0);
+  const retryMs = useRef<number | undefined>(undefined);
   const retry = () => {
     attempts.value += 1;
   };
   useEffect(() => {
     if (failures.value === 0) return;
-    const timer = setTimeout(retry, backoffMs(Math.min(failures.value, BACKOFF_STEPS_MAX), Math.random));
+    const timer = setTimeout(
+      retry,
+      backoffMs(Math.min(failures.value, BACKOFF_STEPS_MAX), Math.random, retryMs.current),
+    );
     return () => clearTimeout(timer);
   }, [failures.value]);
   const { events, has_failed: hasFailed } = useEvents(
@@ -61,6 +65,7 @@ export function useReplies(room: RoomSync, root: Seq, after: Seq = 0): Replies {
       } catch (error) {
         // Without a connection, the next one loads the replies.
         const isConnected = workspace.status.peek().kind === "ready";
+        retryMs.current = retryMsOf(error);
         if (error instanceof RequestFailed && error.temporary && isConnected) failures.value += 1;
         throw error;
       }

@@ -3,8 +3,10 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
+import * as api from "../../http/api.ts";
+import { poll } from "../../http/poll.ts";
 import { passwordLink } from "../../store/route.ts";
-import { clusterBeforeSignIn, loadCluster, loadSettings, session, team } from "../../store/session.ts";
+import { clusterBeforeSignIn, loadSettings, session, settings, team } from "../../store/session.ts";
 import { isAtSecondStep, loadMethods, methods } from "../../store/sign-in.ts";
 import { ClusterDots } from "../cluster/cluster-chip.tsx";
 import { summary } from "../cluster/summary.ts";
@@ -27,15 +29,16 @@ export function Entrance() {
       isReady.value = true;
     };
     void Promise.all([loadSettings(), loadMethods()]).then(show);
-    void loadCluster();
     const deadline = setTimeout(show, SETTINGS_MS_MAX);
-    const timer = setInterval(() => {
-      void loadCluster();
+    const stop = poll(CLUSTER_INTERVAL_MS, async () => {
+      clusterBeforeSignIn.value = await api.cluster();
+      if (!isReady.value) return;
+      if (settings.value === undefined) void loadSettings();
       if (methods.value === undefined) void loadMethods();
-    }, CLUSTER_INTERVAL_MS);
+    });
     return () => {
       clearTimeout(deadline);
-      clearInterval(timer);
+      stop();
     };
   }, []);
 

@@ -12,14 +12,16 @@ import { newCid } from "../../../store/session.ts";
 import { Avatar } from "../../elements/avatar.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
 import { Failure } from "../failure.tsx";
-import { FindField, HiddenCount, useFind } from "../find.tsx";
+import { FindField, HiddenCount, useFindPeople } from "../find.tsx";
 import { useRequest } from "../use-request.ts";
 
 const MEMBERS_MAX = 500;
 
 export function GroupPeople({ group }: { group: GroupEntry }) {
   const text = groupWords.value;
-  const people = useWorkspace().people.value;
+  const { directory } = useWorkspace();
+  for (const id of group.members) directory.get(id);
+  const people = directory.people.value;
   const members = new Set(group.members);
   // The order stays while the dialog is open, so that no row moves away under the pointer.
   const [first] = useState(members);
@@ -30,14 +32,20 @@ export function GroupPeople({ group }: { group: GroupEntry }) {
     );
   }, [people, first]);
   const listed = sorted.filter(({ id, active }) => active || first.has(id) || members.has(id));
-  const { typed, shown, hidden_count: hiddenCount, showMore } = useFind(listed, ({ name }) => name);
+  const {
+    typed,
+    shown,
+    hidden_count: hiddenCount,
+    showMore,
+    pending,
+  } = useFindPeople(listed, ({ name }) => name);
   return (
     <div class="group-people">
       <h3 data-testid="group-count" aria-live="polite">
         {mentionWords.value.card.members(members.size)}
       </h3>
       <FindField typed={typed} label={text.findPerson} testid="group-find" />
-      {shown.length === 0 && <p class="browse-empty">{text.nobodyFound}</p>}
+      {shown.length === 0 && <p class="browse-empty">{pending ?? text.nobodyFound}</p>}
       <ul class="people-list" data-testid="group-people">
         {shown.map((person) => (
           <PersonRow key={person.id} group={group} person={person} isMember={members.has(person.id)} />

@@ -7,8 +7,9 @@ import type { PersonEntry } from "../../../generated/api.ts";
 import { administration } from "../../../i18n/administration/words.ts";
 import { language } from "../../../i18n/language.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
+import { useEveryone, usePeopleSearch } from "../../use-search.ts";
 import { useWorkspace } from "../../use-workspace.ts";
-import { FindField, HiddenCount, useFind } from "../find.tsx";
+import { FindField, HiddenCount, useMatches } from "../find.tsx";
 import { OnlyOwnerNote } from "../only-owner.tsx";
 import { PersonRow } from "./person-row.tsx";
 
@@ -26,13 +27,20 @@ export function People() {
   const { people: own } = administration.value;
   const filter = useSignal<Filter>("all");
   useEffect(() => void workspace.loadPeople(), []);
+  const typed = useSignal("");
+  const isFiltered = filter.value !== "all";
+  const hasEveryone = useEveryone(isFiltered);
+  const search = usePeopleSearch(hasEveryone ? undefined : typed.value);
   const people = workspace.people.value;
   const listed = useMemo(() => {
     const { compare } = new Intl.Collator(language.value);
     const found = people.filter((person) => isShown(person, filter.value));
-    return found.sort((a, b) => compare(a.name, b.name));
-  }, [people, filter.value, language.value]);
-  const { typed, shown, hidden_count, showMore } = useFind(listed, ({ name }) => name);
+    // The server pages by id. In another order, each page would add rows above the ones that were read.
+    return hasEveryone ? found.sort((a, b) => compare(a.name, b.name)) : found;
+  }, [people, hasEveryone, filter.value, language.value]);
+  const { shown, hidden_count, showMore, pending } = useMatches(typed.value, listed, ({ name }) => name, hasEveryone ? undefined : search);
+  const total = shown.length + Math.max(0, hidden_count);
+  const count = Number.isFinite(total) ? own.count(total) : own.first(shown.length);
   const owners = people.filter(({ role, active }) => role === "owner" && active);
   return (
     <>
@@ -56,14 +64,14 @@ export function People() {
         </select>
       </div>
       <p class="hint" role="status" data-testid="accounts-count">
-        {shown.length === 0 ? own.none : own.count(shown.length + Math.max(0, hidden_count))}
+        {isFiltered && !hasEveryone ? allWords.value.loading : (pending ?? (total === 0 ? own.none : count))}
       </p>
       <ul class="accounts-list" data-testid="accounts">
         {shown.map((person) => (
           <PersonRow
             key={person.id}
             person={person}
-            is_only_owner={owners.length === 1 && owners[0]?.id === person.id}
+            is_only_owner={hasEveryone && owners.length === 1 && owners[0]?.id === person.id}
           />
         ))}
       </ul>

@@ -7,6 +7,7 @@ import { ownExport } from "../../../http/moving.ts";
 import { movingWords } from "../../../i18n/moving/words.ts";
 import { download } from "../../elements/download.ts";
 import { tell } from "../../elements/toast.tsx";
+import { useEveryone } from "../../use-search.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { Failure } from "../failure.tsx";
 import { useRequest } from "../use-request.ts";
@@ -18,7 +19,9 @@ export function OwnData(): VNode {
   const { busy, failure, send } = useRequest();
   const isAsking = useSignal(false);
   const me = workspace.me.value;
+  const hasEveryone = useEveryone(me.role === "owner");
   const isOnlyOwner =
+    hasEveryone &&
     me.role === "owner" &&
     !workspace.people.value.some(({ id, role, active }) => role === "owner" && active && id !== me.id);
   const save = (address: string): void => {

@@ -1,15 +1,18 @@
 // The rooms that the user is in or can join.
 
+import { useSignal } from "@preact/signals";
+
 import type { RoomSummary } from "../../../generated/api.ts";
 import * as api from "../../../http/api.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
 import { showRoom } from "../../../store/route.ts";
 import { roomSymbol } from "../../sidebar/room-item.tsx";
+import { useSearch } from "../../use-search.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { Dialog } from "../dialog.tsx";
 import { Failure } from "../failure.tsx";
-import { FindField, HiddenCount, useFind } from "../find.tsx";
-import { useLoaded, useRequest } from "../use-request.ts";
+import { FindField, HiddenCount, useMatches } from "../find.tsx";
+import { useRequest } from "../use-request.ts";
 
 interface RoomsProps {
   /** Called when a room opens. */
@@ -27,9 +30,10 @@ export function BrowseRooms({ close }: RoomsProps) {
 export function RoomList({ close }: RoomsProps) {
   const workspace = useWorkspace();
   const text = allWords.value.browse;
-  const loading = useLoaded(api.rooms);
-  const rooms = loading.found.value?.filter((room) => room.kind !== "direct") ?? [];
-  const { typed, shown, hidden_count, showMore } = useFind(rooms, (room) => room.name);
+  const typed = useSignal("");
+  const list = useSearch(typed.value, api.findRooms);
+  const rooms = list.items.value.filter((room) => room.kind !== "direct");
+  const { shown, hidden_count, showMore, ...loading } = useMatches(typed.value, rooms, (room) => room.name, list);
   const { failure, send } = useRequest();
 
   const open = (room: RoomSummary) => {
@@ -47,9 +51,9 @@ export function RoomList({ close }: RoomsProps) {
     <>
       <FindField typed={typed} label={text.find} testid="find-room" keeps_focus />
       <Failure of={failure} />
-      <Failure of={loading.failure} />
-      {loading.failure.value !== undefined && (
-        <button type="button" class="button button-small" onClick={loading.reload}>
+      <Failure of={{ value: loading.failure }} />
+      {loading.failure !== undefined && (
+        <button type="button" class="button button-small" onClick={() => list.reload()}>
           {allWords.value.failed.retry}
         </button>
       )}
@@ -93,8 +97,8 @@ export function RoomList({ close }: RoomsProps) {
         ))}
       </ul>
       <HiddenCount count={hidden_count} showMore={showMore} />
-      {shown.length === 0 && loading.failure.value === undefined && (
-        <p class="browse-empty">{loading.busy.value ? allWords.value.loading : text.none}</p>
+      {shown.length === 0 && loading.failure === undefined && (
+        <p class="browse-empty">{loading.pending ?? text.none}</p>
       )}
     </>
   );

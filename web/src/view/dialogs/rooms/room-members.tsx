@@ -1,20 +1,22 @@
 // The members of a room: who they are, adding and removing.
 
 import { useSignal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 
 import type { Person } from "../../../generated/api.ts";
 import * as api from "../../../http/api.ts";
 import { words } from "../../../i18n/language.ts";
 import { allWords } from "../../../i18n/on-demand/words.ts";
+import { membersVersion } from "../../../store/room-members.ts";
 import { Avatar } from "../../elements/avatar.tsx";
 import { tell } from "../../elements/toast.tsx";
 import { PresenceDot } from "../../sidebar/presence-dot.tsx";
+import { useSearch } from "../../use-search.ts";
 import { useWorkspace } from "../../use-workspace.ts";
 import { ConfirmButton } from "../confirm.tsx";
 import { Dialog } from "../dialog.tsx";
 import { Failure } from "../failure.tsx";
-import { FindField, HiddenCount, useFind } from "../find.tsx";
+import { FindField, HiddenCount, useMatches } from "../find.tsx";
 import { ChoosePerson } from "../people.tsx";
 import type { RoomDialogProps } from "./room-notifications.tsx";
 import { useCloseWithRoom } from "./use-close-with-room.ts";
@@ -27,26 +29,21 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   const workspace = useWorkspace();
   useCloseWithRoom(close);
   const text = words.value.people.room;
-  const people = useSignal<readonly Person[]>([]);
   const is_adding = useSignal(false);
   const { failure, send } = useRequest();
-  const loading = useRequest();
+  const typed = useSignal("");
+  const list = useSearch(typed.value, (query) => api.members(room.id, workspace.engine.seen_slot, query));
+  const people = list.items;
   const current = people.value.map((person) => workspace.named(person));
-  const { typed, shown, hidden_count } = useFind(current, (person) => person.name);
-  const { members, log } = room;
-  // Loaded again after each event, which may change the members. Only the latest answer is shown.
+  const { shown, hidden_count, showMore, ...loading } = useMatches(typed.value, current, ({ name }) => name, list);
+  const { members } = room;
+  const version = membersVersion(room);
+  const loaded = useRef(version);
   useEffect(() => {
-    let is_latest = true;
-    void loading.send(async () => {
-      const found = await api.members(room.id, workspace.engine.seen_slot);
-      if (is_latest) people.value = found;
-    });
-    return () => {
-      is_latest = false;
-    };
-  }, [members, log.last]);
+    if (loaded.current !== version) list.reload();
+    loaded.current = version;
+  }, [version]);
 
-  const deactivated = new Set(workspace.people.value.filter(({ active }) => !active).map(({ id }) => id));
   const may_change = room.kind !== "direct" && !room.is_system && workspace.me.value.role !== "guest";
   const may_remove = may_change && workspace.mayManage(room);
   const title = workspace.titleOf(room);
@@ -68,7 +65,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
     <Dialog title={words.value.rooms.members(members)} close={close}>
       <p class="hint">{room.kind === "direct" ? text.directHint : title}</p>
       <Failure of={failure} />
-      <Failure of={loading.failure} />
+      <Failure of={{ value: loading.failure }} />
       {may_change && !room.archived && !is_adding.value && (
         <button
           type="button"
@@ -87,7 +84,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
           choose={(chosen) => void add(chosen)}
         />
       ) : (
-        people.value.length >= FIND_MEMBERS_MIN && (
+        Math.max(members, people.value.length) >= FIND_MEMBERS_MIN && (
           <FindField typed={typed} label={text.find} testid="find-member" />
         )
       )}
@@ -96,7 +93,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
           <li key={one.id} data-person={one.name}>
             <Avatar id={one.id} name={one.name} colour={workspace.colourOf(one.id)} />
             <span class="people-name">{one.name}</span>
-            {deactivated.has(one.id) ? (
+            {workspace.directory.get(one.id)?.active === false ? (
               <span class="hint">{allWords.value.people.accounts.inactive}</span>
             ) : (
               <PresenceDot id={one.id} />
@@ -114,7 +111,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
           </li>
         ))}
       </ul>
-      {!is_adding.value && <HiddenCount count={hidden_count} />}
+      {!is_adding.value && <HiddenCount count={hidden_count} showMore={showMore} />}
     </Dialog>
   );
 }

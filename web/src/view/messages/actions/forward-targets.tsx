@@ -7,7 +7,7 @@ import { laterWords } from "../../../i18n/later/words.ts";
 import { isDeserted } from "../../../store/deserted.ts";
 import type { Workspace } from "../../../store/workspace.ts";
 import type { RoomId } from "../../../sync/event.ts";
-import { FindField, HiddenCount, useFind } from "../../dialogs/find.tsx";
+import { FindField, HiddenCount, useFindPeople } from "../../dialogs/find.tsx";
 import { Avatar } from "../../elements/avatar.tsx";
 import { roomSymbol } from "../../sidebar/room-item.tsx";
 import { useWorkspace } from "../../use-workspace.ts";
@@ -19,7 +19,7 @@ export function ChooseTarget({ choose }: { choose(target: Target): void }) {
   const workspace = useWorkspace();
   const text = laterWords.value.forward;
   useEffect(() => void workspace.loadPeople(), [workspace]);
-  const { typed, shown, hidden_count } = useFind(targetsOf(workspace), ({ title }) => title);
+  const { typed, shown, hidden_count, pending } = useFindPeople(targetsOf(workspace), ({ title }) => title);
   const first = typed.value.trim() === "" ? undefined : shown[0];
   return (
     <>
@@ -40,7 +40,7 @@ export function ChooseTarget({ choose }: { choose(target: Target): void }) {
         ))}
       </ul>
       <HiddenCount count={hidden_count} />
-      {shown.length === 0 && <p class="browse-empty">{text.noResults}</p>}
+      {shown.length === 0 && <p class="browse-empty">{pending ?? text.noResults}</p>}
     </>
   );
 }

@@ -5,7 +5,7 @@ import { useEffect, useId, useLayoutEffect, useRef } from "preact/hooks";
 
 import { withEmoji } from "../../../composer/with-emoji.ts";
 import type { Person } from "../../../generated/api.ts";
-import { members } from "../../../http/api.ts";
+import { LIST_PAGE, members } from "../../../http/api.ts";
 import { postMessage } from "../../../http/later.ts";
 import { words } from "../../../i18n/language.ts";
 import { laterWords } from "../../../i18n/later/words.ts";
@@ -157,10 +157,16 @@ function Outsiders({ source, target }: { source: RoomId; target: Target }) {
 async function outsidersOf(workspace: Workspace, source: RoomId, target: Target): Promise<Person[]> {
   const slot = workspace.engine.seen_slot;
   const [inside, readers] = await Promise.all([
-    members(source, slot),
-    "room" in target ? members(target.room, slot) : [target.person],
+    members(source, slot, {}),
+    "room" in target ? members(target.room, slot, {}) : { items: [target.person] },
   ]);
-  const nonReaders = workspace.people.value.filter(({ active, role }) => !active || role === "bot");
-  const ignored = new Set([...inside, ...nonReaders].map(({ id }) => id));
-  return readers.filter(({ id }) => !ignored.has(id));
+  const insiders = new Set(inside.items.map(({ id }) => id));
+  const outsiders = readers.items.filter(({ id }) => !insiders.has(id));
+  const { directory } = workspace;
+  // Beyond one page, the warning may also count bots and deactivated accounts.
+  await directory.require(outsiders.slice(0, LIST_PAGE).map(({ id }) => id));
+  return outsiders.filter(({ id }) => {
+    const person = directory.byId.peek().get(id);
+    return person === undefined || (person.active && person.role !== "bot");
+  });
 }
