@@ -1,19 +1,29 @@
 import { defineConfig, type Plugin } from "vite";
 
+const LANGUAGE = /\/i18n\/\w+\.ts$/;
+/** Large files that many visits never need. */
+const ON_USE = /\/(highlighter|text-start)\.ts$/;
+/** Large parts that the first screen does not show. */
+const EXTRAS = /\/(dialogs\/account|administration\/administration|composer\/(emoji|start-command))\.tsx?$/;
+
 /**
- * Names the files of all languages in index.html. The service worker stores what is named there, so
- * that the page has its texts when it starts without a network.
+ * Names the files of all languages and of the parts in index.html. The service worker stores what is named
+ * there, so that the web app can start without a network.
  */
-const languageFiles: Plugin = {
-  name: "language-files",
+const offlineFiles: Plugin = {
+  name: "offline-files",
   transformIndexHtml: {
     order: "post",
     handler: (_, { bundle = {} }) =>
       Object.values(bundle)
-        .filter((file) => file.type === "chunk" && file.moduleIds.every((id) => /\/i18n\/\w+\.ts$/.test(id)))
+        .filter(
+          (file) =>
+            file.fileName.startsWith("assets/parts-") ||
+            (file.type === "chunk" && LANGUAGE.test(file.facadeModuleId ?? "")),
+        )
         .map((file) => ({
           tag: "meta",
-          attrs: { name: "language-file", content: `./${file.fileName}` },
+          attrs: { name: "offline-file", content: `./${file.fileName}` },
           injectTo: "head",
         })),
   },
@@ -29,24 +39,30 @@ const workerAlone: Plugin = {
   },
 };
 
-/** Modules that the first screen loads. */
-const first_load = new Map<string, boolean>();
+interface Modules {
+  getModuleInfo(id: string): { importers: readonly string[]; dynamicImporters: readonly string[] } | null;
+}
 
-/** Whether the page imports the module without `import()`. */
-function isInFirstLoad(id: string, importersOf: (id: string) => readonly string[]): boolean {
-  const known = first_load.get(id);
-  if (known !== undefined) return known;
-  // Ends cycles of imports.
-  first_load.set(id, false);
-  const found =
-    id.endsWith("/src/main.tsx") || importersOf(id).some((one) => isInFirstLoad(one, importersOf));
-  if (found) first_load.set(id, true);
-  else first_load.delete(id);
-  return found;
+/**
+ * The chunk of a module: `page` shows a room, `parts` is loaded while the socket connects, and `extras`
+ * after that. Without these groups, each combination of parts that share a module would be a request.
+ */
+function chunkOf(id: string, modules: Modules): string | undefined {
+  const importers = new Set([id]);
+  for (const one of importers) {
+    // The first screen waits for its language, which therefore must not import from a later chunk.
+    if (one.endsWith("/src/main.tsx") || (one !== id && LANGUAGE.test(one))) return "page";
+    for (const importer of modules.getModuleInfo(one)?.importers ?? []) importers.add(importer);
+  }
+  const parts = [...importers].filter(
+    (one) => modules.getModuleInfo(one)?.dynamicImporters.length && !LANGUAGE.test(one) && !ON_USE.test(one),
+  );
+  if (parts.length === 0) return undefined;
+  return parts.every((one) => EXTRAS.test(one)) ? "extras" : "parts";
 }
 
 export default defineConfig({
-  plugins: [languageFiles, workerAlone],
+  plugins: [offlineFiles, workerAlone],
   // The page may be below a path of its host: all addresses are relative to it.
   base: "./",
   build: {
@@ -63,17 +79,13 @@ export default defineConfig({
       // The worker must be in the root folder, because it only controls pages below its own path.
       output: {
         entryFileNames: ({ name }) => (name === "sw" ? "sw.js" : "assets/[name]-[hash].js"),
-        // One file compresses better than one for each combination of parts that share a module.
         codeSplitting: {
-          groups: [
-            {
-              debugName: "first load",
-              name: (id, modules) =>
-                isInFirstLoad(id, (one) => modules.getModuleInfo(one)?.importers ?? [])
-                  ? "page"
-                  : null,
-            },
-          ],
+          // In this order, because a group also takes the dependencies that no earlier group has.
+          groups: ["page", "parts", "extras"].map((chunk, index) => ({
+            debugName: chunk,
+            priority: 3 - index,
+            name: (id, modules) => (chunkOf(id, modules) === chunk ? chunk : null),
+          })),
         },
       },
     },

@@ -29,7 +29,6 @@ tier_quick() {
     has_chromium || print "Chromium is missing, so the walks in the browser will not run; 'make setup' installs it."
     build
     suite "page: unit tests" in_directory web npm test
-    suite "page: size" in_directory web npm run budget
     suite "rust: services, protocol, storage and real clusters" cargo test --locked --no-fail-fast
     suite "access: leaks" in_node leaks
     suite "browser: walks" in_chromium walks

@@ -157,7 +157,7 @@ test("opens a room at its end, although blocks are taller than their text", asyn
 test("shows the text if the part of the page for blocks cannot be loaded", async (t) => {
   await post("Outline", [actions(button("Open"))]);
   const cleo = await signUp(t, "cleo", { serviceWorkers: "block" });
-  await cleo.page.route("**/assets/blocks-*.js", (route) => route.abort());
+  await cleo.page.route("**/assets/parts-*.js", (route) => route.abort());
   await cleo.page.reload();
   // The page reloads itself once, in case the file belongs to an older version.
   await expect

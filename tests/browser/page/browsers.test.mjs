@@ -34,7 +34,7 @@ test("loads the page again when the file of a dialog is gone, and keeps the draf
   // As after an upgrade: the page is older than the gateway.
   let is_gone = true;
   let loads = 0;
-  await bert.page.route("**/assets/help-*.js", (route) =>
+  await bert.page.route("**/assets/extras-*.js", (route) =>
     is_gone ? route.fulfill({ status: 404 }) : route.fallback(),
   );
   bert.page.on("load", () => {
@@ -43,20 +43,20 @@ test("loads the page again when the file of a dialog is gone, and keeps the draf
   await bert.page.reload();
   await bert.id("composer").fill("half a thought");
   const reloaded = bert.page.waitForEvent("load");
-  await bert.id("open-help").click();
+  await bert.id("account").click();
   await reloaded;
   await bert.id("composer").waitFor();
   await expect(bert.id("composer")).toHaveValue("half a thought");
 
   // It is still missing. The page does not reload in a loop, but says what to do.
-  await bert.id("open-help").click();
+  await bert.id("account").click();
   await bert.id("reload").waitFor();
   assert.equal(loads, 2);
   is_gone = false;
   await bert.id("reload").click();
   await bert.page.waitForEvent("load");
-  await bert.id("open-help").click();
-  await bert.id("help").waitFor();
+  await bert.id("account").click();
+  await bert.id("open-security").waitFor();
 });
 
 test("works on after an upgrade, and loads the page again for what it lacks", async () => {
@@ -109,10 +109,10 @@ test("loads the page again if another version of the gateway answered for its fi
 
 test("says so when it cannot show anything", async () => {
   const page = await (await browser.newContext({ serviceWorkers: "block" })).newPage();
-  await page.route("**/assets/entrance-*.js", (route) => route.fulfill({ status: 404 }));
+  await page.route("**/assets/parts-*.js", (route) => route.fulfill({ status: 404 }));
   await page.goto(cluster.url);
   await page.getByTestId("reload").waitFor();
-  await page.unroute("**/assets/entrance-*.js");
+  await page.unroute("**/assets/parts-*.js");
   await page.getByTestId("reload").click();
   await page.getByTestId("sign-up-name").waitFor();
   await page.context().close();
