@@ -182,6 +182,12 @@ export class CurrentApp extends User {
     this.loadPeople([...this.authors]);
   }
 
+  listThreads() {
+    super.listThreads();
+    this.focus = undefined;
+    this.notify({ t: "focus" });
+  }
+
   sendFocus() {
     if (!this.isReady || this.focus === this.open.id) return;
     this.focus = this.open.id;

@@ -155,7 +155,10 @@ export class User extends Client {
       this.request({ t: "react", room: this.open.id, seq: this.thread, emoji: "👍", on: true });
   }
 
+  /** The list replaces the open room until the next `switchTo`. */
   listThreads() {
+    this.authors.clear();
+    this.watchSoon();
     this.get(`/threads?limit=30&min_slot=${this.slot}`);
   }
 

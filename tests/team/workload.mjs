@@ -13,6 +13,12 @@ const BACKLOG_MS_MAX = 1_000;
 const roomsOf = (user, isDirect) =>
   user.person.rooms.filter((id) => !user.organisation.rooms[id].thread === isDirect);
 
+/** @param {User} user */
+function visitThreads(user) {
+  user.listThreads();
+  setTimeout(() => user.switchTo(user.open.id), 2_000);
+}
+
 /**
  * Actions per second of 10,000 connected people. docs/benchmarks.md has the source of the rates. The last
  * number is a minimum rate, which gives a small team enough messages to time.
@@ -27,7 +33,7 @@ const ACTIONS = [
   [1.3, (user) => user.post({ replyTo: user.thread })],
   [0.1, (user) => user.post({ room: user.room(GENERAL) })],
   [1.3, (user) => user.react()],
-  [4.4, (user) => user.listThreads()],
+  [4.4, visitThreads],
   [2.1, (user) => user.openThread()],
   [2.4, (user) => user.markThreadRead()],
   [0.24, (user, pick) => user.search(pick(WORDS))],
