@@ -44,6 +44,8 @@ const required = (scene) => ({
   q: KEYWORD,
   user: scene.person.id,
   people: [scene.team.bystander.id],
+  add: [scene.team.bystander.id],
+  remove: [],
   cid: newCid(),
   secret: newSecret(),
   invitation: UNUSED_SECRET,
@@ -133,6 +135,8 @@ const slack = ({ room, ts, file, author, team }) => ({
  * @type {Record<string, (scene: Scene) => Json[]>}
  */
 const SPECIAL = {
+  "GET /people": ({ author }) => [{}, { ids: `${author.id}` }, { q: " " }, { page_size: 500 }],
+  "GET /rooms": ({ room }) => [{}, { ids: `${room}` }],
   "GET /files/{id}": (scene) => [
     {},
     { id: scene.previewImage },
