@@ -18,7 +18,7 @@ import { search } from "../src/search.mjs";
 import { setUp } from "../src/setup.mjs";
 
 /** The web app batches these by time, so their number depends on the machine's speed. */
-const BATCHED = /^watch_changes |^GET \/people\?ids/;
+const BATCHED = /^GET \/people\?ids/;
 /** Longer than the web app's delay for a batch. */
 const QUIET_MS = 400;
 
@@ -28,6 +28,25 @@ const { browser, cluster, users } = await setUp({ cluster: { env: gatewayEnv(SET
 class Traffic {
   lines = [];
   lastAt = 0;
+  /** The net change of the watched people. While a room loads slowly, its authors are removed and added again. */
+  watchChanges = new Map();
+
+  clear() {
+    this.lines = [];
+    this.watchChanges.clear();
+  }
+
+  get summary() {
+    return [...this.lines, ...[...this.watchChanges.values()].sort()];
+  }
+
+  /** @param {Record<"add" | "remove", number[]>} frame */
+  changeWatched(frame) {
+    for (const kind of ["remove", "add"])
+      for (const id of frame[kind])
+        if (!this.watchChanges.delete(id)) this.watchChanges.set(id, `watch_changes ${kind}`);
+    this.lastAt = Date.now();
+  }
 
   /** @param {string} line */
   add(line) {
@@ -48,6 +67,7 @@ class Traffic {
   /** @param {string} text */
   frame(text) {
     const { t, ...fields } = JSON.parse(text);
+    if (t === "watch_changes") return this.changeWatched(fields);
     const names = Object.entries(fields).map(([name, value]) =>
       value === 0 || value === false ? `${name}=${value}` : name,
     );
@@ -99,13 +119,13 @@ test("the benchmark's client sends the requests and frames of the web app", asyn
 
   const compare = (name, inBrowser, inSimulation) =>
     t.test(name, async () => {
-      for (const traffic of [real, simulated]) traffic.lines = [];
+      for (const traffic of [real, simulated]) traffic.clear();
       await inBrowser();
       await inSimulation?.();
       await expect(async () => {
         // Commits the waiting read markers.
         for (const member of [ann, twin]) await call(routeOf(port, member), "GET", "/unread");
-        expect(simulated.lines).toEqual(real.lines);
+        expect(simulated.summary).toEqual(real.summary);
         expect(real.lines).not.toEqual([]);
         expect(app.isSettled && app.requests.size === 0 && Date.now() - real.lastAt > QUIET_MS).toBe(true);
       }).toPass({ timeout: 20_000, intervals: [200] });
