@@ -63,7 +63,7 @@ export function work(users, pace, seed) {
       stream.due += stream.rate * seconds;
       for (; stream.due >= 1; stream.due -= 1) {
         const user = stream.pick(users);
-        if (user.connects > 0) stream.act(user, stream.pick);
+        if (user?.connects > 0) stream.act(user, stream.pick);
       }
     }
   }, TICK_MS);
