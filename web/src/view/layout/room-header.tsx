@@ -114,7 +114,7 @@ export function RoomHeader({ room }: { room: RoomSync }) {
   );
 }
 
-/** Those who wrote last, as far as the room is loaded. In a large team, a join must not load a face. */
+/** The latest authors among the loaded events. In a large team, a join must not load a profile. */
 function latestAuthors(room: RoomSync, onlyMessages: boolean): Person[] {
   const found = new Map<number, Person>();
   for (const piece of room.log.pieces.toReversed()) {

@@ -102,9 +102,9 @@ impl Reads {
             let is_last = candidates.peek().is_none();
             let asked = call(replica.unary, min_slot, false, request.clone());
             let answer = tokio::select! {
-            biased;
-            answer = timeout(READ_LAST_TIMEOUT, asked) => answer,
-            () = self.wait_until_unfit(&address, min_slot), if !is_last => continue,
+                biased;
+                answer = timeout(READ_LAST_TIMEOUT, asked) => answer,
+                () = self.wait_until_unfit(&address, min_slot), if !is_last => continue,
             };
             match answer {
                 Ok(Ok(answer)) => return Ok(answer),

@@ -17,7 +17,7 @@ use crate::shared::telemetry::metrics::Rejection;
 use crate::shared::telemetry::overload::limit_reached;
 use frames::ids::UserId;
 
-/// Whom a connection or a request counts for.
+/// The account or IP address whose limits apply to a connection or request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Client {
     Address(ClientAddress),
