@@ -3,11 +3,13 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { backoffMs } from "./client.mjs";
+import { backoffMs, HANDSHAKE_MS } from "./client.mjs";
 import { User } from "./user.mjs";
 
 const PERSIST = { persists: true };
 const PEOPLE_PAGE = 200;
+const LARGE_TEAM_PAGE = 20;
+const PROBE_MS = 4_000;
 const LATEST_EVENTS = 50;
 
 /** The people in a `changed` frame. @param {string} text */
@@ -86,6 +88,8 @@ export class CurrentApp extends User {
   known;
   watched = new Set();
   outdated = new Set();
+  isLargeTeam = this.organisation.people.at(-1).id > PEOPLE_PAGE;
+  pageSize = this.isLargeTeam ? LARGE_TEAM_PAGE : PEOPLE_PAGE;
 
   async start() {
     Object.assign(this, { changesSlot: 0, known: undefined });
@@ -102,6 +106,18 @@ export class CurrentApp extends User {
       if (room !== this.open && (room.id + this.person.id) % 2) room.unloaded = room.last;
       else for (const id of this.organisation.rooms[room.id].authors) this.known.add(id);
     }
+  }
+
+  expectReady() {
+    this.cancel("handshake");
+    this.after("handshake", HANDSHAKE_MS - PROBE_MS, () => {
+      this.after("handshake", PROBE_MS, () => this.lost("timeout"));
+      if (this.isGreeted) this.send({ t: "ping", n: 1 });
+    });
+  }
+
+  onSignOfLife() {
+    if (!this.isReady) this.expectReady();
   }
 
   startFields() {
@@ -135,7 +151,7 @@ export class CurrentApp extends User {
     if (!this.skipsReload) for (const list of reloadsIn(text)) this.outdated.add(list);
     this.skipsReload = false;
     if (this.outdated.size === 0) return;
-    const isSpread = this.known && this.organisation.people.at(-1).id > PEOPLE_PAGE;
+    const isSpread = this.known && this.isLargeTeam;
     this.after("lists", isSpread ? 20_000 * Math.random() : 0, () => {
       for (const list of this.outdated) this.loadList(list);
       this.outdated.clear();
@@ -144,7 +160,7 @@ export class CurrentApp extends User {
 
   /** @param {string} list */
   async loadList(list) {
-    const path = { people: `/people?page_size=${PEOPLE_PAGE}&`, settings: "/team?" }[list] ?? `/${list}?`;
+    const path = { people: `/people?page_size=${this.pageSize}&`, settings: "/team?" }[list] ?? `/${list}?`;
     await this.get(`${path}min_slot=${this.slot}`, PERSIST);
     if (list === "settings") await this.get("/settings", PERSIST);
     if (list !== "people") return;
@@ -154,7 +170,7 @@ export class CurrentApp extends User {
 
   /** @param {number} id */
   lacks(id) {
-    return id > PEOPLE_PAGE && this.known?.has(id) === false;
+    return id > this.pageSize && this.known?.has(id) === false;
   }
 
   /** @param {number[]} shown */

@@ -13,7 +13,7 @@ import { openWebSocket } from "./websocket.mjs";
  */
 
 export const SOCKET_PATH = "/ws?cluster=changes&markers=wait";
-const HANDSHAKE_MS = 15_000;
+export const HANDSHAKE_MS = 15_000;
 const IN_FLIGHT_MAX = 16;
 const EVENT =
   /^\{"t":"ev","room":(\d+),"ev":\{"seq":(\d+),"slot":(\d+),"ts":\d+,"author":\{"id":(\d+).*?"kind":"(\w+)(?:.*?"body":"No\. (\d+))?/;
@@ -111,11 +111,18 @@ export class Client {
       (text) => this.received(text),
       (reason) => this.lost(reason),
     );
+    this.expectReady();
+  }
+
+  expectReady() {
     this.after("handshake", HANDSHAKE_MS, () => this.lost("timeout"));
   }
 
+  onSignOfLife() {}
+
   hangUp() {
     this.socket?.close();
+    this.isGreeted = false;
     this.isReady = false;
     this.notBeforeMs = 0;
     clearInterval(this.heartbeat);
@@ -158,7 +165,8 @@ export class Client {
   }
 
   get positions() {
-    const positions = {};
+    // The large key makes V8 use a hash table instead of an array that is as long as the highest id.
+    const positions = { 1e9: undefined };
     for (const { id, last } of this.rooms.values()) if (last > 0) positions[id] = last;
     return positions;
   }
@@ -196,7 +204,11 @@ export class Client {
       case "uev":
         this.useq = +/"useq":(\d+)/.exec(text)[1];
         return;
+      case "pong":
+        return this.onSignOfLife();
       case "hello":
+        this.isGreeted = true;
+        this.onSignOfLife();
         this.heartbeat = setInterval(() => this.send({ t: "ping", n: 1 }), JSON.parse(text).heartbeat_ms);
         return this.send({
           t: "start",
@@ -219,14 +231,15 @@ export class Client {
     }
   }
 
-  /** @param {{useq: number, rooms: {id: number, read?: number, members?: number, people?: number[]}[]}} frame */
-  ready({ useq, rooms }) {
+  /** @param {{useq: number, unchanged?: number[], rooms: {id: number, read?: number, members?: number, people?: number[]}[]}} frame */
+  ready({ useq, rooms, unchanged = [] }) {
     const hasMissedUserEvents = useq !== this.useq;
-    Object.assign(this, { isReady: true, attempt: 0, replaying: rooms.length, useq });
+    Object.assign(this, { isReady: true, attempt: 0, replaying: rooms.length + unchanged.length, useq });
     this.connects += 1;
     this.cancel("handshake");
     for (const { id, members, people, read = 0 } of rooms)
       Object.assign(this.room(id), { members, people, read, isLive: false });
+    for (const id of unchanged) this.room(id).isLive = false;
     this.transmit(true);
     this.onReady(hasMissedUserEvents);
   }

@@ -159,9 +159,8 @@ export const STEPS = {
 
   async overload(team) {
     await team.connect();
-    let carried = 1;
-    for (let pace = 4; keepsUp(team, await team.measure(() => sleep(PROBE_MS), pace)); pace *= 2)
-      carried = pace;
+    let limit = 4;
+    while (keepsUp(team, await team.measure(() => sleep(PROBE_MS), limit))) limit = Math.round(1.4 * limit);
     await team.connect();
     const { ledger, options } = team;
     const before = await ballots(team);
@@ -180,11 +179,11 @@ export const STEPS = {
         return secondsSince(slowAt) >= NORMAL_FOR_SECONDS;
       });
       return { "normal again, s": isNormal ? (slowAt - end) / 1_000 : `over ${options.patience / 2}` };
-    }, 3 * carried);
+    }, 3 * limit);
     const election = (await ballots(team)) === before ? "no" : "yes";
     // The next step gets data without this flood of messages.
     team.isHealthy = false;
-    return { "load, in working days": 3 * carried, election, ...figures };
+    return { "load, in working days": 3 * limit, election, ...figures };
   },
 
   async open(team) {
@@ -211,6 +210,8 @@ export const STEPS = {
       p256dh: createECDH("prime256v1").generateKeys("base64url"),
     };
     try {
+      // The first such request creates the key that browsers subscribe with.
+      await call(routeOf(team.servers.port, absent[0]), "GET", "/me/notifications");
       await inParallel(absent, 48, (person) => {
         const endpoint = `http://127.0.0.1:${service.address().port}/${person.id}`;
         return call(routeOf(team.servers.port, person), "PUT", "/me/push", { endpoint, keys });

@@ -15,7 +15,7 @@ addEventListener("load", () => {
   const attempt = Number(sessionStorage.getItem(ATTEMPTS)) + 1;
   if (attempt <= ATTEMPTS_MAX) {
     sessionStorage.setItem(ATTEMPTS, String(attempt));
-    setTimeout(() => location.reload(), 250 * attempt);
+    setTimeout(() => location.reload(), 250 * attempt * (1 + Math.random()));
   } else {
     page.textContent =
       "Chatterbox could not be loaded. Reload the page. / " +

@@ -2153,6 +2153,7 @@ export interface components {
             t: "ready";
             /** @description The name of the team. */
             team?: string;
+            unchanged?: components["schemas"]["RoomId"][];
             /** @description The last user event that `rooms` includes. */
             useq: components["schemas"]["UserSeq"];
             user: components["schemas"]["Me"];

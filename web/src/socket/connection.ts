@@ -19,7 +19,7 @@ import type { OpenTransport, Transport } from "./transport.ts";
 /** Without a frame for this long the connection is dead, even if the socket still looks open. */
 export const SILENCE_MS_MAX = 35_000;
 
-/** From opening the socket to `ready`. The gateway may queue it for 10 s, and wait 2 s for `min_slot`. */
+/** From opening the socket to `ready`, unless the gateway shows that it has queued the start. */
 export const HANDSHAKE_MS_MAX = 15_000;
 
 /** How long the old socket may take to answer a ping after a wake-up. */
@@ -147,7 +147,16 @@ export class Connection {
       this.transportClosed(CLOSE_IDLE, "refused");
       return;
     }
-    this.setDeadline(HANDSHAKE_MS_MAX, () => true);
+    this.expectReady();
+  }
+
+  /** A busy gateway answers pings while the start waits in its queue. Connecting again would lose that place. */
+  private expectReady(): void {
+    this.cancelDeadline?.();
+    this.cancelDeadline = this.options.clock.after(HANDSHAKE_MS_MAX - PROBE_MS_MAX, () => {
+      this.setDeadline(PROBE_MS_MAX, () => true);
+      if (this.isGreeted) this.ping();
+    });
   }
 
   private receive(text: string): void {
@@ -162,10 +171,12 @@ export class Connection {
     }
     if (frame.t === "hello") {
       this.isGreeted = true;
+      this.expectReady();
       this.answerHello(frame);
       return;
     }
     if (frame.t === "err" && this.isGreeted) this.rejection = frame;
+    if (frame.t === "pong" && this.isGreeted) this.expectReady();
     if (frame.t === "bye") this.reconnectAfter(frame.after_ms);
     if (frame.t === "ready") {
       this.attempt = 0;

@@ -18,6 +18,9 @@ export const BATCH_DELAY_MS = 20;
 /** A message with more mentions has them from `@here` or a group, and its text does not name them. */
 const NAMED_MENTIONS_MAX = 20;
 
+/** The first page of a large team only fills lists until the user searches. */
+const LARGE_TEAM_PAGE = 20;
+
 const ALL_LISTS = ["people", "groups", "emoji", "settings"];
 
 /** `kinds`: the lists that have changed. */
@@ -26,6 +29,8 @@ type Listener = (kinds: readonly string[]) => void;
 interface DirectoryOptions extends LoaderOptions {
   /** The answer must include every change that the web app has received. */
   fetch(query: ListQuery): Promise<ListPage<PersonEntry>>;
+  /** The number of people whom the user can see, if it is known. */
+  size?(): number | undefined;
 }
 
 export function namedMentions(mentions: readonly UserId[]): readonly UserId[] {
@@ -34,9 +39,9 @@ export function namedMentions(mentions: readonly UserId[]): readonly UserId[] {
 
 export class Directory {
   readonly byId = signal<ReadonlyMap<UserId, PersonEntry>>(new Map());
-  /** Ordered by id. Empty until the first page is loaded. */
+  /** Ordered by id, without outdated entries. Empty until the first page is loaded. */
   readonly people = computed<readonly PersonEntry[]>(() =>
-    [...this.byId.value.values()].sort((a, b) => a.id - b.id),
+    [...this.byId.value.values()].filter(({ id }) => !this.lacks(id)).sort((a, b) => a.id - b.id),
   );
   /** Whether the team has more people than one page. */
   readonly isPartial = signal(false);
@@ -157,7 +162,8 @@ export class Directory {
 
   private async loadFirstPage(): Promise<void> {
     const version = ++this.version;
-    const { items, hasMore } = await this.options.fetch({ limit: LIST_PAGE });
+    const limit = (this.options.size?.() ?? 0) > LIST_PAGE ? LARGE_TEAM_PAGE : LIST_PAGE;
+    const { items, hasMore } = await this.options.fetch({ limit });
     if (version < this.pageVersion) return;
     this.pageVersion = version;
     batch(() => {

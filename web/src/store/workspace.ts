@@ -80,6 +80,8 @@ export class Workspace {
   readonly directory: Directory = new Directory({
     ...this.retries,
     fetch: (query) => people(this.engine.seen_slot, query),
+    // Every account is a member of the cluster room.
+    size: () => (this.me.peek().role === "guest" ? undefined : this.rooms.peek().find((room) => room.is_system)?.members),
   });
   /** Follows the changes on the server. Empty until it is loaded, and only a part of a large team. */
   readonly people = this.directory.people;

@@ -133,7 +133,7 @@ export class Engine extends RoomRequests {
   private catch_up: CatchUp | undefined;
   private was_ready = false;
   private readonly userWatchers = new Set<(frame: UserFrame) => void>();
-  /** From the last `ready` on, until thread-markers.ts is loaded and takes them. */
+  /** From the last `ready` with all rooms on, until thread-markers.ts is loaded and takes them. */
   private earlyFrames: UserFrame[] | undefined = [];
 
   constructor(options: EngineOptions) {
@@ -324,9 +324,11 @@ export class Engine extends RoomRequests {
     this.isIncremental = (hello.minor ?? 0) >= 1;
     this.sentFocus = this.focus;
     const { user_seq, min_slot, focus } = this;
+    // With 0, the gateway sends all rooms instead of the changed ones.
+    const needsAllRooms = [...this.rooms.values()].some((room) => room.hasSkippedDetails);
     return {
       t: "start",
-      useq: user_seq,
+      useq: needsAllRooms ? 0 : user_seq,
       min_slot,
       rooms: this.lastSeqs(),
       changes: true,
@@ -345,7 +347,7 @@ export class Engine extends RoomRequests {
     switch (frame.t) {
       case "ready":
         this.options.events.team(frame.team ?? "");
-        return this.ready(frame.user, frame.useq, frame.rooms);
+        return this.ready(frame.user, frame.useq, frame.rooms, frame.unchanged ?? []);
       case "ev":
         this.updateMinSlot(frame.ev.slot);
         return this.rooms.get(frame.room)?.event(frame.ev);
@@ -383,6 +385,7 @@ export class Engine extends RoomRequests {
         return this.options.events.presence(frame);
       case "changed":
         this.updateMinSlot(frame.slot);
+        if (this.changesSlot > 0) this.outdateDirectRooms(frame);
         if (this.isIncremental) this.changesSlot = frame.slot;
         return this.options.events.changed(frame);
       case "hello":
@@ -392,13 +395,19 @@ export class Engine extends RoomRequests {
     }
   }
 
+  /** Erasing an account renames its direct rooms without an event. */
+  private outdateDirectRooms({ people = [], reload = [] }: Extract<ServerFrame, { t: "changed" }>): void {
+    const mayBeErased = (user: number) => reload.includes("people") || people.some(({ id, active }) => id === user && !active);
+    for (const room of this.rooms.values()) room.hasSkippedDetails ||= room.people.some(mayBeErased);
+  }
+
   private userFrame(frame: UserFrame): void {
-    if (frame.t === "ready") this.earlyFrames &&= [];
+    if (frame.t === "ready" && frame.unchanged === undefined) this.earlyFrames &&= [];
     this.earlyFrames?.push(frame);
     for (const watcher of this.userWatchers) watcher(frame);
   }
 
-  private ready(user: Me, user_seq: number, joined: readonly Joined[]): void {
+  private ready(user: Me, user_seq: number, joined: readonly Joined[], unchanged: readonly RoomId[]): void {
     if (user.id !== this.options.user.id) {
       this.stopForOtherAccount("another user");
       return;
@@ -407,9 +416,9 @@ export class Engine extends RoomRequests {
     this.user_seq = Math.max(this.user_seq, user_seq);
     this.live.clear();
     this.lagging.clear();
-    this.catch_up = this.was_ready ? new CatchUp(joined.map((room) => room.id)) : undefined;
+    const ids = new Set([...joined.map((room) => room.id), ...unchanged]);
+    this.catch_up = this.was_ready ? new CatchUp(ids) : undefined;
     this.was_ready = true;
-    const ids = new Set(joined.map((room) => room.id));
     for (const id of this.rooms.keys()) if (!ids.has(id)) this.rooms.delete(id);
     this.reads.keepOnly(ids);
     for (const room of joined) this.addOrUpdate(room);

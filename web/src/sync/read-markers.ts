@@ -13,7 +13,7 @@ import type { RoomId, Seq } from "./event.ts";
 import { retryMsOf } from "./history.ts";
 import { READ_INTERVAL_MS } from "./limits.ts";
 import type { RoomSync } from "./room-sync.ts";
-import { computeUnread, type GatewayCount, type Unread } from "./unread.ts";
+import { computeUnread, type GatewayCount, recountDelayMs, type Unread } from "./unread.ts";
 
 interface Marker {
   /** The position on this device. */
@@ -130,7 +130,7 @@ export class ReadMarkers {
     // In a direct room every message counts as a mention: docs/protocol.md 2.7.
     if (unread !== undefined)
       return room.kind === "direct" ? { ...unread, mentions: unread.count } : unread;
-    this.scheduleLoad();
+    this.scheduleLoad(room);
     // During an import the count is unknown again and again, although nothing becomes unread.
     const more = !isBulk(room.log.find(room.log.last));
     return { count: gateway_count?.count ?? 0, more, mentions: gateway_count?.mentions ?? 0 };
@@ -197,9 +197,9 @@ export class ReadMarkers {
     this.options.changed(joined.id);
   }
 
-  private scheduleLoad(): void {
+  private scheduleLoad({ members }: RoomSync): void {
     if (this.cancelLoad !== undefined) return;
-    this.cancelLoad = this.options.clock.after(READ_INTERVAL_MS, () => {
+    this.cancelLoad = this.options.clock.after(recountDelayMs(members, this.options.random), () => {
       this.wasSetBack = false;
       void this.options
         .loadCounts()

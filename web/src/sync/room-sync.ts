@@ -53,6 +53,8 @@ export class RoomSync {
   readonly filling = new Set<string>();
   /** Set while the user reads older messages, which must then not be unloaded. */
   is_scrolled_up = false;
+  /** The name, the topic or the members may have changed unnoticed, for example within a gap. */
+  hasSkippedDetails = false;
 
   private readonly options: RoomSyncOptions;
   /** `members`, `name`, `topic` and `archived` include all events up to this one. */
@@ -85,6 +87,7 @@ export class RoomSync {
     this.archived = joined.archived ?? false;
     this.members = membersOf(joined);
     this.details_seq = joined.head;
+    this.hasSkippedDetails = false;
     this.head = Math.max(this.head, joined.head);
     this.setNotifications(joined);
     this.options.changed(this);
@@ -126,6 +129,7 @@ export class RoomSync {
 
   gap(to: Seq): void {
     this.head = Math.max(this.head, to);
+    this.hasSkippedDetails ||= to > this.details_seq;
     if (to > this.log.last) {
       this.log.appendGap(to);
       // The gap may contain changes of loaded messages: these are loaded again when needed.

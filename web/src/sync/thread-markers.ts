@@ -15,6 +15,7 @@ import { READ_INTERVAL_MS } from "./limits.ts";
 import type { RequestFrame } from "./requests.ts";
 import type { RoomRequest } from "./room-requests.ts";
 import { countThreads, type ThreadCounts, type ThreadUnread } from "./thread-unread.ts";
+import { recountDelayMs } from "./unread.ts";
 
 /** After a request for the counts has failed. */
 const RELOAD_RETRY_MS = 5_000;
@@ -74,7 +75,8 @@ export class ThreadMarkers {
   /** The threads of a room that have unread replies or a known state, by their first message. */
   in(id: RoomId): ReadonlyMap<Seq, ThreadUnread> {
     const counts = this.count(id);
-    if (counts?.isOutdated) this.scheduleLoad();
+    const { engine, random } = this.options;
+    if (counts?.isOutdated) this.scheduleLoad(recountDelayMs(engine.rooms.get(id)?.members ?? 0, random));
     return counts?.threads ?? NO_THREADS;
   }
 
@@ -171,10 +173,14 @@ export class ThreadMarkers {
 
   private received(frame: UserFrame): void {
     if (frame.t === "ready") {
-      this.connection += 1;
-      this.needsLoad = false;
       const before = new Map(this.rooms);
-      this.rooms.clear();
+      if (frame.unchanged === undefined) {
+        this.connection += 1;
+        this.needsLoad = false;
+        this.rooms.clear();
+      } else if (this.needsLoad) {
+        this.scheduleLoad();
+      }
       for (const joined of frame.rooms) this.enter(joined, before.get(joined.id)?.readHere);
     } else if (frame.joined !== undefined) {
       this.enter(frame.joined);
@@ -241,8 +247,11 @@ export class ThreadMarkers {
       retryMs += backoffMs(this.failedLoads++, this.options.random, retryMsOf(error));
     });
     this.cancelLoad = undefined;
-    // The next `ready` brings the counts.
-    if (engine.status.kind !== "ready") return;
+    if (engine.status.kind !== "ready") {
+      // The next `ready` brings the counts, or repeats this load.
+      this.needsLoad = true;
+      return;
+    }
     if (rooms === undefined) return this.reload(retryMs);
     this.failedLoads = 0;
     if (connection === this.connection) for (const joined of rooms) this.counted(joined);

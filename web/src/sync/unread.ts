@@ -2,9 +2,11 @@
 // counters that could become wrong (claim C5 of docs/consensus.md). For events that are not loaded,
 // the gateway's count is used. Tests: test/sync/unread.test.ts
 
+import type { Random } from "../clock/clock.ts";
 import type { NotificationLevel } from "../generated/api.ts";
 import { changesOf, currentMessage, EXPIRIES } from "./current-message.ts";
 import type { RoomEvent, Seq } from "./event.ts";
+import { READ_INTERVAL_MS } from "./limits.ts";
 import type { Piece } from "./room-log.ts";
 
 /** Counts stop here, as in the gateway; the page shows "99+". */
@@ -61,7 +63,7 @@ export function computeUnread({
   if (gateway_count.head === head) return gateway_count;
   // Add the later events: all of them must be loaded, and none may change a counted message.
   if (from === undefined || from > gateway_count.head + 1 || last < head) return undefined;
-  if (isUnread(gateway_count) && hasChangedSince(pieces, gateway_count)) return undefined;
+  if (isUnread(gateway_count) && hasChangedSince(pieces, gateway_count, own_id)) return undefined;
   const later = countAfter(pieces, gateway_count.head, own_id);
   const count = Math.min(UNREAD_MAX, gateway_count.count + later.count);
   return {
@@ -69,6 +71,14 @@ export function computeUnread({
     more: gateway_count.more || later.more || count === UNREAD_MAX,
     mentions: Math.min(UNREAD_MAX, gateway_count.mentions + later.mentions),
   };
+}
+
+/**
+ * The delay before an unknown count is loaded. A deletion makes it unknown for all members of the room at
+ * once, so they spread their requests to about 250 per second.
+ */
+export function recountDelayMs(members: number, random: Random): number {
+  return READ_INTERVAL_MS + (members > 100 ? random() * Math.min(4 * members, 30_000) : 0);
 }
 
 /** What is shown of an unread count with these notification settings. */
@@ -88,11 +98,15 @@ function loadedFrom(pieces: readonly Piece[]): Seq | undefined {
 }
 
 /** Whether a message in the gateway's count may have been edited or deleted after counting. */
-function hasChangedSince(pieces: readonly Piece[], gateway_count: GatewayCount): boolean {
+function hasChangedSince(pieces: readonly Piece[], gateway_count: GatewayCount, ownId: number): boolean {
+  // An edit can only add or remove a mention.
+  const changesMentions = (mentions: readonly number[] = []) =>
+    gateway_count.mentions > 0 || mentions.some((user) => user === ownId || user === ROOM_MENTION);
   for (const [of, events] of changesOf(pieces)) {
     if (of !== EXPIRIES && (of <= gateway_count.read || of > gateway_count.head)) continue;
     const matters = (event: RoomEvent) =>
-      event.seq > gateway_count.head && (event.kind === "deleted" || event.kind === "edited");
+      event.seq > gateway_count.head &&
+      (event.kind === "deleted" || (event.kind === "edited" && changesMentions(event.mentions)));
     if (events.some(matters)) return true;
   }
   return false;

@@ -29,10 +29,7 @@ export function useSearch<Item extends { id: number }>(
 export function usePeopleSearch(typed: string | undefined): SearchedList<PersonEntry> | undefined {
   const { directory } = useWorkspace();
   const isPartial = directory.isPartial.value;
-  const list = useSearch(isPartial ? typed : undefined, async (query) =>
-    // The directory has the first page already.
-    query.q || query.offset ? directory.find(query) : { items: [], hasMore: true },
-  );
+  const list = useSearch(isPartial ? typed : undefined, (query) => directory.find(query));
   return isPartial ? list : undefined;
 }
 

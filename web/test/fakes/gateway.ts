@@ -197,10 +197,13 @@ class Session {
     }
   }
 
-  private start({ rooms, lazy, focus }: Extract<ClientFrame, { t: "start" }>): void {
+  private start({ rooms, lazy, focus, useq }: Extract<ClientFrame, { t: "start" }>): void {
     const { cluster, user } = this.options;
     this.is_streaming = true;
-    this.push({ t: "ready", user, useq: cluster.user_seq, rooms: cluster.joined() });
+    const isCurrent = lazy && useq > 0 && useq === cluster.user_seq;
+    const unchanged = cluster.joined().flatMap(({ id, head }) => (isCurrent && rooms[id] === head ? [id] : []));
+    const changed = cluster.joined().filter(({ id }) => !unchanged.includes(id));
+    this.push({ t: "ready", user, useq: cluster.user_seq, rooms: changed, ...(unchanged.length > 0 && { unchanged }) });
     this.unwatch();
     const unwatchRooms = cluster.watch((room, ev) => {
       if (this.is_streaming) this.push({ t: "ev", room, ev });

@@ -140,6 +140,7 @@ test("delays a reload of a large team, and then renews the people who are shown"
   directory.changed({ reload: ["people"] });
   assert.equal(queries.length, 1);
   await clock.advance(LARGE_RELOAD_MS_MAX);
+  assert.equal(directory.people.value.at(-1)?.id, 200, "pickers offer no outdated entry");
   const names = () => [501, 502].map((id) => directory.get(id)?.name);
   assert.deepEqual(names(), ["Ann 501", "Ann 502"]);
   await clock.advance(BATCH_DELAY_MS);

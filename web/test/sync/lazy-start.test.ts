@@ -101,3 +101,33 @@ test("needs no read marker for a join, but for events that are not loaded", asyn
   closed.event({ kind: "joined", seq: head + 1, slot: 100, ts: 0, author: OTHER });
   assert.deepEqual([hasOnlyMovements(closed, head), hasOnlyMovements(closed, head - 1)], [true, false]);
 });
+
+test("keeps an unchanged room, and asks for all rooms after it has skipped events", async () => {
+  const { clock, device, engine, gateway, closed, reconnect } = await start();
+  device.cluster.user_seq += 1;
+  await reconnect();
+  const unchanged: unknown[] = [];
+  gateway.mangle = (frame) => {
+    if (frame.t === "ready") unchanged.push(frame.unchanged);
+    return frame.t === "ev" ? [] : [{ frame, later_ms: 0 }];
+  };
+  await reconnect();
+  assert.equal(engine.rooms.get(2), closed);
+  device.otherWrites(2, 600);
+  gateway.lag();
+  await clock.advance(1_000);
+  await reconnect();
+  await reconnect();
+  assert.deepEqual(unchanged, [[1, 2], undefined, [1, 2]]);
+});
+
+test("keeps its place in the queue of a busy gateway for as long as that answers pings", async () => {
+  const { clock, engine, gateway, reconnect } = await start();
+  gateway.mangle = (frame) => (frame.t === "hello" || frame.t === "pong" ? [{ frame, later_ms: 0 }] : []);
+  await reconnect();
+  await clock.advance(50_000);
+  assert.deepEqual([engine.status.kind, gateway.connections], ["connecting", 2]);
+  gateway.silent = true;
+  await clock.advance(17_000);
+  assert.equal(gateway.connections, 3);
+});

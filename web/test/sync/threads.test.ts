@@ -169,6 +169,7 @@ test("property: counts the threads and the room as a recount does, without a new
         const page = new Page(seed);
         const { device, model } = page;
         const random = seededRandom(seed);
+        device.gateway.minor = seed % 3 === 0 ? 0 : 1;
         let faultRate: number = rate;
         // Events are lost or late, so that they and the states overtake each other.
         device.gateway.mangle = (frame) => {

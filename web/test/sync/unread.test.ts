@@ -10,7 +10,7 @@ import fc from "fast-check";
 import type { Joined } from "../../src/generated/api.ts";
 import { ReadMarkers } from "../../src/sync/read-markers.ts";
 import { RoomSync } from "../../src/sync/room-sync.ts";
-import { computeUnread, forNotificationLevel, type GatewayCount } from "../../src/sync/unread.ts";
+import { computeUnread, forNotificationLevel, type GatewayCount, recountDelayMs } from "../../src/sync/unread.ts";
 import { anyActions } from "../fakes/arbitrary.ts";
 import { countUnread, eventsOf, readAt } from "../fakes/changes.ts";
 import { FakeClock } from "../fakes/clock.ts";
@@ -47,6 +47,11 @@ test("property: computes the same count as a recount, or leaves it to the gatewa
     { numRuns: 500 },
   );
   assert.ok(computed > 200, `only ${computed} of 500 counts did not need the gateway`);
+});
+
+test("spreads the recounts of a large room", () => {
+  const delays = [10, 1_000, 50_000].map((members) => recountDelayMs(members, () => 0.5));
+  assert.deepEqual(delays, [1_000, 3_000, 16_000]);
 });
 
 interface Cluster {

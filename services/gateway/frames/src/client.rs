@@ -27,7 +27,7 @@ pub enum ClientFrame {
         /// With `changes`: the `slot` of the last `changed` frame. A `changed` frame with all later changes follows `ready`.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         changes_since: Option<Slot>,
-        /// Replays only `rooms` and `focus`, and limits typing notifications to `focus`.
+        /// Replays only `rooms` and `focus`, shortens `ready` to the changed rooms, and limits typing notifications to `focus`.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         lazy: bool,
     },

@@ -259,6 +259,9 @@ pub enum ServerFrame {
         #[serde(rename = "useq")]
         user_seq: UserSeq,
         rooms: Vec<Joined>,
+        /// Only after a `lazy` start: the user's other rooms, in which the client has missed nothing.
+        #[serde(skip_serializing_if = "Vec::is_empty", default)]
+        unchanged: Vec<RoomId>,
         /// The name of the team.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         team: Option<String>,

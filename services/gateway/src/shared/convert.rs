@@ -367,6 +367,8 @@ pub(crate) struct UserState {
     pub(crate) user: Me,
     pub(crate) user_seq: UserSeq,
     pub(crate) rooms: Vec<Joined>,
+    /// The other rooms of the user, which the client has in their current state.
+    pub(crate) unchanged: Vec<RoomId>,
     pub(crate) team: Option<String>,
     /// The slot at which the replica read this state.
     pub(crate) applied: Slot,
@@ -377,6 +379,7 @@ pub(crate) fn user_state(state: v1::GetUserStateResponse) -> UserState {
         user: Me::from_wire(state.user, state.name, state.profile),
         user_seq: UserSeq(state.useq),
         rooms: state.rooms.into_iter().map(joined).collect(),
+        unchanged: state.unchanged.into_iter().map(RoomId).collect(),
         team: team(state.team),
         applied: Slot(state.applied),
     }

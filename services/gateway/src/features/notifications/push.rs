@@ -74,9 +74,15 @@ pub(crate) fn new_key() -> Vec<u8> {
 
 /// As browsers want it when they subscribe. `None`: the key is damaged.
 pub(crate) fn public_key(private_key: &[u8]) -> Option<String> {
-    let key = SigningKey::from_slice(private_key).ok()?;
-    let point = key.verifying_key().to_encoded_point(false);
-    Some(BASE64.encode(point.as_bytes()))
+    /// Every start of the web app asks for the key, and deriving it costs more than the rest of that request.
+    static LATEST: Mutex<(Vec<u8>, Option<String>)> = Mutex::new((Vec::new(), None));
+    let mut latest = LATEST.lock().unwrap_or_else(PoisonError::into_inner);
+    if latest.0 != private_key {
+        let key = SigningKey::from_slice(private_key).ok()?;
+        let point = key.verifying_key().to_encoded_point(false);
+        *latest = (private_key.to_vec(), Some(BASE64.encode(point.as_bytes())));
+    }
+    latest.1.clone()
 }
 
 /// Separates these signatures from those for push services.

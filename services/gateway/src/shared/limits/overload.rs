@@ -7,11 +7,16 @@ use std::time::Duration;
 pub(crate) const STAGE_SOCKETS_MAX: usize = 32;
 /// The share of one user.
 pub(crate) const STAGE_SOCKETS_PER_USER_MAX: usize = 8;
-/// For the session lookup of a new socket. With [`START_WAIT`] it is less than the 15 s that the web app allows.
-pub(crate) const LOOKUP_WAIT: Duration = Duration::from_secs(4);
-pub(crate) const START_WAIT: Duration = Duration::from_secs(9);
+/// For the session lookup of a new socket.
+pub(crate) const LOOKUP_WAIT: Duration = Duration::from_secs(8);
+/// From the upgrade request until the start is admitted. Released web apps give up after 15 s.
+pub(crate) const START_WAIT: Duration = Duration::from_secs(12);
+/// The same for a `lazy` start. Waiting costs less than connecting again.
+pub(crate) const LAZY_START_WAIT: Duration = Duration::from_secs(60);
 /// How long an HTTP request waits for its turn.
 pub(crate) const REQUEST_WAIT: Duration = Duration::from_secs(5);
+/// Concurrent API reads of one account. A browser opens six connections.
+pub(crate) const READS_PER_ACCOUNT_MAX: usize = 12;
 /// When a rejected client should retry.
 pub(crate) const OVERLOAD_RETRY_MS: Range<u32> = 1000..4000;
 /// Submitted read markers without an outcome. A message waits behind at most these.
@@ -28,3 +33,7 @@ pub(crate) const HANDOVER_GROUP_MIN: usize = 100;
 pub(crate) const HANDOVER_GROUPS_MAX: usize = 60;
 /// ... with this pause between them. The whole stop fits into the 10 s that `chatterbox down` allows.
 pub(crate) const HANDOVER_PAUSE: Duration = Duration::from_millis(50);
+/// The hub remembers the latest event of each room in one of this many buckets. A collision costs a read.
+pub(crate) const ROOM_BUCKETS: u64 = 4096;
+/// A smaller response fits into one packet, so it is not compressed.
+pub(crate) const COMPRESSED_BYTES_MIN: u16 = 1024;

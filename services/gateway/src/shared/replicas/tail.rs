@@ -205,7 +205,8 @@ impl<C: LogConsumer> Tail<C> {
 
     fn handle(&mut self, response: TailResponse) {
         self.avoid = None;
-        let fan_out = FanOut::begin(&response.traces, self.position());
+        let after = self.position();
+        let fan_out = FanOut::begin(&response.traces, after);
         self.jobs.announce(&response);
         let concerned = self.wakeups.concerned(&response);
         let effects = response
@@ -218,11 +219,10 @@ impl<C: LogConsumer> Tail<C> {
         fan_out.end(&self.gateway);
         // Only now do reads ask for this slot.
         concerned.iter().for_each(|one| one.notify_one());
-        if let Some(changes) = &response.team_changes {
-            self.team.announce(slot, changes);
-            if changes.sessions {
-                self.consumer.terms_changed();
-            }
+        let changes = response.team_changes.as_ref();
+        self.team.announce(after, slot, changes);
+        if changes.is_some_and(|changes| changes.sessions) {
+            self.consumer.terms_changed();
         }
     }
 

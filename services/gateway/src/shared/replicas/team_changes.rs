@@ -5,7 +5,7 @@
 //! Must hold: the log never waits for this. The changed people are read once per gateway, however
 //! many sockets it has. Tests: `product::team_changes` of the quick scenarios.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use axum::extract::ws::Utf8Bytes;
 use proto::v1::{GetPeopleRequest, TeamChanges};
@@ -30,6 +30,10 @@ pub(crate) struct Update {
 }
 
 impl Update {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.people.is_empty() && self.reload.is_empty()
+    }
+
     /// Everything that has changed after a slot.
     pub(crate) async fn since(reads: &Reads, after: Slot) -> Arc<Self> {
         let slot = reads.seen();
@@ -37,8 +41,16 @@ impl Update {
     }
 }
 
+/// The team has not changed after `from` up to `to`, the end of the followed log.
+#[derive(Clone, Copy, Debug, Default)]
+struct Quiet {
+    from: Slot,
+    to: Slot,
+}
+
 #[derive(Debug)]
 pub(crate) struct TeamFeed {
+    quiet: Mutex<Quiet>,
     /// The changes since the last update, and the slot that includes them.
     pending: Mutex<(Slot, TeamChanges)>,
     has_pending: Notify,
@@ -49,6 +61,7 @@ impl TeamFeed {
     /// Starts the task that sends the updates. It runs as long as the process.
     pub(crate) fn start(reads: Reads) -> Arc<Self> {
         let feed = Arc::new(Self {
+            quiet: Mutex::default(),
             pending: Mutex::default(),
             has_pending: Notify::new(),
             updates: broadcast::Sender::new(TEAM_UPDATES_MAX),
@@ -61,8 +74,33 @@ impl TeamFeed {
         self.updates.subscribe()
     }
 
-    /// Notes the changes of the slots up to this one.
-    pub(crate) fn announce(&self, slot: Slot, changes: &TeamChanges) {
+    fn quiet(&self) -> MutexGuard<'_, Quiet> {
+        self.quiet.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// What a new subscriber has missed after a slot. Usually that is nothing, which needs no read.
+    pub(crate) async fn missed(&self, reads: &Reads, after: Slot) -> Arc<Update> {
+        let Quiet { from, to } = *self.quiet();
+        if after > Slot(0) && (from..=to).contains(&after) && to >= reads.seen() {
+            return Arc::new(read_update(reads, to, TeamChanges::default()).await);
+        }
+        let update = Update::since(reads, after).await;
+        let mut quiet = self.quiet();
+        if update.is_empty() && update.slot >= quiet.from {
+            quiet.from = quiet.from.min(after);
+        }
+        update
+    }
+
+    /// Notes the changes of the slots after `after` up to `slot`.
+    pub(crate) fn announce(&self, after: Slot, slot: Slot, changes: Option<&TeamChanges>) {
+        let mut quiet = self.quiet();
+        if changes.is_some() || quiet.to != after {
+            quiet.from = slot;
+        }
+        quiet.to = slot;
+        drop(quiet);
+        let Some(changes) = changes else { return };
         let mut pending = self.pending.lock().unwrap_or_else(PoisonError::into_inner);
         pending.0 = pending.0.max(slot);
         pending.1.include(changes);

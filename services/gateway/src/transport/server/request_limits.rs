@@ -21,7 +21,7 @@ use super::port::connection_limiter::Client;
 use crate::features::integrations::http as hooks;
 use crate::features::slack;
 use crate::shared::errors::Error;
-use crate::shared::limits::overload::REQUEST_WAIT;
+use crate::shared::limits::overload::{READS_PER_ACCOUNT_MAX, REQUEST_WAIT};
 use crate::shared::limits::shares::{Permit, Shares};
 use crate::shared::limits::slack::REQUEST_TIMEOUT;
 use crate::shared::limits::{
@@ -70,6 +70,10 @@ pub(super) struct RequestLimits {
     response_timeout: Duration,
     /// Groups without a rate limit do not tell clients apart.
     in_progress: Shares<Option<Client>>,
+    /// Requests that post a message wait only for each other.
+    messages: Shares<Option<Client>>,
+    /// The API reads of known accounts. Each has a small share, because replicas answer reads in order.
+    reads: Shares<Option<Client>>,
     queue_timeout: Duration,
     /// Bodies above [`HTTP_BODY_BYTES_MAX`] that are in memory, whole or in part.
     large_bodies: Semaphore,
@@ -123,6 +127,8 @@ impl RequestLimits {
                     in_progress_max
                 },
             ),
+            messages: Shares::new(in_progress_max, in_progress_max / 2),
+            reads: Shares::new(in_progress_max / 2, READS_PER_ACCOUNT_MAX),
             queue_timeout: REQUEST_WAIT,
             large_bodies: Semaphore::new(HTTP_LARGE_BODIES_MAX),
         }
@@ -134,17 +140,28 @@ impl RequestLimits {
         handler: impl FnOnce(Request) -> F,
     ) -> Result<Response, Exceeded> {
         let client = request.extensions().get::<Client>().copied();
+        let queue = self.queue(&request, client);
         if self.is_upload(&request) {
-            let _in_progress = self.begin(client).await?;
+            let _in_progress = self.begin(queue, client).await?;
             return Ok(handler(request).await);
         }
         let (parts, body) = request.into_parts();
         let read = timeout(self.body_timeout, self.read(body)).await;
         let (bytes, _large_body) = read.map_err(|_| Exceeded::BodyTime)??;
-        let _in_progress = self.begin(client).await?;
+        let _in_progress = self.begin(queue, client).await?;
         let response = handler(Request::from_parts(parts, Body::from(bytes)));
         let response = timeout(self.response_timeout, response).await;
         response.map_err(|_| Exceeded::ResponseTime)
+    }
+
+    fn queue(&self, request: &Request, client: Option<Client>) -> &Shares<Option<Client>> {
+        match (self.group, request.method(), client) {
+            (Group::Api, &Method::POST, _) if request.uri().path().ends_with("/messages") => {
+                &self.messages
+            }
+            (Group::Api, &Method::GET, Some(Client::Account(_))) => &self.reads,
+            _ => &self.in_progress,
+        }
     }
 
     /// The content of a file may take hours and gigabytes. `files::upload` reads it after the caller
@@ -158,11 +175,12 @@ impl RequestLimits {
             && !request.body().is_end_stream()
     }
 
-    async fn begin(&self, client: Option<Client>) -> Result<Permit, Exceeded> {
-        let permit = self
-            .in_progress
-            .acquire_within(client, self.queue_timeout)
-            .await;
+    async fn begin(
+        &self,
+        queue: &Shares<Option<Client>>,
+        client: Option<Client>,
+    ) -> Result<Permit, Exceeded> {
+        let permit = queue.acquire_within(client, self.queue_timeout).await;
         permit.ok_or(Exceeded::InProgress)
     }
 
@@ -272,16 +290,34 @@ mod tests {
     async fn queues_the_flood_of_one_client_and_serves_the_others() {
         let limits = RequestLimits::new(Group::Api, NEVER);
         let begin = |user| {
-            Box::pin(tokio::task::unconstrained(
-                limits.begin(Some(Client::Account(frames::ids::UserId(user)))),
-            ))
+            let client = Some(Client::Account(frames::ids::UserId(user)));
+            let queue = limits.queue(&Request::new(Body::empty()), client);
+            Box::pin(tokio::task::unconstrained(limits.begin(queue, client)))
         };
         let running: Vec<_> = std::iter::from_fn(|| begin(1).now_or_never()).collect();
+        assert_eq!(running.len(), READS_PER_ACCOUNT_MAX);
         let mut waiting = begin(1);
         assert!(waiting.as_mut().now_or_never().is_none());
         assert!(begin(2).now_or_never().unwrap().is_ok());
         drop(running);
         assert!(waiting.await.is_ok());
+    }
+
+    #[tokio::test]
+    async fn lets_a_message_pass_the_other_requests() {
+        let limits = RequestLimits {
+            in_progress: Shares::new(0, 0),
+            queue_timeout: Duration::ZERO,
+            ..RequestLimits::new(Group::Api, NEVER)
+        };
+        for (path, passes) in [
+            ("/api/v1/rooms/1/messages", true),
+            ("/api/v1/sign-in", false),
+        ] {
+            let request = Request::post(path).body(Body::empty()).unwrap();
+            let handled = limits.run(request, |_| ready(().into_response())).await;
+            assert_eq!(handled.is_ok(), passes, "{path}");
+        }
     }
 
     #[tokio::test]

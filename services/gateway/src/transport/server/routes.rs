@@ -10,8 +10,8 @@ use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, Ver
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use tower_http::compression::CompressionLayer;
-use tower_http::compression::predicate::{DefaultPredicate, Predicate as _};
+use tower_http::compression::predicate::{DefaultPredicate, Predicate as _, SizeAbove};
+use tower_http::compression::{CompressionLayer, CompressionLevel};
 use tower_http::set_header::SetResponseHeaderLayer;
 use tower_http::trace::{DefaultOnResponse, TraceLayer};
 use tracing::Level;
@@ -24,6 +24,7 @@ use crate::features::{
 };
 use crate::shared::errors::Error;
 use crate::shared::extract::Encrypted;
+use crate::shared::limits::overload::COMPRESSED_BYTES_MIN;
 use crate::shared::proxies::ClientAddress;
 use crate::shared::replicas::router::for_client;
 use crate::transport::openapi;
@@ -66,7 +67,12 @@ pub(super) fn router(app: Arc<App>) -> Router {
         .layer(
             CompressionLayer::new()
                 .gzip(true)
-                .compress_when(DefaultPredicate::new().and(is_no_file)),
+                .quality(CompressionLevel::Fastest)
+                .compress_when(
+                    DefaultPredicate::new()
+                        .and(SizeAbove::new(COMPRESSED_BYTES_MIN))
+                        .and(is_no_file),
+                ),
         )
         // On every answer, even errors: a page that an attacker smuggles in cannot run scripts.
         .layer(from_fn_with_state(app, add_security_headers))

@@ -1,12 +1,10 @@
 //! Queues the reads of new sockets, so that a reconnect storm cannot crowd out connected users.
 
 use tokio::sync::{Semaphore, SemaphorePermit};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::shared::errors::Error;
-use crate::shared::limits::overload::{
-    LOOKUP_WAIT, STAGE_SOCKETS_MAX, STAGE_SOCKETS_PER_USER_MAX, START_WAIT,
-};
+use crate::shared::limits::overload::{LOOKUP_WAIT, STAGE_SOCKETS_MAX, STAGE_SOCKETS_PER_USER_MAX};
 use crate::shared::limits::shares::{Permit, Shares};
 use crate::shared::telemetry::overload::Queue;
 use frames::ids::UserId;
@@ -42,9 +40,13 @@ impl Admission {
 
     /// For everything up to `ready`. A start also queues behind the reads of admitted sockets, so new
     /// sockets are admitted only as fast as earlier ones finish their replays.
-    pub(super) async fn start(&self, user: UserId) -> Result<[Permit; 2], Error> {
+    pub(super) async fn start(
+        &self,
+        user: UserId,
+        deadline: Instant,
+    ) -> Result<[Permit; 2], Error> {
         let permits = async { [self.starts.acquire(user).await, self.read(user).await] };
-        timeout(START_WAIT, permits)
+        timeout_at(deadline, permits)
             .await
             .map_err(|_| Error::queue_full(Queue::Starts))
     }
@@ -64,12 +66,13 @@ mod tests {
     #[tokio::test]
     async fn serves_an_admitted_socket_before_waiting_starts() {
         let admission = Admission::default();
+        let deadline = Instant::now() + std::time::Duration::from_secs(3600);
         let mut starting = Vec::new();
         for user in 0..STAGE_SOCKETS_MAX as u64 {
-            starting.push(admission.start(UserId(user)).await.unwrap());
+            starting.push(admission.start(UserId(user), deadline).await.unwrap());
         }
         tokio::task::yield_now().await;
-        let mut start = Box::pin(admission.start(UserId(100)));
+        let mut start = Box::pin(admission.start(UserId(100), deadline));
         let mut read = Box::pin(admission.read(UserId(101)));
         assert!(start.as_mut().now_or_never().is_none() && read.as_mut().now_or_never().is_none());
         starting.pop();

@@ -89,6 +89,8 @@ enum Progress {
 
 #[derive(Debug)]
 struct Subscriber {
+    /// That of the connection. A search that followed the pointers would miss the CPU cache at every step.
+    id: u64,
     connection: Arc<Connection>,
     state: Progress,
 }
@@ -96,7 +98,7 @@ struct Subscriber {
 /// A room with at least one subscriber.
 #[derive(Debug)]
 pub(super) struct Room {
-    /// The hub's position when this entry was created. The hub has received every event above it.
+    /// This entry has received every event above this slot.
     since: Slot,
     /// Every event above it is in the ring, or still to come. `None` until the first event, or a
     /// read at `since` or later, has determined it.
@@ -142,7 +144,7 @@ impl Room {
 
     fn find(&self, connection: u64) -> Result<usize, usize> {
         self.subscribers
-            .binary_search_by_key(&connection, |subscriber| subscriber.connection.id)
+            .binary_search_by_key(&connection, |subscriber| subscriber.id)
     }
 
     /// Adds a subscriber, or makes it replay again.
@@ -152,6 +154,7 @@ impl Room {
             Err(at) => self.subscribers.insert(
                 at,
                 Subscriber {
+                    id: connection.id,
                     connection: Arc::clone(connection),
                     state: Progress::Replaying,
                 },

@@ -22,7 +22,9 @@ use tokio::time::{sleep, timeout};
 use crate::features::presence::Sockets;
 use crate::shared::auth::session_cache::SessionCache;
 use crate::shared::convert;
-use crate::shared::limits::overload::{HANDOVER_GROUP_MIN, HANDOVER_GROUPS_MAX, HANDOVER_PAUSE};
+use crate::shared::limits::overload::{
+    HANDOVER_GROUP_MIN, HANDOVER_GROUPS_MAX, HANDOVER_PAUSE, ROOM_BUCKETS,
+};
 use crate::shared::replicas::seen::SeenSlot;
 use crate::shared::replicas::tail::LogConsumer;
 use frames::ReadMarker;
@@ -47,6 +49,10 @@ struct UserSubscription {
 struct State {
     /// The slot up to which the log has been followed; `None` before the first one.
     position: Option<Slot>,
+    /// The slot after which the log has been followed without a gap.
+    first_position: Slot,
+    /// The slot of the latest event, by room id modulo [`ROOM_BUCKETS`]. It covers rooms without subscribers.
+    latest_events: HashMap<u64, Slot>,
     rooms: HashMap<RoomId, Room>,
     subscriptions: HashMap<UserId, Vec<UserSubscription>>,
     /// The rooms of each connection, by its id, to remove its subscriptions when it closes.
@@ -306,8 +312,8 @@ impl Hub {
         }
     }
 
-    /// Tells the sessions, group by group, that the gateway is stopping. The others are served meanwhile.
-    pub(crate) async fn drain(&self) {
+    /// Tells the sessions that the gateway is stopping. `gradually`: group by group, while the others are served.
+    pub(crate) async fn drain(&self, gradually: bool) {
         let connections: Vec<_> = self
             .lock()
             .subscriptions
@@ -320,7 +326,7 @@ impl Hub {
             .div_ceil(HANDOVER_GROUPS_MAX)
             .max(HANDOVER_GROUP_MIN);
         for (number, group) in connections.chunks(size).enumerate() {
-            if number > 0 {
+            if gradually && number > 0 {
                 sleep(HANDOVER_PAUSE).await;
             }
             group
@@ -341,8 +347,9 @@ impl State {
         }
     }
 
-    fn room_event(&mut self, event: RoomEvent) {
+    fn room_event(&mut self, slot: Slot, event: RoomEvent) {
         let (room, seq) = (RoomId(event.room), Seq(event.seq));
+        self.latest_events.insert(room.0 % ROOM_BUCKETS, slot);
         let Some(entry) = self.rooms.get_mut(&room) else {
             return;
         };
@@ -356,11 +363,10 @@ impl State {
     }
 
     fn subscribe(&mut self, connection: &Arc<Connection>, room: RoomId) -> Slot {
-        let position = self.position.unwrap_or_default();
-        let entry = self
-            .rooms
-            .entry(room)
-            .or_insert_with(|| Room::new(position));
+        let entry = self.rooms.entry(room).or_insert_with(|| {
+            let latest = self.latest_events.get(&(room.0 % ROOM_BUCKETS));
+            Room::new(latest.copied().unwrap_or(self.first_position))
+        });
         entry.subscribe(connection);
         self.rooms_of.entry(connection.id).or_default().insert(room);
         entry.since()
@@ -417,6 +423,10 @@ impl LogConsumer for Hub {
         if state.position.is_none() {
             // Sessions that were cached at an older slot may have ended since, unnoticed.
             self.sessions.clear();
+            state.first_position = slot;
+            state.latest_events.clear();
+            // A closing socket may have subscribed while no log was followed.
+            state.rooms.clear();
         }
         let position = *state.position.get_or_insert(slot);
         drop(state);
@@ -432,7 +442,7 @@ impl LogConsumer for Hub {
         let mut state = self.lock();
         for effect in effects {
             match effect {
-                effect::Kind::Room(event) => state.room_event(event),
+                effect::Kind::Room(event) => state.room_event(slot, event),
                 effect::Kind::User(event) => self.user_event(&mut state, event),
             }
         }
@@ -506,6 +516,25 @@ mod tests {
     use super::super::outbox::{Next, Pushed};
     use super::*;
     use crate::shared::limits::{OUTBOX_BACKLOG_AFTER, SESSION_EVENTS_MAX};
+
+    #[test]
+    fn requires_a_new_read_only_for_a_room_that_had_an_event() {
+        let hub = Hub::new(Arc::default(), Arc::default());
+        let (inbox, _events) = mpsc::channel(SESSION_EVENTS_MAX);
+        let connection = Arc::new(Connection::new(1, UserId(1), [0; 32], inbox));
+        hub.start_at(Slot(10));
+        let event = RoomEvent {
+            room: 7,
+            ..RoomEvent::default()
+        };
+        hub.apply(Slot(20), [effect::Kind::Room(event)].into_iter());
+        hub.apply(Slot(30), std::iter::empty());
+        let since = |room| hub.subscribe(&connection, RoomId(room)).0;
+        assert_eq!([7, 8].map(since), [20, 10]);
+        hub.reset();
+        hub.start_at(Slot(50));
+        assert_eq!([7, 8].map(since), [50, 50]);
+    }
 
     /// Whether user 1 still gets an event of room 1 that was queued long before this effect.
     async fn delivers_backlog_after(effect: effect::Kind) -> bool {

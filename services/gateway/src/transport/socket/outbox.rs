@@ -186,8 +186,7 @@ impl Outbox {
 
     /// Adds a frame of another sender, unless it could crowd out the answers to the client's requests.
     pub(crate) fn push_unless_busy(&self, text: Utf8Bytes) {
-        let has_space = self.lock().is_half_empty();
-        if has_space {
+        if self.is_half_empty() {
             self.push_text(Class::Control, text, Urgency::Now);
         }
     }
@@ -312,6 +311,10 @@ impl Outbox {
         self.lock().lagging = false;
     }
 
+    pub(super) fn is_half_empty(&self) -> bool {
+        self.lock().is_half_empty()
+    }
+
     /// Waits until the queue is at most half full, so that a replay goes at the client's pace.
     /// Returns at once if the queue drops everything anyway.
     pub(crate) async fn wait_until_half_empty(&self) {
@@ -319,7 +322,7 @@ impl Outbox {
             let half_empty = self.half_empty.notified();
             tokio::pin!(half_empty);
             half_empty.as_mut().enable();
-            if self.lock().is_half_empty() {
+            if self.is_half_empty() {
                 return;
             }
             half_empty.await;

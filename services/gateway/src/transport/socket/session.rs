@@ -12,7 +12,7 @@ use std::task::Poll;
 
 use axum::extract::ws::{Message, WebSocket};
 use futures_util::StreamExt as _;
-use futures_util::stream::SplitStream;
+use futures_util::stream::{Peekable, SplitStream};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, Sleep, sleep, sleep_until, timeout};
 
@@ -51,6 +51,8 @@ pub(super) const START_COMES_FIRST: CloseReason =
     CloseReason::BadRequest("bad_request: start comes first");
 const FRAME_TOO_LARGE: CloseReason = CloseReason::BadRequest("bad_request: frame over 64 KiB");
 
+pub(super) type Incoming = Peekable<SplitStream<WebSocket>>;
+
 struct Replay {
     room: RoomId,
     work: Pin<Box<dyn Future<Output = ()> + Send>>,
@@ -79,8 +81,8 @@ pub(super) struct Session {
     pub(super) markers: Vec<Cid>,
     /// As in [`Parameters`].
     pub(super) markers_may_wait: bool,
-    /// As `lazy` in `start`.
-    pub(super) is_lazy: bool,
+    /// When the upgrade request arrived.
+    pub(super) arrived: Instant,
     /// Set while the client wants slot numbers.
     pub(super) slot_watch: Option<SlotsWanted>,
     /// A ping was sent since the client's last frame.
@@ -103,8 +105,10 @@ pub(super) async fn run(
     identity: Identity,
     permit: SocketPermit,
     parameters: Parameters,
+    arrived: Instant,
 ) {
-    let (sink, mut stream) = socket.split();
+    let (sink, stream) = socket.split();
+    let mut stream = stream.peekable();
     let (inbox, events) = mpsc::channel(SESSION_EVENTS_MAX);
     let (reply_sender, replies) = mpsc::channel(REPLIES_MAX);
     let user = identity.user.id;
@@ -137,7 +141,7 @@ pub(super) async fn run(
         in_flight: 0,
         markers: Vec::new(),
         markers_may_wait: parameters.markers_may_wait,
-        is_lazy: false,
+        arrived,
         slot_watch: None,
         pinged: false,
         malformed: 0,
@@ -188,7 +192,7 @@ fn frame_limit(options: &Options) -> (Rate, TokenBucket) {
 
 impl Session {
     /// Returns the close code to send. `None`: the client is gone, or the writer has sent one.
-    async fn run(&mut self, stream: &mut SplitStream<WebSocket>) -> Option<CloseReason> {
+    async fn run(&mut self, stream: &mut Incoming) -> Option<CloseReason> {
         self.send(&self.hello());
         let start = match timeout(START_TIMEOUT, self.wait_for_start(stream)).await {
             Ok(Ok(start)) => start,
@@ -196,8 +200,8 @@ impl Session {
             Err(_) => return Some(CloseReason::StartTimeout),
         };
         // Boxed, because its reads would make up most of the memory of every open socket.
-        if let Err(close) = Box::pin(self.start(start)).await {
-            return Some(close);
+        if let Err(close) = Box::pin(self.start(start, stream)).await {
+            return close;
         }
         self.presence = PresenceState::new(self.user.role);
         self.app.presence.connect(&self.connection);
@@ -219,7 +223,7 @@ impl Session {
     /// Handles the next event, whatever it is.
     async fn handle_next(
         &mut self,
-        stream: &mut SplitStream<WebSocket>,
+        stream: &mut Incoming,
         mut idle: Pin<&mut Sleep>,
     ) -> Result<(), Option<CloseReason>> {
         let drained = self.draining;
@@ -280,7 +284,7 @@ impl Session {
 
     async fn wait_for_start(
         &mut self,
-        stream: &mut SplitStream<WebSocket>,
+        stream: &mut Incoming,
     ) -> Result<ClientFrame, Option<CloseReason>> {
         let stopping = self.app.stopping.clone();
         loop {
@@ -300,7 +304,7 @@ impl Session {
     }
 
     /// Parses what arrived on the socket. `Ok(None)`: nothing to handle, but the socket stays open.
-    fn parse(
+    pub(super) fn parse(
         &mut self,
         message: Option<Result<Message, axum::Error>>,
     ) -> Result<Option<ClientFrame>, Option<CloseReason>> {
@@ -391,7 +395,7 @@ impl Session {
         Ok(())
     }
 
-    fn pong(&self, n: u64) {
+    pub(super) fn pong(&self, n: u64) {
         self.send(&ServerFrame::Pong {
             n,
             head_slot: self.app.hub.position_or_zero(),
@@ -564,6 +568,13 @@ impl Session {
         self.cancel_replay(room);
         if self.connection.outbox.is_lagging() {
             // `resume` will replay all rooms, including this one.
+            return;
+        }
+        // Most rooms of a reconnect need no read.
+        if let ReplayFrom::After(last) = from
+            && self.connection.outbox.is_half_empty()
+            && self.app.hub.go_live(&self.connection, room, last)
+        {
             return;
         }
         self.pending_replays.push_back((room, from));

@@ -7,23 +7,28 @@
 //! 2. A replica returns the user's rooms.
 //! 3. The connection subscribes to these rooms, unless a user event arrived since step 2, which may
 //!    have changed them. From here on, the hub has everything that happens in them.
-//! 4. The heads of the rooms are read in a state that is at least as new as step 3.
+//! 4. The heads of the rooms are read again if one of them had an event between steps 2 and 3.
 //! 5. Each room is replayed up to the events that the hub has.
 
+use std::collections::HashMap;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 
+use axum::extract::ws::Message;
+use futures_util::StreamExt as _;
 use proto::v1::GetUserStateRequest;
 use tokio::time::{Instant, sleep};
 
 use crate::shared::convert::{UserState, user_state};
 use crate::shared::errors::Error;
+use crate::shared::limits::overload::{LAZY_START_WAIT, START_WAIT};
+use crate::shared::limits::shares::Permit;
 use crate::shared::limits::{CATCH_UP_TIMEOUT, OVERLOADED_BACKOFF};
-use crate::shared::replicas::team_changes::Update;
-use frames::ids::{RoomId, Slot};
+use frames::ids::{RoomId, Seq, Slot};
 use frames::{ClientFrame, Joined, Me, RoomSeqs, ServerFrame};
 
 use super::replay::ReplayFrom;
-use super::session::{START_COMES_FIRST, Session};
+use super::session::{Incoming, START_COMES_FIRST, Session};
 use super::{CloseReason, team_updates};
 
 const AHEAD_OF_ROOM: CloseReason =
@@ -31,9 +36,13 @@ const AHEAD_OF_ROOM: CloseReason =
 
 impl Session {
     /// Handles everything between `start` and `ready`, and queues the replays.
-    pub(super) async fn start(&mut self, start: ClientFrame) -> Result<(), CloseReason> {
+    pub(super) async fn start(
+        &mut self,
+        start: ClientFrame,
+        incoming: &mut Incoming,
+    ) -> Result<(), Option<CloseReason>> {
         let ClientFrame::Start {
-            user_seq: _,
+            user_seq,
             min_slot,
             rooms,
             focus,
@@ -42,24 +51,16 @@ impl Session {
             lazy,
         } = start
         else {
-            return Err(START_COMES_FIRST);
+            return Err(Some(START_COMES_FIRST));
         };
-        self.is_lazy = lazy;
         if lazy {
             self.connection.set_focus(focus);
         }
         if !self.app.hub.wait_for(min_slot, CATCH_UP_TIMEOUT).await {
-            return Err(self.behind(&Error::behind()));
+            return Err(Some(self.behind(&Error::behind())));
         }
         self.app.replicas.router.markers.settle(self.user.id).await;
-        let turn = self
-            .app
-            .stopping
-            .run_until_cancelled(self.app.admission.start(self.user.id))
-            .await;
-        let _turn = turn
-            .ok_or(CloseReason::Drain)?
-            .map_err(|error| self.behind(&error))?;
+        let turn = self.wait_for_turn(incoming, lazy).await?;
         // Subscribed before anything is read, so that no change falls between the two.
         let updates = changes.then(|| self.app.team.subscribe());
         let at = self
@@ -68,25 +69,44 @@ impl Session {
             .subscribe_user(&self.connection)
             .ok_or(CloseReason::Behind)?;
         self.check_session(at).await?;
-        let state = self.read_state(min_slot.max(at)).await?;
-        let state = self.wait_for_rooms(state, &rooms).await?;
-        let (state, subscribed_at) = self.subscribe(state).await?;
-        let team = state.team.clone();
-        let (joined, as_of) = self.refresh_heads(state, subscribed_at).await?;
-        let heads = joined.iter().map(|room| (room.id, room.head));
-        self.app.hub.learn_heads(heads, as_of);
-        self.rooms = joined.iter().map(|room| room.id).collect();
+        let known = rooms.0.iter().filter(|_| lazy);
+        let request = GetUserStateRequest {
+            user: self.user.id.0,
+            with_last_ms: lazy,
+            known_useq: user_seq.0,
+            known_heads: known.map(|(room, seq)| (room.0, seq.0)).collect(),
+            ..Default::default()
+        };
+        let state = self.read_state(&request, min_slot.max(at)).await?;
+        // A start that has to wait must not block the queue.
+        let _turn = (!is_ahead(&state.rooms, &rooms)).then_some(turn);
+        let state = self.wait_for_rooms(&request, state, &rooms).await?;
+        let (mut state, subscribed_at) = self.subscribe(&request, state).await?;
+        if state.applied < subscribed_at {
+            update_rooms(&mut state, self.read_state(&request, subscribed_at).await?);
+        }
+        let heads = heads(&state, &rooms);
+        self.app
+            .hub
+            .learn_heads(heads.iter().copied(), state.applied);
+        self.rooms = heads.iter().map(|(room, _)| *room).collect();
+        self.user_seq = state.user_seq;
+        self.user = Me {
+            scope: self.user.scope,
+            until_ms: self.user.until_ms,
+            terms: self.user.terms,
+            ..state.user
+        };
         let missed = match changes_since.filter(|_| changes) {
-            Some(slot) => Some(Update::since(&self.app.replicas.reads, slot).await),
+            Some(slot) => Some(self.app.team.missed(&self.app.replicas.reads, slot).await),
             None => None,
         };
-        let replays = first_replays(&joined, &rooms, focus, lazy);
-        let (user, user_seq) = (self.user.clone(), self.user_seq);
         self.send(&ServerFrame::Ready {
-            user,
-            user_seq,
-            rooms: joined,
-            team,
+            user: self.user.clone(),
+            user_seq: self.user_seq,
+            rooms: state.rooms,
+            unchanged: state.unchanged,
+            team: state.team,
         });
         self.send_cluster();
         if let Some(updates) = updates {
@@ -94,28 +114,55 @@ impl Session {
             let forward = team_updates::forward(app, connection, missed, updates, self.user.role);
             self.team_updates = Box::pin(forward);
         }
-        for (room, from) in replays {
+        for (room, from) in first_replays(&heads, &rooms, focus, lazy) {
             self.queue_replay(room, from);
         }
         Ok(())
+    }
+
+    /// Answers pings while the start is queued, and leaves the queue if the client hangs up.
+    async fn wait_for_turn(
+        &mut self,
+        incoming: &mut Incoming,
+        lazy: bool,
+    ) -> Result<[Permit; 2], Option<CloseReason>> {
+        let app = Arc::clone(&self.app);
+        let deadline = self.arrived + if lazy { LAZY_START_WAIT } else { START_WAIT };
+        let mut turn = pin!(app.admission.start(self.user.id, deadline));
+        loop {
+            tokio::select! {
+                biased;
+                () = app.stopping.cancelled() => return Err(Some(CloseReason::Drain)),
+                turn = &mut turn => return turn.map_err(|error| Some(self.behind(&error))),
+                message = next_ping_or_close(incoming) => {
+                    if let Some(ClientFrame::Ping { n }) = self.parse(message)? {
+                        self.pong(n);
+                    }
+                }
+            }
+        }
     }
 
     /// Checks that the session still exists. It did at the upgrade, but may have ended before the
     /// connection subscribed at `position`. If it ends later, the hub closes the socket.
     async fn check_session(&mut self, position: Slot) -> Result<(), CloseReason> {
         let (auth, token_hash) = (&self.app.auth, self.connection.token_hash);
+        // The hub removes an ended session from the cache under the lock that the subscription took.
+        if auth.sessions.get(&token_hash).is_some() {
+            return Ok(());
+        }
         let found = auth.find_session(token_hash, position).await;
         let found = found.map_err(|error| self.behind(&error))?;
         found.map(drop).ok_or(CloseReason::Unauthenticated)
     }
 
-    async fn read_state(&mut self, min_slot: Slot) -> Result<UserState, CloseReason> {
-        let request = GetUserStateRequest {
-            user: self.user.id.0,
-            with_last_ms: self.is_lazy,
-            ..Default::default()
-        };
-        let state = self.app.replicas.reads.query_at(min_slot, request).await;
+    async fn read_state(
+        &mut self,
+        request: &GetUserStateRequest,
+        min_slot: Slot,
+    ) -> Result<UserState, CloseReason> {
+        let reads = &self.app.replicas.reads;
+        let state = reads.query_at(min_slot, request.clone()).await;
         state
             .map(user_state)
             .map_err(|status| self.behind(&status.into()))
@@ -128,16 +175,21 @@ impl Session {
     }
 
     /// Subscribes to the rooms. If a user event arrived meanwhile, it reads them again.
-    async fn subscribe(&mut self, mut state: UserState) -> Result<(UserState, Slot), CloseReason> {
+    async fn subscribe(
+        &mut self,
+        request: &GetUserStateRequest,
+        mut state: UserState,
+    ) -> Result<(UserState, Slot), CloseReason> {
         loop {
             let rooms = state.rooms.iter().map(|room| room.id);
+            let rooms = rooms.chain(state.unchanged.iter().copied());
             match self
                 .app
                 .hub
                 .subscribe_rooms(&self.connection, state.user_seq, rooms)
             {
                 Ok(subscribed_at) => return Ok((state, subscribed_at)),
-                Err(position) => state = self.read_state(position).await?,
+                Err(position) => state = self.read_state(request, position).await?,
             }
         }
     }
@@ -147,6 +199,7 @@ impl Session {
     /// another cluster.
     async fn wait_for_rooms(
         &mut self,
+        request: &GetUserStateRequest,
         mut state: UserState,
         last: &RoomSeqs,
     ) -> Result<UserState, CloseReason> {
@@ -156,38 +209,9 @@ impl Session {
                 return Err(AHEAD_OF_ROOM);
             }
             sleep(OVERLOADED_BACKOFF).await;
-            state = self.read_state(state.applied).await?;
+            state = self.read_state(request, state.applied).await?;
         }
         Ok(state)
-    }
-
-    /// The rooms with heads that are at least as new as `subscribed_at`, the slot at which the last
-    /// subscription began. Usually the first read was recent enough.
-    async fn refresh_heads(
-        &mut self,
-        state: UserState,
-        subscribed_at: Slot,
-    ) -> Result<(Vec<Joined>, Slot), CloseReason> {
-        self.user_seq = state.user_seq;
-        self.user = Me {
-            scope: self.user.scope,
-            until_ms: self.user.until_ms,
-            terms: self.user.terms,
-            ..state.user
-        };
-        let (mut joined, as_of) = (state.rooms, state.applied);
-        if as_of >= subscribed_at {
-            return Ok((joined, as_of));
-        }
-        let newer = self.read_state(subscribed_at).await?;
-        for room in &mut joined {
-            // A room that the user left meanwhile keeps its old head: the user event follows
-            // `ready`.
-            if let Some(newer) = newer.rooms.iter().find(|newer| newer.id == room.id) {
-                *room = newer.clone();
-            }
-        }
-        Ok((joined, newer.applied))
     }
 
     /// Replays all rooms after `lag`, otherwise those that the client names. A `seq` above the
@@ -212,18 +236,59 @@ impl Session {
     }
 }
 
+/// Never returns if another frame comes first. That one is handled after `ready`.
+async fn next_ping_or_close(incoming: &mut Incoming) -> Option<Result<Message, axum::Error>> {
+    if let Some(Ok(Message::Text(text))) = Pin::new(&mut *incoming).peek().await
+        && !matches!(serde_json::from_str(text), Ok(ClientFrame::Ping { .. }))
+    {
+        return std::future::pending().await;
+    }
+    incoming.next().await
+}
+
+/// Takes the rooms of a newer read, but not its list of rooms: user events that change the list follow `ready`.
+fn update_rooms(state: &mut UserState, newer: UserState) {
+    let mut updated: HashMap<RoomId, Joined> = newer
+        .rooms
+        .into_iter()
+        .map(|room| (room.id, room))
+        .collect();
+    for room in &mut state.rooms {
+        if let Some(newer) = updated.remove(&room.id) {
+            *room = newer;
+        }
+    }
+    for id in std::mem::take(&mut state.unchanged) {
+        match updated.remove(&id) {
+            Some(newer) => state.rooms.push(newer),
+            None => state.unchanged.push(id),
+        }
+    }
+    state.rooms.sort_by_key(|room| (room.system, room.id));
+    state.applied = newer.applied;
+}
+
+/// Of all rooms of the user.
+fn heads(state: &UserState, last: &RoomSeqs) -> Vec<(RoomId, Seq)> {
+    let changed = state.rooms.iter().map(|room| (room.id, room.head));
+    let known = |room: &RoomId| Some((*room, *last.0.get(room)?));
+    changed
+        .chain(state.unchanged.iter().filter_map(known))
+        .collect()
+}
+
 /// The room on the screen comes first, then those that the client knows, then the others.
 fn first_replays(
-    rooms: &[Joined],
+    heads: &[(RoomId, Seq)],
     last: &RoomSeqs,
     focus: Option<RoomId>,
     lazy: bool,
 ) -> Vec<(RoomId, ReplayFrom)> {
-    let from = |room: &Joined| match replay_from(room.id, last) {
-        ReplayFrom::Nothing if lazy && Some(room.id) != focus => ReplayFrom::Head(room.head),
-        from => from,
+    let replay = |&(room, head): &(RoomId, Seq)| match replay_from(room, last) {
+        ReplayFrom::Nothing if lazy && Some(room) != focus => (room, ReplayFrom::Head(head)),
+        from => (room, from),
     };
-    let mut replays: Vec<_> = rooms.iter().map(|room| (room.id, from(room))).collect();
+    let mut replays: Vec<_> = heads.iter().map(replay).collect();
     replays.sort_by_key(|(room, _)| (Some(*room) != focus, !last.0.contains_key(room)));
     replays
 }

@@ -43,7 +43,7 @@ pub(super) async fn forward(
             }
             Err(RecvError::Closed) => std::future::pending().await,
         };
-        if !is_awaited && update.people.is_empty() && update.reload.is_empty() {
+        if !is_awaited && update.is_empty() {
             continue;
         }
         // A change of the role since it was read follows as an update of its own.

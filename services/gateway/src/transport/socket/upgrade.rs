@@ -8,10 +8,10 @@ use axum::extract::{Extension, State};
 use axum::http::{HeaderMap, Uri, header};
 use axum::response::{IntoResponse, Response};
 use futures_util::StreamExt as _;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use crate::app::App;
-use crate::shared::auth::Identity;
+use crate::shared::auth::{Credentials, Identity, Token};
 use crate::shared::errors::Error;
 use crate::shared::extract::Proxied;
 use crate::shared::limits::{
@@ -99,6 +99,7 @@ pub(crate) async fn upgrade(
         let message = format!("the subprotocol must be {SUBPROTOCOL}");
         return Error::bad_request(message).into_response();
     }
+    let arrived = Instant::now();
     let admitted = admit(&app, &headers).await;
     let parameters = Parameters::of(&uri);
     let sockets = app.sockets.clone();
@@ -115,7 +116,7 @@ pub(crate) async fn upgrade(
             match admitted {
                 Ok((identity, permit)) => {
                     // Boxed, because each future around it would hold another copy of its size.
-                    let session = session::run(socket, app, identity, permit, parameters);
+                    let session = session::run(socket, app, identity, permit, parameters, arrived);
                     for_client(client, Box::pin(session)).await;
                 }
                 Err(close) => reject(socket, close).await,
@@ -129,11 +130,17 @@ type Admitted = (Identity, SocketPermit);
 
 /// Browsers do not show the status of a rejected upgrade, so rejections are sent as close codes.
 async fn admit(app: &App, headers: &HeaderMap) -> Result<Admitted, CloseReason> {
-    let _turn = app
-        .admission
-        .lookup()
-        .await
-        .map_err(|_| CloseReason::Behind)?;
+    let credentials = Credentials::from_headers(headers, &app.auth.cookies());
+    let is_cached = |token: &Token| app.auth.sessions.get(&token.hash()).is_some();
+    let _turn = match credentials.tokens().first().is_some_and(is_cached) {
+        true => None,
+        false => Some(
+            app.admission
+                .lookup()
+                .await
+                .map_err(|_| CloseReason::Behind)?,
+        ),
+    };
     let identity = app
         .auth
         .authenticate(headers)

@@ -7,10 +7,11 @@
 //! bot call several members only if the text before did. Tests: tests/suite/commands/calls.rs.
 
 use std::collections::BTreeSet;
+use std::collections::btree_map::{BTreeMap, Entry};
 
 use prost::Message as _;
 use proto::v1::{Ids, StoredCalls};
-use rusqlite::params;
+use rusqlite::{Connection, params};
 
 use crate::commands::mentions::{self, Mention, Mentionable, WHOLE_ROOM};
 use crate::context::Context;
@@ -61,11 +62,7 @@ impl Context<'_> {
         message: Seq,
     ) -> Result<Vec<u64>, StorageError> {
         let room = text.room;
-        let mut calls: Option<StoredCalls> = encoded::read(
-            self.connection,
-            "SELECT calls FROM message_calls WHERE room = ?1 AND seq = ?2",
-            params![room, message],
-        )?;
+        let mut calls = stored(self.connection, room, message)?;
         let is_bot = self.known_account(text.author)?.role == Role::Bot;
         let may_call_several = !is_bot
             || !self.rules.has(Rule::NO_ROOM_CALL_BY_EDIT)
@@ -128,6 +125,13 @@ impl Context<'_> {
                 }
             }
         }
+        if let Some(calls) = calls
+            && self.rules.has(Rule::HERE_IN_LARGE_TEAMS)
+            && expanded.len() > limits::CALLED_MEMBERS_MAX
+        {
+            let ids: Vec<u64> = expanded.union(&called).copied().collect();
+            calls.audience = (!ids.contains(&WHOLE_ROOM)).then_some(Ids { ids });
+        }
         called.extend(within_limit(expanded, text.author));
         called.remove(&text.author.0);
         Ok(called.into_iter().collect())
@@ -153,7 +157,10 @@ impl Context<'_> {
                 members.insert(*user);
             }
         }
-        let ids = within_limit(members, text.author);
+        let ids = match self.rules.has(Rule::HERE_IN_LARGE_TEAMS) {
+            true => members.into_iter().collect(),
+            false => within_limit(members, text.author),
+        };
         Ok(Ids { ids })
     }
 
@@ -180,6 +187,44 @@ impl Context<'_> {
             "INSERT INTO message_calls (room, seq, calls) VALUES (?1, ?2, ?3)",
             params![room, message, calls.encode_to_vec()],
         )
+    }
+}
+
+fn stored(
+    connection: &Connection,
+    room: RoomId,
+    message: Seq,
+) -> Result<Option<StoredCalls>, StorageError> {
+    encoded::read(
+        connection,
+        "SELECT calls FROM message_calls WHERE room = ?1 AND seq = ?2",
+        params![room, message],
+    )
+}
+
+/// The recipients of messages that mention the whole room only because `@here` or groups have too many members.
+/// Each list is read once.
+#[derive(Default)]
+pub(crate) struct Audiences(BTreeMap<(RoomId, Seq), Option<Ids>>);
+
+impl Audiences {
+    /// Whether the message must cause no push notification or email for this user as a mention.
+    pub(crate) fn excludes(
+        &mut self,
+        connection: &Connection,
+        room: RoomId,
+        message: Seq,
+        user: u64,
+    ) -> Result<bool, StorageError> {
+        let audience = match self.0.entry((room, message)) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(unknown) => {
+                unknown.insert(stored(connection, room, message)?.and_then(|calls| calls.audience))
+            }
+        };
+        Ok(audience
+            .as_ref()
+            .is_some_and(|users| users.ids.binary_search(&user).is_err()))
     }
 }
 

@@ -4,8 +4,10 @@
 use proto::v1::{ListMailAddressesRequest, MailAddress};
 use rusqlite::Connection;
 
+use crate::commands::calls::Audiences;
 use crate::commands::import::runs;
 use crate::commands::mentions::WHOLE_ROOM;
+use crate::error::StorageError;
 use crate::ids::{RoomId, Seq, UserId, from_sql, to_sql};
 use crate::permissions::programs::is_program;
 use crate::queries::reader::{Reader, View};
@@ -21,8 +23,10 @@ impl Reader {
             let user = (request.user != 0).then_some(UserId(request.user));
             let mut addresses = addresses(connection, user)?;
             if request.only_unread {
+                let mut audiences = Audiences::default();
                 for address in &mut addresses {
-                    address.unread_since_ms = unread_since_ms(connection, address)?.unwrap_or(0);
+                    address.unread_since_ms =
+                        unread_since_ms(connection, address, &mut audiences)?.unwrap_or(0);
                 }
                 addresses.retain(|address| address.unread_since_ms != 0);
             }
@@ -61,29 +65,34 @@ pub(super) fn addresses(
 }
 
 /// The time of the oldest unread mention or direct message that no mail has covered.
-fn unread_since_ms(connection: &Connection, of: &MailAddress) -> rusqlite::Result<Option<u64>> {
+fn unread_since_ms(
+    connection: &Connection,
+    of: &MailAddress,
+    audiences: &mut Audiences,
+) -> Result<Option<u64>, StorageError> {
     // The third column: whether the message is read by another marker than the one of the list.
     const MESSAGES: &str = "SELECT author, ts,
-           EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = events.seq)
+           EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = events.seq), seq
          FROM events INDEXED BY messages_by_room
          WHERE room = ?1 AND seq > ?2 AND seq < ?3 AND kind = 1 AND deleted = 0 ORDER BY seq DESC";
     const MENTIONS: &str = "SELECT e.author, e.ts,
-           EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq)
+           EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq), m.seq
          FROM mentions m CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
          WHERE m.user = ?3 AND m.room = ?1 AND m.seq > ?2 ORDER BY m.seq DESC";
     const REPLIES: &str =
-        "SELECT e.author, e.ts, 0 FROM thread_replies r INDEXED BY replies_by_thread
+        "SELECT e.author, e.ts, 0, r.seq FROM thread_replies r INDEXED BY replies_by_thread
          CROSS JOIN events e ON e.room = r.room AND e.seq = r.seq
          WHERE r.room = ?1 AND r.thread = ?3 AND r.seq > ?2 ORDER BY r.seq DESC";
     const MENTIONS_IN_REPLIES: &str = "SELECT e.author, e.ts,
-           NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq)
+           NOT EXISTS (SELECT 1 FROM thread_replies r WHERE r.room = ?1 AND r.seq = m.seq), m.seq
          FROM mentions m INDEXED BY mentions_by_thread
          CROSS JOIN events e ON e.room = m.room AND e.seq = m.seq
          WHERE m.user = ?4 AND m.room = ?1 AND m.thread = ?3 AND m.seq > ?2 ORDER BY m.seq DESC";
     let mut oldest_ms = None;
     // Each list is read from its newest message back to the last mail. So a user who never reads
     // does not cost more with each day.
-    let mut examine = |list: &str, values: &[i64]| -> rusqlite::Result<()> {
+    let mut examine = |list: &str, values: &[i64]| -> Result<(), StorageError> {
+        let room = RoomId(values.first().copied().map_or(0, from_sql));
         let mut statement = connection.prepare_cached(list)?;
         let messages = statement.query_map(rusqlite::params_from_iter(values), |row| {
             let has_other_marker: bool = row.get(2)?;
@@ -91,15 +100,19 @@ fn unread_since_ms(connection: &Connection, of: &MailAddress) -> rusqlite::Resul
                 from_sql(row.get(0)?),
                 from_sql(row.get(1)?),
                 has_other_marker,
+                Seq(from_sql(row.get(3)?)),
             ))
         })?;
         for message in messages.take(limits::UNREAD_MESSAGES_MAX as usize) {
-            let (author, at_ms, has_other_marker) = message?;
+            let (author, at_ms, has_other_marker, seq) = message?;
             if at_ms <= of.sent_ms {
                 break;
             }
             let is_unread = author != of.user && !has_other_marker;
-            if is_unread && oldest_ms.is_none_or(|oldest_ms| at_ms < oldest_ms) {
+            if is_unread
+                && oldest_ms.is_none_or(|oldest_ms| at_ms < oldest_ms)
+                && !audiences.excludes(connection, room, seq, of.user)?
+            {
                 oldest_ms = Some(at_ms);
             }
         }

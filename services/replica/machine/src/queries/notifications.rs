@@ -25,6 +25,7 @@ use proto::v1::{
 };
 use rusqlite::{Connection, params};
 
+use crate::commands::calls::Audiences;
 use crate::commands::mentions::WHOLE_ROOM;
 use crate::commands::notifications::room_settings;
 use crate::commands::read_markers;
@@ -256,7 +257,7 @@ fn reasons(
     is_direct: bool,
     thread_only: bool,
     only: Option<UserId>,
-) -> rusqlite::Result<BTreeMap<UserId, Reason>> {
+) -> Result<BTreeMap<UserId, Reason>, StorageError> {
     let (room, seq) = (to_sql(message.room.0), to_sql(message.seq.0));
     let [first, last] = only.map_or([0, i64::MAX], |user| [to_sql(user.0); 2]);
     let in_room = [room, first, last];
@@ -303,7 +304,13 @@ fn reasons(
         return Ok(reasons);
     }
     if !thread_only && mentioned.contains(&to_sql(WHOLE_ROOM)) {
-        add(users(connection, members, &in_room)?, Reason::Room);
+        let (mut audiences, mut meant) = (Audiences::default(), Vec::new());
+        for user in users(connection, members, &in_room)? {
+            if !audiences.excludes(connection, message.room, message.seq, from_sql(user))? {
+                meant.push(user);
+            }
+        }
+        add(meant, Reason::Room);
     }
     add(mentioned, Reason::Mention);
     Ok(reasons)

@@ -13,6 +13,17 @@ use crate::refusal::ReadRefusal;
 use crate::storage::sql::Sql as _;
 use crate::{Error, limits, room_kind};
 
+/// The ranges skip the keys of private and direct rooms, which begin with `+` and `@`. Blobs sort after all texts.
+const LISTED_ROOMS: &str =
+    "SELECT r.id, r.name, r.members, 1, r.head, r.kind, r.name_folded, r.topic, r.archived
+     FROM members m CROSS JOIN rooms r ON r.id = m.room WHERE m.user = ?1
+     UNION ALL
+     SELECT id, name, members, 0, head, kind, name_folded, topic, archived FROM rooms r
+     WHERE (name_folded BETWEEN '' AND '+' OR name_folded BETWEEN ',' AND '@'
+            OR name_folded BETWEEN 'A' AND x'') AND kind = 1 AND ?3
+       AND NOT EXISTS (SELECT 1 FROM members WHERE room = r.id AND user = ?1)
+     LIMIT ?2";
+
 impl Reader {
     /// The rooms that the user is in or can join, by name, without the cluster room; at most
     /// [`limits::ROOMS_LISTED_MAX`].
@@ -21,24 +32,13 @@ impl Reader {
             let Some(role) = reader_role(connection, user, Read::Own)? else {
                 return Ok(Vec::new());
             };
-            // The ranges skip the keys of private and direct rooms, which begin with `+` and `@`. Blobs sort
-// after all texts.
-            let mut statement = connection.prepare_cached(
-                "SELECT r.id, r.name, r.members, 1, r.head, r.kind, r.name_folded, r.topic, r.archived
-                 FROM members m CROSS JOIN rooms r ON r.id = m.room WHERE m.user = ?1
-                 UNION ALL
-                 SELECT id, name, members, 0, head, kind, name_folded, topic, archived FROM rooms r
-                 WHERE (name_folded BETWEEN '' AND '+' OR name_folded BETWEEN ',' AND '@'
-                        OR name_folded BETWEEN 'A' AND x'') AND kind = 1 AND ?3
-                   AND NOT EXISTS (SELECT 1 FROM members WHERE room = r.id AND user = ?1)
-                 LIMIT ?2",
-            )?;
+            let mut statement = connection.prepare_cached(LISTED_ROOMS)?;
             let limit = limits::ROOMS_LISTED_MAX as i64;
             let mut found = statement.query(params![user, limit, role.is_insider()])?;
             let mut rooms = BTreeMap::new();
             while let Some(row) = found.next()? {
                 let (kind, key): (i64, String) = (row.get(5)?, row.get(6)?);
-let room = RoomSummary {
+                let room = RoomSummary {
                     room: from_sql(row.get(0)?),
                     name: row.get(1)?,
                     members: from_sql(row.get(2)?),
@@ -48,10 +48,10 @@ let room = RoomSummary {
                     people: room_kind::people_of(kind, &key)?,
                     topic: row.get(7)?,
                     archived: row.get(8)?,
-};
-rooms.insert(key, room);
-}
-Ok(rooms.into_values().collect())
+                };
+                rooms.insert(key, room);
+            }
+            Ok(rooms.into_values().collect())
         })
     }
 

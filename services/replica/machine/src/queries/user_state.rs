@@ -1,6 +1,6 @@
 //! What a client receives when it connects: the account, and the rooms that the user is in.
 
-use proto::v1::{GetUserStateResponse, JoinedRoom, RoomKind};
+use proto::v1::{GetUserStateRequest, GetUserStateResponse, JoinedRoom, RoomKind};
 use rusqlite::Connection;
 
 use crate::commands::accounts::settings;
@@ -29,25 +29,31 @@ fn cluster_room(connection: &Connection) -> rusqlite::Result<JoinedRoom> {
     })
 }
 
-impl Reader {
-    pub(super) fn add_last_times(&mut self, rooms: &mut [JoinedRoom]) -> Result<View<()>, Error> {
-        self.read(|connection| {
-            for room in rooms {
-                let query = "SELECT ts FROM events WHERE room = ?1 AND seq = ?2";
-                room.last_ms = connection
-                    .find_value(query, [room.room, room.head].map(to_sql))?
-                    .map_or(0, from_sql);
-            }
-            Ok(())
-        })
-    }
+fn add_last_time(connection: &Connection, room: &mut JoinedRoom) -> rusqlite::Result<()> {
+    let query = "SELECT ts FROM events WHERE room = ?1 AND seq = ?2";
+    let found = connection.find_value(query, [room.room, room.head].map(to_sql))?;
+    room.last_ms = found.map_or(0, from_sql);
+    Ok(())
+}
 
+impl Reader {
     /// `None` if the account does not exist or is deactivated. The rooms are ordered by id. The last
     /// one is the cluster room, which every user is in.
     pub fn user_state(
         &mut self,
         user: UserId,
     ) -> Result<View<Option<GetUserStateResponse>>, Error> {
+        self.requested_user_state(&GetUserStateRequest {
+            user: user.0,
+            ..Default::default()
+        })
+    }
+
+    pub(super) fn requested_user_state(
+        &mut self,
+        request: &GetUserStateRequest,
+    ) -> Result<View<Option<GetUserStateResponse>>, Error> {
+        let user = UserId(request.user);
         self.read(|connection| {
             if reader_role(connection, user, Read::Own)?.is_none() {
                 return Ok(None);
@@ -68,13 +74,20 @@ impl Reader {
                  WHERE m.user = ?1 ORDER BY m.room",
             )?;
             let mut found = statement.query([user])?;
-            let mut rooms = Vec::new();
+            let (mut rooms, mut unchanged) = (Vec::new(), Vec::new());
+            let knows_user_events =
+                request.known_useq > 0 && request.known_useq == from_sql(user_seq);
             while let Some(row) = found.next()? {
+                let (id, head) = (from_sql(row.get(0)?), from_sql(row.get(2)?));
+                if knows_user_events && request.known_heads.get(&id) == Some(&head) {
+                    unchanged.push(id);
+                    continue;
+                }
                 let kind = row.get(4)?;
                 let mut room = JoinedRoom {
-                    room: from_sql(row.get(0)?),
+                    room: id,
                     name: row.get(1)?,
-                    head: from_sql(row.get(2)?),
+                    head,
                     members: from_sql(row.get(3)?),
                     kind: room_kind::to_wire(kind)?.into(),
                     people: room_kind::people_of(kind, &row.get::<_, String>(5)?)?,
@@ -90,12 +103,18 @@ impl Reader {
             let mut cluster = cluster_room(connection)?;
             room_settings::add_to(connection, user, &mut cluster)?;
             rooms.push(cluster);
+            if request.with_last_ms {
+                for room in &mut rooms {
+                    add_last_time(connection, room)?;
+                }
+            }
             Ok(Some(GetUserStateResponse {
                 user: user.0,
                 name,
                 profile: Some(profile),
                 useq: from_sql(user_seq),
                 rooms,
+                unchanged,
                 // `Reader::query` takes it from the view.
                 applied: 0,
                 team: settings::read(connection)?.team,

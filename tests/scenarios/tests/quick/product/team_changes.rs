@@ -10,14 +10,19 @@ use super::support::chat::Chat;
 use super::support::user::{User, assert_fields};
 use super::support::wait::TIMEOUT;
 
-async fn open(chat: &Chat, user: &User, changes: bool) -> Result<Socket> {
+async fn start_with(chat: &Chat, user: &User, start: Value) -> Result<Socket> {
     let account = Account {
         user: user.id,
         token: user.token.clone(),
     };
     let mut socket = Socket::open(&chat.gateway.url, &account).await?;
-    let start = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": {}, "changes": changes});
     socket.write(start.to_string().into()).await?;
+    Ok(socket)
+}
+
+async fn open(chat: &Chat, user: &User, changes: bool) -> Result<Socket> {
+    let start = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": {}, "changes": changes});
+    let mut socket = start_with(chat, user, start).await?;
     changes_until(&mut socket, |frame| frame["t"] == "ready").await?;
     Ok(socket)
 }
@@ -114,13 +119,8 @@ async fn reports_changes_to_those_who_ask_and_may_know() -> Result<()> {
 
 /// The first `changed` frame of a reconnect.
 async fn missed(chat: &Chat, user: &User, since: &Value) -> Result<Value> {
-    let account = Account {
-        user: user.id,
-        token: user.token.clone(),
-    };
-    let mut socket = Socket::open(&chat.gateway.url, &account).await?;
     let start = json!({"t": "start", "useq": 0, "min_slot": 0, "rooms": {}, "changes": true, "changes_since": since});
-    socket.write(start.to_string().into()).await?;
+    let mut socket = start_with(chat, user, start).await?;
     Ok(changes_until(&mut socket, |frame| frame["t"] == "changed")
         .await?
         .remove(0))
@@ -152,6 +152,59 @@ async fn sends_a_reconnecting_client_only_what_it_has_missed_and_may_see() -> Re
             missed(&chat, user, &frame["slot"]).await?["people"],
             Value::Null
         );
+    }
+    Ok(())
+}
+
+/// The `ready` of a reconnect after `before`. Waits until the first room is live.
+async fn reconnect(chat: &Chat, before: &Value, lazy: bool) -> Result<Value> {
+    let rooms = before["rooms"].as_array().into_iter().flatten();
+    let heads: Value = rooms
+        .map(|room| (room["id"].to_string(), room["head"].clone()))
+        .collect();
+    let start =
+        json!({"t": "start", "useq": before["useq"], "min_slot": 0, "rooms": heads, "lazy": lazy});
+    let mut socket = start_with(chat, &chat.owner, start).await?;
+    let mut ready = Value::Null;
+    loop {
+        let frame: Value = serde_json::from_str(&timeout(TIMEOUT, socket.next()).await??)?;
+        if frame["t"] == "ready" {
+            ready = frame;
+        } else if frame["t"] == "live" && frame["room"] == GENERAL {
+            return Ok(ready);
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn lists_a_room_as_unchanged_until_it_or_the_user_has_an_event() -> Result<()> {
+    let chat = Chat::start().await?;
+    let other = chat.member("Other").await?;
+    let changes = [
+        (
+            &other,
+            json!({"t": "send", "room": GENERAL, "body": "new"}),
+            "unread",
+        ),
+        (
+            &chat.owner,
+            json!({"t": "wish", "room": GENERAL, "level": "all", "favourite": true}),
+            "favourite",
+        ),
+    ];
+    for (user, change, field) in changes {
+        let first = reconnect(&chat, &json!({"useq": 0}), true).await?;
+        let second = reconnect(&chat, &first, true).await?;
+        assert_eq!(second["unchanged"], json!([GENERAL]));
+        assert_ne!(second["rooms"][0]["id"], GENERAL);
+        assert_eq!(
+            reconnect(&chat, &first, false).await?["rooms"][0]["id"],
+            GENERAL
+        );
+        user.over_socket(change).await?;
+        let third = reconnect(&chat, &first, true).await?;
+        assert_eq!(third["unchanged"], Value::Null);
+        assert_ne!(third["rooms"][0][field], first["rooms"][0][field]);
     }
     Ok(())
 }

@@ -57,6 +57,7 @@ pub(super) struct Monitor {
     name: String,
     membership: bool,
     waiting_for: String,
+    gateways: Vec<String>,
     /// By address, because a replica can be known before its id.
     replicas: BTreeMap<String, PolledReplica>,
 }
@@ -79,6 +80,7 @@ impl Monitor {
             name: String::new(),
             membership: false,
             waiting_for: View::empty().waiting_for,
+            gateways: Vec::new(),
             replicas: BTreeMap::new(),
         };
         for seed in seeds {
@@ -112,6 +114,7 @@ impl Monitor {
         self.membership = answer.is_some();
         let Some(mut answer) = answer else { return };
         self.waiting_for = answer.waiting_for;
+        self.gateways = answer.gateways.into_iter().map(|one| one.name).collect();
         if answer.cluster_id.is_empty() || !answer.formed {
             return;
         }
@@ -288,6 +291,7 @@ impl Monitor {
             name: self.name.clone(),
             membership: self.membership,
             waiting_for: self.waiting_for.clone(),
+            gateways: self.gateways.clone(),
             nodes,
         }
     }

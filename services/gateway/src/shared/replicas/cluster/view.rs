@@ -60,6 +60,8 @@ pub(crate) struct View {
     pub(crate) membership: bool,
     /// What a cluster that is not bootstrapped waits for, as the membership service puts it.
     pub(crate) waiting_for: String,
+    /// The names of the running gateways.
+    pub(crate) gateways: Vec<String>,
     /// Sorted by id.
     pub(crate) nodes: Vec<Node>,
     /// When the oldest status arrived; `None` if there is none.
@@ -74,6 +76,7 @@ impl View {
             name: String::new(),
             membership: false,
             waiting_for: "the membership service to answer".to_owned(),
+            gateways: Vec::new(),
             nodes: Vec::new(),
             as_of: None,
         }

@@ -13,11 +13,8 @@ pub(super) fn user_state(
     reader: &mut Reader,
     request: &pb::GetUserStateRequest,
 ) -> Result<pb::GetUserStateResponse, QueryError> {
-    let view = reader.user_state(UserId(request.user))?;
-    let mut state = view.value.ok_or(NotFound("person"))?;
-    if request.with_last_ms {
-        reader.add_last_times(&mut state.rooms)?;
-    }
+    let view = reader.requested_user_state(request)?;
+    let state = view.value.ok_or(NotFound("person"))?;
     Ok(pb::GetUserStateResponse {
         applied: view.applied.0,
         ..state

@@ -394,3 +394,49 @@ fn changes_the_profile_version_with_the_address_and_removes_it_at_a_reset() {
     assert!(version(&fixture) > before);
     assert!(addresses(&fixture).is_empty());
 }
+
+#[test]
+fn spares_offline_members_when_here_has_too_many_to_list() {
+    let mut fixture = people();
+    fixture.add_crowd(limits::CALLED_MEMBERS_MAX);
+    for user in [BEN, CID] {
+        let address = proto::v1::SetMailAddress {
+            address: format!("user{user}@example.org"),
+            ..Default::default()
+        };
+        assert!(is_done(&do_as(
+            &mut fixture,
+            user,
+            Body::SetMailAddress(address)
+        )));
+    }
+    let ids: Vec<u64> = (CID..).take(limits::CALLED_MEMBERS_MAX + 1).collect();
+    for (text, expected) in [
+        ("@here", &[CID][..]),
+        ("@here @Ben", &[BEN, CID]),
+        ("@here @room", &[BEN, CID]),
+    ] {
+        read_all(&mut fixture);
+        let message = proto::v1::PostMessage {
+            room: GENERAL,
+            body: text.to_owned(),
+            online: Some(proto::v1::Ids { ids: ids.clone() }),
+            ..Default::default()
+        };
+        do_as(&mut fixture, ANN, Body::PostMessage(message));
+        let pushed: Vec<u64> = notified(&fixture).iter().map(|(user, _)| *user).collect();
+        let request = proto::v1::ListMailAddressesRequest {
+            only_unread: true,
+            ..Default::default()
+        };
+        let addresses = fixture
+            .machine
+            .reader()
+            .unwrap()
+            .mail_addresses(&request)
+            .unwrap()
+            .value;
+        let emailed: Vec<u64> = addresses.iter().map(|address| address.user).collect();
+        assert_eq!([pushed, emailed], [expected; 2], "{text}");
+    }
+}
