@@ -78,10 +78,11 @@ export const STEPS = {
         "kB until then": bytes / 1_000,
         "all requests": all.length,
       };
-      for (const latencyMs of [0, 100])
-        figures[`room shown with ${latencyMs} ms of latency, ms`] = (
-          await firstVisit(browser, { url, cookies, latencyMs })
-        ).ms;
+      for (const latencyMs of [0, 100]) {
+        const times = [];
+        while (times.length < 3) times.push((await firstVisit(browser, { url, cookies, latencyMs })).ms);
+        figures[`room shown with ${latencyMs} ms of latency, ms`] = times.sort((a, b) => a - b)[1];
+      }
       return figures;
     } finally {
       await browser.close();

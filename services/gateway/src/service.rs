@@ -122,10 +122,9 @@ async fn drain(app: &App) {
     app.stopping.cancel();
     app.sockets.close();
     tracing::info!(sockets = app.sockets.len(), "draining connections");
-    // Without another gateway, a gradual handover would only prolong the outage.
     let view = app.replicas.cluster.view();
     let is_alone = view.gateways == [app.options.name.as_str()];
-    app.hub.drain(!is_alone).await;
+    app.hub.drain(is_alone).await;
     let (_, _, _, closed) = tokio::join!(
         timeout(DRAIN_TIMEOUT, app.sign_in.stop_rechecks()),
         timeout(DRAIN_TIMEOUT, app.jobs.stop()),

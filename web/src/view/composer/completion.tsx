@@ -116,7 +116,7 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
       }
       const offer = {
         writer: workspace.user.id,
-        people: workspace.directory.byId.value,
+        people: new Map(workspace.people.value.map((person) => [person.id, person])),
         groups: groups.value ?? [],
         members: [...known.values()],
         hasAllMembers: hasAllMembers.current,

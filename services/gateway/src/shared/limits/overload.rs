@@ -33,6 +33,10 @@ pub(crate) const HANDOVER_GROUP_MIN: usize = 100;
 pub(crate) const HANDOVER_GROUPS_MAX: usize = 60;
 /// ... with this pause between them. The whole stop fits into the 10 s that `chatterbox down` allows.
 pub(crate) const HANDOVER_PAUSE: Duration = Duration::from_millis(50);
+/// How long a slow machine needs to close a socket. Clients that return before it has closed all only delay the restart.
+pub(crate) const CLOSE_TIME_PER_SOCKET: Duration = Duration::from_micros(400);
+/// Between the reconnects of two clients after the only gateway has restarted.
+pub(crate) const RETURN_INTERVAL: Duration = Duration::from_micros(1500);
 /// The hub remembers the latest event of each room in one of this many buckets. A collision costs a read.
 pub(crate) const ROOM_BUCKETS: u64 = 4096;
 /// A smaller response fits into one packet, so it is not compressed.

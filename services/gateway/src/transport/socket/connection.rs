@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::Duration;
 
 use tokio::sync::mpsc;
 
@@ -137,6 +138,6 @@ pub(crate) enum SessionEvent {
     Later(UserSeq),
     /// The client reads too slowly: its queue overflowed and was cleared.
     Lags,
-    /// The gateway is shutting down.
-    Drain,
+    /// The gateway is shutting down. The client should wait at least this long before it reconnects.
+    Drain(Duration),
 }

@@ -23,7 +23,8 @@ use crate::features::presence::Sockets;
 use crate::shared::auth::session_cache::SessionCache;
 use crate::shared::convert;
 use crate::shared::limits::overload::{
-    HANDOVER_GROUP_MIN, HANDOVER_GROUPS_MAX, HANDOVER_PAUSE, ROOM_BUCKETS,
+    CLOSE_TIME_PER_SOCKET, HANDOVER_GROUP_MIN, HANDOVER_GROUPS_MAX, HANDOVER_PAUSE,
+    RETURN_INTERVAL, ROOM_BUCKETS,
 };
 use crate::shared::replicas::seen::SeenSlot;
 use crate::shared::replicas::tail::LogConsumer;
@@ -312,8 +313,9 @@ impl Hub {
         }
     }
 
-    /// Tells the sessions that the gateway is stopping. `gradually`: group by group, while the others are served.
-    pub(crate) async fn drain(&self, gradually: bool) {
+    /// Tells the sessions that the gateway is stopping. If other gateways take over, it does so group by group.
+    /// Otherwise all close at once, and return one by one after this process has ended.
+    pub(crate) async fn drain(&self, is_only_gateway: bool) {
         let connections: Vec<_> = self
             .lock()
             .subscriptions
@@ -321,17 +323,25 @@ impl Hub {
             .flatten()
             .map(|one| Arc::clone(&one.connection))
             .collect();
+        if is_only_gateway {
+            let mut pause = CLOSE_TIME_PER_SOCKET.mul_f64(connections.len() as f64);
+            for connection in connections {
+                connection.notify(SessionEvent::Drain(pause));
+                pause += RETURN_INTERVAL;
+            }
+            return;
+        }
         let size = connections
             .len()
             .div_ceil(HANDOVER_GROUPS_MAX)
             .max(HANDOVER_GROUP_MIN);
         for (number, group) in connections.chunks(size).enumerate() {
-            if gradually && number > 0 {
+            if number > 0 {
                 sleep(HANDOVER_PAUSE).await;
             }
             group
                 .iter()
-                .for_each(|connection| connection.notify(SessionEvent::Drain));
+                .for_each(|connection| connection.notify(SessionEvent::Drain(Duration::ZERO)));
         }
     }
 }

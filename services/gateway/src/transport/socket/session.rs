@@ -9,6 +9,7 @@ use std::future::poll_fn;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::Poll;
+use std::time::Duration;
 
 use axum::extract::ws::{Message, WebSocket};
 use futures_util::StreamExt as _;
@@ -206,7 +207,7 @@ impl Session {
         self.presence = PresenceState::new(self.user.role);
         self.app.presence.connect(&self.connection);
         if self.app.stopping.is_cancelled() {
-            self.drain();
+            self.drain(Duration::ZERO);
         }
         let idle = sleep(PING_AFTER);
         tokio::pin!(idle);
@@ -532,7 +533,7 @@ impl Session {
                 let rooms = RoomSeqs(self.rooms.iter().map(head).collect());
                 self.send(&ServerFrame::Lag { rooms });
             }
-            SessionEvent::Drain => self.drain(),
+            SessionEvent::Drain(pause) => self.drain(pause),
         }
     }
 
@@ -550,10 +551,11 @@ impl Session {
         });
     }
 
-    fn drain(&mut self) {
+    fn drain(&mut self, pause: Duration) {
         if self.draining.is_none() {
             self.flush_markers();
-            let after_ms = rand::random_range(0..DRAIN_SPREAD_MS);
+            let pause_ms = u32::try_from(pause.as_millis()).unwrap_or(u32::MAX);
+            let after_ms = pause_ms.max(rand::random_range(0..DRAIN_SPREAD_MS));
             self.send(&ServerFrame::Bye {
                 reason: ByeReason::Drain,
                 after_ms,
