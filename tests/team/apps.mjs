@@ -88,6 +88,7 @@ export class CurrentApp extends User {
   known;
   watched = new Set();
   outdated = new Set();
+  wanted = new Set();
   isLargeTeam = this.organisation.people.at(-1).id > PEOPLE_PAGE;
   pageSize = this.isLargeTeam ? LARGE_TEAM_PAGE : PEOPLE_PAGE;
 
@@ -173,11 +174,18 @@ export class CurrentApp extends User {
     return id > this.pageSize && this.known?.has(id) === false;
   }
 
-  /** @param {number[]} shown */
-  loadPeople(shown) {
-    const ids = [...new Set(shown)].filter((id) => this.lacks(id)).slice(0, 100);
-    for (const id of ids) this.known.add(id);
-    if (ids.length > 0) this.get(`/people?ids=${ids}&min_slot=${this.slot}`, PERSIST);
+  /** One request runs at a time. @param {number[]} shown */
+  async loadPeople(shown) {
+    const isLoading = this.wanted.size > 0;
+    for (const id of shown) if (this.lacks(id)) this.wanted.add(id);
+    while (!isLoading && this.wanted.size > 0) {
+      const ids = [...this.wanted].slice(0, 100);
+      await this.get(`/people?ids=${ids}&min_slot=${this.slot}`, PERSIST);
+      for (const id of ids) {
+        this.wanted.delete(id);
+        this.known?.add(id);
+      }
+    }
   }
 
   /** @type {User["onEvent"]} */
@@ -194,7 +202,7 @@ export class CurrentApp extends User {
     this.sendFocus();
     const room = this.open;
     if (room.unloaded > 0 && room.last - room.unloaded < LATEST_EVENTS)
-      await this.loadPage(LATEST_EVENTS, PERSIST);
+      await this.loadPage(LATEST_EVENTS, { ...PERSIST, room });
     this.loadPeople([...this.authors]);
   }
 

@@ -79,8 +79,8 @@ export class Client {
   }
 
   /**
-   * Returns the response if it succeeds. With `persists`, it is repeated until then.
-   * @type {(path: string, options?: {persists?: boolean, parses?: boolean}) => Promise<import("./http.mjs").Response | undefined>}
+   * Returns the response if it succeeds. With `persists`, it is repeated until then, or until `room` is closed.
+   * @type {(path: string, options?: {persists?: boolean, room?: Room, parses?: boolean}) => Promise<import("./http.mjs").Response | undefined>}
    */
   async get(path, options) {
     this.loading += 1;
@@ -93,6 +93,7 @@ export class Client {
         this.ledger.period.error(`${path.replace(/\?.*|\/\d+/g, "")} ${response.status}`);
         if (!options?.persists) break;
         await sleep(this.retryPause(attempt, response.retryMs));
+        if (options.room && options.room !== this.open) return undefined;
       }
       this.ledger.period.visibleErrors += 1;
       return undefined;

@@ -115,7 +115,7 @@ export class User extends Client {
     this.markRead(this.open);
   }
 
-  /** Loads the events before the oldest loaded one. @param {number} limit @param {{persists: boolean}} [options] */
+  /** Loads the events before the oldest loaded one. @param {number} limit @param {{persists: boolean, room?: Room}} [options] */
   loadPage(limit, options) {
     const { id, unloaded } = this.open;
     this.open.unloaded = Math.max(0, unloaded - limit);
@@ -166,7 +166,7 @@ export class User extends Client {
     if (this.thread)
       this.get(
         `/rooms/${this.open.id}/messages/${this.thread}/replies?after=0&limit=200&min_slot=${this.slot}`,
-        { persists: true },
+        { persists: true, room: this.open },
       );
   }
 
