@@ -2153,6 +2153,7 @@ export interface components {
             t: "ready";
             /** @description The name of the team. */
             team?: string;
+            /** @description Only after a `lazy` start: the user's other rooms, in which the client has missed nothing. */
             unchanged?: components["schemas"]["RoomId"][];
             /** @description The last user event that `rooms` includes. */
             useq: components["schemas"]["UserSeq"];
@@ -2841,7 +2842,7 @@ export interface components {
             changes_since?: number | null;
             /** @description The room on the screen, which is replayed first. */
             focus?: number | null;
-            /** @description Replays only `rooms` and `focus`, and limits typing notifications to `focus`. */
+            /** @description Replays only `rooms` and `focus`, shortens `ready` to the changed rooms, and limits typing notifications to `focus`. */
             lazy?: boolean;
             /** @description The highest slot that the client has seen. */
             min_slot: number;
