@@ -157,6 +157,7 @@ impl Context<'_> {
                 members.insert(*user);
             }
         }
+        members.remove(&text.author.0);
         let ids = match self.rules.has(Rule::HERE_IN_LARGE_TEAMS) {
             true => members.into_iter().collect(),
             false => within_limit(members, text.author),

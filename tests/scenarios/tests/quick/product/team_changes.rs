@@ -181,11 +181,7 @@ async fn lists_a_room_as_unchanged_until_it_or_the_user_has_an_event() -> Result
     let chat = Chat::start().await?;
     let other = chat.member("Other").await?;
     let changes = [
-        (
-            &other,
-            json!({"t": "send", "room": GENERAL, "body": "new"}),
-            "unread",
-        ),
+        (&other, json!({"t": "leave", "room": GENERAL}), "members"),
         (
             &chat.owner,
             json!({"t": "wish", "room": GENERAL, "level": "all", "favourite": true}),
