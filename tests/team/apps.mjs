@@ -206,6 +206,12 @@ export class CurrentApp extends User {
     this.loadPeople([...this.authors]);
   }
 
+  /** The search field also suggests people. @param {string} word */
+  search(word) {
+    if (this.isLargeTeam) this.get(`/people?page_size=${PEOPLE_PAGE}&min_slot=${this.slot}`);
+    super.search(word);
+  }
+
   listThreads() {
     super.listThreads();
     this.focus = undefined;
