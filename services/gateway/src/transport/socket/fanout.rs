@@ -89,7 +89,7 @@ enum Progress {
 
 #[derive(Debug)]
 struct Subscriber {
-    /// That of the connection. A search that followed the pointers would miss the CPU cache at every step.
+    /// A copy of `connection.id`, which saves the binary search a cache miss at every step.
     id: u64,
     connection: Arc<Connection>,
     state: Progress,

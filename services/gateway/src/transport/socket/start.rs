@@ -246,7 +246,7 @@ async fn next_ping_or_close(incoming: &mut Incoming) -> Option<Result<Message, a
     incoming.next().await
 }
 
-/// Takes the rooms of a newer read, but not its list of rooms: user events that change the list follow `ready`.
+/// Updates each room from a newer read. Joins and departures since the first read follow `ready` as user events.
 fn update_rooms(state: &mut UserState, newer: UserState) {
     let mut updated: HashMap<RoomId, Joined> = newer
         .rooms
@@ -268,7 +268,7 @@ fn update_rooms(state: &mut UserState, newer: UserState) {
     state.applied = newer.applied;
 }
 
-/// Of all rooms of the user.
+/// The latest `seq` of each of the user's rooms, including the unchanged ones.
 fn heads(state: &UserState, last: &RoomSeqs) -> Vec<(RoomId, Seq)> {
     let changed = state.rooms.iter().map(|room| (room.id, room.head));
     let known = |room: &RoomId| Some((*room, *last.0.get(room)?));
