@@ -94,7 +94,9 @@ export class CurrentApp extends User {
 
   async start() {
     Object.assign(this, { changesSlot: 0, known: undefined });
-    await this.get("/me", PERSIST);
+    const user = this.get("/me", PERSIST);
+    // After a reload, the web app falls back on the user in its storage.
+    await (this.connects > 0 ? Promise.race([user, sleep(3_000)]) : user);
     this.connect();
   }
 

@@ -160,8 +160,11 @@ export const STEPS = {
 
   async overload(team) {
     await team.connect();
-    let limit = 4;
-    while (keepsUp(team, await team.measure(() => sleep(PROBE_MS), limit))) limit = Math.round(1.4 * limit);
+    let limit = 1;
+    for (let pace = 4; keepsUp(team, await team.measure(() => sleep(PROBE_MS), pace)); ) {
+      limit = pace;
+      pace = Math.round(1.4 * pace);
+    }
     await team.connect();
     const { ledger, options } = team;
     const before = await ballots(team);

@@ -32,6 +32,7 @@ use crate::shared::replicas::tail::Tail;
 use crate::shared::replicas::team_changes::TeamFeed;
 use crate::shared::smtp::Smtp;
 use crate::shared::state::{Config, SharedState};
+use crate::transport::scheduler::Scheduler;
 use crate::transport::server::port::connection_limiter::ConnectionLimiter;
 use crate::transport::socket::admission::Admission;
 use crate::transport::socket::hub::Hub;
@@ -68,6 +69,7 @@ pub(crate) struct App {
     pub(crate) team: Arc<TeamFeed>,
     people: PeopleCache,
     pub(crate) admission: Admission,
+    pub(crate) scheduler: Scheduler,
     /// Limits connections to the public port. Each connection holds a permit and returns it on
     /// drop.
     pub(crate) connection_limiter: Arc<ConnectionLimiter>,
@@ -141,6 +143,7 @@ impl App {
             sign_in,
             people: PeopleCache::default(),
             admission: Admission::default(),
+            scheduler: Scheduler::default(),
             connection_limiter: Arc::new(ConnectionLimiter::new(&options)),
             options,
             replicas,

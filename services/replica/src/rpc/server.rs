@@ -50,6 +50,8 @@ pub(crate) async fn serve(
         .max_frame_size(FRAME_BYTES_MAX)
         // Limits the memory that one client can use.
         .max_concurrent_streams(STREAMS_MAX)
+        // A busy gateway cancels many reads at once. By default, 20 of them would close its connection.
+        .http2_max_pending_accept_reset_streams(Some(STREAMS_MAX as usize))
         // Closes half-open connections, so that their pending requests are removed.
         .http2_keepalive_interval(Some(KEEPALIVE_INTERVAL))
         .http2_keepalive_timeout(Some(KEEPALIVE_TIMEOUT))

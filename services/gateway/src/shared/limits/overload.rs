@@ -3,6 +3,11 @@
 use std::ops::Range;
 use std::time::Duration;
 
+/// The places of each `TaskGroup` in the run queue. With more, the router waits longer. HTTP has few, because
+/// its polls cost several times as much as the others, which carry the messages.
+pub(crate) const HTTP_TASKS_PER_WORKER: usize = 4;
+pub(crate) const SESSION_TASKS_PER_WORKER: usize = 24;
+pub(crate) const WRITER_TASKS_PER_WORKER: usize = 32;
 /// Sockets in each stage of `Admission`. Their reads are all that a live user's read has to wait for.
 pub(crate) const STAGE_SOCKETS_MAX: usize = 32;
 /// The share of one user.
@@ -13,12 +18,21 @@ pub(crate) const LOOKUP_WAIT: Duration = Duration::from_secs(8);
 pub(crate) const START_WAIT: Duration = Duration::from_secs(12);
 /// The same for a `lazy` start. Waiting costs less than connecting again.
 pub(crate) const LAZY_START_WAIT: Duration = Duration::from_secs(60);
-/// How long an HTTP request waits for its turn.
-pub(crate) const REQUEST_WAIT: Duration = Duration::from_secs(5);
+/// How long an HTTP request waits for its turn. Waiting costs less than a retry. The web app gives up after 15 s.
+pub(crate) const REQUEST_WAIT: Duration = Duration::from_secs(10);
+/// Each waiting API read occupies a connection, and WebSockets need those too.
+pub(crate) const READS_WAITING_MAX: usize = 4096;
+/// Between the starts of two newly opened web apps.
+pub(crate) const START_PAUSE_PER_WAITING_READ: Duration = Duration::from_micros(20);
+pub(crate) const START_PAUSE_MAX: Duration = Duration::from_millis(40);
 /// Concurrent API reads of one account. A browser opens six connections.
 pub(crate) const READS_PER_ACCOUNT_MAX: usize = 12;
 /// When a rejected client should retry.
 pub(crate) const OVERLOAD_RETRY_MS: Range<u32> = 1000..4000;
+/// Rejected HTTP requests are told to return this far apart, or rejecting them would use up the CPU, ...
+pub(crate) const RETRY_SPACING: Duration = Duration::from_millis(3);
+/// ... but after at most this time.
+pub(crate) const RETRY_DELAY_MAX: Duration = Duration::from_secs(15);
 /// Submitted read markers without an outcome. A message waits behind at most these.
 pub(crate) const MARKERS_IN_FLIGHT_MAX: usize = 256;
 /// The places in the router's queue that read markers leave to other commands.

@@ -22,6 +22,7 @@ use crate::shared::limits::{
 };
 use crate::shared::replicas::cluster::Cluster;
 use crate::shared::replicas::router::{Reply, Submission, command, overloaded};
+use crate::shared::telemetry::overload::Queue;
 use frames::ids::{Cid, RoomId, Seq, UserId};
 
 /// Where a marker moves forward to.
@@ -269,7 +270,7 @@ impl Markers {
         for (markers, mut reply) in submitted {
             let result = match timeout_at(deadline, reply.recv()).await {
                 Ok(Some(Reply::Final { result, .. })) => result,
-                Ok(_) => Err(overloaded()),
+                Ok(_) => Err(Error::queue_full(Queue::Commands)),
                 Err(_) => Err(Error::from_rejection(None, 0, self.cluster.view().quorum())),
             };
             for Marker { cid, replies, .. } in markers {

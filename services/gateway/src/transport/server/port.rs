@@ -32,6 +32,7 @@ use crate::shared::config::Options;
 use crate::shared::extract::Encrypted;
 use crate::shared::limits::ACCEPT_PAUSE;
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
+use crate::transport::scheduler::TaskGroup;
 use crate::transport::server::routes;
 
 use crate::shared::proxies::TrustedProxies;
@@ -42,6 +43,7 @@ use timeouts::{ConnectionPhase, RequestGuard, TimedStream, Timeouts};
 pub(crate) struct Port {
     connection_limiter: Arc<ConnectionLimiter>,
     service: Router,
+    tasks: TaskGroup,
     http: http1::Builder,
     timeouts: Timeouts,
     proxy_timeouts: Timeouts,
@@ -57,6 +59,7 @@ impl Port {
         Self {
             connection_limiter: Arc::clone(&app.connection_limiter),
             service: routes::router(Arc::clone(app)),
+            tasks: app.scheduler.http.clone(),
             http: http(&app.options),
             timeouts: Timeouts::new(&app.options),
             proxy_timeouts: Timeouts::for_proxy(&app.options),
@@ -85,7 +88,17 @@ impl Port {
             };
             match port.connection_limiter.acquire(peer.ip()) {
                 Ok(permit) => {
-                    connections.spawn(Arc::clone(&port).handle(connection, peer, permit));
+                    let permit = Arc::new(permit);
+                    let handled = Arc::clone(&port).handle(connection, peer, Arc::clone(&permit));
+                    let handled = port.tasks.run(handled);
+                    connections.spawn(async move {
+                        tokio::select! {
+                            biased;
+                            // Outside the group, so that the file descriptor is freed at once.
+                            () = permit.evicted() => {}
+                            () = handled => {}
+                        }
+                    });
                 }
                 // Closed without an answer, which would cost more than the connection.
                 Err(why) => METRICS.rejected(why),
@@ -96,7 +109,7 @@ impl Port {
         connections.wait().await;
     }
 
-    async fn handle(self: Arc<Self>, connection: TcpStream, peer: SocketAddr, permit: Permit) {
+    async fn handle(self: Arc<Self>, connection: TcpStream, peer: SocketAddr, permit: Arc<Permit>) {
         // Frames are small and latency matters, so they are sent without delay.
         if let Err(error) = connection.set_nodelay(true) {
             tracing::debug!(%error, "TCP_NODELAY");
@@ -114,7 +127,7 @@ impl Port {
         }
     }
 
-    async fn serve_http<S>(&self, stream: S, peer: SocketAddr, permit: Permit)
+    async fn serve_http<S>(&self, stream: S, peer: SocketAddr, permit: Arc<Permit>)
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
@@ -123,7 +136,6 @@ impl Port {
             true => self.proxy_timeouts,
             false => self.timeouts,
         };
-        let permit = Arc::new(permit);
         let stream = TimedStream::new(stream, Arc::clone(&phase), timeouts, Arc::clone(&permit));
         let encrypted = self.certificate.is_some();
         let service = service_fn(|mut request: Request<Incoming>| {
@@ -152,7 +164,6 @@ impl Port {
         let mut http = std::pin::pin!(http.with_upgrades());
         let ended = tokio::select! {
             biased;
-            () = permit.evicted() => return,
             ended = http.as_mut() => ended,
             () = self.stop.cancelled() => {
                 http.as_mut().graceful_shutdown();

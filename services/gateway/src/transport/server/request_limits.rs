@@ -4,7 +4,7 @@
 //! Must hold: a client that sends slowly delays no ordinary request. So a request counts as in
 //! progress only when its body has arrived, and only large bodies share a limit before that.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use axum::body::{Body, Bytes, HttpBody as _};
@@ -15,13 +15,15 @@ use axum::response::{IntoResponse as _, Response};
 use bytes::BytesMut;
 use futures_util::StreamExt as _;
 use tokio::sync::{Semaphore, SemaphorePermit};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use super::port::connection_limiter::Client;
 use crate::features::integrations::http as hooks;
 use crate::features::slack;
 use crate::shared::errors::Error;
-use crate::shared::limits::overload::{READS_PER_ACCOUNT_MAX, REQUEST_WAIT};
+use crate::shared::limits::overload::{
+    READS_PER_ACCOUNT_MAX, REQUEST_WAIT, RETRY_DELAY_MAX, RETRY_SPACING,
+};
 use crate::shared::limits::shares::{Permit, Shares};
 use crate::shared::limits::slack::REQUEST_TIMEOUT;
 use crate::shared::limits::{
@@ -31,6 +33,7 @@ use crate::shared::limits::{
 };
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
 use crate::shared::telemetry::overload::Queue;
+use crate::transport::read_queue::ReadQueue;
 use frames::ErrorCode;
 
 /// Routes that share their limits. Each group counts its own requests, so a flood of webhooks leaves
@@ -75,6 +78,9 @@ pub(super) struct RequestLimits {
     /// The API reads of known accounts. Each has a small share, because replicas answer reads in order.
     reads: Shares<Option<Client>>,
     queue_timeout: Duration,
+    /// When the request that was rejected last will return.
+    last_retry: Mutex<Instant>,
+    read_queue: Arc<ReadQueue>,
     /// Bodies above [`HTTP_BODY_BYTES_MAX`] that are in memory, whole or in part.
     large_bodies: Semaphore,
 }
@@ -102,7 +108,7 @@ pub(super) async fn enforce(
 }
 
 impl RequestLimits {
-    pub(super) fn new(group: Group, body_timeout: Duration) -> Self {
+    pub(super) fn new(group: Group, body_timeout: Duration, read_queue: Arc<ReadQueue>) -> Self {
         let (body_bytes_max, response_timeout, in_progress_max) = match group {
             Group::Api | Group::Page => (HTTP_BODY_BYTES_MAX, HTTP_TIMEOUT, HTTP_CONCURRENT_MAX),
             Group::Hooks => (
@@ -130,6 +136,8 @@ impl RequestLimits {
             messages: Shares::new(in_progress_max, in_progress_max / 2),
             reads: Shares::new(in_progress_max / 2, READS_PER_ACCOUNT_MAX),
             queue_timeout: REQUEST_WAIT,
+            last_retry: Mutex::new(Instant::now()),
+            read_queue,
             large_bodies: Semaphore::new(HTTP_LARGE_BODIES_MAX),
         }
     }
@@ -141,14 +149,15 @@ impl RequestLimits {
     ) -> Result<Response, Exceeded> {
         let client = request.extensions().get::<Client>().copied();
         let queue = self.queue(&request, client);
+        let is_read = self.group == Group::Api && request.method() == Method::GET;
         if self.is_upload(&request) {
-            let _in_progress = self.begin(queue, client).await?;
+            let _in_progress = self.begin(queue, client, is_read).await?;
             return Ok(handler(request).await);
         }
         let (parts, body) = request.into_parts();
         let read = timeout(self.body_timeout, self.read(body)).await;
         let (bytes, _large_body) = read.map_err(|_| Exceeded::BodyTime)??;
-        let _in_progress = self.begin(queue, client).await?;
+        let _in_progress = self.begin(queue, client, is_read).await?;
         let response = handler(Request::from_parts(parts, Body::from(bytes)));
         let response = timeout(self.response_timeout, response).await;
         response.map_err(|_| Exceeded::ResponseTime)
@@ -179,9 +188,19 @@ impl RequestLimits {
         &self,
         queue: &Shares<Option<Client>>,
         client: Option<Client>,
+        is_read: bool,
     ) -> Result<Permit, Exceeded> {
-        let permit = queue.acquire_within(client, self.queue_timeout).await;
-        permit.ok_or(Exceeded::InProgress)
+        let turn = async {
+            match is_read {
+                true => self.read_queue.wait_for(queue.acquire(client)).await,
+                false => Some(queue.acquire(client).await),
+            }
+        };
+        timeout(self.queue_timeout, turn)
+            .await
+            .ok()
+            .flatten()
+            .ok_or(Exceeded::InProgress)
     }
 
     /// The whole body, with its permit if it is a large one.
@@ -206,6 +225,20 @@ impl RequestLimits {
         Ok((bytes.freeze(), permit))
     }
 
+    fn overloaded(&self) -> Error {
+        let now = Instant::now();
+        let mut last_retry = self
+            .last_retry
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        *last_retry = (*last_retry + RETRY_SPACING).clamp(now, now + RETRY_DELAY_MAX);
+        let mut error = Error::queue_full(Queue::Requests);
+        error.retry_ms = error
+            .retry_ms
+            .max(u32::try_from((*last_retry - now).as_millis()).ok());
+        error
+    }
+
     fn refusal(&self, exceeded: Exceeded) -> Response {
         let error = match exceeded {
             Exceeded::BodySize => {
@@ -219,7 +252,7 @@ impl RequestLimits {
                 Error::bad_request("the body of the request took too long")
             }
             Exceeded::BodyBroken => Error::bad_request("the body of the request ended early"),
-            Exceeded::LargeBodies | Exceeded::InProgress => Error::queue_full(Queue::Requests),
+            Exceeded::LargeBodies | Exceeded::InProgress => self.overloaded(),
             Exceeded::ResponseTime => Error::internal("the request timed out"),
         };
         let status = match exceeded {
@@ -248,6 +281,7 @@ mod tests {
     use futures_util::{FutureExt as _, stream};
 
     use super::*;
+    use crate::transport::scheduler::TaskGroup;
 
     const GROUPS: [Group; 6] = [
         Group::Api,
@@ -271,7 +305,7 @@ mod tests {
             let limits = RequestLimits {
                 in_progress: Shares::new(1, 1),
                 queue_timeout: Duration::ZERO,
-                ..RequestLimits::new(group, NEVER)
+                ..RequestLimits::new(group, NEVER, ReadQueue::new(TaskGroup::new(1)))
             };
             let waiting = limits.run(Request::new(Body::empty()), |_| pending::<Response>());
             let mut waiting = Box::pin(waiting);
@@ -288,11 +322,13 @@ mod tests {
 
     #[tokio::test]
     async fn queues_the_flood_of_one_client_and_serves_the_others() {
-        let limits = RequestLimits::new(Group::Api, NEVER);
+        let limits = RequestLimits::new(Group::Api, NEVER, ReadQueue::new(TaskGroup::new(1)));
         let begin = |user| {
             let client = Some(Client::Account(frames::ids::UserId(user)));
             let queue = limits.queue(&Request::new(Body::empty()), client);
-            Box::pin(tokio::task::unconstrained(limits.begin(queue, client)))
+            Box::pin(tokio::task::unconstrained(
+                limits.begin(queue, client, false),
+            ))
         };
         let running: Vec<_> = std::iter::from_fn(|| begin(1).now_or_never()).collect();
         assert_eq!(running.len(), READS_PER_ACCOUNT_MAX);
@@ -303,12 +339,20 @@ mod tests {
         assert!(waiting.await.is_ok());
     }
 
+    #[test]
+    fn asks_for_longer_pauses_the_more_requests_it_rejects() {
+        let limits = RequestLimits::new(Group::Api, NEVER, ReadQueue::new(TaskGroup::new(1)));
+        let mut pauses = (0..50_000).filter_map(|_| limits.overloaded().retry_ms);
+        assert!(pauses.next().unwrap() < 4000);
+        assert_eq!(pauses.max(), Some(15_000));
+    }
+
     #[tokio::test]
     async fn lets_a_message_pass_the_other_requests() {
         let limits = RequestLimits {
             in_progress: Shares::new(0, 0),
             queue_timeout: Duration::ZERO,
-            ..RequestLimits::new(Group::Api, NEVER)
+            ..RequestLimits::new(Group::Api, NEVER, ReadQueue::new(TaskGroup::new(1)))
         };
         for (path, passes) in [
             ("/api/v1/rooms/1/messages", true),
@@ -325,7 +369,7 @@ mod tests {
         let limits = RequestLimits {
             in_progress: Shares::new(0, 0),
             queue_timeout: Duration::ZERO,
-            ..RequestLimits::new(Group::Files, NEVER)
+            ..RequestLimits::new(Group::Files, NEVER, ReadQueue::new(TaskGroup::new(1)))
         };
         let mut upload = Request::new(Body::from(vec![0_u8; 2 * HTTP_BODY_BYTES_MAX]));
         *upload.method_mut() = Method::PUT;
@@ -338,7 +382,7 @@ mod tests {
         for group in GROUPS {
             let limits = RequestLimits {
                 response_timeout: Duration::from_millis(1),
-                ..RequestLimits::new(group, NEVER)
+                ..RequestLimits::new(group, NEVER, ReadQueue::new(TaskGroup::new(1)))
             };
             let handled = limits.run(Request::new(Body::empty()), |_| pending::<Response>());
             let refused = handled.await.err();
@@ -349,7 +393,7 @@ mod tests {
     #[tokio::test]
     async fn limits_bodies_that_announce_no_length() {
         for group in GROUPS {
-            let limits = RequestLimits::new(group, NEVER);
+            let limits = RequestLimits::new(group, NEVER, ReadQueue::new(TaskGroup::new(1)));
             let chunks = |last: usize| {
                 let chunks = [vec![0_u8; limits.body_bytes_max - 1], vec![0_u8; last]];
                 Body::from_stream(stream::iter(chunks.map(Ok::<_, Infallible>)))

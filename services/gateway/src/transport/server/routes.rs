@@ -92,7 +92,11 @@ pub(super) fn router(app: Arc<App>) -> Router {
 
 fn limited(app: &Arc<App>, group: Group, routes: Router<Arc<App>>) -> Router<Arc<App>> {
     let body_timeout = Duration::from_millis(app.options.body_timeout_ms.into());
-    let limits = Arc::new(RequestLimits::new(group, body_timeout));
+    let limits = Arc::new(RequestLimits::new(
+        group,
+        body_timeout,
+        Arc::clone(&app.scheduler.reads),
+    ));
     let routes = routes.layer(from_fn_with_state(limits, enforce));
     match group.has_rate_limit() {
         // Outside the other limits, so that a request is rejected before any work is done.

@@ -546,6 +546,28 @@ mod tests {
         assert_eq!([7, 8].map(since), [50, 50]);
     }
 
+    #[tokio::test]
+    async fn spreads_reconnects_only_if_no_other_gateway_takes_over() {
+        let hub = Hub::new(Arc::default(), Arc::default());
+        let (inbox, mut events) = mpsc::channel(SESSION_EVENTS_MAX);
+        hub.start_at(Slot(1));
+        for id in 1..=3 {
+            hub.subscribe_user(&Arc::new(Connection::new(
+                id,
+                UserId(id),
+                [0; 32],
+                inbox.clone(),
+            )))
+            .unwrap();
+        }
+        for (is_only_gateway, micros) in [(true, [1200, 2700, 4200]), (false, [0; 3])] {
+            hub.drain(is_only_gateway).await;
+            for pause in micros.map(Duration::from_micros) {
+                assert_eq!(events.try_recv(), Ok(SessionEvent::Drain(pause)));
+            }
+        }
+    }
+
     /// Whether user 1 still gets an event of room 1 that was queued long before this effect.
     async fn delivers_backlog_after(effect: effect::Kind) -> bool {
         let hub = Hub::new(Arc::default(), Arc::default());

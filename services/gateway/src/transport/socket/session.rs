@@ -119,7 +119,11 @@ pub(super) async fn run(
         identity.token_hash,
         inbox,
     ));
-    let mut writer = tokio::spawn(writer::run(sink, Arc::clone(&connection)));
+    let mut writer = tokio::spawn(
+        app.scheduler
+            .writers
+            .run(writer::run(sink, Arc::clone(&connection))),
+    );
     let token_end = identity.user.token_ends_in(ops::clock::now_ms());
     let token_end = token_end.and_then(|left| Instant::now().checked_add(left));
     let mut session = Session {

@@ -17,7 +17,7 @@ use std::sync::Arc;
 use axum::extract::ws::Message;
 use futures_util::StreamExt as _;
 use proto::v1::GetUserStateRequest;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout_at};
 
 use crate::shared::convert::{UserState, user_state};
 use crate::shared::errors::Error;
@@ -60,7 +60,9 @@ impl Session {
             return Err(Some(self.behind(&Error::behind())));
         }
         self.app.replicas.router.markers.settle(self.user.id).await;
-        let turn = self.wait_for_turn(incoming, lazy).await?;
+        let turn = self
+            .wait_for_turn(incoming, lazy, rooms.0.is_empty())
+            .await?;
         // Subscribed before anything is read, so that no change falls between the two.
         let updates = changes.then(|| self.app.team.subscribe());
         let at = self
@@ -125,10 +127,17 @@ impl Session {
         &mut self,
         incoming: &mut Incoming,
         lazy: bool,
+        is_first: bool,
     ) -> Result<[Permit; 2], Option<CloseReason>> {
         let app = Arc::clone(&self.app);
         let deadline = self.arrived + if lazy { LAZY_START_WAIT } else { START_WAIT };
-        let mut turn = pin!(app.admission.start(self.user.id, deadline));
+        let user = self.user.id;
+        let mut turn = pin!(async {
+            if lazy && is_first {
+                let _ = timeout_at(deadline, app.scheduler.reads.delay_first_start()).await;
+            }
+            app.admission.start(user, deadline).await
+        });
         loop {
             tokio::select! {
                 biased;

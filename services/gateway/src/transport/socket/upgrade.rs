@@ -9,6 +9,7 @@ use axum::http::{HeaderMap, Uri, header};
 use axum::response::{IntoResponse, Response};
 use futures_util::StreamExt as _;
 use tokio::time::{Instant, timeout};
+use tokio_util::task::AbortOnDropHandle;
 
 use crate::app::App;
 use crate::shared::auth::{Credentials, Identity, Token};
@@ -100,7 +101,14 @@ pub(crate) async fn upgrade(
         return Error::bad_request(message).into_response();
     }
     let arrived = Instant::now();
-    let admitted = admit(&app, &headers).await;
+    // On a task of the sessions, so that a flood of HTTP requests cannot stall reconnects.
+    let admitting = app
+        .scheduler
+        .sessions
+        .run(for_client(client, admit(Arc::clone(&app), headers)));
+    let admitted = AbortOnDropHandle::new(tokio::spawn(admitting))
+        .await
+        .unwrap_or(Err(CloseReason::Behind));
     let parameters = Parameters::of(&uri);
     let sockets = app.sockets.clone();
     let user = admitted
@@ -115,9 +123,9 @@ pub(crate) async fn upgrade(
             let _permit = proxied;
             match admitted {
                 Ok((identity, permit)) => {
-                    // Boxed, because each future around it would hold another copy of its size.
+                    let tasks = app.scheduler.sessions.clone();
                     let session = session::run(socket, app, identity, permit, parameters, arrived);
-                    for_client(client, Box::pin(session)).await;
+                    for_client(client, tasks.run(session)).await;
                 }
                 Err(close) => reject(socket, close).await,
             }
@@ -129,8 +137,8 @@ pub(crate) async fn upgrade(
 type Admitted = (Identity, SocketPermit);
 
 /// Browsers do not show the status of a rejected upgrade, so rejections are sent as close codes.
-async fn admit(app: &App, headers: &HeaderMap) -> Result<Admitted, CloseReason> {
-    let credentials = Credentials::from_headers(headers, &app.auth.cookies());
+async fn admit(app: Arc<App>, headers: HeaderMap) -> Result<Admitted, CloseReason> {
+    let credentials = Credentials::from_headers(&headers, &app.auth.cookies());
     let is_cached = |token: &Token| app.auth.sessions.get(&token.hash()).is_some();
     let _turn = match credentials.tokens().first().is_some_and(is_cached) {
         true => None,
@@ -143,7 +151,7 @@ async fn admit(app: &App, headers: &HeaderMap) -> Result<Admitted, CloseReason> 
     };
     let identity = app
         .auth
-        .authenticate(headers)
+        .authenticate(&headers)
         .await
         .map_err(|error| match error.code {
             ErrorCode::Unauthenticated => CloseReason::Unauthenticated,
