@@ -80,6 +80,7 @@ export class Client {
 
   /**
    * Returns the response if it succeeds. With `persists`, it is repeated until then, or until `room` is closed.
+   * Otherwise it is repeated once if the gateway is overloaded.
    * @type {(path: string, options?: {persists?: boolean, room?: Room, parses?: boolean}) => Promise<import("./http.mjs").Response | undefined>}
    */
   async get(path, options) {
@@ -91,9 +92,9 @@ export class Client {
         this.ledger.period.bytes += response.bytes;
         if (response.status === 200) return response;
         this.ledger.period.error(`${path.replace(/\?.*|\/\d+/g, "")} ${response.status}`);
-        if (!options?.persists) break;
+        if (!options?.persists && (response.status !== 503 || attempt > 0)) break;
         await sleep(this.retryPause(attempt, response.retryMs));
-        if (options.room && options.room !== this.open) return undefined;
+        if (options?.room && options.room !== this.open) return undefined;
       }
       this.ledger.period.visibleErrors += 1;
       return undefined;

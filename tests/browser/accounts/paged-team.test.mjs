@@ -131,7 +131,7 @@ test("keeps a room unread until its messages are loaded", async () => {
   await expect(olga.room("general")).toHaveAttribute("data-unread", "false");
 });
 
-test("starts without an error although each request is rejected once", async (t) => {
+test("starts without an error although each request is rejected twice", async (t) => {
   const device = await Person.visit(browser, cluster, "about:blank", { serviceWorkers: "block" });
   users.push(device);
   t.after(() => device.close());
@@ -142,7 +142,7 @@ test("starts without an error although each request is rejected once", async (t)
   await device.page.route("**/api/**", async (route) => {
     const { pathname } = new URL(route.request().url());
     attempts.set(pathname, (attempts.get(pathname) ?? 0) + 1);
-    if (attempts.get(pathname) === 1) return route.fulfill({ status: 503, json: { error } });
+    if (attempts.get(pathname) <= 2) return route.fulfill({ status: 503, json: { error } });
     shown.push(...(await device.page.locator(".splash p, .toast").allTextContents()));
     return route.fallback();
   });
@@ -150,7 +150,7 @@ test("starts without an error although each request is rejected once", async (t)
   await device.enter("hall");
   await device.message("Thanks").getByTestId("mention").waitFor();
   for (const list of ["groups", "emoji", "team", "settings", "later", "me/notifications"])
-    await expect.poll(() => attempts.get(`/api/v1/${list}`), list).toBeGreaterThan(1);
+    await expect.poll(() => attempts.get(`/api/v1/${list}`), list).toBeGreaterThan(2);
   await device.page.unrouteAll({ behavior: "wait" });
   assert.deepEqual(shown.filter(Boolean), []);
 });

@@ -19,8 +19,9 @@ import type {
   SlotAnswer,
   UnreadAnswer,
 } from "../generated/api.ts";
+import { backoffMs } from "../socket/backoff.ts";
 import type { RoomId, Seq } from "../sync/event.ts";
-import { type History, type Page, RequestFailed } from "../sync/history.ts";
+import { type History, type Page, RequestFailed, retryMsOf } from "../sync/history.ts";
 
 export type ReplicaFault = BreakReplica["fault"];
 
@@ -160,8 +161,15 @@ export function files(
 }
 
 /** Paths are relative: a proxy may serve the page and the API below a path of its host. */
-export function get<Answer>(path: string): Promise<Answer> {
-  return request<Answer>(path, { method: "GET" });
+export async function get<Answer>(path: string): Promise<Answer> {
+  try {
+    return await request<Answer>(path, { method: "GET" });
+  } catch (error) {
+    if ((error as RequestFailed).code !== "overloaded") throw error;
+    // One retry hides a short peak from the user.
+    await new Promise((resolve) => setTimeout(resolve, backoffMs(0, Math.random, retryMsOf(error))));
+    return request<Answer>(path, { method: "GET" });
+  }
 }
 
 export function withBody(method: "POST" | "PATCH" | "PUT", body: object): RequestInit {
