@@ -5,3 +5,4 @@ mod read_queue;
 pub(crate) mod scheduler;
 pub(crate) mod server;
 pub(crate) mod socket;
+mod task_group;

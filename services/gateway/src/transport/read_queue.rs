@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use tokio::sync::{Mutex, Semaphore};
+use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
 use tokio::time::sleep;
 
-use super::scheduler::TaskGroup;
+use super::task_group::TaskGroup;
 use crate::shared::limits::overload::{
-    READS_WAITING_MAX, START_PAUSE_MAX, START_PAUSE_PER_WAITING_READ,
+    PACED_STARTS_MAX, READS_WAITING_MAX, START_PAUSE_MAX, START_PAUSE_PER_WAITING_READ,
 };
 
 #[derive(Debug)]
@@ -16,6 +16,7 @@ pub(crate) struct ReadQueue {
     http: TaskGroup,
     /// Makes the pauses of new web apps add up.
     start: Mutex<()>,
+    paced_starts: Semaphore,
 }
 
 impl ReadQueue {
@@ -24,6 +25,7 @@ impl ReadQueue {
             places: Semaphore::new(READS_WAITING_MAX),
             http,
             start: Mutex::default(),
+            paced_starts: Semaphore::new(PACED_STARTS_MAX),
         })
     }
 
@@ -37,7 +39,10 @@ impl ReadQueue {
 
     /// A web app that has just been opened sends about ten reads after `ready`. Without this pause, a
     /// crowd of them would fill the queue, and the reads of connected users would fail.
-    pub(super) async fn delay_first_start(&self) {
+    ///
+    /// The caller keeps the permit until it is admitted. Otherwise thousands would pass before the first read waits.
+    pub(super) async fn pace_start(&self) -> Option<SemaphorePermit<'_>> {
+        let permit = self.paced_starts.acquire().await.ok();
         let _turn = self.start.lock().await;
         // Requests that are not parsed yet wait in the task group.
         let waiting = READS_WAITING_MAX - self.places.available_permits() + self.http.waiting();
@@ -49,6 +54,7 @@ impl ReadQueue {
             )
             .await;
         }
+        permit
     }
 }
 
@@ -68,9 +74,13 @@ mod tests {
             .collect();
         assert!(waiting.iter_mut().all(|read| read.now_or_never().is_none()));
         assert_eq!(queue.wait_for(ready(1)).await, None);
-        assert_eq!(queue.delay_first_start().now_or_never(), None);
+        assert!(queue.pace_start().now_or_never().is_none());
         drop(waiting);
         assert_eq!(queue.wait_for(ready(1)).await, Some(1));
-        assert_eq!(queue.delay_first_start().now_or_never(), Some(()));
+        let start = || tokio::task::unconstrained(queue.pace_start()).now_or_never();
+        let passed: Vec<_> = std::iter::from_fn(start)
+            .take(2 * PACED_STARTS_MAX)
+            .collect();
+        assert_eq!(passed.len(), PACED_STARTS_MAX);
     }
 }

@@ -22,9 +22,12 @@ pub(crate) const LAZY_START_WAIT: Duration = Duration::from_secs(60);
 pub(crate) const REQUEST_WAIT: Duration = Duration::from_secs(10);
 /// Each waiting API read occupies a connection, and WebSockets need those too.
 pub(crate) const READS_WAITING_MAX: usize = 4096;
+pub(crate) const READS_WAITING_PER_CLIENT_MAX: usize = 512;
 /// Between the starts of two newly opened web apps.
-pub(crate) const START_PAUSE_PER_WAITING_READ: Duration = Duration::from_micros(20);
+pub(crate) const START_PAUSE_PER_WAITING_READ: Duration = Duration::from_micros(10);
 pub(crate) const START_PAUSE_MAX: Duration = Duration::from_millis(40);
+/// Starts between that pause and their admission. More than the sockets of one user, who could block them.
+pub(crate) const PACED_STARTS_MAX: usize = 64;
 /// Concurrent API reads of one account. A browser opens six connections.
 pub(crate) const READS_PER_ACCOUNT_MAX: usize = 12;
 /// When a rejected client should retry.

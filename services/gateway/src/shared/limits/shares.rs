@@ -51,6 +51,16 @@ impl<U: Eq + Hash> Shares<U> {
         timeout(wait, self.acquire(user)).await.ok()
     }
 
+    /// `None`: no place is free.
+    pub(crate) fn try_acquire(&self, user: U) -> Option<Permit> {
+        let of_user = self.share_of(user).try_acquire_owned().ok()?;
+        let of_all = Arc::clone(&self.all).try_acquire_owned().ok()?;
+        Some(Permit {
+            _of_all: Some(of_all),
+            _of_user: Some(of_user),
+        })
+    }
+
     fn share_of(&self, user: U) -> Arc<Semaphore> {
         let mut users = self.users.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(share) = users.get(&user).and_then(Weak::upgrade) {

@@ -102,6 +102,8 @@ pub(crate) fn endpoint(url: &str) -> Option<Endpoint> {
             .http2_keep_alive_interval(KEEP_ALIVE)
             .keep_alive_timeout(KEEP_ALIVE_TIMEOUT)
             .keep_alive_while_idle(true)
+            // A late response to a cancelled read counts as an error, and 1,024 would close the connection.
+            .http2_max_local_error_reset_streams(None)
             .initial_stream_window_size(WINDOW_BYTES)
             .initial_connection_window_size(WINDOW_BYTES),
     )

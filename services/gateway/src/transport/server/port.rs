@@ -32,8 +32,8 @@ use crate::shared::config::Options;
 use crate::shared::extract::Encrypted;
 use crate::shared::limits::ACCEPT_PAUSE;
 use crate::shared::telemetry::metrics::{METRICS, Rejection};
-use crate::transport::scheduler::TaskGroup;
 use crate::transport::server::routes;
+use crate::transport::task_group::TaskGroup;
 
 use crate::shared::proxies::TrustedProxies;
 use connection_limiter::{ConnectionLimiter, Permit};

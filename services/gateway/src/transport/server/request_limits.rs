@@ -22,7 +22,8 @@ use crate::features::integrations::http as hooks;
 use crate::features::slack;
 use crate::shared::errors::Error;
 use crate::shared::limits::overload::{
-    READS_PER_ACCOUNT_MAX, REQUEST_WAIT, RETRY_DELAY_MAX, RETRY_SPACING,
+    READS_PER_ACCOUNT_MAX, READS_WAITING_MAX, READS_WAITING_PER_CLIENT_MAX, REQUEST_WAIT,
+    RETRY_DELAY_MAX, RETRY_SPACING,
 };
 use crate::shared::limits::shares::{Permit, Shares};
 use crate::shared::limits::slack::REQUEST_TIMEOUT;
@@ -77,6 +78,8 @@ pub(super) struct RequestLimits {
     messages: Shares<Option<Client>>,
     /// The API reads of known accounts. Each has a small share, because replicas answer reads in order.
     reads: Shares<Option<Client>>,
+    /// Keeps one client from filling `read_queue`.
+    waiting_reads: Shares<Option<Client>>,
     queue_timeout: Duration,
     /// When the request that was rejected last will return.
     last_retry: Mutex<Instant>,
@@ -135,6 +138,7 @@ impl RequestLimits {
             ),
             messages: Shares::new(in_progress_max, in_progress_max / 2),
             reads: Shares::new(in_progress_max / 2, READS_PER_ACCOUNT_MAX),
+            waiting_reads: Shares::new(READS_WAITING_MAX, READS_WAITING_PER_CLIENT_MAX),
             queue_timeout: REQUEST_WAIT,
             last_retry: Mutex::new(Instant::now()),
             read_queue,
@@ -191,10 +195,11 @@ impl RequestLimits {
         is_read: bool,
     ) -> Result<Permit, Exceeded> {
         let turn = async {
-            match is_read {
-                true => self.read_queue.wait_for(queue.acquire(client)).await,
-                false => Some(queue.acquire(client).await),
+            if !is_read {
+                return Some(queue.acquire(client).await);
             }
+            let _waiting = self.waiting_reads.try_acquire(client)?;
+            self.read_queue.wait_for(queue.acquire(client)).await
         };
         timeout(self.queue_timeout, turn)
             .await
@@ -281,7 +286,7 @@ mod tests {
     use futures_util::{FutureExt as _, stream};
 
     use super::*;
-    use crate::transport::scheduler::TaskGroup;
+    use crate::transport::task_group::TaskGroup;
 
     const GROUPS: [Group; 6] = [
         Group::Api,
@@ -327,16 +332,19 @@ mod tests {
             let client = Some(Client::Account(frames::ids::UserId(user)));
             let queue = limits.queue(&Request::new(Body::empty()), client);
             Box::pin(tokio::task::unconstrained(
-                limits.begin(queue, client, false),
+                limits.begin(queue, client, true),
             ))
         };
         let running: Vec<_> = std::iter::from_fn(|| begin(1).now_or_never()).collect();
         assert_eq!(running.len(), READS_PER_ACCOUNT_MAX);
-        let mut waiting = begin(1);
-        assert!(waiting.as_mut().now_or_never().is_none());
+        let mut waiting: Vec<_> = (0..READS_WAITING_PER_CLIENT_MAX)
+            .map(|_| begin(1))
+            .collect();
+        assert!(waiting.iter_mut().all(|read| read.now_or_never().is_none()));
+        assert!(begin(1).now_or_never().unwrap().is_err());
         assert!(begin(2).now_or_never().unwrap().is_ok());
         drop(running);
-        assert!(waiting.await.is_ok());
+        assert!(waiting.swap_remove(0).await.is_ok());
     }
 
     #[test]

@@ -24,6 +24,7 @@ use crate::shared::errors::Error;
 use crate::shared::limits::overload::{LAZY_START_WAIT, START_WAIT};
 use crate::shared::limits::shares::Permit;
 use crate::shared::limits::{CATCH_UP_TIMEOUT, OVERLOADED_BACKOFF};
+use crate::shared::telemetry::overload::Queue;
 use frames::ids::{RoomId, Seq, Slot};
 use frames::{ClientFrame, Joined, Me, RoomSeqs, ServerFrame};
 
@@ -133,9 +134,13 @@ impl Session {
         let deadline = self.arrived + if lazy { LAZY_START_WAIT } else { START_WAIT };
         let user = self.user.id;
         let mut turn = pin!(async {
-            if lazy && is_first {
-                let _ = timeout_at(deadline, app.scheduler.reads.delay_first_start()).await;
-            }
+            // Only a lazy reconnect loads no lists over HTTP.
+            let _paced = if lazy && !is_first {
+                None
+            } else {
+                let paced = timeout_at(deadline, app.scheduler.reads.pace_start()).await;
+                paced.map_err(|_| Error::queue_full(Queue::Starts))?
+            };
             app.admission.start(user, deadline).await
         });
         loop {

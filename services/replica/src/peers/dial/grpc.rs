@@ -55,6 +55,8 @@ pub(crate) fn endpoint(address: &str) -> Result<Endpoint, tonic::transport::Erro
         .http2_keep_alive_interval(limits::PEER_KEEPALIVE_INTERVAL)
         .keep_alive_timeout(limits::PEER_KEEPALIVE_TIMEOUT)
         .keep_alive_while_idle(true)
+        // Late responses to cancelled calls must not close the connection.
+        .http2_max_local_error_reset_streams(None)
         .initial_stream_window_size(window)
         .initial_connection_window_size(window))
 }
