@@ -74,15 +74,15 @@ async function measure(program, data, messages) {
   return {
     "import, s": seconds,
     "messages per second": messages / seconds,
-    "until the search finds all, s": searchable,
+    "until all messages are searchable, s": searchable,
     "`--check`, s": checked,
-    "export of the same, s": secondsSince(exportStart),
-    "most resident memory of the import's command, MiB": command.peakBytes / 2 ** 20,
-    "a live message before: median, ms": quantile(before, 0.5),
-    "during the import: median, ms": quantile(during, 0.5),
+    "export, s": secondsSince(exportStart),
+    "peak RSS of the import command, MiB": command.peakBytes / 2 ** 20,
+    "live latency before the import: median, ms": quantile(before, 0.5),
+    "live latency during the import: median, ms": quantile(during, 0.5),
     "ratio of the medians": quantile(during, 0.5) / quantile(before, 0.5),
-    "before: p99, ms": quantile(before, 0.99),
-    "during the import: p99, ms": quantile(during, 0.99),
+    "live latency before the import: p99, ms": quantile(before, 0.99),
+    "live latency during the import: p99, ms": quantile(during, 0.99),
     "live messages during the import": during.length,
   };
 }

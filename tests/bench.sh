@@ -5,7 +5,7 @@
 # SERIES=chat,commit   runs only these series (see `load run --help`)
 # SERIES=import        measures imports, without another system
 # MESSAGES=1000,5000   the sizes of these imports
-# SERIES=team          simulates a large organisation; docs/benchmarks.md has its variables, such as
+# SERIES=team          simulates a large organisation; docs/benchmark-method.md has its variables, such as
 #                      PEOPLE=1000, STEPS=day,restart and BASELINE=file
 # SYSTEMS=etcd,nats    runs only these systems
 # LOADS=alone,idle     runs only these loads of the chat

@@ -2,7 +2,7 @@
 //
 //   PEOPLE=1000 STEPS=day,restart node tests/team/bench.mjs target/release/chatterbox target/bench
 //
-// docs/benchmarks.md lists the steps and the variables.
+// docs/benchmark-method.md lists the steps and the variables.
 
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";

@@ -1,4 +1,4 @@
-// The measurements of the series `team`. docs/benchmarks.md describes each of them.
+// The measurements of the series `team`. docs/benchmark-method.md describes each of them.
 
 import { createECDH, randomBytes } from "node:crypto";
 import { once } from "node:events";

@@ -20,7 +20,7 @@ function visitThreads(user) {
 }
 
 /**
- * Actions per second of 10,000 connected people. docs/benchmarks.md has the source of the rates. The last
+ * Actions per second of 10,000 connected people. docs/benchmark-method.md has the source of the rates. The last
  * number is a minimum rate, which gives a small team enough messages to time.
  * @type {[number, (user: User, pick: ReturnType<typeof picker>) => unknown, number?][]}
  */

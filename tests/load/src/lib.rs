@@ -2,7 +2,7 @@
 //! NATS and mosquitto: in one run, with one generator, and with all data on one disk.
 //!
 //! In: the series to run, and their size. Out: all measurements as JSON, and tables with ratios.
-//! docs/benchmarks.md contains the last published run and explains the method.
+//! docs/benchmarks.md contains the last published run, and docs/benchmark-method.md the method.
 //!
 //! Must hold: a message counts when the system has acknowledged it at its safest documented
 //! setting; latencies of the open loop begin when a message was due; the CPU time of the generator

@@ -83,6 +83,10 @@ fn comparison(out: &mut String, results: &Results) {
         out.push('\n');
     };
     for (label, level) in [("1", 1), ("256", 256), ("1,000", 1000)] {
+        // The goals table has a newer value of this measurement.
+        if goals::commits(results, CHATTERBOX, level) != commit.cell(CHATTERBOX, level) {
+            continue;
+        }
         let label = format!("messages per second, {label} in flight");
         row(&label, &commit, level, "per_s", 1.0);
     }
@@ -98,7 +102,7 @@ fn comparison(out: &mut String, results: &Results) {
     row(pause, &failover, kills, "gap_p50_us", 1e-3);
     let asleep = table("idle-failover", 128);
     if let Some(kills) = asleep.levels().last() {
-        let pause = "the same after an idle minute, ms";
+        let pause = "failover pause after an idle minute, ms";
         row(pause, &asleep, *kills, "gap_p50_us", 1e-3);
     }
     row(

@@ -2,8 +2,7 @@
 // message has arrived in its room: a reload or a crash loses none.
 //
 // In: files of the user. Out: uploads, and the ids for `send` frames. As in the outbox, a file belongs to
-// the tab in which it was attached, and another one takes over when that is closed. Tests:
-// test/files/attachments.test.ts
+// the tab in which it was attached, and another one takes over when that is closed.
 
 import type { FileId } from "../generated/api.ts";
 import type { NewFile } from "../http/uploads.ts";

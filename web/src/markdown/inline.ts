@@ -4,7 +4,7 @@
 // `\\server\_new`. So a sign formats only around whole words, and a backslash is only a backslash.
 // A sign without its counterpart is text. The time is linear in the length of the text.
 //
-// Tests: test/markdown/inline.test.ts
+// Tests: test/markdown/grammar.test.ts
 
 import { addressAt, emailAround, safeAddress } from "./address.ts";
 

@@ -27,7 +27,7 @@ const SENDERS: &[Row] = &[
 
 const READERS: &[Row] = &[
     ("readers", "members", 1.0),
-    ("median until the last has it, ms", "p50_us", 1e-3),
+    ("median time to reach all, ms", "p50_us", 1e-3),
     ("CPU per message, ms", "server_us_per_message", 1e-3),
 ];
 
@@ -66,7 +66,7 @@ const SLOW: &[Row] = &[
 ];
 
 const LOADS: [(Load, &str, &[Row]); 5] = [
-    (Load::Alone, "One message alone", ALONE),
+    (Load::Alone, "One sender", ALONE),
     (Load::Senders, "50 senders", SENDERS),
     (Load::Readers, "One large room", READERS),
     (Load::Idle, "Idle", IDLE),

@@ -9,8 +9,8 @@ use crate::record::{Cell, Results};
 
 pub(super) fn table(out: &mut String, results: &Results) {
     out.push_str(
-        "## Where the time goes\n\n\
-         | CPU per message, µs | 1 in flight | 16 | 256 | 256 of 1 KiB | 256 between browsers |\n\
+        "## CPU time by component\n\n\
+         | CPU per message, µs | 1 in flight | 16 in flight | 256 in flight | 256, 1 KiB each | 256, over WebSocket |\n\
          |---|--:|--:|--:|--:|--:|\n",
     );
     let columns = [

@@ -71,42 +71,42 @@ fn goals(results: &Results) -> Vec<Goal> {
     };
     vec![
         over_ejabberd(
-            "one message alone over ejabberd: CPU, ms",
+            "one sender vs ejabberd: CPU per message, ms",
             Load::Alone,
             CPU,
             THOUSANDTH,
             TimesLess(1.0),
         ),
         over_ejabberd(
-            "the same: median, ms",
+            "one sender vs ejabberd: latency, median, ms",
             Load::Alone,
             "p50_us",
             THOUSANDTH,
             TimesLess(1.3),
         ),
         over_ejabberd(
-            "the same: p99, ms",
+            "one sender vs ejabberd: latency, p99, ms",
             Load::Alone,
             "p99_us",
             THOUSANDTH,
             TimesLess(1.0),
         ),
         over_ejabberd(
-            "50 senders over ejabberd, messages per second",
+            "50 senders vs ejabberd, messages per second",
             Load::Senders,
             "per_s",
             1.0,
             TimesMore(5.0),
         ),
         over_ejabberd(
-            "500 readers over ejabberd, ms until the last",
+            "500 readers vs ejabberd, ms to reach all",
             Load::Readers,
             "p50_us",
             THOUSANDTH,
             TimesLess(2.5),
         ),
         over_ejabberd(
-            "idle memory (PSS) over ejabberd, MiB",
+            "idle memory (PSS) vs ejabberd, MiB",
             Load::Idle,
             "pss_mib",
             1.0,
@@ -120,38 +120,38 @@ fn goals(results: &Results) -> Vec<Goal> {
             AtMost(1.0),
         ),
         own(
-            "a message every 2 s: syncs",
+            "a message every 2 s: disk syncs",
             Load::Slow,
             "syncs_per_message",
             1.0,
             AtMost(6.0),
         ),
         own(
-            "the same: kB written",
+            "a message every 2 s: kB written",
             Load::Slow,
             "written_bytes_per_message",
             THOUSANDTH,
             AtMost(100.0),
         ),
         markers(
-            "nine read markers against none: CPU above idle, ms",
+            "nine read markers vs none: CPU above idle, ms",
             "marked_above_idle_us_per_message",
             "above_idle_us_per_message",
         ),
         markers(
-            "the same with the idle work in both",
+            "nine read markers vs none: CPU including idle, ms",
             "marked_server_us_per_message",
             CPU,
         ),
         own(
-            "frames per minute to a page with quiet rooms, without heartbeats",
+            "frames per minute to an idle web app, excluding heartbeats",
             Load::Slow,
             "quiet_frames_per_min",
             1.0,
             AtMost(0.0),
         ),
-        over_etcd("1 in flight over etcd, per second", 1, 1.5),
-        over_etcd("256 in flight over etcd, per second", 256, 3.5),
+        over_etcd("1 in flight vs etcd, messages per second", 1, 1.5),
+        over_etcd("256 in flight vs etcd, messages per second", 256, 3.5),
     ]
 }
 
@@ -180,8 +180,8 @@ impl Goal {
 pub(super) fn table(out: &mut String, results: &Results) {
     out.push_str(
         "## Goals\n\n\
-         Over another system, the result says how many times better Chatterbox is. A ratio is formed in each\n\
-         round, so its median can differ from the ratio of the two medians beside it.\n\n\
+         Figures are medians over all rounds. In rows that compare with another system, the result is a ratio, and\n\
+         above 1 Chatterbox is better. Ratios are computed per round, so they can differ from the ratio of the medians.\n\n\
          | | Chatterbox | Other | Result | Lowest – highest | Rounds | Goal | |\n\
          |---|--:|--:|--:|--:|--:|--:|---|\n",
     );

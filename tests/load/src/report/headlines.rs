@@ -24,14 +24,14 @@ pub fn headlines(results: &Results) -> String {
         return String::new();
     };
     let mut out = format!(
-        "Three replicas and the load generator on {}, measured on {}\n([benchmarks](docs/benchmarks.md)):\n\n",
+        "These [benchmarks](docs/benchmarks.md) ran three replicas and the load generator on one machine\n({}) on {}:\n\n",
         hardware(latest),
         day(latest)
     );
     for (run, line) in lines {
         let _ = write!(out, "- {line}");
         if run != latest {
-            let _ = write!(out, " (from a run of {}", day(run));
+            let _ = write!(out, " (separate run on {}", day(run));
             if hardware(run) != hardware(latest) {
                 let _ = write!(out, " on {}", hardware(run));
             }
@@ -54,7 +54,7 @@ fn lines(results: &Results) -> Vec<(&Origin, String)> {
             && results.are_of_one_run(ours, other)
             && let Some(value) = value(other)
         {
-            let _ = write!(line, "; {}: {value}", other.system);
+            let _ = write!(line, " ({}: {value})", other.system);
         }
         Some((results.origin(ours)?, line))
     };
@@ -72,7 +72,13 @@ fn lines(results: &Results) -> Vec<(&Origin, String)> {
             Load::Alone,
             "p50_us",
             1e-3,
-            "ms until a room of 10 has a message (median)",
+            "ms median latency in a room of 10",
+        ),
+        chat(
+            Load::Alone,
+            "p99_us",
+            1e-3,
+            "ms p99 latency in a room of 10",
         ),
         chat(
             Load::Senders,
@@ -85,7 +91,7 @@ fn lines(results: &Results) -> Vec<(&Origin, String)> {
             Some(etcd),
             "per_s",
             1.0,
-            "messages per second at the leader, with 256 in flight",
+            "messages per second sent directly to the leader, with 256 in flight",
         ),
         chat(Load::Idle, "pss_mib", 1.0, "MiB of memory when idle"),
         chat(Load::Idle, "cpu_percent", 1.0, "% of a core when idle"),

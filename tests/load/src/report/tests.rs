@@ -166,16 +166,17 @@ fn the_goals_take_the_latest_commits_and_keep_the_table_of_all_systems() {
         .replaced_by(run(SECOND, commits(GOAL_COMMIT, 4000.0)));
     assert_contains(
         &summary(&results),
-        &[
-            "256 in flight over etcd, per second | 4,000 | 1,000 | 4 |",
-            "| messages per second, 256 in flight | 2,000 | 1,000 |",
-        ],
+        &["256 in flight vs etcd, messages per second | 4,000 | 1,000 | 4 |"],
     );
+    assert!(!summary(&results).contains("| messages per second, 256 in flight |"));
     let results = run(FIRST, commits(GOAL_COMMIT, 4000.0))
         .replaced_by(run(SECOND, commits("commit", 2000.0)));
     assert_contains(
         &summary(&results),
-        &["over etcd, per second | 2,000 | 1,000 | 2 |"],
+        &[
+            "vs etcd, messages per second | 2,000 | 1,000 | 2 |",
+            "| messages per second, 256 in flight | 2,000 | 1,000 |",
+        ],
     );
 }
 
@@ -190,9 +191,9 @@ fn a_headline_of_an_earlier_run_says_so() {
     assert_contains(
         &text,
         &[
-            "on 2 cores, measured on 2030-02-02",
-            "- 2.50 ms until a room of 10 has a message (median); ejabberd: 3.40\n",
-            "- 407 ms from `kill -9` of the leader to the next acknowledgement (from a run of 2030-01-01)\n",
+            "(2 cores) on 2030-02-02",
+            "- 2.50 ms median latency in a room of 10 (ejabberd: 3.40)\n",
+            "- 407 ms from `kill -9` of the leader to the next acknowledgement (separate run on 2030-01-01)\n",
         ],
     );
 }

@@ -6,7 +6,7 @@ use std::process::Command;
 use anyhow::{Result, ensure};
 use tidy::{files, metadata, root};
 
-fn report(rule: &str, why: &str, violations: &[String]) -> Result<()> {
+pub(crate) fn report(rule: &str, why: &str, violations: &[String]) -> Result<()> {
     ensure!(
         violations.is_empty(),
         "{rule}\n({why})\n  {}",
@@ -248,35 +248,6 @@ fn planted_bugs_match_the_sources() -> Result<()> {
     report(
         "the patches in tests/bugs apply",
         "`make zoo` uses them to check that the tests detect bugs",
-        &violations,
-    )
-}
-
-#[test]
-fn links_in_documents_hold() -> Result<()> {
-    let mut violations = Vec::new();
-    for file in files()?.iter().filter(|file| file.path.ends_with(".md")) {
-        let folder = root()
-            .join(&file.path)
-            .parent()
-            .map(std::path::Path::to_path_buf)
-            .unwrap_or_default();
-        for link in file
-            .text
-            .split("](")
-            .skip(1)
-            .filter_map(|rest| rest.split(')').next())
-        {
-            let target = link.split('#').next().unwrap_or_default();
-            let local = !target.is_empty() && !target.contains(':') && !target.contains(' ');
-            if local && !folder.join(target).exists() {
-                violations.push(format!("{}: {link}", file.path));
-            }
-        }
-    }
-    report(
-        "links in documents hold",
-        "a reader must not follow a link to nothing",
         &violations,
     )
 }

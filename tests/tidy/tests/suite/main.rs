@@ -3,4 +3,5 @@
 mod conventions;
 mod features;
 mod floors;
+mod links;
 mod tiers;
