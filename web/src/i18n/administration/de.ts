@@ -41,7 +41,7 @@ function retentionChange({ author, room, detail = "0" }: Subjects): string {
   if (detail === "hold") return `${author} hat für ${nameOf(room)} eine Löschsperre gesetzt`;
   const subject = `${author} hat festgelegt, dass Nachrichten${place("in", room)}`;
   if (detail !== "0") return `${subject} nach ${many(Number(detail), { one: "Tag", other: "Tagen" })} gelöscht werden`;
-  return `${subject} ${room === undefined ? "für immer" : "so lange wie im ganzen Team"} bleiben`;
+  return `${subject} ${room === undefined ? "unbegrenzt" : "gemäß der Team-Richtlinie"} aufbewahrt werden`;
 }
 
 const sentences: Record<AuditAction, (names: Subjects) => string> = {
@@ -51,30 +51,30 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
     `${names.author} konnte sich nicht${names.user === "" ? "" : ` als ${names.user}`}${way(names)} anmelden`,
   password_link_created: ({ author, user, is_visitor }) =>
     is_visitor
-      ? `${author} hat einen Link für ein neues Passwort an ${user} senden lassen`
-      : `${author} hat für ${user} einen Link für ein neues Passwort erstellt`,
-  password_link_used: ({ author }) => `${author} hat mit einem Link ein neues Passwort gesetzt`,
+      ? `${author} hat für ${user} eine E-Mail zum Zurücksetzen des Passworts angefordert`
+      : `${author} hat für ${user} einen Link zum Zurücksetzen des Passworts erstellt`,
+  password_link_used: ({ author }) => `${author} hat das Passwort per Link zurückgesetzt`,
   second_factor_added: (names) => `${names.author} hat ${factor(names)} hinzugefügt`,
   second_factor_removed: (names) => `${names.author} hat ${factor(names)} entfernt`,
-  second_factor_cleared: ({ author, user }) => `${author} hat den zweiten Faktor von ${user} entfernt`,
+  second_factor_cleared: ({ author, user }) => `${author} hat die Zwei-Faktor-Authentifizierung für ${user} zurückgesetzt`,
   recovery_codes_replaced: ({ author }) => `${author} hat neue Wiederherstellungscodes erstellt`,
-  provider_saved: ({ author, provider }) => `${author} hat den Anbieter ${provider} gespeichert`,
-  provider_deleted: ({ author, provider }) => `${author} hat den Anbieter ${provider} gelöscht`,
+  provider_saved: ({ author, provider }) => `${author} hat den Identitätsanbieter ${provider} gespeichert`,
+  provider_deleted: ({ author, provider }) => `${author} hat den Identitätsanbieter ${provider} gelöscht`,
   provider_linked: ({ author, user, provider, is_own }) =>
     is_own
       ? `${author} hat das eigene Konto mit ${provider} verknüpft`
       : `${author} wurde über die E-Mail-Adresse mit ${user} verknüpft`,
-  provider_unlinked: ({ author, user, provider = "einem Anbieter", is_own }) =>
+  provider_unlinked: ({ author, user, provider = "einem Identitätsanbieter", is_own }) =>
     `${author} hat ${is_own || user === "" ? "das eigene Konto" : user} von ${provider} getrennt`,
-  sign_in_policy_changed: ({ author }) => `${author} hat die Regeln für die Anmeldung geändert`,
+  sign_in_policy_changed: ({ author }) => `${author} hat die Anmelderichtlinie geändert`,
   address_changed: ({ author, user }) =>
     `${author} hat die ${user === "" ? "eigene E-Mail-Adresse" : `E-Mail-Adresse von ${user}`} geändert`,
-  access_revoked: ({ author, user }) => `${author} hat die Sitzungen und Token von ${user} widerrufen`,
+  access_revoked: ({ author, user }) => `${author} hat die Sitzungen und Tokens von ${user} widerrufen`,
   name_synced: ({ author, user }) => `${author} hat ein Konto in ${user} umbenannt`,
   sync_held: ({ provider, detail }) =>
-    `Der Abgleich mit ${provider} wurde angehalten: ${detail} Personen würden den Zugang verlieren`,
+    `Die Synchronisierung mit ${provider} muss freigegeben werden: ${detail} Personen würden den Zugang verlieren`,
   sync_approved: ({ author, provider, detail }) =>
-    `${author} hat dem Abgleich mit ${provider} erlaubt, ${detail} Personen den Zugang zu entziehen`,
+    `${author} hat die Synchronisierung mit ${provider} freigegeben, die ${detail} Personen den Zugang entzieht`,
   groups_mapped: ({ author, user }) => `${author} hat die Gruppen von ${user} geändert`,
   password_changed: ({ author }) => `${author} hat das eigene Passwort geändert`,
   password_reset: ({ author, user }) => `${author} hat das Passwort von ${user} zurückgesetzt`,
@@ -85,7 +85,7 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
   deactivated: ({ author, user, is_own }) =>
     is_own ? `${author} hat das eigene Konto deaktiviert` : `${author} hat ${user} deaktiviert`,
   reactivated: ({ author, user }) => `${author} hat ${user} wieder aktiviert`,
-  settings_changed: ({ author }) => `${author} hat die Einstellungen des Teams geändert`,
+  settings_changed: ({ author }) => `${author} hat die Team-Einstellungen geändert`,
   invitation_created: ({ author, room, role }) =>
     `${author} hat eine Einladung${role === "guest" ? " für Gäste" : ""}${room === undefined ? "" : ` in ${nameOf(room)}`} erstellt`,
   invitation_revoked: ({ author }) => `${author} hat eine Einladung widerrufen`,
@@ -107,7 +107,7 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
   room_restored: ({ author, room }) => `${author} hat ${nameOf(room)} wiederhergestellt`,
   member_removed: ({ author, user, room }) =>
     `${author} hat ${user}${place("aus", room)} entfernt`,
-  picture_removed: ({ author, user }) => `${author} hat das Foto von ${user} entfernt`,
+  picture_removed: ({ author, user }) => `${author} hat das Profilbild von ${user} entfernt`,
   emoji_deleted: ({ author, user, emoji, is_own }) =>
     `${author} hat das Emoji :${emoji}:${is_own || user === "" ? "" : ` von ${user}`} gelöscht`,
   link_previews_enabled: ({ author }) => `${author} hat die Linkvorschau eingeschaltet`,
@@ -115,8 +115,8 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
   message_removed: ({ author, user, room }) =>
     `${author} hat eine Nachricht von ${user}${place("in", room)} entfernt`,
   test_mail_sent: ({ author }) => `${author} hat eine Test-E-Mail gesendet`,
-  import_started: ({ author, detail }) => `${author} hat einen Import${detail ? ` aus ${detail}` : ""} begonnen`,
-  export_started: ({ author }) => `${author} hat einen Export begonnen`,
+  import_started: ({ author, detail }) => `${author} hat einen Import${detail ? ` aus ${detail}` : ""} gestartet`,
+  export_started: ({ author }) => `${author} hat einen Export gestartet`,
   exported_public: ({ author }) => `${author} hat die öffentlichen Räume exportiert`,
   exported_all: ({ author }) => `${author} hat alle Räume exportiert, auch private Räume und Direktnachrichten`,
   exported_own: ({ author }) => `${author} hat die eigenen Daten heruntergeladen`,
@@ -124,7 +124,7 @@ const sentences: Record<AuditAction, (names: Subjects) => string> = {
   account_erased: ({ author, user, is_own }) =>
     `${author} hat ${is_own ? "das eigene Konto" : `das Konto von ${user}`} gelöscht`,
   other: ({ author }) =>
-    `${author} hat etwas geändert, das diese Seite nicht kennt. Lade sie neu.`,
+    `${author} hat eine Änderung vorgenommen, die nicht angezeigt werden kann. Lade die Seite neu.`,
 };
 
 export const de: AdministrationWords = {
@@ -143,7 +143,7 @@ export const de: AdministrationWords = {
     import: "Import",
     export: "Export",
     retention: "Aufbewahrung",
-    audit: "Protokoll",
+    audit: "Audit-Protokoll",
     settings: "Team-Einstellungen",
   },
   noLonger: "Du bist kein Admin mehr.",
@@ -164,7 +164,7 @@ export const de: AdministrationWords = {
     none: "Niemanden gefunden.",
     onlyOwner: "einziger Hauptadmin",
     ownRole: "Deine eigene Rolle ändern?",
-    ownRoleWarning: "Nur ein anderer Admin kann sie dir zurückgeben.",
+    ownRoleWarning: "Nur ein anderer Admin kann dir deine bisherige Rolle zurückgeben.",
     ownRoleAction: "Ändern",
   },
   access: {
@@ -172,50 +172,50 @@ export const de: AdministrationWords = {
     title: (name) => `Wie sich ${name} anmeldet`,
     password: "Passwort",
     email: "E-Mail-Adresse",
-    secondFactor: "Zweiter Faktor",
+    secondFactor: "Zwei-Faktor-Authentifizierung",
     isSet: "Eingerichtet",
     none: "Nicht eingerichtet",
     linked: "Verknüpft",
-    remove: "Entfernen",
-    removeFactor: (name) => `Zweiten Faktor von ${name} entfernen`,
+    remove: "Zurücksetzen",
+    removeFactor: (name) => `2FA für ${name} zurücksetzen`,
     removeWarning:
-      "Authenticator-App, Passkeys und Wiederherstellungscodes gelten danach nicht mehr, und alle Geräte werden abgemeldet. Vergewissere dich zuerst, dass wirklich diese Person darum bittet.",
-    removed: "Zweiter Faktor entfernt",
+      "Authenticator-App, Passkeys und Wiederherstellungscodes gelten danach nicht mehr, und alle Geräte werden abgemeldet. Prüfe vorher die Identität der Person.",
+    removed: "Zwei-Faktor-Authentifizierung zurückgesetzt",
     rejected:
-      "Der Anbieter hat diese Person abgewiesen. Sie hat erst wieder Zugang, wenn sie sich über ihn anmeldet oder du ihn trennst.",
+      "Der Identitätsanbieter hat diese Person abgelehnt. Sie hat erst wieder Zugang, wenn sie sich erneut per SSO anmeldet oder du die Verknüpfung trennst.",
     unlink: "Trennen",
     unlinkOne: (name, provider) => `${name} von ${provider} trennen`,
     unlinkWarning:
-      "Der Anbieter führt danach nicht mehr zu diesem Konto, und eine Anmeldung dort kann ein weiteres erstellen. Kommt die Person nicht anders herein, erstell ihr einen Link für ein neues Passwort.",
+      "Die Person kann sich dann nicht mehr über diesen Anbieter bei ihrem Konto anmelden. Beim Versuch kann ein zweites Konto entstehen. Hat sie keine andere Anmeldemethode, erstelle ihr einen Link zum Zurücksetzen des Passworts.",
     unlinked: "Anbieter getrennt",
-    newPassword: "Neues Passwort",
-    linkLead: "Mit einem Link wählt die Person selbst ein neues Passwort. Ihr zweiter Faktor bleibt.",
-    stop: "Das alte Passwort sofort sperren",
+    newPassword: "Passwort zurücksetzen",
+    linkLead: "Über den Link legt die Person selbst ein neues Passwort fest. Die Zwei-Faktor-Authentifizierung wird nicht zurückgesetzt.",
+    stop: "Aktuelles Passwort sofort sperren",
     stopHint:
-      "Für ein Passwort, das jemand anderes kennen könnte. Das meldet alle Geräte ab, beendet die Zugriffstokens und entfernt die E-Mail-Adresse.",
+      "Wähle dies, wenn Dritte das Passwort kennen könnten. Alle Geräte werden abgemeldet, die Zugriffstokens widerrufen und die E-Mail-Adresse entfernt.",
     makeLink: "Link erstellen",
     link: (name) => `Link für ${name}`,
-    linkHint: "Kopier ihn jetzt, und gib ihn nur dieser Person. Er gilt einmal, 3 Tage lang, und ersetzt einen früheren.",
-    deactivated: "Aktivier das Konto zuerst wieder.",
-    passwordsOff: "Passwörter sind aus, also meldet sich diese Person über einen Anbieter an.",
+    linkHint: "Kopiere den Link jetzt und gib ihn nur an diese Person weiter. Er ist 3 Tage gültig, funktioniert nur einmal und ersetzt frühere Links.",
+    deactivated: "Aktiviere das Konto zuerst wieder.",
+    passwordsOff: "Die Anmeldung mit Passwort ist deaktiviert. Diese Person muss sich per SSO oder LDAP anmelden.",
   },
   bots: {
     none: "Noch keine Bots.",
     remove: "Deaktivieren",
     removeOne: (name) => `Bot ${name} deaktivieren`,
-    removeWarning: "Sein Token funktioniert danach nie wieder. Seine Nachrichten bleiben.",
+    removeWarning: "Das Token des Bots wird dauerhaft widerrufen. Seine Nachrichten bleiben erhalten.",
     own: "Deine Zugriffstokens",
   },
   storage: {
     used: "Alle Dateien",
     usedOf: (used, limit) => (limit === undefined ? used : `${used} von ${limit}`),
-    perPerson: "Grenze pro Person",
-    perFile: "Grenze pro Datei",
-    noLimit: "keine",
-    noFiles: "Hier können keine Dateien gesendet werden",
-    largest: "Wer am meisten belegt",
+    perPerson: "Limit pro Person",
+    perFile: "Limit pro Datei",
+    noLimit: "unbegrenzt",
+    noFiles: "Datei-Uploads sind deaktiviert",
+    largest: "Höchster Verbrauch",
     none: "Noch keine Dateien.",
-    onlyFirst: (count) => `Nur die ${count} Personen mit den meisten Daten stehen hier.`,
+    onlyFirst: (count) => `Nur die ${count} Personen mit dem höchsten Verbrauch werden angezeigt.`,
   },
   delivery: {
     kinds: {
@@ -228,7 +228,7 @@ export const de: AdministrationWords = {
     },
     retention: {
       states: { off: "Nicht eingerichtet", idle: "Noch nichts gelöscht", working: "Funktioniert", failing: "Gestört" },
-      offHint: "Ein Hauptadmin kann im Bereich Aufbewahrung Regeln festlegen.",
+      offHint: "Ein Hauptadmin kann unter „Aufbewahrung“ eine Aufbewahrungsrichtlinie festlegen.",
       succeeded: (date) => `Letzter Lauf: ${date}`,
     },
     states: {
@@ -250,7 +250,7 @@ export const de: AdministrationWords = {
     sentences,
     operator: "Der Betreiber",
     visitor: "Ein Besucher",
-    provider: (name) => `Der Anbieter ${name}`,
+    provider: (name) => `Der Identitätsanbieter ${name}`,
     actions: {
       signed_in: "Anmeldungen",
       sign_in_failed: "Fehlgeschlagene Anmeldungen",
@@ -261,26 +261,26 @@ export const de: AdministrationWords = {
       account_erased: "Gelöschte Konten",
       password_changed: "Geänderte Passwörter",
       password_reset: "Zurückgesetzte Passwörter",
-      password_link_created: "Links für ein neues Passwort",
-      password_link_used: "Mit einem Link gesetzte Passwörter",
-      second_factor_added: "Neue zweite Faktoren",
-      second_factor_removed: "Selbst entfernte zweite Faktoren",
-      second_factor_cleared: "Von anderen entfernte zweite Faktoren",
+      password_link_created: "Erstellte Passwort-Links",
+      password_link_used: "Verwendete Passwort-Links",
+      second_factor_added: "Neue 2FA-Methoden",
+      second_factor_removed: "Entfernte 2FA-Methoden",
+      second_factor_cleared: "2FA zurückgesetzt",
       recovery_codes_replaced: "Neue Wiederherstellungscodes",
       address_changed: "Geänderte E-Mail-Adressen",
-      sign_in_policy_changed: "Regeln für die Anmeldung",
-      provider_saved: "Gespeicherte Anbieter",
-      provider_deleted: "Gelöschte Anbieter",
+      sign_in_policy_changed: "Anmelderichtlinie",
+      provider_saved: "Gespeicherte Identitätsanbieter",
+      provider_deleted: "Gelöschte Identitätsanbieter",
       provider_linked: "Mit einem Anbieter verknüpfte Konten",
       provider_unlinked: "Von einem Anbieter getrennte Konten",
       access_revoked: "Von einem Anbieter entzogene Zugänge",
       name_synced: "Von einem Anbieter geänderte Namen",
-      sync_held: "Angehaltene Abgleiche",
-      sync_approved: "Freigegebene Abgleiche",
+      sync_held: "Angehaltene Synchronisierungen",
+      sync_approved: "Freigegebene Synchronisierungen",
       groups_mapped: "Von einem Anbieter geänderte Gruppen",
       member_removed: "Aus Räumen entfernte Personen",
       message_removed: "Entfernte Nachrichten",
-      picture_removed: "Entfernte Fotos",
+      picture_removed: "Entfernte Profilbilder",
       emoji_deleted: "Gelöschte Emoji",
       link_previews_enabled: "Linkvorschau eingeschaltet",
       link_previews_disabled: "Linkvorschau ausgeschaltet",
@@ -295,15 +295,15 @@ export const de: AdministrationWords = {
       hook_created: "Neue Webhooks",
       hook_deleted: "Gelöschte Webhooks",
       bot_created: "Neue Bots",
-      bot_configured: "Einstellungen von Bots",
+      bot_configured: "Bot-Einstellungen",
       token_created: "Neue Zugriffstokens",
       token_revoked: "Widerrufene Tokens",
       import_started: "Importe",
-      export_started: "Begonnene Exporte",
+      export_started: "Gestartete Exporte",
       exported_public: "Exporte der öffentlichen Räume",
       exported_all: "Exporte aller Räume",
-      exported_own: "Heruntergeladene eigene Daten",
-      retention_changed: "Regeln der Aufbewahrung",
+      exported_own: "Downloads persönlicher Daten",
+      retention_changed: "Aufbewahrungsrichtlinien",
       settings_changed: "Team-Einstellungen",
       test_mail_sent: "Test-E-Mails",
       other: "Andere Änderungen",
@@ -314,15 +314,15 @@ export const de: AdministrationWords = {
     person: (name) => `Filter entfernen: ${name}`,
     download: "Als CSV herunterladen",
     none: "Nichts gefunden.",
-    end: "Das sind alle Einträge. Sie bleiben ein Jahr lang.",
+    end: "Keine weiteren Einträge. Einträge werden ein Jahr lang aufbewahrt.",
     manifest: (hash) => `SHA-256 des Manifests: ${hash}`,
-    zone: (zone) => `Uhrzeiten: ${zone}`,
+    zone: (zone) => `Zeitzone: ${zone}`,
   },
   settings: {
-    onlyOwners: "Nur Hauptadmins können den Namen ändern und festlegen, wer beitreten kann.",
+    onlyOwners: "Nur Hauptadmins können den Teamnamen ändern und festlegen, wer beitreten kann.",
     noName: "Noch kein Name",
     notLoaded:
-      "Die Standardräume und die Adresse für Anrufe lassen sich nicht laden. Vielleicht werden die Server gerade aktualisiert.",
+      "Die Standardräume und die URL des Anrufdienstes lassen sich nicht laden. Vielleicht werden die Server gerade aktualisiert.",
     upgrading: "Die Server sind ausgelastet oder werden gerade aktualisiert. Versuch es später noch einmal.",
   },
   defaultRooms: {
@@ -332,12 +332,12 @@ export const de: AdministrationWords = {
     add: "Hinzufügen",
     remove: (name) => `#${name} aus den Standardräumen entfernen`,
     tooMany: (max) => `Du kannst bis zu ${max} Räume hinzufügen. Entferne zuerst einen.`,
-    refused: "Standardräume müssen öffentlich sein und dürfen nicht archiviert sein. Öffne diesen Bereich noch einmal.",
+    refused: "Standardräume müssen öffentlich sein und dürfen nicht archiviert sein. Öffne diesen Bereich erneut, um die Liste zu aktualisieren.",
   },
   calls: {
-    address: "Adresse für Anrufe",
-    hint: "Für Jitsi Meet genügt dessen Adresse, etwa https://meet.jit.si. Jeder Raum hat dann eine Kamera, die einen Link mit einem zufälligen Namen sendet, am Ende oder anstelle von {room}. Ein leeres Feld schaltet Anrufe aus.",
+    address: "URL des Anrufdienstes",
+    hint: "Fügt jedem Raum eine Schaltfläche für Anrufe hinzu. Gib die URL eines Dienstes wie Jitsi Meet ein, etwa https://meet.jit.si. Ein zufälliger Meeting-Name wird an die URL angehängt oder ersetzt {room}. Lass das Feld leer, um Anrufe zu deaktivieren.",
     refused:
-      "Gib eine Adresse wie https://meet.example.org ein, mit höchstens 512 Zeichen, ohne Leerzeichen und Passwort. Als Platzhalter geht nur {room}.",
+      "Gib eine URL wie https://meet.example.org ein. Sie darf höchstens 512 Zeichen lang sein und weder Leerzeichen noch ein Passwort enthalten. Als Platzhalter ist nur {room} erlaubt.",
   },
 };

@@ -52,12 +52,12 @@ const way = ({ method, provider }: Subjects) => {
 };
 
 function retentionChange({ author, room, detail = "0" }: Subjects): string {
-  if (detail === "hold") return `${author} put ${nameOf(room)} on hold`;
+  if (detail === "hold") return `${author} put ${nameOf(room)} on legal hold`;
   if (detail !== "0")
     return `${author} set messages${place("in", room)} to be deleted after ${many(Number(detail), { one: "day", other: "days" })}`;
   return room === undefined
-    ? `${author} set messages to be kept for ever`
-    : `${author} set ${nameOf(room)} to keep messages as long as the team does`;
+    ? `${author} set messages to be kept forever`
+    : `${author} set ${nameOf(room)} to use the team's retention policy`;
 }
 
 const sentences: Record<AuditAction, Sentence> = {
@@ -67,32 +67,32 @@ const sentences: Record<AuditAction, Sentence> = {
     `${names.author} failed to sign in${names.user === "" ? "" : ` as ${names.user}`}${way(names)}`,
   password_link_created: ({ author, user, is_visitor }) =>
     is_visitor
-      ? `${author} had a link for a new password emailed to ${user}`
-      : `${author} made a link for a new password for ${user}`,
-  password_link_used: ({ author }) => `${author} set a new password with a link`,
+      ? `${author} requested a password reset email for ${user}`
+      : `${author} created a password reset link for ${user}`,
+  password_link_used: ({ author }) => `${author} set a new password with a reset link`,
   second_factor_added: (names) => `${names.author} added ${factor(names)}`,
   second_factor_removed: (names) => `${names.author} removed ${factor(names)}`,
-  second_factor_cleared: ({ author, user }) => `${author} removed the second factor of ${user}`,
-  recovery_codes_replaced: ({ author }) => `${author} made new recovery codes`,
-  provider_saved: ({ author, provider }) => `${author} saved the provider ${provider}`,
-  provider_deleted: ({ author, provider }) => `${author} deleted the provider ${provider}`,
+  second_factor_cleared: ({ author, user }) => `${author} reset two-factor authentication for ${user}`,
+  recovery_codes_replaced: ({ author }) => `${author} created new recovery codes`,
+  provider_saved: ({ author, provider }) => `${author} saved the identity provider ${provider}`,
+  provider_deleted: ({ author, provider }) => `${author} deleted the identity provider ${provider}`,
   provider_linked: ({ author, user, provider, is_own }) =>
     is_own
       ? `${author} linked their account to ${provider}`
-      : `${author} was linked to ${user} by their email address`,
-  provider_unlinked: ({ author, user, provider = "a provider", is_own }) =>
+      : `${author} was linked to ${user} by email address`,
+  provider_unlinked: ({ author, user, provider = "an identity provider", is_own }) =>
     `${author} unlinked ${is_own || user === "" ? "their account" : user} from ${provider}`,
-  sign_in_policy_changed: ({ author }) => `${author} changed the rules for signing in`,
+  sign_in_policy_changed: ({ author }) => `${author} changed the sign-in policy`,
   address_changed: ({ author, user }) =>
-    user === "" ? `${author} changed their email address` : `${author} changed the email address of ${user}`,
-  access_revoked: ({ author, user }) => `${author} revoked the sessions and tokens of ${user}`,
+    user === "" ? `${author} changed their email address` : `${author} changed ${user}'s email address`,
+  access_revoked: ({ author, user }) => `${author} revoked ${user}'s sessions and tokens`,
   name_synced: ({ author, user }) => `${author} renamed an account to ${user}`,
-  sync_held: ({ provider, detail }) => `The sync with ${provider} was held: ${detail} people would lose access`,
+  sync_held: ({ provider, detail }) => `The sync with ${provider} needs approval: ${detail} people would lose access`,
   sync_approved: ({ author, provider, detail }) =>
     `${author} allowed the sync with ${provider} to remove access from ${detail} people`,
-  groups_mapped: ({ author, user }) => `${author} changed the groups of ${user}`,
+  groups_mapped: ({ author, user }) => `${author} changed ${user}'s groups`,
   password_changed: ({ author }) => `${author} changed their own password`,
-  password_reset: ({ author, user }) => `${author} reset the password of ${user}`,
+  password_reset: ({ author, user }) => `${author} reset ${user}'s password`,
   role_changed: ({ author, user, role = "member", is_own }) =>
     is_own ? `${author} is now ${ROLES[role]}` : `${author} made ${user} ${ROLES[role]}`,
   deactivated: ({ author, user, is_own }) =>
@@ -112,18 +112,18 @@ const sentences: Record<AuditAction, Sentence> = {
   bot_configured: ({ author, user }) => `${author} changed the settings of the bot ${user}`,
   token_created: ({ author }) => `${author} created an access token`,
   token_revoked: ({ author, user, is_own }) =>
-    is_own ? `${author} revoked an access token` : `${author} revoked the access token of ${user}`,
+    is_own ? `${author} revoked an access token` : `${author} revoked ${user}'s access token`,
   room_made_private: ({ author, room }) => `${author} made ${nameOf(room)} private`,
   room_archived: ({ author, room }) => `${author} archived ${nameOf(room)}`,
   room_restored: ({ author, room }) => `${author} restored ${nameOf(room)}`,
   member_removed: ({ author, user, room }) => `${author} removed ${user}${place("from", room)}`,
-  picture_removed: ({ author, user }) => `${author} removed the photo of ${user}`,
+  picture_removed: ({ author, user }) => `${author} removed ${user}'s profile photo`,
   emoji_deleted: ({ author, user, emoji, is_own }) =>
     `${author} deleted the emoji :${emoji}:${is_own || user === "" ? "" : `, added by ${user}`}`,
   link_previews_enabled: ({ author }) => `${author} turned link previews on`,
   link_previews_disabled: ({ author }) => `${author} turned link previews off`,
   message_removed: ({ author, user, room }) =>
-    `${author} removed a message of ${user}${place("in", room)}`,
+    `${author} removed a message by ${user}${place("in", room)}`,
   test_mail_sent: ({ author }) => `${author} sent a test email`,
   import_started: ({ author, detail }) => `${author} started an import${detail ? ` from ${detail}` : ""}`,
   export_started: ({ author }) => `${author} started an export`,
@@ -132,8 +132,8 @@ const sentences: Record<AuditAction, Sentence> = {
   exported_own: ({ author }) => `${author} downloaded their own data`,
   retention_changed: retentionChange,
   account_erased: ({ author, user, is_own }) =>
-    is_own ? `${author} erased their own account` : `${author} erased the account of ${user}`,
-  other: ({ author }) => `${author} made a change that this page doesn't know. Reload it.`,
+    is_own ? `${author} erased their own account` : `${author} erased ${user}'s account`,
+  other: ({ author }) => `${author} made a change that can't be displayed. Reload the page to see it.`,
 };
 
 const actions: Record<AuditAction, string> = {
@@ -145,27 +145,27 @@ const actions: Record<AuditAction, string> = {
   reactivated: "Reactivations",
   account_erased: "Erased accounts",
   password_changed: "Changed passwords",
-  password_reset: "Reset passwords",
-  password_link_created: "Links for a new password",
-  password_link_used: "Passwords set with a link",
-  second_factor_added: "New second factors",
-  second_factor_removed: "Second factors removed by their user",
-  second_factor_cleared: "Second factors removed by others",
+  password_reset: "Password resets",
+  password_link_created: "Password reset links created",
+  password_link_used: "Password reset links used",
+  second_factor_added: "2FA methods added",
+  second_factor_removed: "2FA methods removed",
+  second_factor_cleared: "2FA resets",
   recovery_codes_replaced: "New recovery codes",
   address_changed: "Changed email addresses",
-  sign_in_policy_changed: "Rules for signing in",
-  provider_saved: "Saved providers",
-  provider_deleted: "Deleted providers",
+  sign_in_policy_changed: "Sign-in policy",
+  provider_saved: "Saved identity providers",
+  provider_deleted: "Deleted identity providers",
   provider_linked: "Accounts linked to a provider",
   provider_unlinked: "Accounts unlinked from a provider",
   access_revoked: "Access revoked by a provider",
   name_synced: "Names changed by a provider",
-  sync_held: "Held syncs",
+  sync_held: "Syncs held for approval",
   sync_approved: "Approved syncs",
   groups_mapped: "Groups changed by a provider",
   member_removed: "People removed from rooms",
   message_removed: "Removed messages",
-  picture_removed: "Removed photos",
+  picture_removed: "Removed profile photos",
   emoji_deleted: "Deleted emoji",
   link_previews_enabled: "Link previews turned on",
   link_previews_disabled: "Link previews turned off",
@@ -180,15 +180,15 @@ const actions: Record<AuditAction, string> = {
   hook_created: "New webhooks",
   hook_deleted: "Deleted webhooks",
   bot_created: "New bots",
-  bot_configured: "Settings of bots",
+  bot_configured: "Bot settings",
   token_created: "New access tokens",
   token_revoked: "Revoked access tokens",
   import_started: "Imports",
   export_started: "Started exports",
   exported_public: "Exports of public rooms",
   exported_all: "Exports of all rooms",
-  exported_own: "Downloads of own data",
-  retention_changed: "Rules of retention",
+  exported_own: "Personal data downloads",
+  retention_changed: "Retention policies",
   settings_changed: "Team settings",
   test_mail_sent: "Test emails",
   other: "Other changes",
@@ -231,7 +231,7 @@ export const en = {
     none: "No one found.",
     onlyOwner: "the only owner",
     ownRole: "Change your own role?",
-    ownRoleWarning: "Only another admin can give it back to you.",
+    ownRoleWarning: "Only another admin can restore your current role.",
     ownRoleAction: "Change",
   },
   access: {
@@ -239,38 +239,38 @@ export const en = {
     title: (name: string) => `How ${name} signs in`,
     password: "Password",
     email: "Email address",
-    secondFactor: "Second factor",
+    secondFactor: "Two-factor authentication",
     isSet: "Set up",
     none: "None",
     linked: "Linked",
-    remove: "Remove",
-    removeFactor: (name: string) => `Remove the second factor of ${name}`,
+    remove: "Reset",
+    removeFactor: (name: string) => `Reset 2FA for ${name}`,
     removeWarning:
-      "Their authenticator app, passkeys and recovery codes stop working, and they're signed out everywhere. First make sure that it's really them who asks.",
-    removed: "Second factor removed",
+      "Their authenticator app, passkeys and recovery codes will stop working, and they'll be signed out everywhere. Verify their identity first.",
+    removed: "Two-factor authentication reset",
     rejected:
-      "The identity provider has rejected this person. They have no access until they sign in through it again, or you unlink it.",
+      "The identity provider has rejected this person. They have no access until they sign in with SSO again or you unlink the provider.",
     unlink: "Unlink",
     unlinkOne: (name: string, provider: string) => `Unlink ${name} from ${provider}`,
     unlinkWarning:
-      "The provider no longer leads to this account, and signing in there may create another one. If they have no other way in, make them a link for a new password.",
+      "They'll no longer be able to sign in to this account with this provider, and trying may create a second account. If they have no other sign-in method, create a password reset link for them.",
     unlinked: "Provider unlinked",
-    newPassword: "New password",
-    linkLead: "With a link, they choose a new password themselves. Their second factor stays.",
-    stop: "Also stop the old password now",
+    newPassword: "Reset password",
+    linkLead: "A password reset link lets them choose a new password. It doesn't reset two-factor authentication.",
+    stop: "Also disable the current password",
     stopHint:
-      "For a password that someone else may know. This signs them out everywhere, ends their access tokens and removes their email address.",
-    makeLink: "Make a link",
+      "Use this if the password may be compromised. It immediately signs them out everywhere, revokes their access tokens and removes their email address.",
+    makeLink: "Create reset link",
     link: (name: string) => `Link for ${name}`,
-    linkHint: "Copy it now, and give it only to them. It works once, for 3 days, and replaces an earlier one.",
+    linkHint: "Copy the link now and share it only with them. It works once, expires after 3 days and replaces any earlier link.",
     deactivated: "Reactivate the account first.",
-    passwordsOff: "Passwords are off, so this person signs in through a provider.",
+    passwordsOff: "Password sign-in is off, so this person must sign in with SSO or LDAP.",
   },
   bots: {
     none: "No bots yet.",
     remove: "Deactivate",
     removeOne: (name: string) => `Deactivate the bot ${name}`,
-    removeWarning: "Its token stops working for good. Its messages stay.",
+    removeWarning: "The bot's token will be permanently revoked. Its messages will be kept.",
     own: "Your access tokens",
   },
   storage: {
@@ -280,10 +280,10 @@ export const en = {
     perPerson: "Limit per person",
     perFile: "Limit per file",
     noLimit: "none",
-    noFiles: "Files can't be sent here",
-    largest: "Who uses most",
+    noFiles: "File uploads are turned off",
+    largest: "Top users",
     none: "No files yet.",
-    onlyFirst: (count: number) => `Only the ${count} people with the most are listed.`,
+    onlyFirst: (count: number) => `Only the top ${count} users are listed.`,
   },
   delivery: {
     kinds: {
@@ -296,11 +296,11 @@ export const en = {
     },
     retention: {
       states: { off: "Not set up", idle: "Nothing deleted yet", working: "Working", failing: "Failing" },
-      offHint: "An owner can set rules in the section Retention.",
+      offHint: "An owner can set a retention policy under “Retention”.",
       succeeded: (date: string) => `Last run: ${date}`,
     },
     states: { off: "Not set up", idle: "Nothing sent yet", working: "Working", failing: "Failing" },
-    offHint: "The person who runs this chat can set it up in the gateway's settings.",
+    offHint: "Your server operator can set this up in the gateway settings.",
     succeeded: (date: string) => `Last delivery: ${date}`,
     failed: (date: string) => `Last failure: ${date}`,
     recipient: "Send a test email to",
@@ -313,7 +313,7 @@ export const en = {
     sentences,
     operator: "An operator",
     visitor: "A visitor",
-    provider: (name: string) => `The provider ${name}`,
+    provider: (name: string) => `The identity provider ${name}`,
     actions,
     everything: "All changes",
     kind: "Changes",
@@ -321,14 +321,14 @@ export const en = {
     person: (name: string) => `Remove the filter: ${name}`,
     download: "Download as CSV",
     none: "Nothing found.",
-    end: "These are all entries. They are kept for a year.",
+    end: "End of the log. Entries are kept for a year.",
     manifest: (hash: string) => `SHA-256 of the manifest: ${hash}`,
-    zone: (zone: string) => `Times: ${zone}`,
+    zone: (zone: string) => `Time zone: ${zone}`,
   },
   settings: {
-    onlyOwners: "Only owners can change the name and who can join.",
+    onlyOwners: "Only owners can change the team name and who can join.",
     noName: "No name yet",
-    notLoaded: "Can't load the default rooms and the address for calls. The servers may be being upgraded.",
+    notLoaded: "Can't load the default rooms and the call service URL. A server upgrade may be in progress.",
     upgrading: "The servers are busy or being upgraded. Try again later.",
   },
   defaultRooms: {
@@ -338,13 +338,13 @@ export const en = {
     add: "Add",
     remove: (name: string) => `Remove #${name} from the default rooms`,
     tooMany: (max: number) => `You can add up to ${max} rooms. Remove one first.`,
-    refused: "Only public rooms that aren't archived can be default rooms. Open this section again.",
+    refused: "Only public rooms that aren't archived can be default rooms. Reopen this section to refresh the list.",
   },
   calls: {
-    address: "Address for calls",
-    hint: "For Jitsi Meet, enter its address, such as https://meet.jit.si. Each room then has a camera that posts a link with a random name, at the end or in place of {room}. Leave it empty to turn calls off.",
+    address: "Call service URL",
+    hint: "Adds a call button to every room. Enter the URL of a service like Jitsi Meet, such as https://meet.jit.si. A random meeting name is added to the end of the URL, or replaces {room}. Leave empty to turn calls off.",
     refused:
-      "Enter an address such as https://meet.example.org, of up to 512 characters, without spaces or a password. Its only placeholder is {room}.",
+      "Enter a URL such as https://meet.example.org. It can have up to 512 characters and can't contain spaces or a password. The only supported placeholder is {room}.",
   },
 };
 

@@ -3,51 +3,51 @@
 import type { BotWords } from "./en.ts";
 
 export const de: BotWords = {
-  variables: "Für einen Bot, der für Slack geschrieben ist",
-  variablesHint: "Starte ihn mit diesen Umgebungsvariablen, im Socket Mode.",
-  copyVariables: "Zeilen kopieren",
+  variables: "Für Slack-Bots",
+  variablesHint: "Starte den Bot mit diesen Umgebungsvariablen im Socket Mode.",
+  copyVariables: "Variablen kopieren",
   socketOpened: (when) => `Socket Mode: zuletzt verbunden am ${when}`,
   neverConnected: "Socket Mode: nie verbunden",
 
   troubles: {
     floods:
-      "Er hat schneller geschrieben als erlaubt, und einige seiner Aufrufe wurden abgelehnt. Lass ihn seltener schreiben oder so lange warten, wie Retry-After angibt.",
+      "Der Bot hat sein Rate-Limit überschritten, deshalb wurden einige API-Aufrufe abgelehnt. Er sollte seltener senden oder den Header Retry-After beachten.",
     unacknowledged:
-      "Er hat 100 Ereignisse in Folge nicht bestätigt oder sie nicht mehr gelesen. Prüf, ob er hängt, und schalte die Ereignisse ab, die er nicht braucht.",
+      "Der Bot hat 100 Ereignisse in Folge nicht bestätigt oder liest keine Ereignisse mehr. Prüfe, ob er noch reagiert, und deaktiviere nicht benötigte Ereignisse.",
     answers_itself:
-      "Er hat in einem Raum 50 Nachrichten in Folge geschrieben und darum seine eigenen eine Weile nicht mehr bekommen. Falls er sich selbst antwortet, lass ihn eigene Nachrichten übergehen.",
+      "Der Bot hat in einem Raum 50 Nachrichten in Folge gesendet. Deshalb wurden ihm seine eigenen Nachrichten vorübergehend nicht zugestellt. Falls er sich selbst antwortet, sollte er eigene Nachrichten ignorieren.",
     ambiguous_name:
-      "Er hat einen Namen verwendet, der zu mehreren Räumen oder Personen passt. Die Aufrufe wurden abgelehnt, darum können Nachrichten fehlen. Trag im Bot die ID statt des Namens ein.",
+      "Der Bot hat einen Namen verwendet, der zu mehreren Räumen oder Personen passt. Die Aufrufe wurden abgelehnt, darum können Nachrichten fehlen. Trage im Bot die ID statt des Namens ein.",
     missed_events:
-      "Er war länger als 7 Tage weg und hat die älteren Ereignisse verpasst. Falls er sie braucht, lass ihn den Verlauf seiner Räume lesen.",
+      "Der Bot war länger als 7 Tage offline und hat ältere Ereignisse verpasst. Bei Bedarf kann er den Verlauf seiner Räume abrufen.",
   },
-  lastSeen: (when) => `Zuletzt bemerkt: ${when}`,
+  lastSeen: (when) => `Zuletzt aufgetreten: ${when}`,
   unknownMethods:
-    "Er hat Methoden von Slack aufgerufen, die dieser Chat nicht hat. Schalte die Funktionen des Bots ab, die sie brauchen:",
+    "Der Bot hat Slack-API-Methoden aufgerufen, die Chatterbox nicht unterstützt. Deaktiviere die Bot-Funktionen, die diese Methoden verwenden:",
   clear: "Meldungen löschen",
   clearOf: (bot) => `Meldungen löschen: ${bot}`,
   cleared: "Meldungen gelöscht",
 
   settings: "Einstellungen",
-  settingsOf: (bot) => `Einstellungen von ${bot}`,
+  settingsOf: (bot) => `Einstellungen für ${bot}`,
   commands: "Slash-Befehle",
-  commandsHint: "Der Bot bekommt sie über den Socket Mode, in den Räumen, in denen er ist.",
+  commandsHint: "Die Befehle funktionieren in den Räumen des Bots und werden per Socket Mode zugestellt.",
   add: "Befehl hinzufügen",
   remove: (command) => `Befehl entfernen ${command}`.trim(),
   mistakes: {
     missing: "Gib den Namen des Befehls ein.",
-    invalid: "Nimm bis zu 32 Buchstaben von a bis z, Ziffern, - und _.",
-    built_in: "Diesen Befehl braucht der Chat selbst. Wähl einen anderen Namen.",
+    invalid: "Verwende bis zu 32 Zeichen: a bis z, Ziffern, - und _.",
+    built_in: "Dieser Befehl ist reserviert. Wähle einen anderen Namen.",
     twice: "Dieser Befehl steht schon in der Liste.",
   },
   taken:
-    "Ein anderer Bot oder ein Programm hat einen dieser Befehle. Entferne ihn dort oder wähl einen anderen Namen.",
+    "Ein anderer Bot oder eine Integration verwendet bereits einen dieser Befehle. Entferne den Befehl dort oder wähle einen anderen Namen.",
   gone: "Dieser Bot wurde deaktiviert.",
-  events: "Ereignisse, die er bekommt",
+  events: "Abonnierte Ereignisse",
   kinds: {
     message: "Alle Nachrichten, auch Änderungen und Löschungen",
     mention: "Erwähnungen des Bots",
     reaction: "Reaktionen",
-    member: "Wer kommt oder geht",
+    member: "Beitritte und Austritte",
   },
 };

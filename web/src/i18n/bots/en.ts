@@ -4,51 +4,52 @@ import type { CommandMistake } from "../../bots/commands.ts";
 import type { BotEventKind, BotTroubleKind } from "../../generated/api.ts";
 
 export const en = {
-  variables: "For a bot that was written for Slack",
-  variablesHint: "Start it with these environment variables, in Socket Mode.",
-  copyVariables: "Copy the lines",
+  variables: "For Slack bots",
+  variablesHint: "Run the bot in Socket Mode with these environment variables.",
+  copyVariables: "Copy variables",
   socketOpened: (when: string) => `Socket Mode: last connected ${when}`,
   neverConnected: "Socket Mode: never connected",
 
   troubles: {
     floods:
-      "It wrote faster than its limit allows, and some of its calls were refused. Have it write less often, or wait as long as Retry-After says.",
+      "The bot exceeded its rate limit, so some API calls were rejected. Make it post less often or respect the Retry-After header.",
     unacknowledged:
-      "It didn't acknowledge 100 events in a row, or stopped reading them. Check whether it hangs, and switch off the events that it doesn't need.",
+      "The bot failed to acknowledge 100 events in a row, or stopped reading events. Check whether it's stuck, and turn off events it doesn't need.",
     answers_itself:
-      "It posted 50 messages in a row in one room, so it didn't get its own ones back for a while. If it answers itself, have it ignore its own messages.",
+      "The bot posted 50 messages in a row in one room, so it temporarily stopped receiving its own messages. If it's replying to itself, make it ignore its own messages.",
     ambiguous_name:
-      "It used a name that matches several rooms or people, so its calls were rejected and messages may be missing. Configure it with the ID instead of the name.",
+      "The bot used a name that matches several rooms or people. Those API calls were rejected, so messages may be missing. Configure it with the ID instead of the name.",
     missed_events:
-      "It was away for more than 7 days and missed the older events. If it needs them, have it read the history of its rooms.",
+      "The bot was offline for more than 7 days and missed older events. It can catch up by reading the room history.",
   } satisfies Record<BotTroubleKind, string>,
   lastSeen: (when: string) => `Last seen ${when}`,
   unknownMethods:
-    "It called methods of Slack that this chat doesn't have. Switch off the features of the bot that need them:",
+    "The bot called Slack API methods that Chatterbox doesn't support. Turn off the bot features that use them:",
   clear: "Clear reports",
   clearOf: (bot: string) => `Clear reports about ${bot}`,
   cleared: "Reports cleared",
 
   settings: "Settings",
-  settingsOf: (bot: string) => `Settings of ${bot}`,
+  settingsOf: (bot: string) => `Settings for ${bot}`,
   commands: "Slash commands",
-  commandsHint: "The bot gets them through Socket Mode, in the rooms that it is in.",
+  commandsHint: "Commands work in rooms the bot has joined, and are delivered over Socket Mode.",
   add: "Add command",
   remove: (command: string) => `Remove the command ${command}`.trim(),
   mistakes: {
-    missing: "Enter the command's name.",
-    invalid: "Use up to 32 letters from a to z, digits, - and _.",
-    built_in: "The chat needs this command itself. Choose another name.",
-    twice: "This command is in the list already.",
+    missing: "Enter a command name.",
+    invalid: "Use up to 32 characters: a to z, digits, - and _.",
+    built_in: "This is a built-in command. Choose another name.",
+    twice: "This command is already in the list.",
   } satisfies Record<CommandMistake, string>,
-  taken: "Another bot or program has one of these commands. Remove it there, or choose another name.",
+  taken:
+    "Another bot or integration already uses one of these commands. Remove it there, or choose another name.",
   gone: "This bot has been deactivated.",
-  events: "Events that it gets",
+  events: "Event subscriptions",
   kinds: {
-    message: "All messages, with edits and deletions",
+    message: "All messages, including edits and deletions",
     mention: "Mentions of the bot",
     reaction: "Reactions",
-    member: "People who join or leave",
+    member: "People joining or leaving",
   } satisfies Record<BotEventKind, string>,
 };
 

@@ -19,12 +19,11 @@ export const de: GroupWords = {
   nameTaken:
     "Eine Person oder eine andere Gruppe heißt schon so, oder der Name ist reserviert. Wähle einen anderen.",
   invalid: (name, description) =>
-    `Gib einen Namen mit bis zu ${name} sichtbaren Zeichen und eine Beschreibung mit bis zu ${description} ein.`,
+    `Gib einen Namen mit bis zu ${name} sichtbaren Zeichen und eine Beschreibung mit bis zu ${description} Zeichen ein.`,
   gone: "Diese Gruppe oder Person gibt es nicht mehr.",
   delete: "Löschen",
   deleteOne: (name) => `@${name} löschen`,
-  deleteWarning:
-    "Die Gruppe kann nicht mehr erwähnt werden. Ihre Mitglieder und frühere Nachrichten bleiben.",
+  deleteWarning: "Die Gruppe kann nicht mehr erwähnt werden. Konten und Nachrichten bleiben erhalten.",
   findPerson: "Person suchen, um sie hinzuzufügen oder zu entfernen",
   nobodyFound: "Niemanden gefunden.",
   add: "Hinzufügen",

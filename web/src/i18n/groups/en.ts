@@ -14,13 +14,14 @@ export const en = {
   description: "Description (optional)",
   save: "Save",
   saved: "Group saved",
-  nameTaken: "A person or another group has this name, or it's reserved. Choose another one.",
+  nameTaken: "This name is reserved or already used by a person or group. Choose another one.",
   invalid: (name: number, description: number) =>
-    `Enter a name of up to ${name} visible characters, and a description of up to ${description}.`,
+    `Enter a name of up to ${name} visible characters, and a description of up to ${description} characters.`,
   gone: "This group or person no longer exists.",
   delete: "Delete",
   deleteOne: (name: string) => `Delete @${name}`,
-  deleteWarning: "The group can't be mentioned any more. Its members and earlier messages stay.",
+  deleteWarning:
+    "People will no longer be able to mention this group. No accounts or messages will be deleted.",
   findPerson: "Find a person to add or remove",
   nobodyFound: "No one found.",
   add: "Add",

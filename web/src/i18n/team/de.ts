@@ -24,7 +24,7 @@ export const de: TeamWords = {
     forPeople: (left) => `Für ${many(left, { one: "weitere Person", other: "weitere Personen" })}`,
     forAddress: (address) => `Für ${address}`,
     passwordsOff:
-      "Passwörter sind aus, also kann niemand mit einer Einladung beitreten. Schick deinem Team die Adresse des Chats: Alle melden sich über euren Anbieter an.",
+      "Die Anmeldung mit Passwort ist deaktiviert, deshalb funktionieren Einladungen nicht. Schicke deinem Team stattdessen die URL dieses Servers. Die Anmeldung erfolgt per SSO oder LDAP.",
     until: (date) => `gültig bis ${date}`,
     noEnd: "unbegrenzt gültig",
     by: (name) => `von ${name}`,
@@ -33,7 +33,7 @@ export const de: TeamWords = {
     title: "Per E-Mail einladen",
     addresses: "E-Mail-Adressen",
     addressesHint:
-      "Gib eine oder mehrere ein, oder füg sie ein. Jede bekommt einen eigenen Link für ein Konto.",
+      "Gib eine oder mehrere Adressen ein. Jede Person erhält einen eigenen Link, der nur einmal gilt.",
     count: (max) => `Gib 1 bis ${max} Adressen ein.`,
     language: "Sprache der E-Mail",
     send: "Einladungen senden",
@@ -44,9 +44,9 @@ export const de: TeamWords = {
     summary: (sent, all) => `${sent} von ${many(all, { one: "Einladung", other: "Einladungen" })} gesendet`,
   },
   closing: {
-    title: "Ist dein Team da?",
+    title: "Sind alle beigetreten?",
     lead: (count) =>
-      `${many(count, { one: "Person hat", other: "Personen haben" })} ein Konto, und wer diese Seite öffnen kann, kann weiter eines erstellen. Du kannst das jederzeit in den Team-Einstellungen ändern.`,
+      `${many(count, { one: "Person hat", other: "Personen haben" })} ein Konto. Die Registrierung steht weiterhin allen offen, die diese Seite erreichen. Du kannst das jederzeit in den Team-Einstellungen ändern.`,
     close: "Registrierung schließen",
     closed: "Die Registrierung ist geschlossen",
     onlyInvited: "Nur Eingeladene zulassen",
@@ -62,22 +62,22 @@ export const de: TeamWords = {
       revoked: "Dieser Link wurde widerrufen. Bitte um einen neuen.",
       closed: "Dieses Team nimmt gerade keine neuen Konten auf. Frag die Person, die dich eingeladen hat.",
       unknown: "Dieser Link ist ungültig. Prüfe, ob du ihn ganz kopiert hast, oder bitte um einen neuen.",
-      refused: "Dieser Link geht nicht mehr. Bitte um einen neuen.",
+      refused: "Dieser Link funktioniert nicht mehr. Bitte um einen neuen.",
     },
     withoutLink: "Konto ohne den Link anlegen",
   },
   reach: {
     local:
-      "Dieser Link geht nur auf diesem Computer. Öffne den Chat für dein Netz und kopiere den Link unter der neuen Adresse:",
-    how: "Mit make up, Docker, Kubernetes oder HTTPS",
-    make: "Nach make up ohne Docker heißt das Programm target/bin/chatterbox.",
+      "Dieser Link funktioniert nur auf diesem Computer. Führe diesen Befehl aus, öffne Chatterbox über die Netzwerkadresse und kopiere den Link erneut:",
+    how: "Du nutzt make, Docker, Kubernetes oder HTTPS?",
+    make: "Nach „make up“ ohne Docker liegt das Programm unter target/bin/chatterbox.",
     containers:
-      "Mit Docker Compose ist der Chat schon offen. Ruf ihn unter der Netzadresse dieses Computers auf.",
-    kubernetes: "Auf Kubernetes braucht er einen Ingress: siehe docs/operate/kubernetes.md im Handbuch.",
-    proxy: "HTTPS und eine eigene Domain erklärt docs/operate/proxies.md im Handbuch.",
+      "Mit Docker Compose ist der Server bereits erreichbar. Rufe ihn über die Netzwerkadresse dieses Computers auf.",
+    kubernetes: "Auf Kubernetes brauchst du einen Ingress: siehe docs/operate/kubernetes.md im Handbuch.",
+    proxy: "Für HTTPS und eine eigene Domain siehe docs/operate/proxies.md im Handbuch.",
   },
   onlyOwner:
-    "Außer dir gibt es keinen Hauptadmin. Sperrst du dich aus, hilft womöglich nur ein Befehl auf dem Server. Ernenne deshalb unter Verwaltung, Personen einen zweiten.",
+    "Außer dir gibt es keinen Hauptadmin. Sperrst du dich aus, hilft womöglich nur ein Befehl auf dem Server. Ernenne deshalb unter Verwaltung › Personen einen zweiten Hauptadmin.",
   calls: {
     start: "Anruf starten",
     started: "Anruf gestartet",

@@ -23,7 +23,7 @@ export const en = {
     forPeople: (left: number) => `For ${many(left, { one: "more person", other: "more people" })}`,
     forAddress: (address: string) => `For ${address}`,
     passwordsOff:
-      "Passwords are off, so no one can join with an invitation. Send colleagues the address of the chat: they sign in through your provider.",
+      "Password sign-in is off, so invitations don't work. Send colleagues this server's URL instead. They can sign in with SSO or LDAP.",
     until: (date: string) => `expires ${date}`,
     noEnd: "never expires",
     by: (name: string) => `by ${name}`,
@@ -31,9 +31,9 @@ export const en = {
   mail: {
     title: "Invite by email",
     addresses: "Email addresses",
-    addressesHint: "Type or paste one or more. Each gets a link of its own, for one account.",
+    addressesHint: "Type or paste one or more addresses. Each person gets their own single-use link.",
     count: (max: number) => `Enter 1 to ${max} addresses.`,
-    language: "Language of the email",
+    language: "Email language",
     send: "Send invitations",
     sending: "Sending…",
     sent: "Invitation sent",
@@ -43,9 +43,9 @@ export const en = {
       `${sent} of ${many(all, { one: "invitation", other: "invitations" })} sent`,
   },
   closing: {
-    title: "Is your team in?",
+    title: "Has everyone joined?",
     lead: (count: number) =>
-      `${many(count, { one: "person has", other: "people have" })} an account, and anyone who can open this page can still create one. You can change this at any time under Administration › Team settings.`,
+      `${many(count, { one: "person has", other: "people have" })} an account. Anyone who can open this page can still create one. You can change this at any time under Administration › Team settings.`,
     close: "Close sign-up",
     closed: "Sign-up is closed",
     onlyInvited: "Allow only invited people",
@@ -67,15 +67,16 @@ export const en = {
   },
   reach: {
     local:
-      "This link only works on this computer. Open the chat to your network, and copy the link at its new address:",
+      "This link only works on this computer. To share it, run this command, open Chatterbox at its network address and copy the link again:",
     how: "Using make, Docker, Kubernetes or HTTPS?",
-    make: "After “make up” without Docker, the program is target/bin/chatterbox.",
-    containers: "With Docker Compose, the chat is open already. Visit it at this computer's network address.",
-    kubernetes: "On Kubernetes, it needs an Ingress: see docs/operate/kubernetes.md in the manual.",
-    proxy: "For HTTPS and a domain of your own, see docs/operate/proxies.md in the manual.",
+    make: "If you ran “make up” without Docker, the binary is target/bin/chatterbox.",
+    containers:
+      "With Docker Compose, the server is already reachable. Open it at this computer's network address.",
+    kubernetes: "On Kubernetes, you need an Ingress: see docs/operate/kubernetes.md in the manual.",
+    proxy: "For HTTPS and a custom domain, see docs/operate/proxies.md in the manual.",
   },
   onlyOwner:
-    "You're the only owner. If you get locked out, it may take a command on the server to get back in, so make a colleague an owner too, under Administration › People.",
+    "You're the only owner. If you get locked out, you may need server access to recover your account. Add a second owner under Administration › People.",
   calls: {
     start: "Start a call",
     started: "Call started",
