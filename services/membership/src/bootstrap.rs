@@ -253,8 +253,9 @@ impl Bootstrap {
             && !self.is_formed()
         {
             let reason = format!(
-                "{address} has the new disk {disk}, but the genesis lists {lost}: no vote was cast yet, \
-                 so stop all replicas and membership, delete their data and start again"
+                "{address} now has disk {disk}, but the initial configuration (genesis) lists disk \
+                 {lost}: no vote was cast yet, so stop all replicas and the membership service, \
+                 delete their data and start again"
             );
             self.problems.insert(lost, reason);
         }

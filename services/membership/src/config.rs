@@ -10,33 +10,37 @@ ops::settings! {
     pub struct Options {
         /// Address to listen on, host:port.
         pub listen: String = "127.0.0.1:1051".to_owned(),
-        /// Address for metrics, host:port; off when empty.
+        /// Address to serve Prometheus metrics on, host:port. Metrics are off when empty.
         pub metrics: String = String::new(),
-        /// Directory for a cache of the cluster's first configuration and for the drained
-        /// addresses.
+        /// Directory that stores the list of drained addresses and a cached copy of the cluster's
+        /// initial configuration.
         pub data: PathBuf = PathBuf::from("./data/membership"),
-        /// Name of the cluster; replicas of a cluster with another name are refused.
+        /// Cluster name. Replicas that belong to a cluster with a different name are rejected.
         pub cluster: String = "chatterbox".to_owned(),
-        /// Directory of ca.crt, tls.crt and tls.key for mutual TLS with the other services; plain
-        /// text when empty.
+        /// Directory containing ca.crt, tls.crt and tls.key for mutual TLS with the other services.
+        /// Traffic is unencrypted when empty.
         pub tls: PathBuf = PathBuf::new(),
-        /// Number of replicas in the first configuration, 1 to 7.
+        /// Number of replicas that a new cluster starts with, 1 to 7.
         #[range(1..=REPLICAS_MAX)]
         pub replicas: usize = 3,
-        /// Interval of heartbeats, in milliseconds. A voter that reaches all others sends every second
-        /// one, which counts for two; a gateway sends every tenth.
+        /// Heartbeat interval, in milliseconds. A voter that can reach all other voters doubles
+        /// this interval, and each of its heartbeats counts as two. Gateways use ten times this
+        /// interval.
         #[range(50..=10_000)]
         pub heartbeat_ms: u32 = 500,
-        /// Time without heartbeats after which a replica is suspected, in milliseconds.
+        /// How long a replica can go without heartbeats before it is suspected to be down, in
+        /// milliseconds.
         pub suspect_after_ms: u64 = 1500,
-        /// Target number of voters, reached by promoting standbys: 3, 5 or 7; 0 keeps the number.
+        /// Target number of voters: 3, 5 or 7. Standbys are promoted to reach it. 0 keeps the
+        /// current number.
         pub voters: usize = 0,
-        /// Follow the number of running replicas: as many voters as possible, 3, 5 or 7.
+        /// Chooses the number of voters automatically: 3, 5 or 7, as many as the running replicas
+        /// allow.
         pub voters_auto: bool = false,
-        /// Time after which a voter is replaced if neither this service nor a majority of the
-        /// voters can reach it, in milliseconds.
+        /// How long a voter can be unreachable before it is replaced, in milliseconds. It must be
+        /// unreachable from both this service and a majority of the voters.
         pub replace_after_ms: u64 = 10_000,
-        /// Minimum pause between two changes of voters, in milliseconds.
+        /// Minimum time between voter changes, in milliseconds.
         #[range(0..=DELAY_MS_MAX)]
         pub change_pause_ms: u64 = 60_000,
     }
@@ -71,7 +75,7 @@ impl Settings for Options {
         errors.check(
             !self.data.as_os_str().is_empty(),
             "data",
-            "the directory must not be empty",
+            "must name a directory",
         );
         // A single lost heartbeat must not raise a suspicion.
         errors.check(
@@ -98,7 +102,7 @@ impl Settings for Options {
             (self.suspect_after_ms..=DELAY_MS_MAX).contains(&self.replace_after_ms),
             "replace_after_ms",
             format!(
-                "{} must be suspect_after_ms to {DELAY_MS_MAX}",
+                "{} must be between suspect_after_ms and {DELAY_MS_MAX}",
                 self.replace_after_ms
             ),
         );
@@ -116,8 +120,8 @@ impl Options {
             && identity.cluster != self.cluster.trim()
         {
             anyhow::bail!(
-                "the certificate in {} belongs to cluster {}, but the setting cluster is {}: issue \
-                 a certificate for this cluster, or correct CHATTERBOX_MEMBERSHIP_CLUSTER",
+                "the certificate in {} belongs to cluster {}, but the `cluster` setting is {}: \
+                 issue a certificate for this cluster, or correct CHATTERBOX_MEMBERSHIP_CLUSTER",
                 self.tls.display(),
                 identity.cluster,
                 self.cluster

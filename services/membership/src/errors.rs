@@ -10,9 +10,10 @@ pub enum Error {
     #[error("{field}: {reason}")]
     Invalid { field: &'static str, reason: String },
     #[error(
-        "its disk {disk} belongs to cluster {found}, but this membership service serves {expected}: \
-         correct the setting cluster of membership, or the setting membership of the replica. Keep its \
-         data: only a replica that should join as a new one needs another, empty directory"
+        "its disk {disk} belongs to cluster {found}, but this membership service serves \
+         {expected}: correct the membership service's `cluster` setting or the replica's \
+         `membership` setting. Keep its data. Use an empty directory only if the replica should \
+         join this cluster as a new node"
     )]
     OtherCluster {
         disk: String,
@@ -21,9 +22,9 @@ pub enum Error {
     },
     /// The disk holds a genesis that does not list it, so its data was copied.
     #[error(
-        "its disk {disk} is not part of cluster {cluster}, whose data it holds, so they were copied: \
-         start the replica on another, empty data directory, and keep this one until the cluster is \
-         complete"
+        "its disk {disk} is not part of cluster {cluster} but contains a copy of that cluster's \
+         data: start the replica on an empty data directory, and keep the old directory until the \
+         cluster is complete"
     )]
     NotInGenesis { disk: String, cluster: String },
     #[error(
@@ -32,8 +33,9 @@ pub enum Error {
     )]
     NodeIdTaken { node: u64, disk: String },
     #[error(
-        "disk {disk} is in use by another process: a restarted replica is accepted once the heartbeats \
-         of the old process have stopped; if both run, one of them uses a copy of the data directory"
+        "disk {disk} is in use by another process: a restarted replica is accepted once the old \
+         process stops sending heartbeats; if both are running, one of them is using a copy of the \
+         data directory"
     )]
     DiskInUse { disk: String },
     #[error("{0}")]

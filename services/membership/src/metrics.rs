@@ -11,12 +11,12 @@ pub fn registry(service: Service) -> (Registry, impl Fn() + Send + Sync + 'stati
     let gauges: [Gauge; 7] = Default::default();
     let names = [
         ("formed", "Whether the cluster is bootstrapped: 1 or 0"),
-        ("epoch", "The newest epoch reported"),
+        ("epoch", "Latest epoch reported by a replica"),
         ("voters", "Number of voters"),
         ("voters_suspected", "Voters without recent heartbeats"),
         (
             "voters_wished",
-            "Target number of voters; 0 keeps the number",
+            "Target number of voters; 0 keeps the current number",
         ),
         ("standbys", "Standbys with recent heartbeats"),
         ("gateways", "Gateways with recent heartbeats"),

@@ -290,7 +290,7 @@ fn step_for(view: &View, policy: &Policy, goal: &Goal<'_>) -> Result<(Step, Stri
             // Keeps the leader and removes the newest of the others.
             let others = view.voters.iter().filter(|voter| !voter.leading);
             let newest = others.max_by_key(|voter| voter.node);
-            let old = newest.ok_or("every voter reports that it leads")?.node;
+            let old = newest.ok_or("every voter claims to be the leader")?.node;
             Ok((Step::Remove { old }, why))
         }
     }
@@ -322,9 +322,9 @@ fn describe_lagging(standby: &Standby) -> String {
     let node = standby.node;
     match (standby.stuck_chunks, standby.missing_chunks) {
         (0, 0 | u64::MAX) => format!("standby r{node} has not caught up yet"),
-        (0, missing) => format!("standby r{node} still has to fetch {missing} chunks of files"),
+        (0, missing) => format!("standby r{node} still has to fetch {missing} file chunks"),
         (stuck, _) => format!(
-            "standby r{node} cannot get {stuck} chunks of files: `chatterbox status` says why"
+            "standby r{node} cannot get {stuck} file chunks: see `chatterbox status` for the reason"
         ),
     }
 }
@@ -335,7 +335,7 @@ fn pause_left(view: &View, policy: &Policy, step: Step, reason: &str) -> Option<
     let left = policy.pause.checked_sub(elapsed).filter(|l| !l.is_zero())?;
     let seconds = left.as_secs() + 1;
     Some(format!(
-        "{reason}; will {step} in {seconds} s, after the pause between two changes"
+        "{reason}; will {step} in {seconds} s, after the pause between voter changes"
     ))
 }
 

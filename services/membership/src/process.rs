@@ -21,7 +21,8 @@ pub fn main(args: Vec<OsString>) -> ExitCode {
 }
 
 async fn run(options: Options, shutdown: Token) -> anyhow::Result<()> {
-    let tls = tls::Mutual::start(&options.tls, tls::Role::Membership).context("the setting tls")?;
+    let tls =
+        tls::Mutual::start(&options.tls, tls::Role::Membership).context("invalid `tls` setting")?;
     options.require_cluster(&tls)?;
     // The port comes first, because it also keeps a second process away from the same files.
     let listener = ops::net::bind(&options.listen, "CHATTERBOX_MEMBERSHIP_LISTEN").await?;

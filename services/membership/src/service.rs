@@ -96,7 +96,7 @@ impl Service {
                 tracing::warn!(
                     voters = genesis.voters.len(),
                     replicas = options.replicas,
-                    "the setting replicas only applies to a new cluster"
+                    "the `replicas` setting only applies to a new cluster"
                 );
             }
         }
@@ -139,7 +139,7 @@ impl Service {
             Ok(_) => refusals.accept(&address),
             Err(error) => {
                 if refusals.record(&address, error.to_string(), now) {
-                    tracing::warn!(disk, address, %error, "a registration was refused");
+                    tracing::warn!(disk, address, %error, "rejected a registration");
                 }
             }
         }

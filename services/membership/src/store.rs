@@ -40,8 +40,8 @@ pub enum Error {
     )]
     Version { path: PathBuf, found: u32 },
     #[error(
-        "{path} belongs to cluster `{found}`, but the setting cluster is `{expected}`: correct the \
-         setting cluster or the setting data"
+        "{path} belongs to cluster `{found}`, but the `cluster` setting is `{expected}`: correct \
+         the `cluster` or `data` setting"
     )]
     OtherCluster {
         path: PathBuf,
@@ -129,7 +129,8 @@ impl Store {
             fs::rename(&path, &aside).map_err(io_error("move aside", &path))?;
             tracing::warn!(
                 file = %path.display(), aside = %aside.display(), %error,
-                "a damaged file was moved aside, so no address is drained: repeat `chatterbox node drain`"
+                "the list of drained addresses was damaged and has been moved aside: run \
+                 `chatterbox node drain` again"
             );
             Ok(BTreeSet::new())
         })

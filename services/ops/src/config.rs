@@ -279,6 +279,9 @@ fn unknown_setting<T: Settings>(key: &str) -> String {
     let known = T::FIELDS.iter().map(|(known, _)| *known);
     match nearest::nearest(key, known) {
         Some(near) => format!("unknown setting `{key}`; did you mean `{near}`?"),
-        None => format!("unknown setting `{key}`; `{} --help` lists all", T::PROGRAM),
+        None => format!(
+            "unknown setting `{key}`; `{} --help` lists all settings",
+            T::PROGRAM
+        ),
     }
 }

@@ -13,12 +13,16 @@ const BACKLOG: u32 = 4096;
 /// A listener could not be opened. Each message names the `setting` with the address.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    #[error("address {address} is in use: another process listens there; stop it or set {setting}")]
+    #[error(
+        "address {address} is in use: stop the process that is listening on it, or set {setting}"
+    )]
     InUse {
         address: String,
         setting: &'static str,
     },
-    #[error("address {address} is not permitted: ports below 1024 need a privilege; set {setting}")]
+    #[error(
+        "address {address} is not permitted: ports below 1024 require privileges; set {setting}"
+    )]
     Denied {
         address: String,
         setting: &'static str,
@@ -64,7 +68,10 @@ pub async fn bind(address: &str, setting: &'static str) -> Result<TcpListener, E
 
 /// Listens on the first address of the host that is available.
 async fn listen(address: &str) -> io::Result<TcpListener> {
-    let mut last = io::Error::new(io::ErrorKind::InvalidInput, "the host has no address");
+    let mut last = io::Error::new(
+        io::ErrorKind::InvalidInput,
+        "the host name does not resolve to an IP address",
+    );
     for address in lookup_host(address).await? {
         match listen_at(address) {
             Ok(listener) => return Ok(listener),
@@ -145,8 +152,8 @@ mod tests {
         assert_eq!(
             error.to_string(),
             format!(
-                "address {address} is in use: another process listens there; \
-                 stop it or set X_LISTEN"
+                "address {address} is in use: stop the process that is listening on it, \
+                 or set X_LISTEN"
             )
         );
     }

@@ -12,42 +12,45 @@ ops::settings! {
     pub struct Options {
         /// Address to listen on, host:port.
         pub listen: String = "127.0.0.1:1061".to_owned(),
-        /// Address for the other services, host:port; the same as `listen` when empty.
+        /// Address that other services use to reach this replica, host:port. Defaults to `listen`
+        /// when empty.
         pub advertise: String = String::new(),
-        /// Directory of log.db and state.db, created if necessary; each replica needs its own.
+        /// Data directory for log.db and state.db, created if necessary. Each replica needs its own
+        /// directory.
         pub data: PathBuf = PathBuf::from("data/replica"),
         /// URL of the membership service, http://host:port.
         pub membership: String = "http://127.0.0.1:1051".to_owned(),
-        /// Name that the cluster must have, or empty for any; a data directory of another cluster
-        /// is rejected.
+        /// Expected cluster name. A data directory from a different cluster is rejected. Any name
+        /// is accepted when empty.
         pub cluster: String = String::new(),
-        /// Directory of ca.crt, tls.crt and tls.key for mutual TLS with the other services; plain
-        /// text when empty.
+        /// Directory containing ca.crt, tls.crt and tls.key for mutual TLS with the other services.
+        /// Traffic is unencrypted when empty.
         pub tls: PathBuf = PathBuf::new(),
-        /// Sends to the other replicas by gRPC instead of the direct protocol; for a proxy between
-        /// them that holds back everything else.
+        /// Uses gRPC instead of the direct protocol to send to other replicas. Turn this on if a
+        /// proxy between the replicas only passes gRPC.
         pub grpc_peers: bool = false,
-        /// Threads of the runtime; 0 means one per two cores, but 1 to 4.
+        /// Number of worker threads. 0 means one thread per two cores, with a minimum of 1 and a
+        /// maximum of 4.
         #[range(0..=64)]
         pub worker_threads: usize = 0,
-        /// Connections that read the state; searches have two of their own.
+        /// Number of database connections for reads. Search uses two additional connections.
         #[range(1..=limits::READERS_MAX)]
         pub readers: usize = 2,
-        /// Size of the decided log that is kept for replicas that are behind, in MiB; a replica
-        /// that is further behind needs a snapshot.
+        /// Amount of committed log to keep so that lagging replicas can catch up, in MiB. A replica
+        /// that falls further behind needs a snapshot.
         #[range(1..=limits::KEEP_LOG_MIB_MAX)]
         pub keep_log_mib: u64 = 64,
-        /// Keeps the content of files in S3-compatible storage instead of on the replicas' disks:
-        /// s3://BUCKET/FOLDER, the same for all replicas. The variables of the AWS tools name
-        /// key, region and endpoint.
+        /// Stores uploaded files in S3-compatible storage instead of on the replicas' disks. Use
+        /// the same s3://BUCKET/FOLDER for all replicas. Credentials, region and endpoint come from
+        /// the standard AWS environment variables.
         pub file_storage: String = String::new(),
-        /// Seconds for which a voter that is told to stop goes on while the quorum depends on it; 0
-        /// stops at once. Whatever stops it must wait longer than that.
+        /// How long a voter delays its shutdown while the quorum depends on it, in seconds. 0 stops
+        /// immediately. Your service manager's stop timeout must be longer than this.
         #[range(0..=3600)]
         pub stop_wait_seconds: u64 = 0,
-        /// Address for metrics, host:port; off when empty.
+        /// Address to serve Prometheus metrics on, host:port. Metrics are off when empty.
         pub metrics: String = String::new(),
-        /// Lets admins kill, pause and isolate this replica from the page. Not for production.
+        /// Lets admins kill, pause and isolate this replica from the web app. Not for production.
         pub demo: bool = false,
     }
 }
@@ -65,7 +68,7 @@ impl Options {
 impl Settings for Options {
     const PROGRAM: &'static str = "replica";
     const PREFIX: &'static str = "CHATTERBOX_REPLICA_";
-    const ABOUT: &'static str = "One replica of the replicated log and of the state behind it.";
+    const ABOUT: &'static str = "Stores one copy of the replicated log and the chat state.";
 
     /// The log writer and the state machine have threads of their own, and need the other cores. Each
     /// further worker is woken for work that the first one would have done a moment later.

@@ -15,9 +15,9 @@ use crate::genesis::GenesisError;
 #[non_exhaustive]
 pub enum Error {
     /// The certificates for the other services cannot be used.
-    #[error("the setting tls: {0}")]
+    #[error("invalid `tls` setting: {0}")]
     Tls(#[from] tls::Error),
-    #[error("another replica runs on this data directory: {0}")]
+    #[error("another replica is using this data directory: {0}")]
     InUse(#[source] wal::Error),
     /// There is too little disk space to start. Waiting may help.
     #[error("this replica cannot start yet: {0}")]
@@ -33,7 +33,7 @@ pub enum Error {
     Genesis(#[from] GenesisError),
     #[error("serving gRPC failed: {0}")]
     Serve(#[from] tonic::transport::Error),
-    #[error("the setting file_storage: {0}")]
+    #[error("invalid `file_storage` setting: {0}")]
     FileStorage(#[from] bucket::Error),
     /// The address for metrics cannot be used.
     #[error("{0}")]
@@ -48,7 +48,7 @@ pub enum Error {
         source: io::Error,
     },
     /// A task of this process panicked. The text names what it did.
-    #[error("bug: {0} ended with a panic; please report it")]
+    #[error("bug: {0} panicked; please report it")]
     Panicked(&'static str),
 }
 
@@ -71,7 +71,7 @@ pub(crate) enum RpcError {
     Stopping,
     #[error("this replica is starting")]
     Starting,
-    #[error("this replica fetches its state from another replica")]
+    #[error("this replica is fetching its state from another replica")]
     Restoring,
     #[error("this replica is in quarantine: {0}")]
     Quarantined(String),
@@ -98,19 +98,19 @@ pub(crate) enum RpcError {
     /// The text is a plural, as in "searches".
     #[error("too many {0} at this replica; try again")]
     TooMany(&'static str),
-    #[error("the disk of this replica has no space for more files")]
+    #[error("this replica's disk has no space for more files")]
     NoSpaceForFiles,
     #[error("the read took longer than {0:?} and was cancelled; request less data")]
     ReadTimeout(Duration),
-    #[error("the reader was too slow; continue after its last slot")]
+    #[error("the reader was too slow; resume after the last slot received")]
     ReaderTooSlow,
     #[error("no such {0}")]
     NotFound(&'static str),
     #[error("{0}")]
     Forbidden(String),
-    #[error("this replica does not know the kind of this query; upgrade it, or ask another one")]
+    #[error("this replica does not support this kind of query; upgrade it, or use another replica")]
     UnknownQuery,
-    #[error("bug: a query got the response of another kind; please report it")]
+    #[error("bug: a query got the wrong kind of response; please report it")]
     WrongResponse,
     #[error("{0}")]
     InvalidArgument(String),

@@ -70,7 +70,9 @@ impl Membership {
                     }
                     self.join(shared, &answer).await;
                 }
-                Err(status) => self.report(&status, "this replica waits for it to join a cluster"),
+                Err(status) => {
+                    self.report(&status, "this replica cannot join a cluster without it")
+                }
             }
             tokio::time::sleep(REGISTER_INTERVAL).await;
         }
@@ -118,7 +120,7 @@ impl Membership {
                         let client = &mut self.client;
                         let sent = stream::send(client, shared, member, &mut missed, wait);
                         let error = status_text(&Box::pin(sent).await);
-                        tracing::debug!(error, "the stream of heartbeats has ended");
+                        tracing::debug!(error, "the heartbeat stream has ended");
                         registered = false;
                     }
                 }
@@ -139,7 +141,7 @@ impl Membership {
                 Ok(answer) => {
                     others.note_hints(&answer.into_inner().servers);
                 }
-                Err(status) => self.report(&status, "the last known addresses are used"),
+                Err(status) => self.report(&status, "using the last known addresses"),
             }
             tokio::time::sleep(HEARTBEAT_INTERVAL_MAX / 10).await;
         }
@@ -168,13 +170,13 @@ impl Membership {
                 tracing::error!(
                     membership = self.url,
                     why = status_text(status),
-                    "membership rejects the heartbeats of this replica"
+                    "the membership service is rejecting this replica's heartbeats"
                 );
             }
             return;
         }
         if status.code() != Code::FailedPrecondition {
-            self.report(status, "the chat goes on without it");
+            self.report(status, "Chatterbox keeps running without it");
             return;
         }
         let why = status_text(status);
@@ -182,8 +184,9 @@ impl Membership {
             tracing::error!(
                 membership = self.url,
                 why,
-                "this replica's disk belongs to another cluster or node than membership knows: \
-                 it serves no clients; mount the right directory, or correct the setting membership"
+                "this replica's disk belongs to another cluster or node than the membership \
+                 service expects, so it is not serving clients; mount the right directory, or \
+                 correct the `membership` setting"
             );
         }
         shared.set_wrong_cluster(Some(why));
@@ -212,8 +215,8 @@ fn describe_failure(status: &Status) -> &'static str {
         | Code::DeadlineExceeded
         | Code::Cancelled
         | Code::Unknown
-        | Code::Internal => "does not answer",
-        _ => "refuses this replica",
+        | Code::Internal => "is not responding",
+        _ => "rejected this replica",
     }
 }
 
@@ -262,8 +265,8 @@ mod tests {
     #[test]
     fn tells_a_timeout_from_a_refusal() {
         let timeout = Status::from_error(Box::new(tonic::TimeoutExpired(())));
-        assert_eq!(describe_failure(&timeout), "does not answer");
+        assert_eq!(describe_failure(&timeout), "is not responding");
         let refusal = Status::permission_denied("another role");
-        assert_eq!(describe_failure(&refusal), "refuses this replica");
+        assert_eq!(describe_failure(&refusal), "rejected this replica");
     }
 }

@@ -160,7 +160,7 @@ fn register_counters(registry: &mut Registry) {
     );
     registry.register_with_unit(
         "sync",
-        "Duration of a transaction of the log, with its sync",
+        "Duration of a log transaction, including fsync",
         Unit::Seconds,
         metrics.syncs.clone(),
     );
@@ -181,19 +181,19 @@ fn register_counters(registry: &mut Registry) {
     );
     registry.register_with_unit(
         "clock_difference",
-        "How far the clock of this machine is ahead of the other replicas', while it leads",
+        "How far this machine's clock is ahead of the other replicas' clocks; measured on the leader",
         Unit::Seconds,
         metrics.clock_difference.clone(),
     );
     registry.register_with_unit(
         "snapshot_missing",
-        "Missing part of the snapshot that is being fetched; 0 if there is none",
+        "Remaining size of the snapshot being fetched; 0 if there is none",
         Unit::Bytes,
         metrics.snapshot_missing.clone(),
     );
     registry.register_with_unit(
         "snapshot_fetched",
-        "Pieces of snapshots that arrived here",
+        "Snapshot data received by this replica",
         Unit::Bytes,
         metrics.snapshot_bytes.clone(),
     );

@@ -58,7 +58,7 @@ impl Access {
             return Ok(());
         }
         let address = peer.and_then(|peer| peer.address).map(|at| at.to_string());
-        tracing::warn!(caller = %identity, address, path, "a call was refused: not of its role");
+        tracing::warn!(caller = %identity, address, path, "rejected a call that the client's role does not allow");
         Err(Status::permission_denied(format!(
             "{identity} may not call {path}"
         )))

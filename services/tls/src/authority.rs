@@ -45,26 +45,26 @@ pub enum Error {
     },
     /// The authority's files are damaged.
     #[error(
-        "the authority in {path} cannot be used: {source}: restore {CA_FILE} and {CA_KEY_FILE} from a \
-         copy, or delete both to create a new authority"
+        "the CA in {path} cannot be used: {source}: restore {CA_FILE} and {CA_KEY_FILE} from a \
+         copy, or delete both to create a new CA"
     )]
     Authority { path: PathBuf, source: rcgen::Error },
     /// The key belongs to none of the certificates.
     #[error(
-        "{CA_KEY_FILE} in {path} matches no certificate in {CA_FILE}: copy the matching key there, or \
-         delete both to create a new authority"
+        "{CA_KEY_FILE} in {path} matches no certificate in {CA_FILE}: copy the matching key there, \
+         or delete both to create a new CA"
     )]
     KeyMismatch { path: PathBuf },
     /// Peers would refuse everything that it issues.
     #[error(
-        "the certificate of {CA_KEY_FILE} in {path} is not that of an authority (CA:TRUE is missing): \
-         copy the certificate and key of an authority there"
+        "the certificate for {CA_KEY_FILE} in {path} is not a CA certificate (CA:TRUE is missing): \
+         copy a CA certificate and its key there"
     )]
     NotAnAuthority { path: PathBuf },
     /// The certificate exists without its key.
     #[error(
-        "{path} has {CA_FILE} but no {CA_KEY_FILE}: restore the key, or delete the directory to create \
-         a new authority"
+        "{path} has {CA_FILE} but no {CA_KEY_FILE}: restore the key, or delete the directory to \
+         create a new CA"
     )]
     MissingKey { path: PathBuf },
     #[error("create a certificate: {0}")]
@@ -260,8 +260,8 @@ impl Authority {
             tracing::warn!(
                 directory = %into.display(),
                 authority = %self.directory.display(),
-                "replacing a certificate of another authority; to keep using that one, put its \
-                 certificate and key into the directory of the authority"
+                "replacing a certificate issued by another CA; to keep using that CA, put its \
+                 certificate and key in the CA directory"
             );
         }
         let found = files.and_then(|files| Material::new(&files, into));
@@ -558,7 +558,7 @@ mod tests {
         let error = Authority::open_or_create(&ca, "test").err().unwrap();
         let message = error.to_string();
         assert!(
-            message.contains("delete both to create a new authority"),
+            message.contains("delete both to create a new CA"),
             "{message}"
         );
     }

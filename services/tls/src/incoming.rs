@@ -236,7 +236,7 @@ impl RefusalLog {
         }
         *last = Some(Instant::now());
         let others = std::mem::take(suppressed);
-        tracing::warn!(%address, why, others, "a connection was refused");
+        tracing::warn!(%address, why, others, "rejected a connection");
     }
 }
 

@@ -66,9 +66,7 @@ pub enum Error {
         expected: String,
     },
     /// Peers would reject the certificate, for example because it has expired.
-    #[error(
-        "{CERTIFICATE_FILE} in {directory} is not trusted by the authorities in {CA_FILE}: {why}"
-    )]
+    #[error("{CERTIFICATE_FILE} in {directory} is not trusted by any CA in {CA_FILE}: {why}")]
     Untrusted { directory: PathBuf, why: String },
 }
 
@@ -173,7 +171,7 @@ impl Material {
             }
             roots.add(authority).map_err(|error| Error::Content {
                 path: ca.clone(),
-                expected: "certificate of an authority",
+                expected: "CA certificate",
                 why: error.to_string(),
             })?;
         }

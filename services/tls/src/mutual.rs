@@ -50,8 +50,8 @@ impl Mutual {
     pub fn start(directory: &Path, role: Role) -> Result<Self, Error> {
         if directory.as_os_str().is_empty() {
             tracing::warn!(
-                "NO TLS: this {role} sends plain text to the other services and accepts every \
-                 caller; configure the setting tls, or restrict access to the network"
+                "NO TLS: this {role} talks to the other services unencrypted and accepts every \
+                 caller; configure the `tls` setting, or restrict access to the network"
             );
             return Ok(Self::plain());
         }
@@ -62,7 +62,7 @@ impl Mutual {
                 identity = %current.identity,
                 serial = current.serial,
                 days = days_left(current.expires),
-                "mutual TLS between the services"
+                "using mutual TLS between the services"
             );
         }
         Ok(mutual)

@@ -132,7 +132,7 @@ impl Executor {
                 let same = identity.disk_id == disk;
                 self.on_identity(Some(&disk), address, identity);
                 if blank && same {
-                    let reason = format!("{address} refuses the genesis: {reason}");
+                    let reason = format!("{address} rejected the genesis: {reason}");
                     self.service.on(Event::Refused { disk, reason });
                 }
             }

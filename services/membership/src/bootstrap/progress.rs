@@ -39,9 +39,10 @@ impl Bootstrap {
 /// Describes two geneses and the remedy.
 pub(super) fn conflict(known: &Genesis, other: &Genesis, disk: &str) -> String {
     format!(
-        "two first configurations exist: cluster {} and, on disk {disk}, cluster {}. \
+        "found two initial configurations: cluster {} and, on disk {disk}, cluster {}. \
          Bootstrapping has stopped, and nothing was changed. Decide which replicas belong to this \
-         cluster, start the others on new data directories and keep the old ones, then restart membership",
+         cluster. Start the other replicas on new data directories (keep the old directories), \
+         then restart the membership service",
         known.cluster_id, other.cluster_id
     )
 }

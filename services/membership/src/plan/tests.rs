@@ -420,14 +420,14 @@ fn names_the_chunks_that_a_standby_lacks() {
             lacking(112, 0),
             POLICY,
             None,
-            "fetch 112 chunks",
+            "fetch 112 file chunks",
         ),
         (
             "failing",
             lacking(112, 90),
             POLICY,
             None,
-            "cannot get 90 chunks",
+            "cannot get 90 file chunks",
         ),
         (
             "counting",

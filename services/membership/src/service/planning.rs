@@ -101,7 +101,11 @@ impl State {
             now,
         );
         for (node, address) in departed {
-            tracing::info!(node, address, "forgot a silent node that does not vote");
+            tracing::info!(
+                node,
+                address,
+                "dropped an unresponsive non-voting node from the registry"
+            );
             if self.planning.is_draining(&address) {
                 self.planning.drained_nodes.insert(node, address);
             }
@@ -270,7 +274,7 @@ impl Service {
                     error,
                     leader,
                     reason,
-                    "change of voters failed, retrying: {description}"
+                    "voter change failed, will retry: {description}"
                 );
                 planning.last_error = format!("{description}: {error}");
             }
@@ -282,7 +286,7 @@ impl Service {
         if !addresses.is_empty() {
             tracing::info!(
                 ?addresses,
-                "drained addresses: nodes there are replaced by standbys"
+                "nodes at these drained addresses will be replaced by standbys"
             );
         }
         self.lock().planning.draining = addresses;

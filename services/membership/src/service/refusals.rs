@@ -63,7 +63,7 @@ impl Refusals {
                 let separator = if text.is_empty() { "" } else { "; " };
                 let reason = &refusal.reason;
                 text.push_str(&format!(
-                    "{separator}the replica at {address} is refused: {reason}"
+                    "{separator}the replica at {address} was rejected: {reason}"
                 ));
             }
         }
@@ -89,7 +89,7 @@ mod tests {
         };
         assert_eq!(
             text(&refusals, 131),
-            "1 replica; the replica at h:1 is refused: another"
+            "1 replica; the replica at h:1 was rejected: another"
         );
         assert_eq!(text(&refusals, 141), "1 replica");
         refusals.accept("h:1");

@@ -280,7 +280,7 @@ async fn forms_at_most_one_cluster_with_two_processes() {
             .map(|process| process.service.servers().waiting_for);
         let has_conflict = waiting_for
             .iter()
-            .any(|waiting_for| waiting_for.contains("two first configurations"));
+            .any(|waiting_for| waiting_for.contains("two initial configurations"));
         assert!(is_formed(&nodes) || has_conflict, "{waiting_for:?}");
         stop(&nodes);
     }

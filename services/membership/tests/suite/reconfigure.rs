@@ -257,10 +257,10 @@ async fn reports_why_a_replica_is_refused() {
     let reason = service.servers().waiting_for;
     for words in [
         "3 more of 3 replicas",
-        "x:2 is refused",
+        "x:2 was rejected",
         "belongs to cluster test (id)",
         "serves tset:",
-        "correct the setting cluster",
+        "correct the membership service's `cluster` setting",
         "Keep its data",
     ] {
         assert!(reason.contains(words), "{words}: {reason}");

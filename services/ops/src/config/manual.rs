@@ -34,7 +34,7 @@ pub fn check_manual<T: Settings>() -> io::Result<()> {
     }
     if committed != wanted {
         return Err(io::Error::other(format!(
-            "{MANUAL} is stale: `{update}` writes it"
+            "{MANUAL} is stale: run `{update}` to regenerate it"
         )));
     }
     Ok(())

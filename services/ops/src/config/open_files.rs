@@ -28,9 +28,9 @@ pub(super) fn shortage(connections: u64) -> Option<String> {
     let needed = connections.saturating_add(RESERVE);
     (limit < needed).then(|| {
         format!(
-            "this process may open {limit} files, but the setting connections={connections} needs \
-             {needed}: raise the limit (`ulimit -n {needed}`, or LimitNOFILE={needed} in a systemd \
-             unit), or lower the setting"
+            "the open file limit is {limit}, but connections={connections} needs {needed}: raise \
+             the limit (`ulimit -n {needed}`, or LimitNOFILE={needed} in a systemd unit), or lower \
+             `connections`"
         )
     })
 }

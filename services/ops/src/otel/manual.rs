@@ -11,18 +11,19 @@ const SUPPORTED: [(&str, &str, &str); 25] = [
     (
         "OTEL_EXPORTER_OTLP_ENDPOINT",
         "empty",
-        "The receiver, `http://HOST:4317`, or `https` for TLS; traces are off when it is empty. Over \
-         HTTP, `/v1/traces` is added, but not to `OTEL_EXPORTER_OTLP_TRACES_ENDPOINT`.",
+        "Collector URL, such as `http://HOST:4317`; use `https` for TLS. Tracing is off when \
+         empty. With `http/protobuf`, `/v1/traces` is appended. To give the full URL, set \
+         `OTEL_EXPORTER_OTLP_TRACES_ENDPOINT` instead.",
     ),
     (
         "OTEL_EXPORTER_OTLP_PROTOCOL",
-        "by port",
-        "`grpc` or `http/protobuf`, which is the default for port 4318.",
+        "depends on the port",
+        "`grpc` or `http/protobuf`. The default is `http/protobuf` for port 4318 and `grpc` otherwise.",
     ),
     (
         "OTEL_EXPORTER_OTLP_HEADERS",
         "empty",
-        "Headers of each request, such as `authorization=Bearer%20TOKEN,tenant=chat`.",
+        "Headers to send with each request, such as `authorization=Bearer%20TOKEN,tenant=chat`.",
     ),
     (
         "OTEL_EXPORTER_OTLP_COMPRESSION",
@@ -32,92 +33,100 @@ const SUPPORTED: [(&str, &str, &str); 25] = [
     (
         "OTEL_EXPORTER_OTLP_TIMEOUT",
         "`10000`",
-        "Milliseconds for a batch, with all attempts to send it. 0: no limit.",
+        "Timeout for exporting a batch, including retries, in milliseconds. 0 means no limit.",
     ),
     (
         "OTEL_EXPORTER_OTLP_INSECURE",
         "`false`",
-        "`true`: an endpoint without `http://` or `https://` is one without TLS.",
+        "`true` turns TLS off for an endpoint that has no `http://` or `https://` prefix.",
     ),
     (
         "OTEL_EXPORTER_OTLP_CERTIFICATE",
-        "the system's",
-        "PEM file of the authorities that may sign the receiver's certificate.",
+        "system CAs",
+        "PEM file with the CA certificates used to verify the collector.",
     ),
     (
         "OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE",
         "empty",
-        "PEM file of the certificate for mutual TLS.",
+        "PEM file with the client certificate for mutual TLS.",
     ),
     (
         "OTEL_EXPORTER_OTLP_CLIENT_KEY",
         "empty",
-        "PEM file of its key.",
+        "PEM file with the client certificate's private key.",
     ),
     (
         "OTEL_TRACES_SAMPLER",
         "`parentbased_always_on`",
-        "`always_on`, `always_off`, `traceidratio`, or one of them after `parentbased_`.",
+        "`always_on`, `always_off` or `traceidratio`, optionally prefixed with `parentbased_`.",
     ),
     (
         "OTEL_TRACES_SAMPLER_ARG",
         "`1`",
-        "The part of all messages that a `traceidratio` sampler selects, from 0 to 1.",
+        "Fraction of messages that a `traceidratio` sampler traces, from 0 to 1.",
     ),
     (
         "OTEL_SERVICE_NAME",
-        "the service",
-        "Name of the sender. Takes precedence over `service.name` in the next variable.",
+        "the service's name",
+        "Service name shown in traces. Overrides `service.name` in `OTEL_RESOURCE_ATTRIBUTES`.",
     ),
     (
         "OTEL_RESOURCE_ATTRIBUTES",
         "empty",
-        "Attributes of the sender, such as `deployment.environment.name=prod,team=a%2Cb`.",
+        "Resource attributes, such as `deployment.environment.name=prod,team=a%2Cb`.",
     ),
     ("OTEL_SDK_DISABLED", "`false`", "`true` turns traces off."),
     ("OTEL_TRACES_EXPORTER", "`otlp`", "`none` turns traces off."),
     (
         "OTEL_BSP_SCHEDULE_DELAY",
         "`5000`",
-        "Milliseconds between two batches.",
+        "Delay between batches, in milliseconds.",
     ),
     (
         "OTEL_BSP_EXPORT_TIMEOUT",
         "empty",
-        "As `OTEL_EXPORTER_OTLP_TIMEOUT`; the shorter one counts.",
+        "Same as `OTEL_EXPORTER_OTLP_TIMEOUT`. The shorter of the two timeouts applies.",
     ),
     (
         "OTEL_BSP_MAX_QUEUE_SIZE",
         "`2048`",
-        "Spans that wait for a batch; further ones are dropped.",
+        "Maximum number of spans queued for export. Additional spans are dropped.",
     ),
     (
         "OTEL_BSP_MAX_EXPORT_BATCH_SIZE",
         "`512`",
-        "Spans in a batch.",
+        "Maximum number of spans per batch.",
     ),
     (
         "OTEL_ATTRIBUTE_COUNT_LIMIT",
         "`128`",
-        "Attributes of a span, an event or a link.",
+        "Maximum number of attributes per span, event or link.",
     ),
     (
         "OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT",
         "`128`",
-        "Attributes of a span.",
+        "Maximum number of attributes per span.",
     ),
     (
         "OTEL_EVENT_ATTRIBUTE_COUNT_LIMIT",
         "`128`",
-        "Attributes of an event.",
+        "Maximum number of attributes per event.",
     ),
     (
         "OTEL_LINK_ATTRIBUTE_COUNT_LIMIT",
         "`128`",
-        "Attributes of a link.",
+        "Maximum number of attributes per link.",
     ),
-    ("OTEL_SPAN_EVENT_COUNT_LIMIT", "`128`", "Events of a span."),
-    ("OTEL_SPAN_LINK_COUNT_LIMIT", "`128`", "Links of a span."),
+    (
+        "OTEL_SPAN_EVENT_COUNT_LIMIT",
+        "`128`",
+        "Maximum number of events per span.",
+    ),
+    (
+        "OTEL_SPAN_LINK_COUNT_LIMIT",
+        "`128`",
+        "Maximum number of links per span.",
+    ),
 ];
 
 /// The name of a variable for all signals instead of that for traces.

@@ -103,5 +103,5 @@ fn file(variables: &Variables<'_>, setting: &str) -> Result<Option<Vec<u8>>, Str
     };
     std::fs::read(&path)
         .map(Some)
-        .map_err(|source| format!("{name} names {path}, which cannot be read: {source}"))
+        .map_err(|source| format!("{name} points to {path}, which cannot be read: {source}"))
 }

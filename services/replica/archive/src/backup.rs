@@ -41,11 +41,11 @@ impl Backup {
         for name in [STATE, MANIFEST, SUMS] {
             match File::open(directory.join(name)).and_then(|file| file.metadata()) {
                 Ok(metadata) if metadata.is_file() => {}
-                Ok(_) => return Err(bad(format!("{name} in it is not a file"))),
+                Ok(_) => return Err(bad(format!("{name} is not a file"))),
                 Err(error) if error.kind() == ErrorKind::PermissionDenied => {
                     return Err(bad(format!(
-                        "this user may not read {name}: only the owner of a backup can, so change \
-                         the owner of the copy, or run this as its owner"
+                        "this user may not read {name}: a backup is readable only by its owner, so \
+                         run this command as the owner or change the backup's ownership"
                     )));
                 }
                 Err(_) => return Err(bad(format!("it has no {name}"))),
@@ -59,7 +59,7 @@ impl Backup {
                 let (sum, file) = line.split_once("  ")?;
                 (file == name).then(|| sum.to_owned())
             });
-            line.ok_or_else(|| bad(format!("{SUMS} does not name {name}")))
+            line.ok_or_else(|| bad(format!("{SUMS} does not list {name}")))
         };
         if stated(MANIFEST)? != hex(&durable::sha256(&described)) {
             return Err(bad(format!("{MANIFEST} does not match its checksum")));
@@ -68,7 +68,7 @@ impl Backup {
             Manifest::from_json(&described).map_err(|why| bad(format!("{MANIFEST}: {why}")))?;
         if stated(STATE)? != hex(&manifest.snapshot.sha256) {
             return Err(bad(format!(
-                "{SUMS} and {MANIFEST} name different checksums of {STATE}"
+                "{SUMS} and {MANIFEST} list different checksums for {STATE}"
             )));
         }
         Ok(Self {

@@ -88,11 +88,15 @@ impl Plan {
         let count = self.voters.len();
         let invalid = |why: String| Err(Error::InvalidPlan(why));
         if !(1..=VOTERS_MAX).contains(&count) {
-            return invalid(format!("{count} voters; 1 to {VOTERS_MAX} are possible"));
+            return invalid(format!(
+                "{count} voters were given, but a cluster needs 1 to {VOTERS_MAX}"
+            ));
         }
         let name = self.cluster_name.len();
         if !(1..=wal::limits::CLUSTER_NAME_BYTES_MAX).contains(&name) {
-            return invalid(format!("a cluster name of {name} bytes"));
+            return invalid(format!(
+                "the cluster name has an invalid length ({name} bytes)"
+            ));
         }
         let (mut directories, mut addresses) = (BTreeSet::new(), BTreeSet::new());
         for PlannedVoter { directory, address } in &self.voters {
@@ -106,8 +110,8 @@ impl Plan {
             if !durable::is_empty(directory)? {
                 return Err(Error::Exists {
                     path: directory.clone(),
-                    remedy: "a new cluster needs empty directories: name other ones, or move \
-                             these aside",
+                    remedy: "a new cluster needs empty directories: choose different directories, or \
+                         move these aside",
                 });
             }
         }

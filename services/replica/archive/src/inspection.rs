@@ -18,11 +18,11 @@ use crate::limits::INSPECTION_ROWS;
 /// Why a directory cannot be inspected.
 #[derive(Debug, thiserror::Error)]
 pub enum NotInspected {
-    #[error("it has no log.db: name the data directory of a replica")]
+    #[error("it has no log.db: specify a replica's data directory")]
     NoLog,
     #[error("its replica is running: stop it, or leave out --stopped")]
     Running,
-    #[error("its state.db has an older format: start the replica once, which migrates it")]
+    #[error("its state.db has an older format: start the replica once to migrate it")]
     OlderFormat,
     /// The files may be sound, but this program cannot open them here.
     #[error("{0}")]

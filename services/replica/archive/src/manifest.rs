@@ -106,8 +106,8 @@ impl Manifest {
         if format != Some(u64::from(MANIFEST_FORMAT)) {
             let found = format.map_or_else(|| "none".to_owned(), |format| format.to_string());
             return Err(format!(
-                "its format is {found}, this program knows {MANIFEST_FORMAT}: use the program \
-                 that wrote it"
+                "its format is {found}, but this version supports {MANIFEST_FORMAT}: use the \
+                 version that wrote it"
             ));
         }
         let stored: Stored = serde_json::from_value(json).map_err(|error| error.to_string())?;

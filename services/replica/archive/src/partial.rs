@@ -54,7 +54,8 @@ impl PartialBackup {
             (target.to_path_buf(), "choose another name"),
             (
                 partial,
-                "another backup is running, or was interrupted: then delete it",
+                "another backup is running or was interrupted; if it was interrupted, delete this \
+                 directory",
             ),
         ] {
             if path.symlink_metadata().is_ok() {

@@ -24,7 +24,7 @@ const PANICS_FILE: &str = "state.db.panics";
 pub fn find_panics(child: &mut Command, directory: &Path, scratch: &Path) -> Result<(), Error> {
     let refuse = |why: String| Error::NotRescuable {
         directory: directory.to_path_buf(),
-        why: format!("{why}; take another survivor, or restore a backup"),
+        why: format!("{why}; use another surviving replica, or restore a backup"),
     };
     let recorded = || fs::read(scratch.join(PANICS_FILE)).ok();
     for _ in 0..=PANICS_KEPT_MAX {

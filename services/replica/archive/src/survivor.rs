@@ -26,7 +26,7 @@ use wal::{AppliedState, Wal};
 use crate::durable::{self, io};
 use crate::{Error, Source};
 
-const ALTERNATIVE: &str = "take another survivor, or restore a backup";
+const ALTERNATIVE: &str = "use another surviving replica, or restore a backup";
 
 /// A voter of the lost cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
@@ -171,7 +171,7 @@ impl Survivor {
         skipped.extend(apply_skipping(&mut machine, &self.undecided)?);
         machine.checkpoint_durable()?;
         let exported = snapshot::make(&advanced, scratch)?;
-        tracing::info!(slot = %exported.manifest().applied.slot, "state of the survivor exported");
+        tracing::info!(slot = %exported.manifest().applied.slot, "exported the surviving replica's state");
         let source = Source {
             state: exported.path().to_path_buf(),
             files: self.report.directory.clone(),

@@ -23,8 +23,8 @@ use crate::refusal::CommandRefusal;
 #[non_exhaustive]
 pub enum Error {
     #[error(
-        "SQLite {found} is built into this program, but state.db needs 3.51.3 or later (earlier \
-         ones may corrupt a WAL): rebuild with rusqlite's `bundled` feature"
+        "this binary includes SQLite {found}, but state.db needs 3.51.3 or later (earlier versions \
+         may corrupt a WAL): rebuild with rusqlite's `bundled` feature"
     )]
     SqliteTooOld { found: &'static str },
     /// The file belongs to another program.
@@ -35,8 +35,8 @@ pub enum Error {
     NotOurs { path: PathBuf, found: String },
     /// The file was written by a later program.
     #[error(
-        "{path} has format {found}, this program knows formats up to {known}: start the version \
-         that wrote it, or a later one"
+        "{path} has format {found}, but this version supports formats up to {known}: start the \
+         version that wrote it, or a later one"
     )]
     NewerFormat {
         path: PathBuf,
@@ -46,9 +46,9 @@ pub enum Error {
     },
     /// The file is older than the first release. There is no migration, because it can be rebuilt.
     #[error(
-        "{path} has format {found}, this program needs format {needed} or a later one: move state.db, \
-         state.db-wal and state.db-shm aside (not log.db) and start the replica again: it \
-         rebuilds its state from its log or from another replica"
+        "{path} has format {found}, but this version needs format {needed} or later: move \
+         state.db, state.db-wal and state.db-shm aside (not log.db) and restart the replica; it \
+         will rebuild its state from its log or from another replica"
     )]
     OlderFormat {
         path: PathBuf,
@@ -59,8 +59,8 @@ pub enum Error {
     /// A build between two releases has written the file. It is not replaced unasked, because the
     /// other replicas have the same format, and the log may not suffice to rebuild it.
     #[error(
-        "{path} has format {found}, which no release has written and this program does not migrate: \
-         go on with the build that wrote it, or restore a backup that a release has made"
+        "{path} has the unreleased format {found}, which this version cannot migrate: keep using \
+         the build that wrote it, or restore a backup made by a released version"
     )]
     UnreleasedFormat { path: PathBuf, found: i32 },
     /// SQLite finds the file malformed, or two rows contradict each other.
@@ -76,7 +76,7 @@ pub enum Error {
     /// Another process wrote to the file while this one had it open.
     #[error(
         "{path} is at slot {found}, but this process left it at slot {expected}: another process \
-         writes to it; stop that one, two replicas must never share a directory"
+         is writing to it; stop that process, because two replicas must never share a directory"
     )]
     ForeignWriter {
         path: PathBuf,
@@ -123,8 +123,8 @@ pub enum Error {
         source: prost::DecodeError,
     },
     #[error(
-        "the entry at slot {slot} has version {found}, this program knows versions 1 to {known} \
-         except for 8 to 10: start a version that supports it; entries cannot be skipped"
+        "the entry at slot {slot} has version {found}, but this binary supports only versions 1 to \
+         {known} (except 8 to 10): start a version that supports it; entries cannot be skipped"
     )]
     UnknownVersion { slot: Slot, found: u32, known: u32 },
     #[error(

@@ -54,7 +54,7 @@ command_refusals! {
     PersonNameLength = 7, BadRequest,
         "name: must have 1 to {} characters", limits::PERSON_NAME_CHARS_MAX;
     PersonNameCharacters = 8, BadRequest,
-        "name: must not contain control characters or invisible ones";
+        "name: must not contain control characters or invisible characters";
     PersonNameTaken = 9, NameTaken, "this name is already taken";
     RoomNameLength = 10, BadRequest,
         "name: must have 1 to {} characters", limits::ROOM_NAME_CHARS_MAX;
@@ -74,11 +74,11 @@ command_refusals! {
     ProducerSessionClosed = 20, SenderSessionClosed,
         "the producer session is closed: open a new one";
     ClusterRoom = 21, Forbidden,
-        "the cluster room is read-only, and every account stays a member of it";
+        "the cluster room is read-only, and nobody can leave it";
     ClusterEventInvalid = 22, BadRequest, "invalid cluster event";
     PasswordChanged = 23, PasswordChanged, "the password was changed in the meantime: try again";
     PasswordInvalid = 24, BadRequest,
-        "password: must be a PHC string of argon2id with at most {} bytes",
+        "password: must be an argon2id PHC string of at most {} bytes",
         limits::PASSWORD_BYTES_MAX;
     DeviceInvalid = 25, BadRequest,
         "device: must have at most {} bytes and no control characters",
@@ -95,9 +95,9 @@ command_refusals! {
     InvitationUses = 35, BadRequest, "uses: must be 1 to {}", limits::INVITATION_USES_MAX;
     RoomArchived = 36, RoomArchived, "the room is archived and read-only";
     DirectRoom = 37, Forbidden,
-        "a direct room cannot be managed: its members, and messages of others, cannot be changed";
+        "a direct message cannot be managed: you cannot change its members or other people's messages";
     DirectMemberCount = 38, BadRequest,
-        "people: a direct room has 2 to {} members, including you", limits::DIRECT_MEMBERS_MAX;
+        "people: a direct message must have 2 to {} members, including you", limits::DIRECT_MEMBERS_MAX;
     TopicInvalid = 39, BadRequest,
         "topic: must have at most {} characters and no control characters",
         limits::TOPIC_CHARS_MAX;
@@ -122,32 +122,34 @@ command_refusals! {
     TeamInvalid = 46, BadRequest,
         "team: must have at most {} visible characters", limits::TEAM_NAME_CHARS_MAX;
     NoSuchFile = 47, NotFound,
-        "files: the file does not exist, or another message has it: upload it again";
+        "files: the file does not exist or is attached to another message: upload it again";
     FileIncomplete = 48, BadRequest, "files: the upload is not complete";
     TooManyFiles = 49, BadRequest,
         "files: a message can have at most {}", limits::FILES_PER_MESSAGE_MAX;
     FileNameInvalid = 50, BadRequest,
         "name: must have 1 to {} bytes, and no / or control characters", limits::FILE_NAME_BYTES_MAX;
     FileTooLarge = 51, TooLarge, "size: the file is too large";
-    FileOffset = 52, FileOffset, "offset: the file has another size";
+    FileOffset = 52, FileOffset, "offset: does not match the number of bytes uploaded so far";
     FileChunkInvalid = 53, BadRequest,
-        "chunks: each must have 1 to {} bytes, and all must fit the size of the file",
+        "chunks: each must have 1 to {} bytes, and together they must not exceed the file size",
         limits::FILE_CHUNK_BYTES_MAX;
     AccountQuota = 54, TooLarge,
-        "your files would exceed the space of an account: delete some messages with files first";
-    TotalQuota = 55, TooLarge, "all files would exceed the space for files: tell an administrator";
+        "this upload would exceed your storage quota: delete some messages with files first";
+    TotalQuota = 55, TooLarge,
+        "this upload would exceed the server's storage quota: contact an administrator";
     TooManyUploads = 56, TooLarge,
-        "at most {} uploads can wait for their message: send or delete some first",
+        "you can have at most {} unsent uploads: send or delete some first",
         limits::UPLOADS_MAX;
     NotificationPreferencesInvalid = 57, BadRequest,
-        "preferences: at most {} words of {} characters, minutes of a day, and a time zone",
+        "preferences: must have at most {} keywords of up to {} characters each, valid times of \
+         day and a valid time zone",
         limits::KEYWORDS_MAX, limits::KEYWORD_CHARS_MAX;
     PushInvalid = 58, BadRequest,
-        "push: needs an address of at most {} bytes, and the keys of the browser",
+        "push: needs an endpoint URL of at most {} bytes and the browser's keys",
         limits::PUSH_ENDPOINT_BYTES_MAX;
     NotificationsClaimed = 59, Forbidden, "another gateway sends these notifications";
     MailAddressInvalid = 66, BadRequest,
-        "email: must be an address of at most {} bytes", limits::MAIL_ADDRESS_BYTES_MAX;
+        "email: must be an email address of at most {} bytes", limits::MAIL_ADDRESS_BYTES_MAX;
     TooManyHooks = 67, BadRequest,
         "there are {} webhooks, which is the limit: delete some first", limits::HOOKS_MAX;
     TooManyReminders = 68, BadRequest,
@@ -163,34 +165,37 @@ command_refusals! {
     NoSuchScheduled = 89, NotFound, "there is no such scheduled message: it may have been sent";
     NoSuchReminder = 90, NotFound, "there is no such reminder: it may have been sent";
     TooManyTokens = 69, BadRequest,
-        "there are {} access tokens, with those of the bots that they created, which is the limit: end some first",
+        "there are {} access tokens (including those of bots created with them), which is the \
+         limit: revoke some first",
         limits::TOKENS_PER_PERSON_MAX;
     TokenScopeMissing = 70, BadRequest, "scope: is missing";
     OutgoingHookInvalid = 71, BadRequest,
-        "needs an address of at most {} bytes, and a secret of {} to {}",
+        "needs a URL of at most {} bytes and a secret of {} to {} bytes",
         limits::HOOK_URL_BYTES_MAX, limits::HOOK_SECRET_BYTES.start(), limits::HOOK_SECRET_BYTES.end();
     SlashCommandInvalid = 72, BadRequest,
-        "command: must have 1 to {} small letters, digits, - or _, and a description of at most {} characters",
+        "command: must have 1 to {} lowercase letters, digits, - or _, and a description of at \
+         most {} characters",
         limits::SLASH_COMMAND_BYTES_MAX, limits::HOOK_DESCRIPTION_CHARS_MAX;
-    SlashCommandTaken = 73, NameTaken, "command: there is one with this name already";
+    SlashCommandTaken = 73, NameTaken, "command: a slash command with this name already exists";
     TriggerWordsInvalid = 74, BadRequest,
-        "words: must be at most {} words of {} characters",
+        "words: must be at most {} words of up to {} characters each",
         limits::TRIGGER_WORDS_MAX, limits::TRIGGER_WORD_CHARS_MAX;
     DeliveryClaimed = 75, Forbidden, "another gateway sends these messages";
     // Its code is one that no client retries.
     Skipped = 77, BadRequest,
-        "a bug in the server keeps this request from being carried out; nothing was changed: \
-         tell an administrator";
+        "this request failed because of a bug in the server; nothing was changed: contact an \
+         administrator";
     ProgramAccount = 76, Forbidden,
-        "this account belongs to a program: it keeps its role, and has no password, further tokens or notifications";
+        "this account belongs to an integration: it cannot change roles or have a password, \
+         additional tokens or notifications";
     ParentTokenEnded = 78, Unauthenticated,
-        "the access token of this request has ended: sign in, or use another one";
+        "this access token has expired or was revoked: sign in, or use another token";
     PasswordOfBot = 79, Forbidden,
-        "the password of this bot cannot be changed: an administrator has to give the account another role first";
+        "this bot's password cannot be changed: an administrator must change the account's role first";
     LeaseHeld = 80, Forbidden, "another gateway holds the lease for jobs";
     LeaseInvalid = 81, BadRequest,
-        "lease: needs a holder of {} bytes, and at most {} ms, {} reports of progress, and {} results \
-         with a kind and an error of at most {} characters",
+        "lease: needs a holder id of {} bytes and allows at most {} ms, {} progress reports and {} \
+         results; each result needs a kind, and its error can have at most {} characters",
         limits::LEASE_HOLDER_BYTES, limits::LEASE_MS_MAX, limits::JOB_PROGRESS_MAX,
         limits::JOB_KINDS_MAX, limits::JOB_ERROR_CHARS_MAX;
     NoSuchGroup = 91, NotFound, "there is no such group";
@@ -205,7 +210,7 @@ command_refusals! {
         "default_rooms: must be at most {} public rooms that are not archived",
         limits::DEFAULT_ROOMS_MAX;
     CallUrlInvalid = 96, BadRequest,
-        "call_url: must be an https address of at most {} bytes, without spaces",
+        "call_url: must be an https URL of at most {} bytes, without spaces",
         limits::CALL_URL_BYTES_MAX;
     InvitationEndInvalid = 97, BadRequest,
         "until_ms: must be a time in the future, in milliseconds since 1970";
@@ -215,75 +220,97 @@ command_refusals! {
     InvitationUnknown = 101, SignUpClosed,
         "there is no such invitation: check that the link is complete";
     EmojiNameInvalid = 102, BadRequest,
-        "name: must have 1 to {} small letters, digits, _, - or +", limits::EMOJI_NAME_BYTES_MAX;
-    EmojiNameTaken = 103, NameTaken, "name: there is an emoji with this name already";
+        "name: must have 1 to {} lowercase letters, digits, _, - or +", limits::EMOJI_NAME_BYTES_MAX;
+    EmojiNameTaken = 103, NameTaken, "name: an emoji with this name already exists";
     TooManyEmoji = 104, BadRequest,
         "there are {} custom emoji, which is the limit: delete some first", limits::CUSTOM_EMOJI_MAX;
     NoSuchEmoji = 105, BadRequest, "emoji: there is no custom emoji with this name";
     LinkPreviewInvalid = 106, BadRequest,
-        "previews: at most {}, each with a link of at most {} bytes and short texts of one line",
+        "previews: at most {} are allowed, each with a URL of at most {} bytes and short, \
+         single-line text",
         limits::LINK_PREVIEWS_MAX, limits::LINK_BYTES_MAX;
-    ProofInvalid = 107, BadRequest, "the proof of the sign-in is incomplete or too large";
-    ProofUsed = 108, PasswordChanged, "this code or passkey was used already, or has expired: try a new one";
+    ProofInvalid = 107, BadRequest, "the sign-in credentials are incomplete or too large";
+    ProofUsed = 108, PasswordChanged,
+        "this code or passkey has already been used or has expired: try a new one";
     SecondFactorNeeded = 109, SecondFactorNeeded,
-        "this account has a second factor: sign in on the page, or add its code as `code`";
+        "this account uses two-factor authentication: sign in with the web app, or send the \
+         authenticator app's code as `code`";
     // For gateways of a release, so its code is one that they know.
     PasswordInsufficient = 110, Forbidden,
-        "a password does not sign this account in: use the page, with the second factor or provider";
+        "this account cannot sign in with a password alone: use the web app to sign in with \
+         two-factor authentication or single sign-on";
     CodesLocked = 111, Locked,
         "too many wrong codes: try again later, or use a recovery code or a passkey";
-    PasswordsOff = 112, PasswordsOff, "passwords are turned off: this account signs in through a provider";
-    DeviceSessionNeeded = 113, Forbidden, "this needs the session of a device, not an access token: sign in";
+    PasswordsOff = 112, PasswordsOff,
+        "password sign-in is turned off: this account must use single sign-on";
+    DeviceSessionNeeded = 113, Forbidden,
+        "this request requires a signed-in session, not an access token: sign in";
     ConfirmationNeeded = 114, ConfirmationNeeded,
-        "confirm that it is you, with POST /api/v1/me/confirm, and repeat the request with a new cid";
+        "confirm your identity with POST /api/v1/me/confirm, then repeat the request with a new cid";
     FactorInvalid = 115, BadRequest,
-        "the second factor is incomplete or known already, or its name has not 1 to {} characters",
+        "the second factor is incomplete or already registered, or its name is not 1 to {} \
+         characters long",
         limits::SIGN_IN_NAME_CHARS_MAX;
     TooManyPasskeys = 116, BadRequest,
         "there are {} passkeys, which is the limit: remove some first", limits::PASSKEYS_MAX;
-    NoSecondFactor = 117, BadRequest, "this account has no second factor";
-    SecondFactorRequired = 118, Forbidden, "the team requires a second factor: add another one first";
+    NoSecondFactor = 117, BadRequest, "two-factor authentication is not set up for this account";
+    SecondFactorRequired = 118, Forbidden,
+        "the team requires two-factor authentication: add another authenticator app or passkey first";
     LastWayIn = 119, Forbidden,
-        "this is the only way to sign in to the account: set a password, or link another provider first";
-    NoMailedLink = 120, Forbidden, "this account gets no link by mail at present";
-    PasswordLinkInvalid = 121, NotFound, "this link is used, expired or incomplete: ask for a new one";
-    AccountDeactivated = 122, NotAdmitted, "the account is deactivated: an administrator can activate it";
+        "this is the account's only sign-in method: set a password or link another identity \
+         provider first";
+    NoMailedLink = 120, Forbidden, "a password reset link cannot be emailed to this account right now";
+    PasswordLinkInvalid = 121, NotFound,
+        "this link has already been used, has expired or is incomplete: ask for a new one";
+    AccountDeactivated = 122, NotAdmitted,
+        "the account is deactivated: an administrator can reactivate it";
     PolicyInvalid = 123, BadRequest,
-        "policy: minutes must be 0 or {} to {}, and help one line of at most {} characters",
+        "policy: session and idle limits must be 0 or {} to {} minutes, and the help text must be \
+         one line of at most {} characters",
         limits::SIGN_IN_MINUTES.start(), limits::SIGN_IN_MINUTES.end(), limits::SIGN_IN_HELP_CHARS_MAX;
     ProviderInvalid = 124, BadRequest,
-        "provider: needs a name of 1 to {} characters, roles from admin to guest, a default role of member \
-         or guest, lists of at most {}, a sync interval of 0 or at least {}, and at most {} bytes in all; \
-         it keeps its kind",
+        "provider: the name must have 1 to {} characters; roles must range from admin to guest; \
+         the default role must be member or guest; lists can have at most {} entries; the sync \
+         interval must be 0 or at least {} minutes; the total size can be at most {} bytes; the \
+         kind cannot change",
         limits::SIGN_IN_NAME_CHARS_MAX, limits::PROVIDER_LIST_MAX, limits::SIGN_IN_MINUTES.start(),
         limits::PROVIDER_BYTES_MAX;
     TooManyProviders = 125, BadRequest,
-        "there are {} providers, which is the limit: delete some first", limits::PROVIDERS_MAX;
-    NoSuchProvider = 126, NotFound, "there is no such provider";
-    ProviderChanged = 127, NotAdmitted, "the provider was changed or unlinked in the meantime: try again";
+        "there are {} identity providers, which is the limit: delete some first", limits::PROVIDERS_MAX;
+    NoSuchProvider = 126, NotFound, "there is no such identity provider";
+    ProviderChanged = 127, NotAdmitted,
+        "the identity provider was changed or unlinked in the meantime: try again";
     ProviderNeeded = 128, BadRequest,
-        "passwords can be off only while a provider is enabled: enable one, or turn passwords on";
+        "password sign-in can be off only while an identity provider is enabled: enable a \
+         provider, or turn password sign-in on";
     IdentityTaken = 129, NameTaken,
-        "this person is linked to another account, or this account to another person: unlink that first";
+        "this identity is already linked to another account, or this account is linked to another \
+         identity: remove that link first";
     LinkNeeded = 130, LinkNeeded,
-        "an account has this address already: sign in to it in another way, and link the provider there";
+        "an account with this email address already exists: sign in to it with another method, \
+         then link the identity provider";
     NoAccountForPerson = 131, NotAdmitted,
-        "this provider creates no accounts: link it to an existing one, or ask an administrator";
-    SignUpWithoutPasswords = 132, SignUpClosed, "passwords are turned off: sign in through the team's provider";
-    MailedInvitationUses = 133, BadRequest, "uses: an invitation by mail is for one account";
-    ImportInvalid = 134, BadRequest, "this step of an import is malformed or exceeds a limit";
+        "this identity provider cannot create accounts: link it to an existing account, or ask an \
+         administrator";
+    SignUpWithoutPasswords = 132, SignUpClosed,
+        "password sign-in is turned off: use your team's single sign-on";
+    MailedInvitationUses = 133, BadRequest, "uses: an email invitation can be used only once";
+    ImportInvalid = 134, BadRequest, "this import step is malformed or exceeds a limit";
     RetentionInvalid = 135, BadRequest,
-        "days: must be at most {}, and only a room can have a hold", limits::RETENTION_DAYS_MAX;
-    AccountErased = 136, Forbidden, "the account is erased, which cannot be undone";
+        "days: must be at most {}, and a legal hold can be placed only on a room", limits::RETENTION_DAYS_MAX;
+    AccountErased = 136, Forbidden, "the account has been permanently erased";
     BlocksTooLarge = 137, BadRequest, "blocks: must have at most {} bytes", limits::BLOCKS_BYTES_MAX;
     NoSuchBot = 138, NotFound, "there is no such bot, or it is deactivated or has no access token";
     BotCommandsInvalid = 139, BadRequest,
-        "commands: must be at most {}, each with another name", limits::BOT_COMMANDS_MAX;
+        "commands: at most {} are allowed, and their names must be unique", limits::BOT_COMMANDS_MAX;
     BotEventKindUnknown = 140, BadRequest, "without_events: must be message, mention, reaction or member";
-    BotStepInvalid = 141, BadRequest, "this step of a bot is malformed or exceeds a limit";
-    BotTicketUnknown = 142, Unauthenticated, "the ticket is used, expired or incomplete: ask for a new one";
-    NoSuchStream = 143, NotFound, "the message has no stream, or that has ended: edit it instead";
-    StreamOffset = 144, FileOffset, "offset: the stream has another length: read it again";
+    BotStepInvalid = 141, BadRequest, "this bot action is malformed or exceeds a limit";
+    BotTicketUnknown = 142, Unauthenticated,
+        "the ticket has already been used, has expired or is incomplete: request a new one";
+    NoSuchStream = 143, NotFound,
+        "the message is not being streamed, or its stream has ended: edit the message instead";
+    StreamOffset = 144, FileOffset,
+        "offset: does not match the stream's current length: read the stream again";
     StreamTooLarge = 145, TooLarge,
         "text: a stream can have at most {} bytes: continue in a new message", limits::MESSAGE_BYTES_MAX;
     ProviderGovernsAccount = 146, Forbidden,
@@ -291,7 +318,8 @@ command_refusals! {
     ProviderSignInNeeded = 147, PasswordsOff,
         "your identity provider must confirm your account: sign in with single sign-on";
     HeldSyncChanged = 148, BadRequest,
-        "approve: no held sync affects this number of people: reload the sign-in settings";
+        "approve: this number of people does not match a sync awaiting approval: reload the \
+         sign-in settings";
     NoSuchMessage = 60, NotFound, "seq: there is no such message in this room";
     MessageDeleted = 61, NotFound, "the message was deleted";
     ForeignMessage = 62, Forbidden, "only its author can change the message";

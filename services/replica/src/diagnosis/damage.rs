@@ -39,7 +39,8 @@ pub(crate) async fn wait_for_own(member: &Member) -> Arc<str> {
         };
         member.snapshots.allow(shared).await;
         member.findings.note_bug(format!(
-            "a check fails ({found}), but a majority of the replicas has the same state, and keeps it"
+            "a check fails ({found}), but a majority of the replicas has the same state, so the \
+             state is kept"
         ));
         let fingerprint = crc32fast::hash(found.as_bytes());
         let event = ClusterEvent::Finding(SharedFinding { fingerprint });

@@ -40,7 +40,7 @@ enum Verdict {
 pub(crate) async fn wait_for_own(member: &Member) -> OwnFailure {
     loop {
         let failure = member.findings.next_failure().await;
-        tracing::error!(%failure, "an entry fails; asking the other voters whether it does for them");
+        tracing::error!(%failure, "cannot apply an entry; asking the other voters whether it fails for them too");
         match find_verdict(member, &failure).await {
             Verdict::Damage(witness) => return OwnFailure { failure, witness },
             Verdict::Bug => {

@@ -96,7 +96,7 @@ impl Findings {
     pub(super) fn note_bug(&self, text: String) {
         tracing::error!(
             what = text,
-            "bug: the replicas keep their state and go on; please report it"
+            "bug: the replicas keep their state and continue running; please report it"
         );
         let bugs = &mut self.lock().bugs;
         bugs.retain(|(_, known)| *known != text);

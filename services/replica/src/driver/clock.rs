@@ -66,8 +66,8 @@ impl ClusterClock {
             tracing::warn!(
                 seconds,
                 direction,
-                "the clock of this machine differs from the other replicas': set it right; \
-                 messages get their time"
+                "this machine's clock differs from the other replicas' clocks, so messages use the \
+                 other replicas' time; correct the clock"
             );
         }
         self.steady.follow(agreed, Instant::now())
@@ -105,7 +105,8 @@ impl Steady {
             let jumped = *self.jumped.get_or_insert_with(|| {
                 tracing::warn!(
                     seconds = (clock.0 - expected) / 1000,
-                    "the clock jumped ahead: set it right within a minute, or later messages get its time"
+                    "the clock jumped ahead: correct it within a minute, or new messages will use \
+                     the new time"
                 );
                 now
             });

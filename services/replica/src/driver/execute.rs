@@ -139,15 +139,15 @@ impl Driver {
                 hole: true,
             } => tracing::error!(
                 %from, %up_to,
-                "the rows that the acceptors reported have a gap, which in-order acceptance \
-                 excludes; please report this and keep all logs"
+                "the rows reported by the acceptors have a gap, which should be impossible; please \
+                 report this and keep all logs"
             ),
             Event::SuffixDropped {
                 from,
                 up_to,
                 hole: false,
             } => {
-                tracing::info!(%from, %up_to, "rows that cannot have been chosen are dropped");
+                tracing::info!(%from, %up_to, "dropping rows that cannot have been chosen");
             }
             Event::CatchingUp { from, up_to } => {
                 tracing::debug!(%from, %up_to, "fetching decided rows");
@@ -158,15 +158,17 @@ impl Driver {
             }
             Event::PeerDiverged { slot, peer } => tracing::error!(
                 %slot, %peer,
-                "the log of another replica has diverged from this one, and that replica is \
-                 ignored: keep all files of both and compare them with `chatterbox log`; a \
-                 restored into one of them can be the cause"
+                "ignoring a replica whose log has diverged from this one, possibly because a \
+                 backup was restored into one of them: keep all files of both replicas and compare \
+                 them with `chatterbox log`"
             ),
             Event::TransferringLeadership { to } => {
                 tracing::info!(%to, "transferring the leadership")
             }
             Event::Admitted => {
-                tracing::info!("a majority has seen no newer state of this disk: it may vote");
+                tracing::info!(
+                    "a majority confirmed that this disk was not rolled back: it may vote"
+                );
             }
             Event::Repaired => tracing::info!("all damaged rows have been repaired"),
         }

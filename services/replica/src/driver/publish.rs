@@ -121,7 +121,7 @@ impl Driver {
                 tracing::info!("connected to a majority of the voters")
             }
             Some(QuorumChange::Lost) => {
-                tracing::warn!("no majority of the voters is reachable: nothing can be committed");
+                tracing::warn!("cannot reach a majority of the voters: nothing can be committed");
             }
             None => {}
         }

@@ -297,8 +297,8 @@ impl Signals {
         if is_first {
             tracing::error!(
                 found,
-                "state.db seems damaged; it stays in use while it is compared with the other \
-                 voters', and until a better one has arrived"
+                "state.db seems damaged; comparing it with the other voters and keeping it in use \
+                 until a replacement arrives"
             );
         }
     }

@@ -41,11 +41,11 @@ pub(crate) async fn monitor_disk_space(directory: PathBuf, signals: Arc<Signals>
             if space.low && !was_low {
                 tracing::error!(
                     directory = %directory.display(), free_mib,
-                    "the disk is nearly full: no new commands are accepted, but reads go on; free \
-                     some space (not log.db*), or enlarge the volume"
+                    "the disk is nearly full: writes are rejected, but reads still work; free some \
+                     space (never delete log.db*), or enlarge the volume"
                 );
             } else if was_low && !space.low {
-                tracing::info!(free_mib, "there is space again");
+                tracing::info!(free_mib, "disk space is available again");
             }
             was_low = space.low;
             signals.note_space_low(space.low);

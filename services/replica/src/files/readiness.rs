@@ -142,7 +142,7 @@ fn readiness(status: &GetStatusResponse, slot: Slot, force: bool) -> Readiness {
     let failed = status.unavailable_chunks.saturating_sub(excused);
     if failed > 0 {
         return Readiness::Stuck(format!(
-            "lacks {failed} chunks of files that it could not fetch or store; its log says why"
+            "lacks {failed} file chunks that it could not fetch or store; see its log for the reason"
         ));
     }
     // An older program reports no slot, and no reasons: all its unavailable chunks count as failed.
@@ -150,13 +150,13 @@ fn readiness(status: &GetStatusResponse, slot: Slot, force: bool) -> Readiness {
     if status.files_checked_to.or(of_older_program) < Some(slot.0) {
         return Readiness::Fetching(match status.missing_chunks {
             0 | u64::MAX => "has not checked all its files yet; wait until it has".to_owned(),
-            count => format!("lacks {count} chunks of files; wait until it has fetched them"),
+            count => format!("lacks {count} file chunks; wait until it has fetched them"),
         });
     }
     if doubtful > 0 && !force {
         return Readiness::Stuck(format!(
-            "lacks {doubtful} chunks of files that only an unreachable voter may have; start that \
-             voter, or give them up with `chatterbox node replace --force`"
+            "lacks {doubtful} file chunks that may exist only on an unreachable voter; start that \
+             voter, or accept their loss with `chatterbox node replace --force`"
         ));
     }
     Readiness::Ready

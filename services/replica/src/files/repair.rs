@@ -118,7 +118,7 @@ impl<'a> Repair<'a> {
             self.retry_lost_at = Instant::now() + FILE_RETRY_DELAY;
             let chunks = self.backlog.counts().lost;
             if chunks > 0 {
-                tracing::warn!(chunks, "cannot fetch parts of files: no voter has them");
+                tracing::warn!(chunks, "cannot fetch file chunks: no voter has them");
             }
         }
     }
@@ -169,7 +169,7 @@ impl<'a> Repair<'a> {
             && self.log_throttle.should_log()
         {
             let chunks = self.backlog.counts().missing();
-            tracing::warn!(chunks, error, "cannot fetch parts of files, will retry");
+            tracing::warn!(chunks, error, "cannot fetch file chunks, will retry");
         }
     }
 
@@ -211,7 +211,7 @@ impl<'a> Repair<'a> {
             if self.backlog.counts().unavailable() == 0
                 && let Err(error) = self.storage().empty_disk(applied).await
             {
-                tracing::warn!(%error, "cannot delete files that are in the bucket now");
+                tracing::warn!(%error, "cannot delete local copies of files that were moved to the bucket");
             }
         }
         Ok(())

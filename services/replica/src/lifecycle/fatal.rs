@@ -8,7 +8,7 @@ const EXIT_FAILURE: i32 = 1;
 pub(crate) fn log_failed(error: &wal::Error) -> ! {
     tracing::error!(
         error = ops::errors::chain(error),
-        "log.db cannot be written to the disk; the replica stops at once"
+        "log.db cannot be written to the disk; stopping immediately"
     );
     match error {
         wal::Error::NoSpace { .. } => std::process::exit(EXIT_FAILURE),
@@ -22,7 +22,7 @@ pub(crate) fn log_failed(error: &wal::Error) -> ! {
 pub(crate) fn state_failed(error: &machine::Error) -> ! {
     tracing::error!(
         error = ops::errors::chain(error),
-        "the log cannot be applied to state.db; the replica stops at once"
+        "the log cannot be applied to state.db; stopping immediately"
     );
     std::process::exit(EXIT_FAILURE)
 }

@@ -18,14 +18,14 @@ pub(crate) struct Quarantine {
 }
 
 const NEW_NODE: &str = "keep this directory for analysis and start this replica on an empty one: \
-                        it joins as a new node; then `chatterbox node replace OLD NEW`";
+     it joins as a new node; then run `chatterbox node replace OLD NEW`";
 const OTHER_DIRECTORY: &str = "mount the directory that belongs to this replica, or an empty one";
 const NEWER_PROGRAM: &str = "start the version that wrote the files, or a later one";
-const COMPARE: &str = "keep all files of this replica and compare its log with the others' \
-                       (`chatterbox log`); to go on without it, start it on an empty directory: \
-                       it joins as a new node; then `chatterbox node replace OLD NEW`";
-const STOP_COPY: &str = "stop the process that runs on the copy, and start it on an empty \
-                         directory: it joins as a new node; this one may be started again";
+const COMPARE: &str = "keep all of this replica's files and compare its log with the other \
+     replicas' logs (`chatterbox log`); to recover, start it on an empty directory: it joins as a \
+     new node; then run `chatterbox node replace OLD NEW`";
+const STOP_COPY: &str = "stop the process that is using the copy and start it on an empty \
+     directory: it joins as a new node; then restart this replica";
 const STATE_ASIDE: &str = "move state.db, state.db-wal and state.db-shm aside (not log.db) and \
                            start this replica again: it will rebuild its state";
 const BUG: &str = "please report it, and keep the files";
@@ -56,27 +56,28 @@ impl Quarantine {
     pub(crate) fn halted(reason: HaltReason) -> Self {
         let (why, remedy) = match reason {
             HaltReason::Diverged { slot, peer } => {
-                let other = peer.map_or_else(String::new, |node| format!(" of {node}"));
+                let other =
+                    peer.map_or_else(|| " it received".to_owned(), |node| format!(" of {node}"));
                 let why = format!(
-                    "the log here and the one{other} differ at slot {}, or an entry does not \
-                     follow the one before; a backup that was restored into one of them can be \
-                     the cause",
+                    "this replica's log and the log{other} differ at slot {}, or an entry does not \
+                     follow the previous entry; a backup may have been restored into one of the \
+                     replicas",
                     slot.0
                 );
                 (why, COMPARE)
             }
             HaltReason::DuplicateIdentity { ballot } => {
                 let why = format!(
-                    "another process runs under the identity of this node (ballot {ballot} came \
-                     from elsewhere): a data directory was copied"
+                    "another process is using this node's identity (ballot {ballot} came from \
+                     elsewhere): a data directory was copied"
                 );
                 (why, STOP_COPY)
             }
             HaltReason::DiskRolledBack { own, seen, peer } => {
                 let why = format!(
-                    "this disk holds an older state ({own}) than the one that voted ({seen}, as \
-                     {peer} has seen): it was restored from a copy, or lost writes that it had \
-                     confirmed; its promises cannot be trusted"
+                    "this disk holds an older state ({own}) than it had when it voted ({seen}, as \
+                     seen by {peer}): it was restored from a copy or lost acknowledged writes, so \
+                     its promises cannot be trusted"
                 );
                 (why, NEW_NODE)
             }
@@ -92,7 +93,7 @@ impl Quarantine {
         tracing::error!(
             why = self.why,
             remedy = self.remedy,
-            "quarantined: this replica takes part in nothing; no file was changed"
+            "quarantined: this replica no longer takes part in the cluster; no file was changed"
         );
     }
 }

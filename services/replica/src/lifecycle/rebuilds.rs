@@ -48,7 +48,7 @@ pub(crate) fn delay(data: &Path, now_ms: u64) -> Duration {
 pub(crate) fn note(data: &Path, now_ms: u64) {
     let count = Rebuilds::read(data, now_ms).count.saturating_add(1);
     if let Err(error) = std::fs::write(data.join(FILE), format!("{count} {now_ms}\n")) {
-        tracing::warn!(%error, "cannot count this rebuild, so the next one will not wait");
+        tracing::warn!(%error, "cannot record this rebuild, so the next rebuild will not be delayed");
     }
 }
 

@@ -87,8 +87,8 @@ pub(crate) fn finish_interrupted(data: &Path) -> Result<(), Error> {
         sync(data)?;
         tracing::warn!(
             aside = %target.display(),
-            "this node was removed from the voters: its files were moved aside, and this disk \
-             starts again as a new node"
+            "this node was removed from the voters: its files were moved aside, and the replica is \
+             restarting as a new node"
         );
         Ok(())
     };

@@ -151,7 +151,7 @@ async fn open_when_space_available(
         let why = ops::errors::chain(&error);
         let is_known = matches!(shared.stage(), Stage::Restoring(text) if *text == *why);
         if !is_known {
-            tracing::error!(why, "this replica waits for free disk space");
+            tracing::error!(why, "this replica is waiting for free disk space");
             shared.set_stage(Stage::Restoring(why.into()));
         }
         let pause = tokio::time::sleep(DISK_SPACE_INTERVAL);
@@ -256,7 +256,10 @@ async fn recover(
                 RecoveryOutcome::Ready(recovered) => return Ok(Some(*recovered)),
                 RecoveryOutcome::NeedsSnapshot { wal, at_least, why } => (*wal, at_least, why),
             };
-        tracing::warn!(why, "this replica fetches its state from another replica");
+        tracing::warn!(
+            why,
+            "this replica is fetching its state from another replica"
+        );
         shared.set_stage(Stage::Restoring(why.into()));
         let cluster = cluster_of(&behind)?;
         let others = Directory::new(&cluster, &[], &behind.peers()?);
@@ -334,7 +337,7 @@ async fn run_member(
             let why = format!("{failure}, but {witness} has applied it: state.db is damaged");
             tracing::error!(
                 why,
-                "this replica fetches its state from another; check the disk"
+                "this replica is fetching its state from another replica; check the disk"
             );
             shared.set_stage(Stage::Restoring(why.into()));
             running.end().await;
@@ -353,7 +356,7 @@ async fn run_member(
         Ended::Removed(epoch) => {
             let (node, data) = (member.cluster.node, shared.data().to_path_buf());
             shared.set_stage(Stage::Restoring(
-                "this node was removed from the voters; it starts again as a new node".into(),
+                "this node was removed from the voters; restarting as a new node".into(),
             ));
             running.end().await;
             let retired = tokio::task::spawn_blocking(move || retire::retire(&data, node, epoch));
@@ -447,7 +450,8 @@ async fn wait_before_rebuild(data: &Path, report: impl FnOnce(String)) {
         return;
     }
     let why = format!(
-        "state.db is damaged again after a rebuild, so the next one waits {} s; check the disk",
+        "state.db is damaged again after a rebuild, so the next rebuild is delayed by {} s; check \
+         the disk",
         delay.as_secs() + 1
     );
     tracing::warn!("{why}");

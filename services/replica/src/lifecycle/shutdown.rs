@@ -22,7 +22,9 @@ pub(crate) async fn shut_down(shared: Arc<Shared>, signal: Token, patience: Dura
     signal.cancelled().await;
     shared.told_to_stop.cancel();
     if !patience.is_zero() && timeout(patience, await_turn(&shared)).await.is_err() {
-        tracing::warn!("no other voter became ready in time; this stop takes the quorum");
+        tracing::warn!(
+            "no other voter became ready in time; stopping anyway, so the cluster will lose its quorum"
+        );
     }
     shared.leaving.cancel();
     if let Stage::Member(member) = shared.stage()

@@ -48,7 +48,8 @@ pub(super) async fn await_turn(shared: &Shared) {
         }
         if log_throttle.should_log() {
             tracing::warn!(
-                "the quorum depends on this replica, so it stops when another voter is ready"
+                "the quorum depends on this replica; waiting for another voter to become ready \
+                 before stopping"
             );
         }
     }

@@ -20,7 +20,7 @@ use crate::limits::{CHANGE_TIMEOUT, MEMBERSHIP_TIMEOUT};
 pub(super) enum Failure {
     #[error("no replica accepted the registration: {0}")]
     NoLeader(String),
-    #[error("invalid response of the cluster: {0}")]
+    #[error("invalid response from the cluster: {0}")]
     InvalidResponse(&'static str),
     #[error("the identity cannot be stored: {0}")]
     Local(#[from] RpcError),
@@ -33,7 +33,7 @@ pub(super) async fn join(shared: &Arc<Shared>, servers: &[Server]) -> Result<Nod
         disk_id: disk_id.to_string(),
         address: shared.address.clone(),
     };
-    let mut last = "none of them is known".to_owned();
+    let mut last = "no replica is known".to_owned();
     for server in in_order(servers) {
         match request_id(&shared.tls, &server.address, &request).await {
             Ok(answer) => return install(shared, answer).await,

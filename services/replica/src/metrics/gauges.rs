@@ -54,26 +54,26 @@ impl ReplicaGauges {
             ),
             (
                 "member",
-                "1 while this replica is a member; 0 while it starts, waits or is in quarantine",
+                "1 if this replica is a cluster member; 0 while starting, waiting or quarantined",
                 &self.member,
             ),
             (
                 "quarantined",
-                "1 if its files must not be used (chatterbox status shows the reason)",
+                "1 if this replica is quarantined (chatterbox status shows the reason)",
                 &self.quarantined,
             ),
             (
                 "in_trouble",
-                "1 while an entry fails or the state seems damaged, and that is not resolved",
+                "1 while this replica cannot apply an entry or its state seems damaged",
                 &self.in_trouble,
             ),
             (
                 "bugs",
-                "Failures of the last 25 hours that a majority shared (chatterbox status shows them)",
+                "Failures seen on a majority of replicas in the last 25 hours (see chatterbox status)",
                 &self.bugs,
             ),
             ("voter", "1 if this node is a voter", &self.voter),
-            ("leader", "1 if this node leads", &self.leader),
+            ("leader", "1 if this node is the leader", &self.leader),
             (
                 "quorum_connected",
                 "1 if this node is connected to a majority",
@@ -89,7 +89,7 @@ impl ReplicaGauges {
             ("applied_slot", "The last applied slot", &self.applied),
             (
                 "compacted_slot",
-                "The log begins after this slot",
+                "The last slot removed by log compaction",
                 &self.compacted,
             ),
             (
@@ -99,22 +99,22 @@ impl ReplicaGauges {
             ),
             (
                 "peers_heard",
-                "Other voters that answered in the last heartbeat round",
+                "Other voters that responded in the last heartbeat round",
                 &self.peers_heard,
             ),
             (
                 "no_space",
-                "1 if the disk is nearly full, so that nothing new is accepted",
+                "1 if the disk is nearly full and writes are rejected",
                 &self.no_space,
             ),
             (
                 "file_chunks_missing",
-                "Chunks of files that this replica still has to fetch",
+                "File chunks that this replica still has to fetch",
                 &self.missing_chunks,
             ),
             (
                 "file_chunks_lost",
-                "Chunks of files that this replica and all voters lack",
+                "File chunks missing from this replica and all voters",
                 &self.lost_chunks,
             ),
         ] {
@@ -127,7 +127,7 @@ impl ReplicaGauges {
         for (name, help, unit, gauge) in [
             (
                 "undecided",
-                "Rows above the commit index",
+                "Size of the log rows above the commit index",
                 Unit::Bytes,
                 &self.undecided_bytes,
             ),

@@ -84,9 +84,9 @@ impl Callers {
                     ..PeerReply::default()
                 }));
                 return Err(format!(
-                    "another live process speaks for node {}: one of the two data directories is \
-                     a copy of the other; stop one process, and start it on an empty directory: it \
-                     joins as a new node",
+                    "another running process claims to be node {}: one of the two data directories \
+                     is a copy of the other; stop one process, and start it on an empty directory: \
+                     it joins as a new node",
                     node.0
                 ));
             }

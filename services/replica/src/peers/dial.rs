@@ -35,9 +35,9 @@ pub(crate) enum Transport {
 enum Ended {
     #[error("cannot connect: {0}")]
     Unreachable(#[source] Box<dyn std::error::Error + Send + Sync>),
-    #[error("the peer, or a proxy before it, speaks only gRPC")]
+    #[error("the peer, or a proxy in front of it, speaks only gRPC")]
     OnlyGrpc,
-    #[error("no answer")]
+    #[error("no response")]
     Timeout,
     #[error("rejected by the peer: {0}")]
     Rejected(String),
@@ -47,7 +47,7 @@ enum Ended {
 
 impl Ended {
     fn closed() -> Self {
-        Self::Broken("the peer closed it".to_owned())
+        Self::Broken("the peer closed the stream".to_owned())
     }
 }
 
@@ -116,7 +116,7 @@ fn report(peer: &Peer, address: &str, ended: &Ended, log_throttle: &mut LogThrot
         // An operator has to act.
         Ended::Rejected(why) => {
             if log_throttle.should_log() {
-                tracing::error!(%node, address, why, "a peer rejects this replica");
+                tracing::error!(%node, address, why, "a peer rejected this replica");
             }
         }
         _ => {
@@ -173,8 +173,8 @@ fn take_reply(peer: &Peer, reply: Option<PeerReply>) -> Result<(), Ended> {
     if !rival.is_empty() {
         tracing::error!(
             node = %peer.node, rival,
-            "another process runs on a copy of this replica's data directory and was rejected; \
-             stop it, and start it on an empty directory: it joins as a new node"
+            "rejected another process that is using a copy of this replica's data directory; stop \
+             it, and start it on an empty directory: it joins as a new node"
         );
     }
     Ok(())

@@ -25,7 +25,9 @@ impl files_server::Files for Files {
         let member = self.0.serving(request.shard)?;
         let (file, hash) = (FileId(request.file), chunk_hash(&request.sha256)?);
         if !(1..=machine::limits::FILE_CHUNK_BYTES_MAX).contains(&request.data.len()) {
-            return Err(RpcError::InvalidArgument("data: 1 byte to 1 MiB".to_owned()).into());
+            return Err(
+                RpcError::InvalidArgument("data: must be 1 byte to 1 MiB".to_owned()).into(),
+            );
         }
         // Waits until this replica knows the file.
         let size = member
@@ -42,7 +44,7 @@ impl files_server::Files for Files {
         };
         let content = stored(&member, content)?;
         if !files.arrivals.admit(file, size, hash, bytes as u64) {
-            let why = "data: the file has received much more than its size".to_owned();
+            let why = "data: the upload far exceeds the file's declared size".to_owned();
             return Err(RpcError::InvalidArgument(why).into());
         }
         let written = files.storage.put(file, content).await;

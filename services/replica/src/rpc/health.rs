@@ -157,7 +157,7 @@ fn is_behind(member: &Member, log_throttle: &mut LogThrottle) -> bool {
     let lag = known.distance_above(applied);
     let is_behind = lag > HEALTH_LAG_SLOTS_MAX;
     if is_behind && log_throttle.should_log() {
-        tracing::warn!(%applied, decided = %known, lag, "this replica is behind, and catches up");
+        tracing::warn!(%applied, decided = %known, lag, "this replica is behind and is catching up");
     }
     if !is_behind {
         log_throttle.reset();

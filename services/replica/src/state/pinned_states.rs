@@ -64,7 +64,7 @@ impl PinnedStates {
     pub(crate) async fn hash_at(&self, slot: Slot) -> Result<(Applied, StateHash), RpcError> {
         let permit = Arc::clone(&self.0.permit).try_acquire_owned();
         let permit = permit.map_err(|error| match error {
-            TryAcquireError::NoPermits => RpcError::TooMany("hashes of the state"),
+            TryAcquireError::NoPermits => RpcError::TooMany("state hash requests"),
             TryAcquireError::Closed => RpcError::Restoring,
         })?;
         let (reply, pinned) = oneshot::channel();

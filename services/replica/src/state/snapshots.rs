@@ -83,7 +83,7 @@ impl Snapshots {
         let transfers = Arc::clone(&self.0.transfers);
         let permit = transfers
             .try_acquire_owned()
-            .map_err(|_| RpcError::TooMany("transfers of snapshots"))?;
+            .map_err(|_| RpcError::TooMany("snapshot transfers"))?;
         let snapshot = self.current(at_least).await?;
         let manifest = snapshot.manifest();
         let slot = manifest.applied.slot;
@@ -157,7 +157,7 @@ impl Snapshots {
         let directory = self.0.directory.clone();
         let removed = tokio::task::spawn_blocking(move || snapshot::discard(&directory)).await;
         if let Ok(Err(error)) = removed {
-            tracing::warn!(%error, "cannot delete a snapshot with deleted texts");
+            tracing::warn!(%error, "cannot delete a snapshot that contains deleted messages");
         }
     }
 

@@ -90,7 +90,7 @@ async fn wipe(member: &Member, slot: Slot) {
     }
     let mut search = wipes.search.subscribe();
     if search.wait_for(|wiped| *wiped >= slot).await.is_ok() {
-        tracing::info!(%slot, "the texts that were deleted up to this slot have left all files");
+        tracing::info!(%slot, "text deleted up to this slot has been wiped from all files");
     }
 }
 
@@ -113,7 +113,7 @@ fn remove_old_copies(data: &Path, now_ms: u64) -> io::Result<()> {
             true => fs::remove_dir_all(entry.path())?,
             false => fs::remove_file(entry.path())?,
         }
-        tracing::info!(%name, "deleted what was kept for analysis");
+        tracing::info!(%name, "deleted old files that were kept for analysis");
     }
     Ok(())
 }

@@ -113,7 +113,7 @@ async fn removes_a_voter_for_good() {
     let error = reconfigure(&cluster, now, 2, &[1, 2, 3]).await;
     let error = error.expect_err("an id votes once");
     assert_eq!(error.code(), Code::FailedPrecondition, "{error}");
-    assert!(error.message().contains("for ever"), "{error}");
+    assert!(error.message().contains("permanently"), "{error}");
     for index in 0..3 {
         cluster.kill(index);
     }

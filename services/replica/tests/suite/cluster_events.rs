@@ -160,7 +160,7 @@ async fn rejects_cluster_events_from_gateways() {
             .into_inner();
         let error = answers.message().await.expect_err("an invalid command");
         assert_eq!(error.code(), Code::InvalidArgument);
-        assert!(error.message().contains("leading replica"), "{error}");
+        assert!(error.message().contains("only the leader"), "{error}");
     }
     assert!(
         room_events(&cluster, 0)

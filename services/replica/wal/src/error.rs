@@ -17,8 +17,8 @@ use uuid::Uuid;
 pub enum Error {
     /// The SQLite in this program can corrupt a log: see [`crate::limits::SQLITE_VERSION_MIN`].
     #[error(
-        "SQLite {found} is built into this program, but the log needs 3.51.3 or later (earlier \
-         ones may corrupt a WAL): rebuild with rusqlite's `bundled` feature"
+        "this binary includes SQLite {found}, but the log needs 3.51.3 or later (earlier versions \
+         may corrupt a WAL): rebuild with rusqlite's `bundled` feature"
     )]
     SqliteTooOld {
         /// Version of the linked SQLite.
@@ -70,8 +70,8 @@ pub enum Error {
     },
     /// A later version of this program wrote the file.
     #[error(
-        "{path} has format {found}, this program knows formats up to {known}: start the version \
-         that wrote it, or a later one"
+        "{path} has format {found}, but this version supports formats up to {known}: start the \
+         version that wrote it, or a later one"
     )]
     NewerFormat {
         /// Path of log.db.
@@ -160,9 +160,9 @@ pub enum Error {
     },
     /// The usable part of the log begins above the slot that the state machine has applied.
     #[error(
-        "{path}: {why}, and state.db holds slots up to {applied} only: this replica needs a \
-         snapshot at slot {at_least} or later from another one; if there is none, keep the \
-         directory for analysis and start this replica on an empty one: it joins as a new node"
+        "{path}: {why}, and state.db only reaches slot {applied}: this replica needs a snapshot at \
+         slot {at_least} or later from another replica; if there is none, keep the directory for \
+         analysis and start this replica on an empty one: it joins as a new node"
     )]
     SnapshotNeeded {
         /// Path of log.db.
@@ -176,9 +176,9 @@ pub enum Error {
     },
     /// The log and state.db, or the log and a snapshot, have different histories.
     #[error(
-        "{path} holds {found} at slot {slot}, {other} holds {expected}: they are of different \
-         histories, and one of them must not be used; keep all files for analysis; if a backup \
-         was restored, that is the cause"
+        "{path} has {found} at slot {slot}, but {other} has {expected}: they come from different \
+         histories, and one of them must not be used; keep all files for analysis; if a backup was \
+         restored, that is the cause"
     )]
     Diverged {
         /// Path of log.db.
@@ -217,7 +217,7 @@ pub enum Error {
     },
     /// The directory belongs to another cluster than the configured one.
     #[error(
-        "{path} belongs to cluster \"{found}\", this replica is configured for \"{expected}\": \
+        "{path} belongs to cluster \"{found}\", but this replica is configured for \"{expected}\": \
          mount the right directory, or correct the configured name"
     )]
     ForeignCluster {
@@ -230,9 +230,9 @@ pub enum Error {
     },
     /// The disk already holds another genesis. It accepts one, for ever.
     #[error(
-        "{path} already holds the genesis of cluster {found_cluster} as node {found_node}; the \
-         one offered is of cluster {offered_cluster} as node {offered_node}: a disk accepts only \
-         one; use an empty directory for another cluster"
+        "{path} already belongs to cluster {found_cluster} as node {found_node}, so it cannot join \
+         cluster {offered_cluster} as node {offered_node}; use an empty directory for another \
+         cluster"
     )]
     GenesisConflict {
         /// Path of log.db.

@@ -98,7 +98,7 @@ impl SpaceWatch {
             source,
         })?;
         (self.ballast, self.released) = (false, true);
-        tracing::warn!(path = %path.display(), "the disk is full: the ballast was deleted");
+        tracing::warn!(path = %path.display(), "the disk is full: deleted the reserve file log.ballast");
         Ok(())
     }
 
@@ -108,10 +108,10 @@ impl SpaceWatch {
         match allocate(&path) {
             Ok(()) => (self.ballast, self.released) = (true, false),
             Err(error) => {
-                tracing::warn!(path = %path.display(), %error, "cannot create the ballast");
+                tracing::warn!(path = %path.display(), %error, "cannot create the reserve file log.ballast");
                 // A partial ballast would take space and reserve too little.
                 if let Err(error) = fs::remove_file(&path) {
-                    tracing::warn!(path = %path.display(), %error, "cannot delete the ballast");
+                    tracing::warn!(path = %path.display(), %error, "cannot delete the reserve file log.ballast");
                 }
             }
         }

@@ -85,6 +85,6 @@ fn refuses_running_and_damaged_replicas() {
         }
         fs::write(&path, bytes).unwrap();
         let error = refusal(&damaged);
-        assert!(error.contains("another survivor"), "{error}");
+        assert!(error.contains("another surviving replica"), "{error}");
     }
 }

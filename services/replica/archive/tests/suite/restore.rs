@@ -81,10 +81,7 @@ fn refuses_directory_in_place_of_file() {
     fs::remove_file(&state).unwrap();
     fs::create_dir(&state).unwrap();
     let refused = Backup::open(made.directory()).unwrap_err().to_string();
-    assert!(
-        refused.contains("state.db in it is not a file"),
-        "{refused}"
-    );
+    assert!(refused.contains("state.db is not a file"), "{refused}");
 }
 
 /// A backup with a flipped bit in any of its files is never used, and the error names the file.

@@ -83,7 +83,7 @@ pub fn make_despite(
     durable::write_checked(&manifest_path(directory), &manifest.encode())?;
     tracing::info!(
         path = %path.display(), slot = %manifest.applied.slot, bytes = manifest.length,
-        "snapshot made"
+        "snapshot created"
     );
     Snapshot::of(manifest, path)
 }

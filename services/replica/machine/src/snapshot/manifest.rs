@@ -55,7 +55,7 @@ impl Manifest {
         require((oldest..=newest).contains(&wire.state_format), || {
             let found = wire.state_format;
             format!(
-                "the state file has format {found}, this program reads formats {oldest} to {newest}"
+                "the state file has format {found}, but this version reads formats {oldest} to {newest}"
             )
         })?;
         require(

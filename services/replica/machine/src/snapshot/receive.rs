@@ -112,7 +112,7 @@ impl Receiver {
             found,
         };
         if chunk.offset != self.offset {
-            return Err(bad("another offset is next"));
+            return Err(bad("a different offset was expected"));
         }
         let length = chunk.bytes.len();
         if !(1..=limits::CHUNK_BYTES_MAX).contains(&length) {

@@ -27,7 +27,7 @@ pub fn reinstate(state: &Path, at_least: Slot) -> Result<bool, Error> {
         Ok(true) => {}
         Ok(false) => return Ok(false),
         Err(error) => {
-            tracing::info!(%error, "the state that was moved aside cannot be taken back");
+            tracing::info!(%error, "cannot restore the state that was moved aside");
             return Ok(false);
         }
     }

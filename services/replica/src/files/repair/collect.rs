@@ -66,7 +66,7 @@ impl Repair<'_> {
                     self.backlog.keep_only(*file, named);
                 }
                 if let Err(error) = self.storage().tidy_disk(complete).await {
-                    tracing::warn!(%error, "cannot delete chunks that no file names");
+                    tracing::warn!(%error, "cannot delete unreferenced chunks");
                 }
                 continue;
             };
@@ -87,7 +87,7 @@ impl Repair<'_> {
         for hash in &stored - named {
             if let Err(error) = self.storage().delete_chunk(file, hash).await {
                 // The next comparison deletes it.
-                tracing::warn!(file = file.0, %error, "cannot delete a chunk that no file names");
+                tracing::warn!(file = file.0, %error, "cannot delete an unreferenced chunk");
             }
         }
     }

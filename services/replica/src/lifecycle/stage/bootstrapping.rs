@@ -136,7 +136,7 @@ impl Shared {
         self.set_identity(wal.identity().clone());
         tracing::info!(
             cluster_id = %genesis.cluster_id, node = %genesis.node_id,
-            "genesis confirmed: this node may vote in the epochs that name it"
+            "genesis confirmed: this node may vote in epochs that list it as a voter"
         );
         bootstrapping.confirmed.notify_one();
         Ok(())
@@ -155,7 +155,7 @@ impl Shared {
 fn other_cluster(disk_id: Uuid, cluster_id: Uuid) -> RpcError {
     genesis_rejected(
         disk_id,
-        format!("it belongs to cluster {cluster_id} for ever"),
+        format!("it permanently belongs to cluster {cluster_id}"),
     )
 }
 

@@ -214,14 +214,14 @@ impl Member {
     pub(crate) fn trouble(&self) -> Option<String> {
         if let Some(failure) = self.findings.waiting() {
             return Some(format!(
-                "{failure}; it applies nothing until a majority fails alike, or another voter has \
-                 applied that entry"
+                "{failure}; this replica is paused until a majority reports the same failure or \
+                 another voter applies the entry"
             ));
         }
         let found = self.signals.state_damage()?;
         Some(format!(
-            "state.db seems damaged ({found}); it is replaced as soon as another replica has a \
-             better one"
+            "state.db seems damaged ({found}); it will be replaced as soon as another replica has \
+             a good copy"
         ))
     }
 
@@ -348,7 +348,7 @@ impl Running {
         let ended = tokio::time::timeout(STOP_THREADS_TIMEOUT, self.end()).await;
         if ended.is_err() {
             // A slow disk, for example. Everything that was acknowledged is durable.
-            tracing::warn!("some threads did not end in time; nothing is lost");
+            tracing::warn!("some threads did not stop in time; no data was lost");
         }
     }
 

@@ -71,9 +71,7 @@ impl Recovered {
             Err(error @ wal::Error::SnapshotNeeded { at_least, .. }) => {
                 drop(machine);
                 if snapshot::reinstate(&state_file(data), at_least)? {
-                    tracing::warn!(
-                        "state.db was moved aside although it is whole; it is used again"
-                    );
+                    tracing::warn!("the state.db that was moved aside is intact; using it again");
                     return Self::from(wal, data, None);
                 }
                 let why = error.to_string();
@@ -130,10 +128,7 @@ fn find_complete_snapshot(data: &Path) -> Result<Option<Verified>, Error> {
         Ok(verified) => Ok(Some(verified)),
         // It will be fetched again.
         Err(machine::Error::BadSnapshot { found, .. }) => {
-            tracing::warn!(
-                found,
-                "the snapshot that had arrived is invalid and was dropped"
-            );
+            tracing::warn!(found, "discarded an invalid snapshot received earlier");
             Ok(None)
         }
         Err(error) => Err(error.into()),

@@ -154,9 +154,9 @@ async fn request_core(member: &Member, request: CoreRequest) -> Result<Slot, Rpc
     match member.driver.request(request).await {
         Ok(slot) => Ok(slot),
         Err(CoreRequestError::Rejected(reason)) => Err(rejected_by_core(member, reason)),
-        Err(CoreRequestError::NoAnswer) => {
-            Err(RpcError::Unavailable("the protocol did not answer in time"))
-        }
+        Err(CoreRequestError::NoAnswer) => Err(RpcError::Unavailable(
+            "the consensus protocol did not respond in time",
+        )),
     }
 }
 
@@ -166,10 +166,12 @@ fn rejected_by_core(member: &Member, reason: Rejection) -> RpcError {
         Rejection::NoQuorum => RpcError::Unavailable("no majority is reachable"),
         Rejection::WindowFull => RpcError::Unavailable("too many commands are being processed"),
         Rejection::Unsettled => RpcError::Unavailable("the epoch or the leader is changing"),
-        Rejection::NoSpace => RpcError::Unavailable("the disks of a majority are nearly full"),
+        Rejection::NoSpace => {
+            RpcError::Unavailable("the disks of a majority of the voters are nearly full")
+        }
         Rejection::EpochChanged { epoch } => RpcError::EpochChanged(epoch.0),
         Rejection::TooLarge | Rejection::BadVoters => RpcError::InvalidArgument(
-            "these voters are not possible, or are the present ones".to_owned(),
+            "this set of voters is invalid or already in effect".to_owned(),
         ),
     }
 }
@@ -178,7 +180,7 @@ fn rejected_by_core(member: &Member, reason: Rejection) -> RpcError {
 pub(in crate::rpc) fn not_leader(member: &Member, leader: Option<NodeId>) -> RpcError {
     let leader = leader.filter(|node| *node != member.cluster.node);
     let named = leader.and_then(|node| Some((node.0, member.directory.address_of(node)?)));
-    RpcError::NotLeader("this replica does not lead", named)
+    RpcError::NotLeader("this replica is not the leader", named)
 }
 
 fn require_leader(member: &Member, status: &Status) -> Result<(), RpcError> {
@@ -221,8 +223,8 @@ fn require_not_removed(status: &Status, target: &BTreeSet<NodeId>) -> Result<(),
     match target.iter().find(was_removed) {
         None => Ok(()),
         Some(node) => Err(RpcError::PreconditionFailed(format!(
-            "{node} was removed from the voters for ever: its replica returns as a new node, see \
-             `chatterbox node list`"
+            "{node} was removed from the voters permanently: its replica rejoins as a new node, \
+             see `chatterbox node list`"
         ))),
     }
 }
@@ -268,7 +270,7 @@ async fn wait_until(
     match polled.await {
         Ok(status) if reached(&status) => Ok(status),
         _ => Err(RpcError::NotConfirmed(
-            "the change has not taken effect in time; it still may",
+            "timed out waiting for the change; it may still take effect",
         )),
     }
 }

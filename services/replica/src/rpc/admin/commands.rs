@@ -50,7 +50,7 @@ pub(super) async fn submit(member: &Member, command: pb::Command) -> Result<pb::
         Some(Reason::Upgrading) => return Err(RpcError::PreconditionFailed(UPGRADING.to_owned())),
         Some(_) => {
             return Err(RpcError::Unavailable(
-                "the leader cannot take this command at present",
+                "the leader cannot accept this command right now",
             ));
         }
         None => {}

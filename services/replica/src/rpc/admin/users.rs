@@ -55,7 +55,7 @@ pub(super) async fn restore_access(
     let read = move |reader: &mut Reader| reader.sign_in_by_name(&typed);
     let Some(account) = member.reads.read(status.decided.0, read).await?.value else {
         let why =
-            format!("no person has the name `{name}`; `chatterbox user list` shows the names");
+            format!("there is no user named `{name}`; `chatterbox user list` shows the names");
         return Err(RpcError::InvalidArgument(why));
     };
     let body = Body::RestoreAccess(pb::RestoreAccess {
@@ -79,12 +79,12 @@ pub(super) async fn restore_access(
 fn explain(refusal: &pb::Refusal, name: &str) -> RpcError {
     RpcError::PreconditionFailed(match refusal.code() {
         RefusalCode::NotAdmitted => format!(
-            "the account of {name} is deactivated: an admin can activate it on the page, and \
-             `chatterbox user make-owner` does, too"
+            "the account of {name} is deactivated: an admin can reactivate it in the web app; \
+             `chatterbox user make-owner` also reactivates it"
         ),
         RefusalCode::PasswordsOff => format!(
-            "passwords are turned off for all but owners, so {name} signs in through a provider; \
-             `chatterbox user make-owner` makes an owner"
+            "password sign-in is turned off for everyone except owners, so {name} must use single \
+             sign-on; to make this user an owner, run `chatterbox user make-owner`"
         ),
         _ => format!("{name}: {}", refusal.message),
     })

@@ -52,7 +52,7 @@ async fn read_index(member: &Member) -> Result<Slot, RpcError> {
     slot.map_err(|error| match error {
         CoreRequestError::Rejected(Rejection::NotLeader { leader }) => not_leader(member, leader),
         CoreRequestError::Rejected(Rejection::NoQuorum) => {
-            RpcError::Unavailable("no majority confirms that this replica leads")
+            RpcError::Unavailable("a majority has not confirmed that this replica is the leader")
         }
         CoreRequestError::Rejected(Rejection::WindowFull) => {
             RpcError::TooMany("linearizable reads")
@@ -60,6 +60,6 @@ async fn read_index(member: &Member) -> Result<Slot, RpcError> {
         CoreRequestError::Rejected(_) => {
             RpcError::Unavailable("the epoch or the leader is changing")
         }
-        CoreRequestError::NoAnswer => RpcError::Unavailable("no majority answered in time"),
+        CoreRequestError::NoAnswer => RpcError::Unavailable("a majority did not respond in time"),
     })
 }

@@ -175,7 +175,7 @@ fn check(
         return Err(Stop::Rejected(RpcError::InvalidArgument(why)));
     }
     if key.author == UserId::REPLICAS.0 || matches!(command.body, Some(Body::PostNotice(_))) {
-        let why = "only the leading replica may post cluster events".to_owned();
+        let why = "only the leader may post cluster events".to_owned();
         return Err(Stop::Rejected(RpcError::InvalidArgument(why)));
     }
     if let Some(reason) = unmet_condition(&command, member) {

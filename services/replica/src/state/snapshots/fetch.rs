@@ -32,7 +32,7 @@ use crate::peers::{LocalNode, endpoint};
 enum Failure {
     #[error("cannot connect: {0}")]
     Unreachable(#[from] tonic::transport::Error),
-    #[error("no answer in time")]
+    #[error("no response in time")]
     Timeout,
     #[error("{0}")]
     Rejected(String),

@@ -165,8 +165,8 @@ impl Wal {
             tracing::error!(
                 path = %self.path().display(), applied = %applied.slot, decided = %prefix.decided,
                 damaged = rest.damaged.len(), lost_write = rest.lost_write, ?applied_row,
-                "rows of the log are damaged; they are fetched from the other replicas, and this \
-                 one gives no promise until then; check the disk"
+                "some log rows are damaged; this replica will not vote in elections until it has \
+                 fetched them from the other replicas; check the disk"
             );
         }
         let unreadable = (applied_row != AppliedRow::Intact).then_some(applied.slot);

@@ -48,7 +48,11 @@ pub(super) fn credentials(
     let key = match request.of {
         Some(Of::Name(name)) => AccountKey::Name(name),
         Some(Of::User(user)) => AccountKey::User(UserId(user)),
-        None => return Err(Invalid("of is missing: a name or a user".to_owned())),
+        None => {
+            return Err(Invalid(
+                "the `of` field is missing: specify a name or a user".to_owned(),
+            ));
+        }
     };
     let credentials = reader.credentials(&key)?.value.ok_or(NotFound("person"))?;
     Ok(pb::GetCredentialsResponse {

@@ -60,7 +60,8 @@ pub(super) fn related(
         Some(Which::Pinned(true)) => Related::Pinned,
         Some(Which::WithFiles(true)) => Related::WithFiles(before),
         Some(Which::Pinned(false) | Which::WithFiles(false)) | None => {
-            let why = "which is missing: replies, versions, pinned messages or files";
+            let why =
+                "the `which` field is missing: specify replies, versions, pinned messages or files";
             return Err(QueryError::Invalid(why.to_owned()));
         }
     };

@@ -69,7 +69,7 @@ fn validate(request: &ReadMessagesRequest) -> Result<(Which, usize), QueryError>
         Some(which @ (Which::One(key) | Which::Thread(key))) => (which, Some(key)),
         Some(which @ (Which::InRoom(true) | Which::Pinned(true))) => (which, None),
         _ => {
-            let why = "which is missing: one message, the room, a thread or pinned messages";
+            let why = "the `which` field is missing: specify one message, the room, a thread or pinned messages";
             return Err(QueryError::Invalid(why.to_owned()));
         }
     };

@@ -171,7 +171,7 @@ fn names_slots_and_versions_in_errors() {
         "cannot apply the entry of slot s1026: the next slot is s1025"
     );
     assert!(
-        texts[6].contains("has version 14, this program knows versions 1 to 13"),
+        texts[6].contains("has version 14, but this binary supports only versions 1 to 13"),
         "{}",
         texts[6]
     );
@@ -180,7 +180,7 @@ fn names_slots_and_versions_in_errors() {
         "{}",
         texts[8]
     );
-    assert!(texts[7].contains("except for 8 to 10"), "{}", texts[7]);
+    assert!(texts[7].contains("except 8 to 10"), "{}", texts[7]);
 }
 
 /// Property: a slot beyond the range of event ids is an error, not an overflow.

@@ -503,7 +503,7 @@ fn keeps_the_files_of_a_scheduled_message_until_it_is_sent_or_deleted() {
     };
     let kept = lab.schedule(with(sent));
     let (_, reason) = lab.refused(BEN, Body::ScheduleMessage(with(sent)));
-    assert!(reason.contains("another message has it"), "{reason}");
+    assert!(reason.contains("attached to another message"), "{reason}");
     let id = lab.schedule(with(deleted));
     lab.run(BEN, Body::DeleteScheduled(DeleteScheduled { id }));
     assert_eq!(

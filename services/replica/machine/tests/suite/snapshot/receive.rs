@@ -223,7 +223,7 @@ fn removes_a_download_that_cannot_continue() {
     wire.state_format += 1;
     let error = Manifest::from_wire(&wire).unwrap_err();
     assert!(
-        error.to_string().contains("this program reads formats"),
+        error.to_string().contains("this version reads formats"),
         "{error}"
     );
 }
