@@ -98,7 +98,7 @@ impl App {
 
         let presence = PresenceService::start(&replicas, hub.clone());
         let outgoing = outgoing::guard(&options).inspect_err(|error| {
-            tracing::warn!(%error, "no notifications for closed pages: TLS is not possible");
+            tracing::warn!(%error, "cannot set up TLS, so push notifications are disabled");
         });
         let outgoing = outgoing.ok();
         let smtp = Smtp::new(&options.smtp_url, &options.mail_from, &options.public_url);

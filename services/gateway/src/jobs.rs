@@ -38,7 +38,9 @@ pub(crate) fn start(
         jobs.add(WebhookJob::new(replicas, outgoing));
         match for_link_previews(options) {
             Ok(outgoing) => jobs.add(LinkPreviewJob::new(replicas, files, outgoing, options)),
-            Err(error) => tracing::warn!(%error, "no previews of links: TLS is not possible"),
+            Err(error) => {
+                tracing::warn!(%error, "cannot set up TLS, so link previews are disabled")
+            }
         }
     }
     if let Some(mailer) = mailer {

@@ -26,7 +26,7 @@ pub enum Error {
     /// The port for metrics is not available.
     #[error("{0}")]
     Metrics(#[from] ops::net::Error),
-    #[error("start threads: {0}")]
+    #[error("cannot start threads: {0}")]
     Background(#[source] io::Error),
     /// The certificate for connections to the other services is invalid.
     #[error("the setting tls: {0}")]

@@ -37,9 +37,9 @@ pub struct Outgoing {
 
 #[derive(Debug, thiserror::Error)]
 pub enum Refused {
-    #[error("the address must begin with https://")]
+    #[error("the URL must begin with https://")]
     Scheme,
-    #[error("the address is not in the public internet")]
+    #[error("the host is not on the public internet")]
     Network,
 }
 
@@ -180,7 +180,8 @@ impl Reach {
             .collect();
         match addresses.is_empty() {
             true => Err(io::Error::other(
-                "the name has no address that outgoing_networks allows",
+                "the host name does not resolve to a public IP address or to one that \
+                 outgoing_networks allows",
             )),
             false => Ok(addresses),
         }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::{AccountRole, BotEntry, Person, SignInMethod};
 use crate::ids::{RoomId, UserId};
 
-/// What an entry of the audit log is about.
+/// The action that an audit log entry records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum AuditAction {
@@ -64,7 +64,7 @@ pub enum AuditAction {
     RetentionChanged,
     AccountErased,
     BotConfigured,
-    /// A later version of the replicas has recorded it.
+    /// An action recorded by a newer replica version.
     Other,
 }
 
@@ -130,12 +130,12 @@ impl AuditAction {
     }
 }
 
-/// Answers `GET /api/v1/audit`.
+/// Response to `GET /api/v1/audit`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct AuditAnswer {
-    /// The newest first. Can be empty although there are older ones.
+    /// Newest first. A page can be empty even if older entries exist.
     pub entries: Vec<AuditEntry>,
-    /// The `before` of the next page. Left out at the end of the log.
+    /// Pass this value as `before` to get the next page. Omitted at the end of the log.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub next: Option<String>,
 }
@@ -143,45 +143,47 @@ pub struct AuditAnswer {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct AuditEntry {
     pub id: String,
-    /// Milliseconds since 1970.
+    /// Unix time in milliseconds.
     pub ts: u64,
-    /// The account that did it, with its name of today. The id 0 and no name: a visitor, a provider or an operator.
+    /// The user who performed the action, with their current name. Visitors, identity providers and
+    /// operators have id 0 and no name.
     pub author: Person,
     pub action: AuditAction,
-    /// The account that it concerned.
+    /// The affected user.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub user: Option<Person>,
-    /// Left out for a private room that the caller is not in.
+    /// Omitted for a private room that the caller is not in.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub room: Option<RoomId>,
-    /// Empty for a private room that the caller is not in, and left out without a room.
+    /// Empty for a private room that the caller is not in. Omitted if no room was involved.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub room_name: Option<String>,
-    /// The name of the group that it concerned, at that time.
+    /// The affected group's name at the time.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub group: Option<String>,
     /// The role that was granted.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub role: Option<AccountRole>,
-    /// The IP address of the client. Left out if it is unknown.
+    /// The IP address of the client. Omitted if it is unknown.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub address: Option<String>,
-    /// The name of the custom emoji that it concerned.
+    /// The name of the affected custom emoji.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub emoji: Option<String>,
-    /// How the account signed in or failed to, or which second factor has changed.
+    /// The sign-in method that was attempted, or the second factor that changed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub method: Option<SignInMethod>,
-    /// The name of the provider that it concerned, at that time.
+    /// The identity provider's name at the time.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub provider: Option<String>,
-    /// Why a provider's sign-in has failed, in English.
+    /// Why the sign-in through an identity provider failed, in English.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reason: Option<String>,
-    /// An operator did it, with the command line.
+    /// Whether an operator performed the action from the command line.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub by_operator: bool,
-    /// The source of an import, the SHA-256 of an export's manifest, or the days of retention or `hold`.
+    /// Depends on the action: the import source, the SHA-256 of the export manifest, the retention
+    /// period in days, or `hold` for a legal hold.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub detail: Option<String>,
 }
@@ -216,20 +218,20 @@ impl AuditEntry {
     }
 }
 
-/// Answers `GET /api/v1/storage`. Sizes are in bytes; a limit that is left out does not exist.
+/// Response to `GET /api/v1/storage`. Sizes are in bytes. An omitted limit means unlimited.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct StorageAnswer {
-    /// Of all files, uploads included.
+    /// The total size of all files, including uploads in progress.
     pub used: u64,
-    /// The limit for all files.
+    /// The total storage limit.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub limit: Option<u64>,
-    /// The limit for the files of an account.
+    /// The storage limit per account.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub account_limit: Option<u64>,
-    /// The limit for a file; 0: no files can be sent.
+    /// The maximum file size. 0 means that uploads are disabled.
     pub file_limit: u64,
-    /// The accounts that use most, at most 100.
+    /// The accounts that use the most storage, up to 100.
     pub accounts: Vec<AccountStorage>,
 }
 
@@ -240,7 +242,7 @@ pub struct AccountStorage {
     pub used: u64,
 }
 
-/// Answers `GET /api/v1/bots`.
+/// Response to `GET /api/v1/bots`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct BotsAnswer {
     pub bots: Vec<BotEntry>,

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::Person;
 use crate::ids::{RoomId, Seq};
 
-/// A part of a bot's message. A client that shows the blocks does not show the `body`.
+/// A layout block in a bot's message. Clients that render blocks show them instead of `body`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub enum Block {
@@ -21,11 +21,11 @@ pub enum Block {
         /// Markdown, to be shown in two columns.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         fields: Vec<String>,
-        /// Stands beside the text.
+        /// An element shown next to the text.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         accessory: Option<Box<BlockElement>>,
     },
-    /// Small texts and icons in a line.
+    /// A line of small text and icons.
     Context {
         elements: Vec<BlockElement>,
     },
@@ -35,14 +35,14 @@ pub enum Block {
         #[serde(skip_serializing_if = "String::is_empty", default)]
         title: String,
     },
-    /// Buttons and selects.
+    /// Buttons and select menus.
     Actions {
         elements: Vec<BlockElement>,
     },
     Divider,
 }
 
-/// All texts are plain, except that of `text`.
+/// An element in a block. Only `text` elements use Markdown; all other strings are plain text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub enum BlockElement {
@@ -54,24 +54,24 @@ pub enum BlockElement {
         image: BlockImage,
     },
     Button {
-        /// For `BlockAction`. It changes when the bot changes what the button means.
+        /// The id to send in `BlockAction`. It changes when the bot changes the button's action.
         id: String,
         label: String,
         #[serde(skip_serializing_if = "Option::is_none", default)]
         style: Option<ButtonStyle>,
-        /// An address with `http` or `https` that the button opens, too.
+        /// An `http` or `https` URL that also opens when the button is clicked.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         url: Option<String>,
         #[serde(skip_serializing_if = "Option::is_none", default)]
         confirm: Option<BlockQuestion>,
     },
     Select {
-        /// As that of a button.
+        /// The id to send in `BlockAction`, as for a button.
         id: String,
-        /// What is shown while nothing is chosen; may be empty.
+        /// The placeholder shown while nothing is selected. May be empty.
         label: String,
         options: Vec<BlockOption>,
-        /// The index of the option that is chosen at first.
+        /// The index of the initially selected option.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         selected: Option<u32>,
         #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -79,12 +79,12 @@ pub enum BlockElement {
     },
 }
 
-/// A picture on another server. The gateway fetches it, so that this server does not learn who reads along.
+/// An externally hosted image. The gateway proxies it, so the host cannot track readers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct BlockImage {
-    /// The picture of a stored message is at `rooms/{room}/messages/{seq}/images/{id}`.
+    /// For a stored message, fetch the image from `rooms/{room}/messages/{seq}/images/{id}`.
     pub id: String,
-    /// With `http` or `https`. For a link, if the picture cannot be shown.
+    /// The original `http` or `https` URL. Show it as a link if the image cannot be displayed.
     pub url: String,
     /// Plain text.
     pub alt: String,
@@ -100,12 +100,13 @@ pub enum ButtonStyle {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct BlockOption {
     pub label: String,
-    /// The heading of the neighbouring options that have the same.
+    /// The group heading. Adjacent options with the same heading form a group.
     #[serde(skip_serializing_if = "String::is_empty", default)]
     pub group: String,
 }
 
-/// What a client asks before it sends an action. An empty text leaves the wording to the client.
+/// A confirmation dialog to show before sending an action. The client supplies its own wording for
+/// empty strings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct BlockQuestion {
     pub title: String,
@@ -115,48 +116,49 @@ pub struct BlockQuestion {
     pub deny: String,
 }
 
-/// A message of a bot that one user alone sees. It is stored nowhere.
+/// A bot message that only one user sees. It is not stored.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Ephemeral {
-    /// A later one with the same id replaces this one.
+    /// A later ephemeral message with the same id replaces this message.
     pub id: String,
     pub room: RoomId,
-    /// The message in whose thread it is shown.
+    /// The thread in which to show the message.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reply_to: Option<Seq>,
     pub author: Person,
-    /// Markdown. Empty: the message with this id is removed.
+    /// Markdown. An empty body removes the message with this id.
     pub body: String,
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub blocks: Vec<Block>,
-    /// For `BlockAction`, if there are buttons or selects. It is valid for a day.
+    /// A token to send in `BlockAction`, valid for a day. Present if the message has buttons or
+    /// select menus.
     #[serde(skip_serializing_if = "String::is_empty", default)]
     pub proof: String,
 }
 
-/// `POST /api/v1/rooms/{room}/actions`: a click on a button, or the choice of an option.
+/// Request body for `POST /api/v1/rooms/{room}/actions`: a button click or menu selection.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct BlockAction {
-    /// The message. Either this or `proof`.
+    /// The `seq` of the message. Send either `seq` or `proof`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub seq: Option<Seq>,
-    /// Of an `Ephemeral`.
+    /// The `proof` from an `Ephemeral` message.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub proof: Option<String>,
-    /// Of the button or select.
+    /// The id of the button or select menu.
     pub id: String,
     /// The index of the option.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub option: Option<u32>,
-    /// The options that the message's selects show, by the ids of these.
+    /// The currently selected option in each of the message's select menus, keyed by menu id.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub chosen: BTreeMap<String, u32>,
 }
 
-/// Answers `POST /api/v1/rooms/{room}/actions`.
+/// Response to `POST /api/v1/rooms/{room}/actions`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct BlockActionAnswer {
-    /// Why the bot has not acknowledged the action. Left out if it has.
+    /// Why the bot did not acknowledge the action. Omitted on success.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failure: Option<crate::ProgramFailure>,
 }

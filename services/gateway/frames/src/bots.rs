@@ -12,35 +12,36 @@ pub struct BotEntry {
     pub id: UserId,
     pub name: String,
     pub created_ms: u64,
-    /// As in `SessionEntry`.
+    /// See the same field in `SessionEntry`.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub used_ms: u64,
-    /// When it last opened a socket of Slack's Socket Mode.
+    /// When the bot last opened a Socket Mode connection.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub socket_opened_ms: u64,
-    /// As in `ConfigureBot`.
+    /// See the same field in `ConfigureBot`.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub commands: Vec<CommandEntry>,
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub without_events: Vec<BotEventKind>,
-    /// The methods of Slack's API that it has called and that do not exist here: the last 20.
+    /// The last 20 unsupported Slack API methods that the bot called.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub unknown_methods: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub troubles: Vec<BotTrouble>,
 }
 
-/// `PUT /api/v1/bots/{id}`: replaces what a bot gets through Socket Mode.
+/// Request body for `PUT /api/v1/bots/{id}`. Replaces the commands and events that the bot receives
+/// through Socket Mode.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ConfigureBot {
-    /// Its slash commands. A name may begin with a slash.
+    /// The bot's slash commands. The leading slash is optional.
     #[serde(default)]
     #[schemars(length(max = limits::BOT_COMMANDS_MAX))]
     pub commands: Vec<CommandEntry>,
-    /// The kinds of events that it does not get.
+    /// The event types that the bot does not receive.
     #[serde(default)]
     pub without_events: Vec<BotEventKind>,
-    /// Forgets its `unknown_methods` and `troubles`.
+    /// Clears the bot's `unknown_methods` and `troubles`.
     #[serde(default)]
     pub clear_reports: bool,
 }
@@ -50,7 +51,7 @@ pub struct ConfigureBot {
 )]
 #[serde(rename_all = "snake_case")]
 pub enum BotEventKind {
-    /// `message`, also for edits and deletions.
+    /// `message` events, including edits and deletions.
     Message,
     /// `app_mention`.
     Mention,
@@ -81,26 +82,27 @@ impl BotEventKind {
     }
 }
 
-/// Something that went wrong with a bot.
+/// A problem detected with a bot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct BotTrouble {
     pub kind: BotTroubleKind,
-    /// When it was last seen, to within ten minutes.
+    /// When the problem last occurred, to within ten minutes.
     pub at_ms: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum BotTroubleKind {
-    /// It writes faster than its limit allows, and calls were refused.
+    /// The bot exceeded its write rate limit, and calls were rejected.
     Floods,
-    /// It has acknowledged none of 100 events in a row, or has stopped reading its socket.
+    /// The bot left 100 consecutive events unacknowledged, or stopped reading its socket.
     Unacknowledged,
-    /// It has posted 50 messages in a row into a room, and does not get its own ones back until that ends.
+    /// The bot posted 50 consecutive messages in a room. It does not receive its own messages until
+    /// that streak ends.
     AnswersItself,
-    /// It was away for more than 7 days, and has missed the older events.
+    /// The bot was offline for more than 7 days and missed the older events.
     MissedEvents,
-    /// It used a name that matches several rooms or people, and the call was rejected.
+    /// A call was rejected because the bot used a name that matches several rooms or users.
     AmbiguousName,
 }
 

@@ -18,13 +18,14 @@ pub enum ClientFrame {
         min_slot: Slot,
         /// The last `seq` of each room that the client has seen.
         rooms: RoomSeqs,
-        /// The room on the screen, which is replayed first.
+        /// The room that the user is viewing. It is replayed first.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         focus: Option<RoomId>,
-        /// The client wants `changed` frames.
+        /// Subscribes to `changed` frames.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         changes: bool,
-        /// With `changes`: the `slot` of the last `changed` frame. A `changed` frame with all later changes follows `ready`.
+        /// The `slot` of the last `changed` frame received. Requires `changes`. After `ready`, the
+        /// gateway sends one `changed` frame with all later changes.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         changes_since: Option<Slot>,
         /// Replays only `rooms` and `focus`, shortens `ready` to the changed rooms, and limits typing notifications to `focus`.
@@ -33,21 +34,20 @@ pub enum ClientFrame {
     },
     /// Posts a message.
     Send {
-        /// The id of the request, and of the message.
+        /// Identifies both the request and the message.
         cid: Cid,
         room: RoomId,
         body: String,
-        /// The message that it replies to.
+        /// The `seq` of the parent message, for a reply.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         reply_to: Option<Seq>,
-        /// Shows the reply in the room, too.
+        /// Also shows the reply in the room.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         also_in_room: bool,
-        /// The trace that the message belongs to, as a W3C `traceparent`. The gateway ignores
-        /// invalid ones.
+        /// The message's W3C `traceparent`. The gateway ignores invalid values.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         traceparent: Option<String>,
-        /// Complete uploads, at most 10. With files, `body` may be empty.
+        /// The ids of up to 10 completed uploads. `body` may be empty if files are attached.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         files: Vec<FileId>,
     },
@@ -55,14 +55,14 @@ pub enum ClientFrame {
     Create {
         cid: Cid,
         name: String,
-        /// Only members can see the room, and they add the others.
+        /// Only members can see a private room and add people to it.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         private: bool,
     },
-    /// Opens the direct room of the user and these people; creates it if necessary.
+    /// Opens a direct message conversation with these users, creating it if necessary.
     Direct {
         cid: Cid,
-        /// 1 to 7 users, without the caller.
+        /// 1 to 7 users, not including the caller.
         people: Vec<UserId>,
     },
     /// Adds a member to a room.
@@ -87,7 +87,7 @@ pub enum ClientFrame {
     Topic {
         cid: Cid,
         room: RoomId,
-        /// Empty for none.
+        /// An empty string removes the topic.
         topic: String,
     },
     /// Makes a room read-only, or restores it.
@@ -105,7 +105,7 @@ pub enum ClientFrame {
         cid: Cid,
         room: RoomId,
     },
-    /// Replaces the text of an own message.
+    /// Edits one of the user's own messages.
     Edit {
         cid: Cid,
         room: RoomId,
@@ -113,7 +113,7 @@ pub enum ClientFrame {
         /// The new text.
         body: String,
     },
-    /// Deletes an own message.
+    /// Deletes one of the user's own messages.
     Delete {
         cid: Cid,
         room: RoomId,
@@ -133,7 +133,7 @@ pub enum ClientFrame {
         #[serde(flatten)]
         settings: NotificationSettings,
     },
-    /// Adds or removes an own reaction.
+    /// Adds or removes the user's reaction.
     React {
         cid: Cid,
         room: RoomId,
@@ -160,11 +160,11 @@ pub enum ClientFrame {
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         unread: bool,
     },
-    /// Moves the user's read marker of a thread.
+    /// Moves the user's read marker in a thread.
     ReadThread {
         cid: Cid,
         room: RoomId,
-        /// The message that began the thread.
+        /// The thread's first message.
         thread: Seq,
         /// The last reply that the user has read.
         seq: Seq,
@@ -172,40 +172,43 @@ pub enum ClientFrame {
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         unread: bool,
     },
-    /// Follows or leaves a thread.
+    /// Follows or unfollows a thread.
     Follow {
         cid: Cid,
         room: RoomId,
-        /// The message that began the thread.
+        /// The thread's first message.
         thread: Seq,
-        /// `false` leaves the thread.
+        /// `false` unfollows the thread.
         on: bool,
     },
-    /// The user is typing. There is no answer.
+    /// The user is typing. There is no response.
     Typing {
         room: RoomId,
     },
-    /// The user went idle on this device, or is active again. There is no answer.
+    /// The user went idle on this device, or is active again. There is no response.
     Away {
         /// `true` when idle.
         away: bool,
     },
-    /// Replaces the list of users whose presence the client receives. There is no answer.
+    /// Replaces the list of users whose presence the client receives. There is no response.
     Watch {
         /// At most 500.
         people: Vec<UserId>,
     },
-    /// Changes the list of `watch`. The gateway sends the presence of the added users.
+    /// Adds users to or removes users from the `watch` list. The gateway sends the presence of the
+    /// added users.
     WatchChanges {
         add: Vec<UserId>,
         remove: Vec<UserId>,
     },
-    /// Limits typing notifications to the room on the screen, or turns them off. There is no answer.
+    /// Limits typing notifications to the room on the screen, or turns them off. There is no
+    /// response.
     Focus {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         room: Option<RoomId>,
     },
-    /// Starts or ends the `cluster` frames with slot numbers. A change is answered by a `cluster` frame.
+    /// Turns `cluster` frames with slot numbers on or off. The gateway confirms a change with a
+    /// `cluster` frame.
     Slots {
         on: bool,
     },

@@ -8,44 +8,44 @@ use crate::ids::{NodeId, Slot};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Role {
-    /// It orders all commands.
+    /// The replica orders all commands.
     Leader,
-    /// It follows a leader, or waits for one.
+    /// The replica follows a leader or is waiting for one.
     Follower,
-    /// It is trying to become the leader.
+    /// The replica is trying to become the leader.
     Candidate,
-    /// It does not answer this gateway.
+    /// The replica does not respond to this gateway.
     Unreachable,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Replica {
     pub node: NodeId,
-    /// Its display name, such as `r1`.
+    /// The replica's display name, such as `r1`.
     pub name: String,
     pub role: Role,
-    /// The ballot that it has promised, as `round.node`.
+    /// The ballot that the replica has promised, as `round.node`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub ballot: Option<String>,
-    /// The highest slot that it knows to be decided.
+    /// The highest slot that the replica knows to be decided.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub decided: Option<Slot>,
-    /// The last slot that its state machine has applied.
+    /// The last slot that the replica has applied.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub applied: Option<Slot>,
-    /// How many slots it is behind the highest decided slot that any replica knows.
+    /// How many slots the replica is behind the cluster's highest decided slot.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub lag: Option<u64>,
-    /// Milliseconds since its process started.
+    /// The replica's uptime in milliseconds.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub uptime_ms: Option<u64>,
-    /// Size of its log on disk.
+    /// The size of the replica's log on disk.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub log_bytes: Option<u64>,
-    /// Microseconds that its disk takes for a write to the log, smoothed.
+    /// The smoothed disk latency of log writes, in microseconds.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub disk_us: Option<u64>,
-    /// The membership service has not heard from it.
+    /// The membership service has not heard from the replica.
     pub suspected: bool,
 }
 
@@ -55,19 +55,19 @@ pub struct Cluster {
     pub cluster: String,
     /// The number of the Paxos group.
     pub shard: u32,
-    /// Messages can be committed: a leader reaches a majority.
+    /// Whether a leader can reach a majority, so that messages can be committed.
     pub quorum: bool,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub leader: Option<NodeId>,
     /// The number of voters.
     pub voters: u32,
-    /// The number of voters that answer this gateway.
+    /// The number of voters that respond to this gateway.
     pub up: u32,
-    /// The number of the current set of voters.
+    /// The version number of the current voter set.
     pub epoch: u64,
     /// Sorted by node.
     pub replicas: Vec<Replica>,
-    /// The membership service answers this gateway.
+    /// Whether this gateway can reach the membership service.
     pub membership: bool,
     pub gateway: String,
     /// Fault injection is enabled: owners and admins can break replicas on purpose.

@@ -12,25 +12,26 @@ pub enum ClusterEvent {
     #[serde(rename = "elected")]
     LeaderElected {
         node: NodeId,
-        /// Its ballot, as `round.node`.
+        /// The new leader's ballot, as `round.node`.
         ballot: String,
-        /// The number of the set of voters.
+        /// The version number of the voter set.
         epoch: u64,
-        /// The leader before it, if known.
+        /// The previous leader, if known.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         previous: Option<NodeId>,
-        /// Milliseconds from the last sign of the previous leader until this one accepted commands.
+        /// Milliseconds from the previous leader's last activity until the new leader accepted
+        /// commands.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         gap_ms: Option<u64>,
     },
-    /// The leader does not hear from a voter.
+    /// The leader lost contact with a voter.
     #[serde(rename = "silent")]
     VoterUnreachable {
         node: NodeId,
-        /// How long already, in milliseconds.
+        /// How long the voter has been unreachable, in milliseconds.
         for_ms: u64,
     },
-    /// The leader hears from a voter again.
+    /// The leader regained contact with a voter.
     #[serde(rename = "heard")]
     VoterReachable {
         node: NodeId,
@@ -41,17 +42,19 @@ pub enum ClusterEvent {
     /// The set of voters changed.
     #[serde(rename = "voters")]
     VotersChanged {
-        /// The number of the new set.
+        /// The version number of the new voter set.
         epoch: u64,
         /// All voters of the new set.
         voters: Vec<NodeId>,
         added: Vec<NodeId>,
         removed: Vec<NodeId>,
     },
-    /// A request, or other work for a slot, failed alike on a majority and was left out.
+    /// A request or other work in a slot was skipped, because it failed in the same way on a
+    /// majority of the replicas.
     #[serde(rename = "skipped")]
     StepSkipped { slot: u64 },
-    /// A check reports damage in data that a majority has alike.
+    /// An integrity check reports corruption in data that is identical on a majority of the
+    /// replicas.
     #[serde(rename = "finding")]
     SharedFinding,
 }

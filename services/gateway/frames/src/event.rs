@@ -6,17 +6,17 @@ use crate::ids::{Cid, FileId, MsgNo, Seq, Slot, UserId};
 
 use super::{Author, ClusterEvent, LinkPreview, Person};
 
-/// An event of a room. Replicas keep all of them.
+/// A room event. Replicas store every event.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Event {
-    /// Its number in the room, without gaps.
+    /// The event's sequence number in the room. The numbers have no gaps.
     pub seq: Seq,
-    /// Its position in the replicated log.
+    /// The event's position in the replicated log.
     pub slot: Slot,
-    /// The leader's clock in milliseconds since 1970, or the original time of imported history. For display
-    /// only.
+    /// Unix time in milliseconds, from the leader's clock. Imported events keep their original
+    /// time. For display only.
     pub ts: u64,
-    /// The user who caused it. Cluster events have the id 0 and no name.
+    /// The user who caused the event. Cluster events have id 0 and no name.
     pub author: Author,
     #[serde(flatten)]
     pub kind: EventKind,
@@ -28,40 +28,41 @@ pub struct Event {
 pub enum EventKind {
     /// A message was posted.
     Message {
-        /// Its number among the room's messages.
+        /// The message's number in the room, counting only messages.
         msg_no: MsgNo,
-        /// The id that its author's client gave it.
+        /// The id assigned by the author's client.
         cid: Cid,
-        /// The text. From history it is the latest version; empty if the message was deleted.
+        /// The message text. History returns the latest version. Empty if the message was deleted.
         body: String,
-        /// The message that it replies to.
+        /// The `seq` of the parent message, for a reply.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         reply_to: Option<Seq>,
-        /// The reply is shown in the room, too, and read by the room's marker.
+        /// The reply also appears in the room, and the room's read marker applies to it.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         also_in_room: bool,
-        /// The reply is read by the marker of its thread instead of the room's.
+        /// The thread's read marker applies to this reply, instead of the room's read marker.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         thread_only: bool,
-        /// The receiving user follows the thread of this reply, and has not read it up to here.
+        /// The recipient follows this thread and has not read this reply yet.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         following: bool,
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         deleted: bool,
-        /// The moderator who removed the message, if one did.
+        /// The moderator who removed the message, if any.
         #[serde(
             rename = "taken_away_by",
             skip_serializing_if = "Option::is_none",
             default
         )]
         removed_by: Option<UserId>,
-        /// The latest event that this version of the message includes. Only later ones change it.
+        /// The latest event reflected in this version of the message. Apply only later events to
+        /// it.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         rev: Option<Seq>,
         /// The edit that `body` comes from.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         edited: Option<Edit>,
-        /// The event that pinned it.
+        /// The event that pinned the message.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         pinned: Option<Seq>,
         /// The number of replies.
@@ -70,57 +71,57 @@ pub enum EventKind {
         /// In the order in which each emoji was first used.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         reactions: Vec<Reaction>,
-        /// The mentioned users; 0 stands for the whole room.
+        /// The mentioned users. 0 means the whole room.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         mentions: Vec<UserId>,
-        /// In the order in which its author attached them.
+        /// Attachments, in the order in which they were added.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         files: Vec<File>,
-        /// The previews of its links as of `rev`, in their order.
+        /// Link previews as of `rev`, in link order.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         previews: Vec<LinkPreview>,
-        /// The name that a program gave itself, to be shown instead of the author's.
+        /// A display name set by an integration. Show it instead of the author's name.
         #[serde(skip_serializing_if = "String::is_empty", default)]
         shown_name: String,
-        /// The emoji that it shows as its picture; `:name:` for a custom one.
+        /// An emoji that the integration uses as its avatar. Custom emoji are written as `:name:`.
         #[serde(skip_serializing_if = "String::is_empty", default)]
         shown_emoji: String,
-        /// What a message of the bot for reminders refers to.
+        /// The subject of a message from the reminder bot.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         later: Option<Box<crate::LaterNote>>,
-        /// The message is history from another chat, with its original `ts`. It is never unread.
+        /// The message was imported and keeps its original `ts`. It never counts as unread.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         imported: bool,
-        /// The files whose content the import did not have.
+        /// Attachments whose content was missing from the import.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         missing_files: Vec<MissingFile>,
-        /// Retention, or the erasure of its author, has deleted the message.
+        /// The message was deleted by a retention policy or because its author was erased.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         expired: bool,
-        /// With `expired`: all earlier messages of the room are deleted, too.
+        /// Set with `expired` if all earlier messages in the room are also deleted.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         none_before: bool,
-        /// How a bot has laid the message out. From history they are the latest version.
+        /// The layout of a bot's message. History returns the latest version.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         blocks: Vec<crate::Block>,
     },
     /// A message was edited.
     Edited {
-        /// The `seq` of the message, here and in the variants below.
+        /// The `seq` of the affected message. `of` has the same meaning in other events.
         of: Seq,
         /// The new text; empty if the message was deleted later.
         body: String,
         /// The mentioned users, unless a later edit replaced them.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         mentions: Vec<UserId>,
-        /// They replace the former ones, also if there are none.
+        /// Replaces the previous blocks, even if the list is empty.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         blocks: Vec<crate::Block>,
     },
     /// A message was deleted by its author, or removed by a moderator.
     Deleted {
         of: Seq,
-        /// All these messages have expired; `of` is the first of them.
+        /// The messages that expired. `of` is the first of them.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         expired: Vec<Seq>,
     },
@@ -129,7 +130,8 @@ pub enum EventKind {
         of: Seq,
         emoji: String,
     },
-    /// `author` removed a reaction. With an empty `emoji`: the previews or files of the message have changed.
+    /// `author` removed a reaction. If `emoji` is empty, the event instead means that the message's
+    /// link previews or files changed.
     ReactionRemoved {
         of: Seq,
         emoji: String,
@@ -159,7 +161,7 @@ pub enum EventKind {
     },
     /// The topic changed.
     Topic {
-        /// Empty if it was removed.
+        /// Empty if the topic was removed.
         topic: String,
     },
     /// The room is read-only.
@@ -174,27 +176,28 @@ pub enum EventKind {
     },
 }
 
-/// A file in a message. Its content is at `files/{id}`.
+/// A file attached to a message. Download it from `files/{id}`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct File {
     pub id: FileId,
     pub name: String,
     /// In bytes.
     pub size: u64,
-    /// Its MIME type, from a short list; `application/octet-stream` for all others.
+    /// The file's MIME type. Only a few types are recognised; all others are
+    /// `application/octet-stream`.
     #[serde(rename = "type")]
     pub media_type: String,
-    /// Of a picture or video, in pixels, if its author's client reported it.
+    /// The image or video width in pixels, if the author's client reported it.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub width: u32,
     #[serde(skip_serializing_if = "is_zero", default)]
     pub height: u32,
-    /// Shown until the picture is there: <https://blurha.sh>.
+    /// A placeholder to show while the image loads. See <https://blurha.sh>.
     #[serde(skip_serializing_if = "String::is_empty", default)]
     pub blurhash: String,
 }
 
-/// A file that an imported message names.
+/// An attachment of an imported message whose content is missing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct MissingFile {
     pub name: String,
@@ -227,12 +230,12 @@ impl From<proto::v1::MissingFile> for MissingFile {
     }
 }
 
-/// The edit that gave a message its text.
+/// The edit that produced a message's current text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Edit {
-    /// The number of its event.
+    /// The `seq` of the edit event.
     pub seq: Seq,
-    /// The leader's clock in milliseconds since 1970.
+    /// Unix time in milliseconds, from the leader's clock.
     pub ts: u64,
 }
 
@@ -240,7 +243,7 @@ pub struct Edit {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Reaction {
     pub emoji: String,
-    /// In the order in which they reacted.
+    /// The users who reacted, earliest first.
     pub people: Vec<Person>,
 }
 

@@ -53,15 +53,15 @@ number! {
     RoomId
 }
 number! {
-    /// Numbers the events of a room: 1, 2, 3 … without gaps.
+    /// The sequence number of an event in a room: 1, 2, 3 … without gaps.
     Seq
 }
 number! {
-    /// Numbers the messages of a room: 1, 2, 3 …
+    /// The sequence number of a message in a room: 1, 2, 3 …
     MsgNo
 }
 number! {
-    /// Numbers the events of a user, such as joining a room: 1, 2, 3 …
+    /// The sequence number of a user event, such as joining a room: 1, 2, 3 …
     UserSeq
 }
 number! {
@@ -73,7 +73,7 @@ number! {
     NodeId
 }
 
-/// The id of a file. A text in JSON, because it can exceed what JavaScript can represent as a number.
+/// A file id. It is a JSON string, because it can exceed JavaScript's safe integer range.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, schemars::JsonSchema,
 )]
@@ -95,7 +95,7 @@ impl<'de> Deserialize<'de> for FileId {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = std::borrow::Cow::<'_, str>::deserialize(deserializer)?;
         let id = text.parse().map(Self);
-        id.map_err(|_| D::Error::custom("files: must be ids of files, as texts"))
+        id.map_err(|_| D::Error::custom("files: must be file ids, given as strings"))
     }
 }
 
@@ -113,7 +113,7 @@ impl Seq {
     }
 }
 
-/// The client's id for a request: a UUIDv7 that stays the same over all retries.
+/// A client-generated request id: a UUIDv7 that stays the same across retries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, schemars::JsonSchema)]
 pub struct Cid(#[schemars(with = "String", regex(pattern = CID))] pub Uuid);
 

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::Cid;
 
-/// Work that one gateway does for all.
+/// A background job that one gateway runs for the whole cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum JobKind {
@@ -17,46 +17,46 @@ pub enum JobKind {
     Retention,
 }
 
-/// How the latest attempts of a job have ended. Times are milliseconds since 1970.
+/// The results of a job's latest attempts. Times are in Unix milliseconds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct JobEntry {
     pub kind: JobKind,
-    /// `false` if the gateway lacks a mail server or certificates for this job, or if admins have
-    /// not switched it on.
+    /// `false` if the gateway lacks the mail server or certificates that this job needs, or if
+    /// admins have not enabled the job.
     pub enabled: bool,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub succeeded_ms: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failed_ms: Option<u64>,
-    /// The reason for the last failure. A later success keeps it.
+    /// The reason for the last failure. A later success does not clear it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub error: Option<String>,
 }
 
-/// Answers `GET /api/v1/jobs`.
+/// Response to `GET /api/v1/jobs`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct JobsAnswer {
     pub jobs: Vec<JobEntry>,
 }
 
-/// `POST /api/v1/jobs/test-mail`.
+/// Request body for `POST /api/v1/jobs/test-mail`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SendTestMail {
     pub cid: Cid,
     #[schemars(length(max = MAIL_ADDRESS_BYTES_MAX))]
     pub email: String,
-    /// The language of the mail, such as `de`.
+    /// The language of the email, such as `de`.
     #[serde(default)]
     #[schemars(length(max = LANGUAGE_BYTES_MAX))]
     pub language: String,
 }
 
-/// Answers `POST /api/v1/jobs/test-mail`.
+/// Response to `POST /api/v1/jobs/test-mail`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct TestMailAnswer {
-    /// The mail server has accepted the mail.
+    /// The mail server has accepted the email.
     pub sent: bool,
-    /// Why the mail was not sent.
+    /// Why the email was not sent.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub error: Option<String>,
 }

@@ -5,14 +5,14 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, FileId, RoomId, Seq, Slot, number};
 use crate::{Event, File, limits};
 
-/// Answers `GET /api/v1/later`.
+/// Response to `GET /api/v1/later`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct LaterAnswer {
-    /// All that the caller can read, the latest addition first.
+    /// The saved messages that the caller can read, most recently saved first.
     pub saved: Vec<MessageReference>,
-    /// The next one first.
+    /// Sorted by due time, earliest first.
     pub reminders: Vec<WaitingReminder>,
-    /// In the order of their times.
+    /// Sorted by send time.
     pub scheduled: Vec<ScheduledMessage>,
     /// The slot that the lists reflect.
     pub slot: Slot,
@@ -25,7 +25,8 @@ pub struct MessageReference {
     /// The message is deleted, or the caller cannot read its room.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub gone: bool,
-    /// As in history. Absent if it is gone, was not requested, or does not fit the response.
+    /// The message, in the same format as in history. Omitted if it is gone, was not requested, or
+    /// does not fit in the response.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub message: Option<Event>,
 }
@@ -33,7 +34,7 @@ pub struct MessageReference {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct WaitingReminder {
     pub id: String,
-    /// Milliseconds since 1970.
+    /// Unix time in milliseconds.
     pub at_ms: u64,
     /// May be empty if the reminder is about a message.
     pub text: String,
@@ -43,9 +44,9 @@ pub struct WaitingReminder {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ScheduledMessage {
-    /// The `cid` of the request that scheduled it.
+    /// The `cid` of the request that scheduled the message.
     pub id: Cid,
-    /// Milliseconds since 1970.
+    /// Unix time in milliseconds.
     pub at_ms: u64,
     pub room: RoomId,
     pub body: String,
@@ -56,7 +57,7 @@ pub struct ScheduledMessage {
     pub also_in_room: bool,
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub files: Vec<File>,
-    /// Why it was not posted. Absent while it waits.
+    /// Why the message was not posted. Omitted while it is pending.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failed: Option<SendFailure>,
 }
@@ -90,11 +91,12 @@ impl SendFailure {
     }
 }
 
-/// What a message of the bot for reminders refers to.
+/// The subject of a message from the reminder bot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct LaterNote {
     pub room: RoomId,
-    /// The message that a reminder is about. History has it, for a user who may read it.
+    /// The message that the reminder is about. Users with access can load it from the room's
+    /// history.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub seq: Option<Seq>,
     /// Why a message that was scheduled for the room was not posted.
@@ -112,77 +114,78 @@ impl LaterNote {
     }
 }
 
-/// `POST /api/v1/later/reminders`.
+/// Request body for `POST /api/v1/later/reminders`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RemindOfMessage {
     pub cid: Cid,
-    /// Milliseconds since 1970, in the future.
+    /// A future time, in Unix milliseconds.
     #[serde(deserialize_with = "number")]
     pub at_ms: u64,
     pub room: RoomId,
     pub seq: Seq,
-    /// A note of the caller.
+    /// The caller's note.
     #[serde(default)]
     #[schemars(length(max = limits::MESSAGE_BYTES_MAX))]
     pub text: String,
 }
 
-/// `PATCH /api/v1/later/reminders/{id}`.
+/// Request body for `PATCH /api/v1/later/reminders/{id}`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MoveReminder {
     pub cid: Cid,
-    /// Milliseconds since 1970, in the future.
+    /// A future time, in Unix milliseconds.
     #[serde(deserialize_with = "number")]
     pub at_ms: u64,
 }
 
-/// `POST /api/v1/later/scheduled`.
+/// Request body for `POST /api/v1/later/scheduled`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ScheduleMessage {
-    /// Becomes the id of the scheduled message. A retry with the same one schedules nothing new.
+    /// Becomes the id of the scheduled message. A retry with the same `cid` does not schedule a
+    /// duplicate.
     pub cid: Cid,
-    /// Milliseconds since 1970, in the future by at most 366 days.
+    /// When to send the message, in Unix milliseconds. Must be within the next 366 days.
     #[serde(deserialize_with = "number")]
     pub at_ms: u64,
     pub room: RoomId,
     #[serde(default)]
     #[schemars(length(max = limits::MESSAGE_BYTES_MAX))]
     pub body: String,
-    /// The message that it replies to.
+    /// The `seq` of the parent message, for a reply.
     #[serde(default)]
     pub reply_to: Option<Seq>,
-    /// Shows the reply in the room, too.
+    /// Also shows the reply in the room.
     #[serde(default)]
     pub also_in_room: bool,
-    /// Complete uploads.
+    /// The ids of completed uploads.
     #[serde(default)]
     #[schemars(length(max = limits::FILES_PER_MESSAGE_MAX))]
     pub files: Vec<FileId>,
 }
 
-/// `PATCH /api/v1/later/scheduled/{id}`. What is absent stays.
+/// Request body for `PATCH /api/v1/later/scheduled/{id}`. Omitted fields are unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeScheduled {
     pub cid: Cid,
-    /// With a new time, a message that has failed waits again.
+    /// The new send time. Setting it also reschedules a failed message.
     #[serde(default)]
     pub at_ms: Option<u64>,
     #[serde(default)]
     #[schemars(length(max = limits::MESSAGE_BYTES_MAX))]
     pub body: Option<String>,
-    /// Deletes all its files.
+    /// Deletes all of the message's attachments.
     #[serde(default)]
     pub remove_files: bool,
 }
 
-/// `POST /api/v1/later/scheduled/{id}/send`.
+/// Request body for `POST /api/v1/later/scheduled/{id}/send`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SendScheduledNow {
-    /// A new one, which the posted message gets.
+    /// A new `cid` for the posted message.
     pub cid: Cid,
 }

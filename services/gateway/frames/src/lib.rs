@@ -88,34 +88,36 @@ pub type Author = Person;
 pub struct Joined {
     pub id: RoomId,
     pub name: String,
-    /// The highest `seq` of its events.
+    /// The `seq` of the room's latest event.
     pub head: Seq,
     pub members: u64,
-    /// The time of its latest event, only in the `ready` of a lazy start.
+    /// The time of the room's latest event. Present only in the `ready` frame after a `lazy` start.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub last_ms: u64,
-    /// The cluster room: all users read it, and none can write into it or leave it.
+    /// Whether this is the cluster room. All users can read it, but nobody can post in it or leave
+    /// it.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub system: bool,
     /// The user's read marker.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub read: Seq,
-    /// Messages of others after the read marker that are not deleted: at most 100.
+    /// The number of unread messages from other users, excluding deleted messages. Capped at 100.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub unread: u32,
-    /// There may be more than `unread`.
+    /// The actual count may be higher than `unread`.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub unread_more: bool,
-    /// Unread messages that mention the user or the whole room: at most 100.
+    /// The number of unread messages that mention the user or the whole room. Capped at 100.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub mentions: u32,
-    /// The three counts above without replies with `thread_only`. Absent: they are the same.
+    /// `unread`, `unread_more` and `mentions`, excluding `thread_only` replies. Omitted if the
+    /// values are the same.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub without_threads: Option<UnreadCounts>,
-    /// Followed threads with unread replies, the one that began last first: at most 50.
+    /// Up to 50 followed threads with unread replies, most recently started first.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub threads: Vec<ThreadState>,
-    /// More threads than these have unread replies.
+    /// Whether more threads have unread replies than `threads` lists.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub threads_more: bool,
     /// Which messages notify the user.
@@ -123,7 +125,7 @@ pub struct Joined {
     pub level: NotificationLevel,
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub favourite: bool,
-    /// No notifications from the room before this time, in milliseconds since 1970.
+    /// The room is muted until this time, in Unix milliseconds.
     #[serde(skip_serializing_if = "is_zero", default)]
     pub muted_until_ms: u64,
     #[serde(flatten)]
@@ -138,56 +140,57 @@ pub struct RoomSummary {
     pub members: u64,
     /// Whether the user is a member.
     pub joined: bool,
-    /// The highest `seq` of its events.
+    /// The `seq` of the room's latest event.
     pub head: Seq,
     #[serde(flatten)]
     pub about: About,
 }
 
-/// Why a request failed. docs/protocol.md, section 5, has the HTTP status of each code.
+/// Why a request failed. See "Errors" in docs/protocol.md for the HTTP status of each code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ErrorCode {
-    /// The message names the field and what is allowed.
+    /// The input is invalid. The message names the field and the allowed values.
     BadRequest,
-    /// No session, or one that has ended.
+    /// The session is missing, expired or revoked.
     Unauthenticated,
     /// The request comes from another website.
     ForbiddenOrigin,
-    /// The user's role, or the kind of room, does not allow it.
+    /// The user's role or the room type does not allow the action.
     Forbidden,
-    /// It does not exist, or the user may not know of it.
+    /// The resource does not exist or is hidden from the user.
     NotFound,
     NotMember,
     NameTaken,
     WrongCredentials,
-    /// The password was right, but the account has a second factor.
+    /// The password is correct, but the account also requires a second factor.
     SecondFactorNeeded,
-    /// The team requires a second factor, and the account must set one up first.
+    /// The team requires two-factor authentication, and the user must set it up first.
     SecondFactorMissing,
     /// A sensitive change needs `POST /api/v1/me/confirm` first.
     ConfirmationNeeded,
-    /// After too many wrong codes of the app, none counts for a while.
+    /// Authenticator app codes are temporarily blocked after too many wrong attempts.
     Locked,
-    /// The account must sign in through a provider.
+    /// The user must sign in through an identity provider.
     PasswordsOff,
-    /// An account has the person's address; its owner has to link the provider.
+    /// An existing account has the same email address. Its user must link the identity provider
+    /// first.
     LinkNeeded,
-    /// The provider knows the person, but the chat does not let them in.
+    /// The identity provider authenticated the user, but the user is not allowed on this server.
     NotAdmitted,
-    /// The provider or directory does not answer, or not as it should.
+    /// The identity provider or LDAP server is unreachable or sent an invalid response.
     ProviderFailed,
     /// Sign-up is closed, or needs a valid invitation.
     SignUpClosed,
     /// The room is read-only.
     RoomArchived,
-    /// Above a size limit.
+    /// A size limit was exceeded.
     TooLarge,
-    /// Above a limit on rate or number.
+    /// A rate or count limit was exceeded.
     RateLimited,
     /// A majority of the replicas is unreachable.
     NoQuorum,
-    /// The gateway or the leader has too much to do.
+    /// The gateway or the leader is overloaded.
     Overloaded,
     /// No replica has applied the slot that the client has seen.
     Behind,
@@ -197,11 +200,11 @@ pub enum ErrorCode {
     Internal,
 }
 
-/// Why the gateway says good-bye.
+/// Why the gateway is closing the connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ByeReason {
-    /// It is shutting down.
+    /// The gateway is shutting down.
     Drain,
 }
 
@@ -211,7 +214,7 @@ pub enum ByeReason {
 pub enum SendState {
     /// The leader has assigned a slot.
     Proposed,
-    /// A majority of the replicas has it on disk.
+    /// A majority of the replicas have the message on disk.
     Chosen,
 }
 
@@ -223,57 +226,60 @@ pub enum ServerFrame {
     Hello {
         /// Version of the protocol.
         v: u32,
-        /// Grows when the gateway accepts new frames. Absent: 0.
+        /// The minor protocol version. It increases when the gateway accepts new frame types.
+        /// Defaults to 0.
         #[serde(skip_serializing_if = "is_zero", default)]
         minor: u64,
-        /// The id of the cluster. Clients drop what they have cached from another one.
+        /// The cluster id. Clients must discard data cached from a different cluster.
         cluster: String,
-        /// The restore generation: it grows when the cluster is restored from a backup, and clients
-        /// drop their cache.
+        /// Increases when the cluster is restored from a backup. Clients must then discard their
+        /// cache.
         #[serde(rename = "epoch")]
         restore_generation: u64,
         /// The gateway's name.
         gateway: String,
         /// Clients send a frame at least this often.
         heartbeat_ms: u32,
-        /// Maximum bytes of a frame.
+        /// The maximum frame size in bytes.
         max_frame: u32,
-        /// Maximum bytes of a message.
+        /// The maximum message size in bytes.
         max_message: u32,
-        /// Maximum number of unanswered requests.
+        /// The maximum number of requests in flight.
         max_inflight: u32,
-        /// The slot up to which this gateway has followed the log.
+        /// The last log slot that this gateway has received.
         head_slot: Slot,
-        /// How many messages per million the client should trace, with a sampled `traceparent`.
-        /// Absent: none.
+        /// How many messages per million the client should trace with a sampled `traceparent`. If
+        /// omitted, trace no messages.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         trace_ppm: Option<u32>,
-        /// Maximum bytes of a file; 0: this gateway accepts none.
+        /// The maximum file size in bytes. 0 means that uploads are disabled.
         #[serde(skip_serializing_if = "is_zero", default)]
         max_file: u64,
     },
-    /// Answers `start`.
+    /// Response to `start`.
     Ready {
         user: Me,
         /// The last user event that `rooms` includes.
         #[serde(rename = "useq")]
         user_seq: UserSeq,
         rooms: Vec<Joined>,
-        /// Only after a `lazy` start: the user's other rooms, in which the client has missed nothing.
+        /// The user's remaining rooms, in which the client missed nothing. Present only after a
+        /// `lazy` start.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         unchanged: Vec<RoomId>,
-        /// The name of the team.
+        /// The team name.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         team: Option<String>,
     },
-    /// An event of a room, in the order of `seq`.
+    /// A room event. Events arrive in `seq` order.
     #[serde(rename = "ev")]
     RoomEvent {
         room: RoomId,
         #[serde(rename = "ev")]
         event: Event,
     },
-    /// These events are not replayed. The client loads them by HTTP when it needs them.
+    /// A range of events that the gateway does not replay. The client loads them over HTTP when
+    /// needed.
     Gap {
         room: RoomId,
         /// The first missing event.
@@ -301,19 +307,20 @@ pub enum ServerFrame {
         /// The user's read marker moved.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         read: Option<ReadMarker>,
-        /// The user marked, followed or left a thread.
+        /// The user followed or unfollowed a thread, or moved its read marker.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         thread: Option<ThreadState>,
-        /// The user's notification preferences changed: `GET /me/notifications` has them.
+        /// The user's notification preferences changed. Reload them with `GET /me/notifications`.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         preferences: bool,
         /// The user's notification settings for a room changed.
         #[serde(rename = "wishes", skip_serializing_if = "Option::is_none", default)]
         notifications: Option<NotificationSettings>,
-        /// The user's name, colour, role or password changed: `GET /me` has the new profile.
+        /// The user's name, colour, role or password changed. Reload the profile with `GET /me`.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         profile: bool,
-        /// The user's saved messages, reminders or scheduled messages changed: `GET /later` has them.
+        /// The user's saved messages, reminders or scheduled messages changed. Reload them with
+        /// `GET /later`.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         later: bool,
     },
@@ -327,22 +334,22 @@ pub enum ServerFrame {
     Ack {
         cid: Cid,
         room: RoomId,
-        /// The number of its event in the room.
+        /// The sequence number of the message's event in the room.
         seq: Seq,
-        /// Its number among the room's messages.
+        /// The message's number in the room, counting only messages.
         msg_no: MsgNo,
         slot: Slot,
-        /// The leader's clock in milliseconds since 1970.
+        /// Unix time in milliseconds, from the leader's clock.
         ts: u64,
-        /// The message had been committed before; these are its first numbers.
+        /// The message was already committed. This frame repeats the original numbers.
         dup: bool,
     },
-    /// Any other request is committed and applied.
+    /// A request other than `send` is committed and applied.
     Done {
         cid: Cid,
         room: RoomId,
         slot: Slot,
-        /// The request had been committed before.
+        /// The request was already committed.
         dup: bool,
     },
     /// A request failed.
@@ -351,7 +358,7 @@ pub enum ServerFrame {
         #[serde(rename = "ref", skip_serializing_if = "Option::is_none", default)]
         reference: Option<Cid>,
         code: ErrorCode,
-        /// Text for people. Programs use the code.
+        /// A human-readable explanation. Clients should check `code` instead of parsing this text.
         message: String,
         /// The same request, with the same `cid`, may succeed later.
         temporary: bool,
@@ -359,7 +366,7 @@ pub enum ServerFrame {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         retry_ms: Option<u32>,
     },
-    /// The client reads too slowly and missed events: see `resume`.
+    /// The client read too slowly and missed events. Send `resume` to catch up.
     Lag {
         /// The highest `seq` of each room.
         rooms: RoomSeqs,
@@ -370,18 +377,19 @@ pub enum ServerFrame {
         room: RoomId,
         person: Person,
     },
-    /// A bot's message for this user alone. Sockets that are not open at that moment never get it.
+    /// A bot message that only this user sees. It is delivered only to sockets that are open at the
+    /// time.
     Ephemeral {
         message: Ephemeral,
     },
-    /// The presence of the users that the client watches: of all of them at first, then of those
-    /// who changed.
+    /// The presence of watched users. The first frame lists all of them, and later frames list only
+    /// changes.
     Presence {
         people: Vec<PersonPresence>,
     },
-    /// Something has changed for the whole team. Only for clients whose `start` asks for it.
+    /// Team-wide data changed. Sent only to clients that set `changes` in `start`.
     Changed {
-        /// A read with this `min_slot` contains the changes.
+        /// Pass this value as `min_slot` to make sure that a read includes the changes.
         slot: Slot,
         /// New and changed entries of `GET /people`.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
@@ -392,13 +400,13 @@ pub enum ServerFrame {
     Pong {
         /// Copied from the `ping`.
         n: u64,
-        /// The slot up to which this gateway has followed the log.
+        /// The last log slot that this gateway has received.
         head_slot: Slot,
     },
     /// The gateway is shutting down.
     Bye {
         reason: ByeReason,
-        /// When to reconnect, to any gateway.
+        /// How long to wait before reconnecting to any gateway.
         after_ms: u32,
     },
 }

@@ -7,13 +7,13 @@ use super::event::is_zero;
 use crate::ids::{Cid, RoomId, number};
 use crate::limits;
 
-/// Which messages of a room notify a user.
+/// Which messages in a room notify the user.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema,
 )]
 #[serde(rename_all = "snake_case")]
 pub enum NotificationLevel {
-    /// Those that mention the user or the whole room; in a direct room all.
+    /// Direct messages, and messages that mention the user or the whole room.
     #[default]
     Mentions,
     All,
@@ -26,7 +26,7 @@ pub struct NotificationSettings {
     pub room: RoomId,
     pub level: NotificationLevel,
     pub favourite: bool,
-    /// No notifications from the room before this time, in milliseconds since 1970.
+    /// The room is muted until this time, in Unix milliseconds.
     #[serde(skip_serializing_if = "is_zero", default, deserialize_with = "number")]
     pub muted_until_ms: u64,
 }
@@ -35,22 +35,23 @@ pub struct NotificationSettings {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default)]
 pub struct NotificationPreferences {
-    /// No notifications before this time, in milliseconds since 1970.
+    /// Notifications are paused until this time, in Unix milliseconds.
     #[serde(deserialize_with = "number")]
     pub paused_until_ms: u64,
-    /// No notifications from this minute of each day …
+    /// The start of quiet hours, in minutes after midnight.
     #[schemars(range(max = 24 * 60 - 1))]
     pub quiet_from: u32,
-    /// … until this one. The same for both: there is no such time.
+    /// The end of quiet hours, in minutes after midnight. Quiet hours are off if start and end are
+    /// equal.
     #[schemars(range(max = 24 * 60 - 1))]
     pub quiet_until: u32,
-    /// Of these minutes, such as `Europe/Berlin`.
+    /// The time zone for quiet hours, such as `Europe/Berlin`.
     #[schemars(length(max = limits::TIME_ZONE_BYTES_MAX))]
     pub time_zone: String,
-    /// Messages with one of these words notify like mentions.
+    /// A message that contains one of these words notifies the user like a mention.
     #[schemars(length(max = limits::KEYWORDS_MAX), inner(length(max = limits::KEYWORD_CHARS_MAX)))]
     pub keywords: Vec<String>,
-    /// Notifications do not show who wrote what.
+    /// Hides the author and message text in notifications.
     pub hide_text: bool,
 }
 
@@ -80,41 +81,41 @@ impl From<NotificationPreferences> for v1::NotificationPreferences {
     }
 }
 
-/// Answers `GET /api/v1/me/notifications`.
+/// Response to `GET /api/v1/me/notifications`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct NotificationsAnswer {
     pub preferences: NotificationPreferences,
-    /// For `PushManager.subscribe`; left out if this gateway cannot reach push services.
+    /// The key for `PushManager.subscribe`. Omitted if this gateway cannot reach push services.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub push_key: Option<String>,
     /// Whether this session's browser receives notifications.
     pub subscribed: bool,
-    /// Gets mails about unread messages.
+    /// The address that receives emails about unread messages.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub email: Option<String>,
-    /// Whether this chat sends mails.
+    /// Whether email is set up on this server.
     pub can_mail: bool,
 }
 
-/// `PUT /api/v1/me/email`.
+/// Request body for `PUT /api/v1/me/email`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SetEmail {
     #[schemars(length(max = limits::MAIL_ADDRESS_BYTES_MAX))]
     pub email: String,
-    /// Of the mails: `en` or `de`.
+    /// The language for emails: `en` or `de`.
     #[serde(default)]
     #[schemars(length(max = limits::LANGUAGE_BYTES_MAX))]
     pub language: String,
 }
 
-/// `PUT /api/v1/me/notifications`.
+/// Request body for `PUT /api/v1/me/notifications`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangeNotifications {
     pub cid: Cid,
     pub preferences: NotificationPreferences,
 }
 
-/// `PUT /api/v1/me/push`: a `PushSubscription` as browsers write it.
+/// Request body for `PUT /api/v1/me/push`: the browser's serialised `PushSubscription`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SubscribePush {
     pub cid: Cid,
@@ -123,7 +124,7 @@ pub struct SubscribePush {
     pub keys: PushKeys,
 }
 
-/// In base64url.
+/// The subscription's keys, encoded as base64url.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PushKeys {
     pub p256dh: String,

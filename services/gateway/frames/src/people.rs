@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, FileId, RoomId, UserId, number};
 use crate::limits;
 
-/// A password in clear text. `Debug` does not print it, so that it cannot get into a log.
+/// A plaintext password. It is redacted from debug output to keep it out of logs.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Password(pub String);
 
@@ -20,21 +20,21 @@ impl fmt::Debug for Password {
     }
 }
 
-/// The role of an account: docs/protocol.md, section 1.2, has the permissions.
+/// An account's role. See "Roles and permissions" in docs/protocol.md.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum AccountRole {
     /// Has all permissions.
     Owner,
-    /// Manages accounts below admin, and invitations.
+    /// Manages invitations and accounts with a lower role.
     Admin,
     /// Manages rooms.
     Moderator,
     /// Creates rooms, joins public ones and adds members.
     Member,
-    /// Sees only the rooms that it was added to, and the people in them.
+    /// Sees only the rooms they were added to and the people in those rooms.
     Guest,
-    /// A program, with the permissions of a guest.
+    /// An integration's account, with the same permissions as a guest.
     Bot,
 }
 
@@ -78,7 +78,7 @@ pub struct UserStatus {
     /// At most 100 characters.
     #[schemars(length(max = limits::STATUS_CHARS_MAX))]
     pub text: String,
-    /// When it ends, in milliseconds since 1970; 0 if it has no end.
+    /// When the status expires, in Unix milliseconds. 0 means never.
     #[serde(deserialize_with = "number")]
     pub until_ms: u64,
 }
@@ -106,15 +106,15 @@ impl From<UserStatus> for v1::Status {
 /// What a profile says about the person. Empty texts are left out.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PersonDetails {
-    /// What the user does, such as `Release manager`.
+    /// The user's job title, such as `Release manager`.
     #[serde(skip_serializing_if = "String::is_empty", default)]
     pub title: String,
     #[serde(skip_serializing_if = "String::is_empty", default)]
     pub pronouns: String,
-    /// A name such as `Europe/Berlin`.
+    /// A time zone name, such as `Europe/Berlin`.
     #[serde(skip_serializing_if = "String::is_empty", default)]
     pub time_zone: String,
-    /// The profile picture: a square at `files/{id}`, whose content never changes.
+    /// The square profile photo at `files/{id}`. The content at that URL never changes.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub picture: Option<FileId>,
 }
@@ -136,21 +136,23 @@ pub struct Me {
     pub id: UserId,
     pub name: String,
     pub role: AccountRole,
-    /// 1 to 12, or 0 for the colour that follows from the id.
+    /// 1 to 12, or 0 to derive the colour from the user id.
     pub colour: u32,
-    /// An account without a password is lost with its last session.
+    /// Whether the account has a password. Without one, the user loses access when their last
+    /// session ends.
     pub has_password: bool,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub status: Option<UserStatus>,
     #[serde(flatten)]
     pub details: PersonDetails,
-    /// Of the access token that made the request. Left out for the session of a device.
+    /// The scope of the access token used for this request. Omitted for a signed-in session.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub scope: Option<TokenScope>,
-    /// When this access token ends, in milliseconds since 1970. Left out if it never does.
+    /// When this access token expires, in Unix milliseconds. Omitted if it never expires.
     #[serde(skip_serializing_if = "super::event::is_zero", default)]
     pub until_ms: u64,
-    /// The team requires a second factor. Until the account has one, it can do nothing else.
+    /// The team requires two-factor authentication, and the user must set it up before doing
+    /// anything else.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub second_factor_missing: bool,
     /// Only within the gateway.
@@ -163,11 +165,11 @@ pub struct Me {
 #[serde(rename_all = "snake_case")]
 #[derive(schemars::JsonSchema)]
 pub enum TokenScope {
-    /// Reading rooms, messages and files.
+    /// Read rooms, messages and files.
     Read,
-    /// Also messages, files and reminders.
+    /// Read access, plus writing messages, files and reminders.
     Write,
-    /// All that the account may do.
+    /// Everything that the account is allowed to do.
     All,
 }
 
@@ -223,23 +225,24 @@ impl Me {
     }
 }
 
-/// `POST /api/v1/sign-in`.
+/// Request body for `POST /api/v1/sign-in`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SignIn {
     pub cid: Cid,
-    /// The name, the confirmed address, or the name in a directory.
+    /// The account name, confirmed email address or LDAP username.
     pub name: String,
     pub password: Password,
-    /// For an account with a second factor: six digits of the authenticator app, or a recovery code.
+    /// A 6-digit authenticator app code or a recovery code, if the account uses two-factor
+    /// authentication.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub code: Option<Password>,
-    /// As in `SignUp`.
+    /// See the same field in `SignUp`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: Option<String>,
 }
 
-/// `PATCH /api/v1/me`. Missing fields stay unchanged.
+/// Request body for `PATCH /api/v1/me`. Missing fields stay unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangeMe {
     pub cid: Cid,
@@ -250,18 +253,18 @@ pub struct ChangeMe {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(max = limits::COLOUR_MAX))]
     pub colour: Option<u32>,
-    /// An empty one removes the status.
+    /// An empty status clears the current status.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub status: Option<UserStatus>,
-    /// What the user does. An empty text removes it.
+    /// The user's job title. An empty string clears it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = limits::TITLE_CHARS_MAX))]
     pub title: Option<String>,
-    /// Such as `they/them`. An empty text removes it.
+    /// Pronouns, such as `they/them`. An empty string clears them.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = limits::PRONOUNS_CHARS_MAX))]
     pub pronouns: Option<String>,
-    /// Such as `Europe/Berlin`. An empty text removes it.
+    /// A time zone, such as `Europe/Berlin`. An empty string clears it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = limits::TIME_ZONE_BYTES_MAX))]
     pub time_zone: Option<String>,
@@ -282,7 +285,7 @@ impl ChangeMe {
     }
 }
 
-/// `POST /api/v1/me/password`.
+/// Request body for `POST /api/v1/me/password`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangePassword {
     pub cid: Cid,
@@ -294,7 +297,7 @@ pub struct ChangePassword {
     pub password: Password,
 }
 
-/// `POST /api/v1/me/deactivate`.
+/// Request body for `POST /api/v1/me/deactivate`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Deactivate {
     pub cid: Cid,
@@ -308,70 +311,71 @@ pub struct Deactivate {
 pub struct SessionEntry {
     /// The id for `DELETE /api/v1/me/sessions/{id}`. It cannot be used to sign in.
     pub id: String,
-    /// The leader's clock in milliseconds since 1970.
+    /// Unix time in milliseconds, from the leader's clock.
     pub created_ms: u64,
-    /// Browser and system, such as `Firefox, Linux`; may be empty.
+    /// The browser and operating system, such as `Firefox, Linux`. May be empty.
     pub device: String,
-    /// It is the session of this request.
+    /// Whether this session made the request.
     pub current: bool,
     /// Only for access tokens.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub scope: Option<TokenScope>,
-    /// When an access token ends, in milliseconds since 1970; 0: never.
+    /// When the access token expires, in Unix milliseconds. 0 means never.
     #[serde(skip_serializing_if = "super::event::is_zero", default)]
     pub until_ms: u64,
-    /// When an access token was last used, with a delay of some minutes; left out if it never was.
+    /// When the access token was last used. The value can lag by a few minutes. Omitted if the
+    /// token was never used.
     #[serde(skip_serializing_if = "super::event::is_zero", default)]
     pub used_ms: u64,
 }
 
-/// `POST /api/v1/me/tokens`.
+/// Request body for `POST /api/v1/me/tokens`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CreateToken {
     pub cid: Cid,
-    /// What it is for.
+    /// A name that describes the token's purpose.
     pub name: String,
-    /// 32 to 128 random characters. A repeated request gets the same token.
+    /// 32 to 128 random characters. Retrying the request returns the same token.
     #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: String,
     pub scope: TokenScope,
-    /// Milliseconds since 1970; without it, the token never ends.
+    /// When the token expires, in Unix milliseconds. If omitted, the token never expires.
     #[serde(default, deserialize_with = "number")]
     pub until_ms: u64,
 }
 
-/// `POST /api/v1/bots`.
+/// Request body for `POST /api/v1/bots`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CreateBot {
     pub cid: Cid,
     #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
     pub name: String,
-    /// As in `CreateToken`.
+    /// See the same field in `CreateToken`.
     #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: String,
 }
 
-/// Answers `POST /api/v1/me/tokens` and `POST /api/v1/bots`. The token is not shown again.
+/// Response to `POST /api/v1/me/tokens` and `POST /api/v1/bots`. The token is not shown again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct TokenAnswer {
     pub token: String,
 }
 
-/// Answers `GET /api/v1/me/sessions`.
+/// Response to `GET /api/v1/me/sessions`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SessionsAnswer {
     /// Newest first.
     pub sessions: Vec<SessionEntry>,
 }
 
-/// A user in the directory.
+/// An entry in the user list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PersonEntry {
     pub id: UserId,
     /// The current name.
     pub name: String,
     pub role: AccountRole,
-    /// As in `Me`.
+    /// See the same field in `Me`.
     pub colour: u32,
     /// `false` if the account is deactivated.
     pub active: bool,
@@ -415,17 +419,17 @@ impl From<Me> for PersonEntry {
     }
 }
 
-/// Answers `GET /api/v1/people`.
+/// Response to `GET /api/v1/people`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PeopleAnswer {
     /// Sorted by id.
     pub people: Vec<PersonEntry>,
-    /// More entries match than this page has.
+    /// Whether more entries match after this page.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub has_more: bool,
 }
 
-/// `PATCH /api/v1/people/{id}`, with either `role` or `active`.
+/// Request body for `PATCH /api/v1/people/{id}`, with either `role` or `active`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangePerson {
     pub cid: Cid,
@@ -439,7 +443,7 @@ pub struct ChangePerson {
     pub current: Option<Password>,
 }
 
-/// `POST /api/v1/people/{id}/password`: replaces a forgotten password.
+/// Request body for `POST /api/v1/people/{id}/password`: replaces a forgotten password.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ResetPassword {
     pub cid: Cid,
@@ -452,68 +456,70 @@ pub struct ResetPassword {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SignUpMode {
-    /// Everyone who reaches the page.
+    /// Anyone who can reach the web app.
     Open,
     /// Only people with an invitation.
     Invitation,
     Closed,
 }
 
-/// Answers `GET /api/v1/settings`.
+/// Response to `GET /api/v1/settings`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SettingsAnswer {
     pub sign_up: SignUpMode,
-    /// There are accounts. The first one becomes the owner.
+    /// Whether any account exists. The first account becomes the owner.
     pub has_accounts: bool,
-    /// The name of the team.
+    /// The team name.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub team: Option<String>,
 }
 
-/// `PATCH /api/v1/settings`. At least one setting; absent ones stay.
+/// Request body for `PATCH /api/v1/settings`. Send at least one setting. Omitted settings are
+/// unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangeSettings {
     pub cid: Cid,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub sign_up: Option<SignUpMode>,
-    /// The name of the team: 1 to 64 characters, or empty for none.
+    /// The team name: 1 to 64 characters, or empty for none.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = limits::TEAM_NAME_CHARS_MAX))]
     pub team: Option<String>,
 }
 
-/// `POST /api/v1/invitations`.
+/// Request body for `POST /api/v1/invitations`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CreateInvitation {
     pub cid: Cid,
     /// 32 to 128 random characters, created by the client. The link is `#/invitation/SECRET`.
     #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: String,
-    /// How many accounts can be created with it: 1 to 1000. Send either this or `max_uses`.
+    /// How many accounts the invitation can create: 1 to 1000. Send either `uses` or `max_uses`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = limits::INVITATION_USES_MAX))]
     pub uses: Option<u32>,
-    /// As `uses`, but 0 stands for any number.
+    /// Like `uses`, but 0 means unlimited.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(max = limits::INVITATION_USES_MAX))]
     pub max_uses: Option<u32>,
-    /// When it expires, in milliseconds since 1970; absent or 0: never. Only with `max_uses`, so that
-    /// a gateway that would ignore the end refuses the request.
+    /// When the invitation expires, in Unix milliseconds. If omitted or 0, it never expires.
+    /// Requires `max_uses`, so that an older gateway rejects the request instead of ignoring the
+    /// expiry.
     #[serde(
         skip_serializing_if = "super::event::is_zero",
         deserialize_with = "number",
         default
     )]
     pub until_ms: u64,
-    /// The role of these accounts: member or guest.
+    /// The role for invited users: member or guest.
     #[schemars(extend("enum" = ["member", "guest"]))]
     pub role: AccountRole,
-    /// A room that they join. The caller must be a member.
+    /// A room that invited users join. The caller must be a member.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub room: Option<RoomId>,
 }
 
-/// Answers `POST /api/v1/invitations`.
+/// Response to `POST /api/v1/invitations`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct InvitationAnswer {
     /// The id for `DELETE /api/v1/invitations/{id}`.
@@ -524,29 +530,29 @@ pub struct InvitationAnswer {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct InvitationEntry {
     pub id: u64,
-    /// The name of the user who created it.
+    /// The name of the user who created the invitation.
     pub created_by: String,
-    /// The leader's clock in milliseconds since 1970.
+    /// Unix time in milliseconds, from the leader's clock.
     pub created_ms: u64,
-    /// How many accounts can still be created with it.
+    /// How many more accounts the invitation can create.
     pub uses_left: u32,
-    /// Any number of accounts can be created with it. `uses_left` then stays 1000.
+    /// The invitation can be used any number of times. `uses_left` then stays at 1000.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub unlimited: bool,
-    /// When it expires, in milliseconds since 1970. Absent: never.
+    /// When the invitation expires, in Unix milliseconds. Omitted if it never expires.
     #[serde(skip_serializing_if = "super::event::is_zero", default)]
     pub until_ms: u64,
-    /// The role of these accounts.
+    /// The role for invited users.
     pub role: AccountRole,
-    /// The room that they join.
+    /// The room that invited users join.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub room: Option<RoomId>,
-    /// The address to which it was mailed.
+    /// The email address that the invitation was sent to.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub email: Option<String>,
 }
 
-/// Answers `GET /api/v1/invitations`.
+/// Response to `GET /api/v1/invitations`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct InvitationsAnswer {
     /// Newest first.

@@ -6,17 +6,17 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, FileId, UserId};
 use crate::limits::LINK_BYTES_MAX;
 
-/// A custom emoji, which texts and reactions name as `:name:`.
+/// A custom emoji, written as `:name:` in messages and reactions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct EmojiEntry {
-    /// Without colons.
+    /// The emoji name, without colons.
     pub name: String,
-    /// Its content is at `files/{id}`.
+    /// Download the image from `files/{id}`.
     pub picture: FileId,
-    /// Left out for guests and bots, unless they have created it.
+    /// The user who added the emoji. Guests and bots see this field only for their own emoji.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub created_by: Option<UserId>,
-    /// Milliseconds since 1970.
+    /// Unix time in milliseconds.
     pub created_ms: u64,
 }
 
@@ -31,21 +31,22 @@ impl From<v1::CustomEmoji> for EmojiEntry {
     }
 }
 
-/// Answers `GET /api/v1/emoji`.
+/// Response to `GET /api/v1/emoji`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct EmojiAnswer {
     /// Ordered by name.
     pub emoji: Vec<EmojiEntry>,
 }
 
-/// What a foreign page says about itself. All texts are plain, and must never be shown as markup.
+/// Metadata from an external web page. All strings are plain text and must never be rendered as
+/// markup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct LinkPreview {
-    /// The link as it stands in the message.
+    /// The URL as written in the message.
     pub url: String,
-    /// The name that the site gives itself, or else its host.
+    /// The site's name, or its host name if it declares none.
     pub site: String,
-    /// Left out for a link to a picture.
+    /// Omitted if the link points to an image.
     #[serde(skip_serializing_if = "String::is_empty", default)]
     pub title: String,
     #[serde(skip_serializing_if = "String::is_empty", default)]
@@ -54,10 +55,10 @@ pub struct LinkPreview {
     pub picture: Option<LinkPicture>,
 }
 
-/// The chat's own copy of a page's picture.
+/// The server's copy of a link preview image.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct LinkPicture {
-    /// Its content is at `files/{id}`.
+    /// Download the image from `files/{id}`.
     pub id: FileId,
     /// In pixels.
     pub width: u32,
@@ -81,30 +82,30 @@ impl From<v1::LinkPreview> for LinkPreview {
     }
 }
 
-/// Answers `GET /api/v1/rooms/{room}/messages/{seq}/previews`.
+/// Response to `GET /api/v1/rooms/{room}/messages/{seq}/previews`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct LinkPreviewsAnswer {
-    /// In the order of their links.
+    /// In the order in which the links appear.
     pub previews: Vec<LinkPreview>,
 }
 
-/// `POST /api/v1/rooms/{room}/messages/{seq}/previews/remove`.
+/// Request body for `POST /api/v1/rooms/{room}/messages/{seq}/previews/remove`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RemoveLinkPreview {
     pub cid: Cid,
-    /// As in the preview.
+    /// The `url` of the preview to remove.
     #[schemars(length(max = LINK_BYTES_MAX))]
     pub url: String,
 }
 
-/// Answers `GET /api/v1/link-previews`.
+/// Response to `GET /api/v1/link-previews`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct LinkPreviewSettingsAnswer {
-    /// Whether new messages get previews of their links.
+    /// Whether new messages get link previews.
     pub enabled: bool,
 }
 
-/// `PUT /api/v1/link-previews`.
+/// Request body for `PUT /api/v1/link-previews`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct EnableLinkPreviews {
     pub cid: Cid,

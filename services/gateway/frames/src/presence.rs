@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::PersonEntry;
 use crate::ids::UserId;
 
-/// The presence of a user, on the most active of all devices.
+/// A user's presence, based on their most active device.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema,
 )]

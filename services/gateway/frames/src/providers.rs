@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, UserId, number};
 use crate::{AccountRole, Password, limits};
 
-/// The people who must have a second factor.
+/// Who must use two-factor authentication.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SecondFactorRule {
@@ -18,36 +18,38 @@ pub enum SecondFactorRule {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SignInPolicy {
-    /// `false`: only owners sign in with a password of the chat, and no one signs up.
+    /// Allows sign-in with a Chatterbox password. If `false`, only owners can use such a password,
+    /// and sign-up is disabled.
     pub passwords: bool,
     pub second_factor: SecondFactorRule,
-    /// The session of a device ends this long after the sign-in: 0 for never, or at least 5.
+    /// Sessions expire this many minutes after sign-in. Use at least 5, or 0 for no limit.
     #[schemars(range(max = *limits::SIGN_IN_MINUTES.end()))]
     pub session_minutes: u32,
-    /// It also ends after this long without activity: 0 for never, or at least 5.
+    /// Sessions expire after this many minutes of inactivity. Use at least 5, or 0 for no limit.
     #[schemars(range(max = *limits::SIGN_IN_MINUTES.end()))]
     pub idle_minutes: u32,
-    /// The contact for help. Every visitor can read it.
+    /// Who to contact for help with signing in. Visible to all visitors.
     #[schemars(length(max = limits::SIGN_IN_HELP_CHARS_MAX))]
     pub help: String,
 }
 
-/// `PUT /api/v1/sign-in/policy`.
+/// Request body for `PUT /api/v1/sign-in/policy`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SetSignInPolicy {
     pub cid: Cid,
     pub policy: SignInPolicy,
 }
 
-/// Answers `GET /api/v1/sign-in/settings`.
+/// Response to `GET /api/v1/sign-in/settings`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SignInSettings {
     pub policy: SignInPolicy,
     pub providers: Vec<ProviderEntry>,
-    /// What a provider of OpenID Connect must allow. Left out while `public_url` is not set.
+    /// The redirect URL to register with an OpenID Connect provider. Omitted if `public_url` is not
+    /// set.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub redirect_url: Option<String>,
-    /// Why the last sync has failed. Left out if it has not.
+    /// The error from the last sync, if it failed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub comparison_error: Option<String>,
 }
@@ -55,21 +57,22 @@ pub struct SignInSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ProviderEntry {
     pub id: u64,
-    /// Without its secret.
+    /// The provider's settings, without the secret.
     pub provider: ProviderSettings,
     pub has_secret: bool,
-    /// The last sync, in milliseconds since 1970. Left out if there was none
-    /// since the last change.
+    /// When the last sync ran, in Unix milliseconds. Omitted if no sync has run since the settings
+    /// changed.
     #[serde(skip_serializing_if = "super::event::is_zero", default)]
     pub compared_ms: u64,
     /// Present while a sync waits for an owner's approval.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub held_sync: Option<HeldSync>,
-    /// The linked accounts that cannot be rechecked, because the OpenID Connect provider issued no
-    /// refresh token for them.
+    /// The number of linked accounts that cannot be rechecked, because the OpenID Connect provider
+    /// issued no refresh token for them.
     #[serde(default)]
     pub unchecked_accounts: u32,
-    /// The URL to register for back-channel logout. Left out for LDAP, and without `public_url`.
+    /// The URL to register for back-channel logout. Omitted for LDAP, or if `public_url` is not
+    /// set.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub logout_url: Option<String>,
 }
@@ -78,59 +81,61 @@ pub struct ProviderEntry {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct HeldSync {
     pub affected: u32,
-    /// The accounts that the sync checked.
+    /// The number of accounts that the sync checked.
     pub total: u32,
     /// At most 20 of the affected accounts.
     pub users: Vec<UserId>,
 }
 
-/// `POST /api/v1/providers/{id}/sync`.
+/// Request body for `POST /api/v1/providers/{id}/sync`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SyncProvider {
     pub cid: Cid,
-    /// The `affected` of the held sync, to approve it.
+    /// To approve a sync that is on hold, pass its `affected` count.
     #[serde(default)]
     pub approve: u32,
 }
 
-/// A service that vouches for people. It has either `openid` or `directory`.
+/// An identity provider. Set either `openid` for OpenID Connect or `directory` for LDAP.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ProviderSettings {
-    /// On its button.
+    /// The name shown on the sign-in button.
     #[schemars(length(min = 1, max = limits::SIGN_IN_NAME_CHARS_MAX))]
     pub name: String,
     pub enabled: bool,
-    /// The first sign-in of an unknown person creates an account.
+    /// Creates an account when a new user first signs in.
     pub creates_accounts: bool,
-    /// A verified address links the account that has confirmed it, unless that is an owner's.
+    /// Links a user to an existing account if their verified email address matches the account's
+    /// confirmed address. Owner accounts are never linked this way.
     #[serde(default)]
     pub links_by_address: bool,
-    /// Addresses count as verified although the provider does not say so.
+    /// Treats email addresses as verified even if the provider does not mark them as verified.
     #[serde(default)]
     pub trusts_addresses: bool,
-    /// Only people with a verified address in one of these domains; empty: all.
+    /// Allows only users with a verified email address in one of these domains. An empty list
+    /// allows everyone.
     #[serde(default)]
     #[schemars(length(max = limits::PROVIDER_LIST_MAX))]
     pub allowed_domains: Vec<String>,
-    /// Only members of one of these groups of the provider; empty: all.
+    /// Allows only members of these provider groups. An empty list allows everyone.
     #[serde(default)]
     #[schemars(length(max = limits::PROVIDER_LIST_MAX))]
     pub allowed_groups: Vec<String>,
-    /// The role of people to whom `roles` gives none.
+    /// The role for users who match no entry in `roles`.
     #[schemars(extend("enum" = ["member", "guest"]))]
     pub default_role: AccountRole,
-    /// The highest one that matches counts. Owners keep their role.
+    /// Maps provider groups to roles. The highest matching role applies. Owners keep their role.
     #[serde(default)]
     #[schemars(length(max = limits::PROVIDER_LIST_MAX))]
     pub roles: Vec<RoleMapping>,
     #[serde(default)]
     #[schemars(length(max = limits::PROVIDER_LIST_MAX))]
     pub groups: Vec<GroupMapping>,
-    /// Certificates in PEM that are trusted beside those of the system.
+    /// PEM certificates to trust in addition to the system's CA certificates.
     #[serde(default)]
     pub certificate: String,
-    /// The client secret, or the password of the directory's service account. Answers never have it.
-    /// Left out: the stored one stays, unless the address has changed.
+    /// The client secret, or the password of the LDAP service account. Never included in responses.
+    /// Omit it to keep the stored secret. If the URL changes, you must send it again.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub secret: Option<Password>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -141,7 +146,7 @@ pub struct ProviderSettings {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RoleMapping {
-    /// A group of the provider.
+    /// A group at the identity provider.
     pub group: String,
     #[schemars(extend("enum" = ["admin", "moderator", "member", "guest"]))]
     pub role: AccountRole,
@@ -149,103 +154,105 @@ pub struct RoleMapping {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct GroupMapping {
-    /// A group of the provider.
+    /// A group at the identity provider.
     pub group: String,
-    /// A group of the chat.
+    /// The id of a Chatterbox group.
     #[serde(deserialize_with = "number")]
     pub id: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct OpenIdSettings {
-    /// Exactly as the provider writes it, to the last slash.
+    /// The issuer URL exactly as the provider reports it, including any trailing slash.
     pub issuer: String,
     pub client_id: String,
-    /// Separated by spaces. Empty: `openid email profile`.
+    /// Space-separated scopes. Defaults to `openid email profile` if empty.
     #[serde(default)]
     pub scopes: String,
-    /// The name of a claim, or a path such as `/realm_access/roles`. Empty: `groups`.
+    /// A claim name, or a path such as `/realm_access/roles`. Defaults to `groups` if empty.
     #[serde(default)]
     pub groups_claim: String,
-    /// Its sign-ins satisfy the rule for second factors.
+    /// Signing in through this provider satisfies the two-factor authentication requirement.
     #[serde(default)]
     pub checks_second_factor: bool,
-    /// How often the provider is asked whether people still have access: 0 for never, or at least 5.
-    /// Left out: the stored value, or 60.
+    /// Minutes between checks that users still have access at the provider. Use at least 5, or 0 to
+    /// turn the checks off. If omitted, the stored value is kept; the default is 60.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(max = *limits::SIGN_IN_MINUTES.end()))]
     pub recheck_minutes: Option<u32>,
 }
 
-/// Empty texts stand for the values of OpenLDAP, which are in brackets.
+/// LDAP server settings. An empty filter or attribute uses the default, which suits OpenLDAP.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct DirectorySettings {
     /// `ldaps://HOST`, or `ldap://HOST` for StartTLS.
     pub url: String,
-    /// The service account. Empty: searches are anonymous.
+    /// The service account's DN. If empty, searches are anonymous.
     #[serde(default)]
     pub bind_dn: String,
     pub base_dn: String,
-    /// Selects the people (`(objectClass=inetOrgPerson)`).
+    /// The filter that selects users. Defaults to `(objectClass=inetOrgPerson)`.
     #[serde(default)]
     pub filter: String,
-    /// What people type (`uid`).
+    /// The username attribute. Defaults to `uid`.
     #[serde(default)]
     pub login_attribute: String,
-    /// Never changes (`entryUUID`).
+    /// An attribute that identifies a user and never changes. Defaults to `entryUUID`.
     #[serde(default)]
     pub id_attribute: String,
-    /// (`cn`)
+    /// The display name attribute. Defaults to `cn`.
     #[serde(default)]
     pub name_attribute: String,
-    /// (`mail`)
+    /// The email address attribute. Defaults to `mail`.
     #[serde(default)]
     pub email_attribute: String,
-    /// (`memberOf`)
+    /// The group membership attribute. Defaults to `memberOf`.
     #[serde(default)]
     pub groups_attribute: String,
-    /// Between comparisons: 0 for none, or at least 5.
+    /// Minutes between LDAP syncs. Use at least 5, or 0 to turn syncing off.
     #[schemars(range(max = *limits::SIGN_IN_MINUTES.end()))]
     pub compare_minutes: u32,
 }
 
-/// `POST /api/v1/providers` and `PUT /api/v1/providers/{id}`.
+/// Request body for `POST /api/v1/providers` and `PUT /api/v1/providers/{id}`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SaveProvider {
     pub cid: Cid,
     pub provider: ProviderSettings,
-    /// Allows another `issuer` or `id_attribute` although accounts are linked: the same ids still
-    /// mean the same people.
+    /// Confirms that existing ids still identify the same users. Required to change `issuer` or
+    /// `id_attribute` while accounts are linked.
     #[serde(default)]
     pub same_people: bool,
 }
 
-/// `POST /api/v1/providers/test`. Nothing is stored.
+/// Request body for `POST /api/v1/providers/test`. Nothing is stored.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct TestProvider {
     pub provider: ProviderSettings,
     /// The stored provider whose secret is used if `provider` has none.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub id: Option<u64>,
-    /// A name to look up in a directory.
+    /// A username to look up on the LDAP server.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub person: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ProviderTest {
-    /// In the order in which they ran. The test ends where it cannot go on.
+    /// The checks in the order in which they ran. The test stops when a failure prevents further
+    /// checks.
     pub checks: Vec<ProviderCheck>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ProviderCheck {
     pub step: ProviderStep,
-    /// Left out if the step has passed.
+    /// Omitted if the check passed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub problem: Option<ProviderProblem>,
-    /// What was found, such as the provider's own issuer or error; may be empty. For `people` that has
-    /// passed it is their number, for `clock` the seconds by which the provider is ahead.
+    /// What the check found, such as the issuer or error that the provider reported. May be empty.
+    /// A successful `people` check gives the number of users. For `clock`, the value is how many
+    /// seconds the provider's clock is ahead.
     pub detail: String,
 }
 
@@ -269,20 +276,20 @@ pub enum ProviderStep {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ProviderProblem {
-    /// The address is neither public nor in `outgoing_networks`, or it lacks TLS.
+    /// The host is neither public nor in `outgoing_networks`, or the URL does not use TLS.
     AddressRefused,
     Unreachable,
     Timeout,
-    /// It is expired, for another name, or from an unknown authority.
+    /// The certificate is expired, is for another host name, or was issued by an unknown CA.
     Certificate,
-    /// The directory offers no TLS at this port in this way.
+    /// The LDAP server does not support the chosen TLS mode on this port.
     NoTls,
-    /// The answer is not that of a provider or directory.
+    /// The response is not valid OpenID Connect or LDAP.
     BadAnswer,
     IssuerDiffers,
     /// The clocks differ by more than a minute.
     Clock,
-    /// The provider has no key of a supported kind.
+    /// The provider has no signing key of a supported type.
     NoKeys,
     /// The client id or the secret is wrong.
     ClientRefused,
@@ -296,19 +303,19 @@ pub enum ProviderProblem {
     BindRefused,
     BaseMissing,
     FilterInvalid,
-    /// The filter finds no one.
+    /// The filter matches no users.
     NoPeople,
-    /// The directory stops before the last person.
+    /// The LDAP server returned an incomplete user list.
     Incomplete,
-    /// People lack the attribute in `detail`.
+    /// Users lack the attribute named in `detail`.
     AttributeMissing,
-    /// No one is in the groups in `detail`.
+    /// The groups named in `detail` have no members.
     GroupsMissing,
     PersonNotFound,
     PersonAmbiguous,
-    /// The person is disabled, expired, or not in an allowed domain or group.
+    /// The user's account is disabled, expired, or not in an allowed domain or group.
     PersonNotAllowed,
-    /// The provider's answer neither confirms nor rules out a problem.
+    /// The provider's response neither confirms nor rules out a problem.
     NotChecked,
     /// The provider does not offer refresh tokens, so people cannot be rechecked.
     NoRefreshToken,

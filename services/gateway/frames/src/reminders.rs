@@ -5,21 +5,21 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, number};
 use crate::limits;
 
-/// `POST /api/v1/reminders`.
+/// Request body for `POST /api/v1/reminders`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct AddReminder {
     pub cid: Cid,
-    /// Milliseconds since 1970.
+    /// Unix time in milliseconds.
     #[serde(deserialize_with = "number")]
     pub at_ms: u64,
     #[schemars(length(min = 1, max = limits::MESSAGE_BYTES_MAX))]
     pub text: String,
 }
 
-/// Answers `GET /api/v1/reminders`.
+/// Response to `GET /api/v1/reminders`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RemindersAnswer {
-    /// The next one first.
+    /// Sorted by due time, earliest first.
     pub reminders: Vec<ReminderEntry>,
 }
 

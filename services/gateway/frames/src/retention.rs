@@ -5,59 +5,60 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::{Cid, RoomId};
 
-/// Answers `GET /api/v1/retention`.
+/// Response to `GET /api/v1/retention`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RetentionAnswer {
-    /// The days for which the team keeps messages; 0: for ever.
+    /// The team's retention period in days. 0 keeps messages forever.
     pub days: u32,
-    /// The rooms that the caller can see, if they have a rule or messages that are due.
+    /// Rooms that have their own policy or messages due for deletion. Includes only rooms that the
+    /// caller can see.
     pub rooms: Vec<RoomRetention>,
-    /// The messages that are due in the other rooms.
+    /// The number of messages due for deletion in all other rooms.
     pub due_elsewhere: u64,
-    /// Counting has stopped at its limit, so more messages are due.
+    /// More messages are due than reported, because counting stopped at its limit.
     pub has_more: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RoomRetention {
     pub id: RoomId,
-    /// A direct room has the names of its members here.
+    /// The room name. For direct messages, the members' names.
     pub name: String,
-    /// 0: as the team.
+    /// The retention period in days. 0 uses the team's policy.
     pub days: u32,
-    /// Nothing in the room expires.
+    /// Whether the room is under legal hold, so that nothing in it expires.
     pub hold: bool,
-    /// The messages that are past their time.
+    /// The number of messages older than the retention period.
     pub due: u64,
 }
 
-/// `PUT /api/v1/retention`.
+/// Request body for `PUT /api/v1/retention`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SetRetention {
     pub cid: Cid,
-    /// 0: for ever.
+    /// The retention period in days. 0 keeps messages forever.
     #[schemars(range(max = RETENTION_DAYS_MAX))]
     pub days: u32,
 }
 
-/// `PUT /api/v1/rooms/{id}/retention`.
+/// Request body for `PUT /api/v1/rooms/{id}/retention`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SetRoomRetention {
     pub cid: Cid,
-    /// 0: as the team.
+    /// The retention period in days. 0 uses the team's policy.
     #[serde(default)]
     #[schemars(range(max = RETENTION_DAYS_MAX))]
     pub days: u32,
-    /// Nothing in the room expires.
+    /// Whether the room is under legal hold, so that nothing in it expires.
     #[serde(default)]
     pub hold: bool,
 }
 
-/// `POST /api/v1/people/{id}/erase`.
+/// Request body for `POST /api/v1/people/{id}/erase`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct EraseAccount {
     pub cid: Cid,
-    /// Also deletes the account's messages and files, except in rooms on hold.
+    /// Also deletes the account's messages and files, except in rooms under legal hold.
     #[serde(default)]
     pub messages: bool,
 }

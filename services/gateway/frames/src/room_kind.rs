@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::UserId;
 
-/// Who can see and join a room. It never changes.
+/// The room type, which controls who can see and join the room. The type never changes.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema,
 )]
@@ -13,9 +13,9 @@ pub enum RoomKind {
     /// Everyone except guests and bots can join.
     #[default]
     Public,
-    /// Members add others. For everyone else the room does not exist.
+    /// Only members can see the room and add people to it.
     Private,
-    /// Between 2 and 8 people, who never change.
+    /// Direct messages among a fixed set of 2 to 8 people.
     Direct,
 }
 
@@ -29,7 +29,7 @@ pub struct About {
     /// The room is read-only.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub archived: bool,
-    /// The members of a direct room, ascending.
+    /// The participants in a direct message conversation, sorted by id.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub people: Vec<UserId>,
 }

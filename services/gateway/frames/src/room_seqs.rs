@@ -8,7 +8,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::ids::{RoomId, Seq};
 
-/// A `seq` per room. JSON has only strings as keys.
+/// Maps room ids to a `seq`. The ids are strings, because they are JSON keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, schemars::JsonSchema)]
 pub struct RoomSeqs(pub BTreeMap<RoomId, Seq>);
 

@@ -7,27 +7,27 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, RoomId, UserId, number};
 use crate::{AccountRole, Password, limits};
 
-/// Answers `GET /api/v1/sign-in/methods`.
+/// Response to `GET /api/v1/sign-in/methods`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SignInMethods {
-    /// Whether accounts other than owners can use a password of the chat.
+    /// Whether users other than owners can sign in with a Chatterbox password.
     pub passwords: bool,
-    /// Whether the page has an address to which passkeys can be bound.
+    /// Whether the web app's URL supports passkeys.
     pub passkeys: bool,
-    /// Whether this chat sends mails.
+    /// Whether email is set up on this server.
     pub mail: bool,
-    /// The contact for help; may be empty.
+    /// Who to contact for help with signing in. May be empty.
     pub help: String,
-    /// The providers that are enabled.
+    /// The enabled identity providers.
     pub providers: Vec<ProviderName>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ProviderKind {
-    /// The browser is sent to it.
+    /// OpenID Connect. The browser is redirected to the provider.
     Openid,
-    /// Its names and passwords work in `POST /api/v1/sign-in`.
+    /// LDAP. Send the username and password to `POST /api/v1/sign-in`.
     Directory,
 }
 
@@ -38,7 +38,8 @@ pub struct ProviderName {
     pub kind: ProviderKind,
 }
 
-/// Answers `GET /api/v1/sign-in/pending`: what can complete a sign-in. A recovery code always can.
+/// Response to `GET /api/v1/sign-in/pending`. Lists the second factors that can complete the
+/// sign-in. A recovery code is always an option.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PendingSignIn {
     pub name: String,
@@ -46,62 +47,62 @@ pub struct PendingSignIn {
     pub passkey: bool,
 }
 
-/// `POST /api/v1/sign-in/second-factor`, with either `code` or `passkey`.
+/// Request body for `POST /api/v1/sign-in/second-factor`, with either `code` or `passkey`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CompleteSignIn {
     pub cid: Cid,
-    /// As in `SignUp`.
+    /// See the same field in `SignUp`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: Option<String>,
-    /// Six digits of the authenticator app, or a recovery code.
+    /// A 6-digit authenticator app code or a recovery code.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub code: Option<Password>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub passkey: Option<PasskeyAssertion>,
 }
 
-/// `POST /api/v1/sign-in/passkey`.
+/// Request body for `POST /api/v1/sign-in/passkey`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct SignInWithPasskey {
     pub cid: Cid,
-    /// As in `SignUp`.
+    /// See the same field in `SignUp`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: Option<String>,
     pub passkey: PasskeyAssertion,
 }
 
-/// What a passkey is asked for.
+/// The purpose of a passkey challenge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum PasskeyPurpose {
     SignIn,
-    /// It needs a pending sign-in.
+    /// Requires a pending sign-in.
     SecondFactor,
-    /// It needs a session.
+    /// Requires a session.
     Confirm,
 }
 
-/// `POST /api/v1/sign-in/passkey-challenge`.
+/// Request body for `POST /api/v1/sign-in/passkey-challenge`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RequestPasskeyChallenge {
     pub purpose: PasskeyPurpose,
 }
 
-/// A challenge for the browser. It counts once, for five minutes.
+/// A single-use challenge for the browser. It expires after five minutes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PasskeyChallenge {
-    /// To be sent back with the answer.
+    /// Send this value back with the browser's response.
     pub state: String,
-    /// The JSON of WebAuthn's options for `navigator.credentials.get` or `create`, as a text.
+    /// The WebAuthn options for `navigator.credentials.get` or `create`, as a JSON string.
     pub options: String,
 }
 
 /// The result of `navigator.credentials.get`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PasskeyAssertion {
-    /// As in `PasskeyChallenge`.
+    /// See the same field in `PasskeyChallenge`.
     pub state: String,
     pub id: String,
     pub client_data: String,
@@ -111,48 +112,49 @@ pub struct PasskeyAssertion {
     pub user_handle: Option<String>,
 }
 
-/// `POST /api/v1/me/passkeys`, with the result of `navigator.credentials.create`.
+/// Request body for `POST /api/v1/me/passkeys`, with the result of `navigator.credentials.create`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct AddPasskey {
     pub cid: Cid,
-    /// 32 to 128 random characters. A repeated request gets the same recovery codes.
+    /// 32 to 128 random characters. Retrying the request returns the same recovery codes.
     #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: String,
     #[schemars(length(min = 1, max = limits::SIGN_IN_NAME_CHARS_MAX))]
     pub name: String,
-    /// As in `PasskeyChallenge`.
+    /// See the same field in `PasskeyChallenge`.
     pub state: String,
     pub client_data: String,
     pub attestation: String,
 }
 
-/// Answers `POST /api/v1/me/totp-secret`. Nothing is stored before `PUT /api/v1/me/totp`.
+/// Response to `POST /api/v1/me/totp-secret`. Nothing is stored before `PUT /api/v1/me/totp`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct TotpOffer {
-    /// To be sent back with the first code.
+    /// Send this value back with the first code.
     pub state: String,
-    /// The secret in base32, for typing.
+    /// The secret in base32, for manual entry.
     pub key: Password,
-    /// The `otpauth:` address.
+    /// The `otpauth:` URL.
     pub url: Password,
-    /// That address as a QR code: the `d` of an SVG path in a square of `qr_size`, without a border.
+    /// The URL as a QR code, given as the `d` attribute of an SVG path. The code is `qr_size` units
+    /// square and has no border.
     pub qr_path: Password,
     pub qr_size: u32,
 }
 
-/// `PUT /api/v1/me/totp`.
+/// Request body for `PUT /api/v1/me/totp`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct AddTotp {
     pub cid: Cid,
-    /// As in `AddPasskey`.
+    /// See the same field in `AddPasskey`.
     #[schemars(regex(pattern = limits::secret_pattern()))]
     pub secret: String,
-    /// As in `TotpOffer`.
+    /// See the same field in `TotpOffer`.
     pub state: String,
     pub code: Password,
 }
 
-/// A request whose result follows from a random secret, so that it can be repeated.
+/// A request that is safe to retry, because its result is derived from a random secret.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct WithSecret {
     pub cid: Cid,
@@ -161,46 +163,47 @@ pub struct WithSecret {
     pub secret: String,
 }
 
-/// They are not shown again.
+/// New recovery codes. They are shown only once.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RecoveryCodes {
-    /// Empty if the account had a second factor before, whose codes stay valid.
+    /// Empty if the account already had a second factor. The existing codes then stay valid.
     pub recovery_codes: Vec<Password>,
 }
 
-/// `POST /api/v1/me/confirm`, with one of `password`, `code` and `passkey`.
+/// Request body for `POST /api/v1/me/confirm`, with one of `password`, `code` and `passkey`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ConfirmSession {
     pub cid: Cid,
-    /// That of the chat, or that of a linked directory.
+    /// The Chatterbox password, or the password of a linked LDAP account.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub password: Option<Password>,
-    /// As in `CompleteSignIn`.
+    /// See the same field in `CompleteSignIn`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub code: Option<Password>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub passkey: Option<PasskeyAssertion>,
 }
 
-/// Answers `GET /api/v1/me/sign-in`.
+/// Response to `GET /api/v1/me/sign-in`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct MySignIn {
     pub has_password: bool,
-    /// The confirmed address by which the caller signs in and gets a new password.
+    /// The confirmed email address, used for sign-in and password resets.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub email: Option<String>,
     pub totp: bool,
     pub passkeys: Vec<PasskeyEntry>,
-    /// The number of unused ones.
+    /// The number of unused recovery codes.
     pub recovery_codes: u32,
     /// The providers that the account is linked to.
     pub providers: Vec<ProviderName>,
     /// The ids of the providers that only an admin can unlink.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub managed_by: Vec<u64>,
-    /// Whether the last second factor must stay.
+    /// Whether two-factor authentication is required. If so, the last second factor cannot be
+    /// removed.
     pub second_factor_required: bool,
-    /// Whether this session may make sensitive changes at present.
+    /// Whether this session is currently allowed to make sensitive changes.
     pub confirmed: bool,
 }
 
@@ -208,55 +211,55 @@ pub struct MySignIn {
 pub struct PasskeyEntry {
     pub id: String,
     pub name: String,
-    /// Milliseconds since 1970.
+    /// Unix time in milliseconds.
     pub created_ms: u64,
-    /// Left out if it was never used.
+    /// When the passkey was last used. Omitted if it was never used.
     #[serde(skip_serializing_if = "super::event::is_zero", default)]
     pub used_ms: u64,
 }
 
-/// `POST /api/v1/sign-in/forgot`.
+/// Request body for `POST /api/v1/sign-in/forgot`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ForgotPassword {
-    /// The name or the confirmed address.
+    /// The account name or confirmed email address.
     pub name: String,
 }
 
-/// `POST /api/v1/sign-in/check-link`.
+/// Request body for `POST /api/v1/sign-in/check-link`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CheckPasswordLink {
     /// The secret at the end of `#/password/SECRET`.
     pub link: Password,
 }
 
-/// `POST /api/v1/sign-in/password`.
+/// Request body for `POST /api/v1/sign-in/password`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct UsePasswordLink {
     pub cid: Cid,
-    /// As in `CheckPasswordLink`.
+    /// See the same field in `CheckPasswordLink`.
     pub link: Password,
     #[schemars(length(min = limits::PASSWORD_CHARS_MIN, max = limits::PASSWORD_BYTES_MAX))]
     pub password: Password,
 }
 
-/// The account that a link sets the password of.
+/// The account that a password reset link belongs to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PasswordLinkAnswer {
     pub name: String,
 }
 
-/// Why the browser goes to a provider.
+/// Why the browser is redirected to an identity provider.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum RedirectPurpose {
     SignIn,
-    /// Links the caller's account. It needs a confirmed session.
+    /// Links the caller's account. Requires a confirmed session.
     Link,
     /// Confirms the caller's session.
     Confirm,
 }
 
-/// `POST /api/v1/sign-in/providers/{id}`.
+/// Request body for `POST /api/v1/sign-in/providers/{id}`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct StartRedirect {
     pub purpose: RedirectPurpose,
@@ -264,11 +267,11 @@ pub struct StartRedirect {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RedirectAnswer {
-    /// Where the browser goes. It returns to the page with `?sign_in=RESULT`.
+    /// The URL to send the browser to. The browser returns to the web app with `?sign_in=RESULT`.
     pub url: String,
 }
 
-/// `POST /api/v1/me/providers/{id}`: links the caller to an entry of a directory.
+/// Request body for `POST /api/v1/me/providers/{id}`. Links the caller's account to an LDAP entry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct LinkDirectory {
     pub cid: Cid,
@@ -276,13 +279,13 @@ pub struct LinkDirectory {
     pub password: Password,
 }
 
-/// Answers `GET /api/v1/people/{id}/sign-in`.
+/// Response to `GET /api/v1/people/{id}/sign-in`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PersonSignIn {
     pub id: UserId,
     pub has_password: bool,
     pub has_second_factor: bool,
-    /// An identity provider has rejected the person, who must sign in through it again.
+    /// An identity provider rejected the user. The user must sign in through that provider again.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub rejected: bool,
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -290,22 +293,23 @@ pub struct PersonSignIn {
     pub providers: Vec<ProviderName>,
 }
 
-/// `POST /api/v1/invitations/mail`: an invitation for one account, whose link only the mailbox gets.
+/// Request body for `POST /api/v1/invitations/mail`. Creates a single-use invitation. Only the
+/// email's recipient gets the link.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct MailInvitation {
     pub cid: Cid,
     #[schemars(length(max = limits::MAIL_ADDRESS_BYTES_MAX))]
     pub email: String,
-    /// The language of the mail, such as `de`.
+    /// The language of the email, such as `de`.
     #[serde(default)]
     #[schemars(length(max = limits::LANGUAGE_BYTES_MAX))]
     pub language: String,
     #[schemars(extend("enum" = ["member", "guest"]))]
     pub role: AccountRole,
-    /// As in `CreateInvitation`.
+    /// See the same field in `CreateInvitation`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub room: Option<RoomId>,
-    /// As in `CreateInvitation`.
+    /// See the same field in `CreateInvitation`.
     #[serde(default, deserialize_with = "number")]
     pub until_ms: u64,
 }
@@ -313,14 +317,14 @@ pub struct MailInvitation {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct MailInvitationAnswer {
     pub id: u64,
-    /// Whether the mail server has taken the mail. If not, the invitation is revoked.
+    /// Whether the mail server accepted the email. If not, the invitation is revoked.
     pub sent: bool,
-    /// The cause and a remedy.
+    /// Why sending failed and how to fix it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub error: Option<String>,
 }
 
-/// How an account signed in, or failed to.
+/// The method used in a sign-in attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SignInMethod {

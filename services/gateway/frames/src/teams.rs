@@ -7,15 +7,15 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Cid, RoomId, UserId};
 use crate::{AccountRole, limits};
 
-/// A group to mention.
+/// A user group that can be mentioned.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct GroupEntry {
     pub id: u64,
-    /// Without the `@`.
+    /// The group name, without the `@`.
     pub name: String,
     /// May be empty.
     pub description: String,
-    /// The members whom the caller can see, deactivated ones included. Ascending.
+    /// The members that the caller can see, including deactivated users. Sorted by id.
     pub members: Vec<UserId>,
 }
 
@@ -30,18 +30,18 @@ impl From<v1::GroupInfo> for GroupEntry {
     }
 }
 
-/// Answers `GET /api/v1/groups`.
+/// Response to `GET /api/v1/groups`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct GroupsAnswer {
     /// Sorted by name.
     pub groups: Vec<GroupEntry>,
 }
 
-/// `POST /api/v1/groups`.
+/// Request body for `POST /api/v1/groups`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CreateGroup {
     pub cid: Cid,
-    /// Without the `@`. No person and no other group may have it.
+    /// The group name, without the `@`. It must differ from all user names and other group names.
     #[schemars(length(min = 1, max = limits::PERSON_NAME_CHARS_MAX))]
     pub name: String,
     #[serde(skip_serializing_if = "String::is_empty", default)]
@@ -52,13 +52,13 @@ pub struct CreateGroup {
     pub members: Vec<UserId>,
 }
 
-/// Answers `POST /api/v1/groups`.
+/// Response to `POST /api/v1/groups`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct GroupAnswer {
     pub id: u64,
 }
 
-/// `PATCH /api/v1/groups/{id}`. Absent fields stay.
+/// Request body for `PATCH /api/v1/groups/{id}`. Omitted fields are unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangeGroup {
     pub cid: Cid,
@@ -77,19 +77,20 @@ pub struct ChangeGroup {
     pub remove: Vec<UserId>,
 }
 
-/// Answers `GET /api/v1/team`.
+/// Response to `GET /api/v1/team`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct TeamAnswer {
-    /// The rooms that new members join beside the first room, without archived ones. Empty for
-    /// guests and bots.
+    /// The rooms that new members join in addition to the team's first room. Archived rooms are
+    /// excluded. Empty for guests and bots.
     pub default_rooms: Vec<RoomId>,
-    /// The address for calls. A client replaces `{room}` in it by a random name, or appends one to
-    /// its path.
+    /// The video call URL. Clients replace `{room}` with a random name. If there is no placeholder,
+    /// they append the name to the path.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub call_url: Option<String>,
 }
 
-/// `PATCH /api/v1/team`. At least one setting; absent ones stay.
+/// Request body for `PATCH /api/v1/team`. Send at least one setting. Omitted settings are
+/// unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ChangeTeam {
     pub cid: Cid,
@@ -97,13 +98,13 @@ pub struct ChangeTeam {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = limits::DEFAULT_ROOMS_MAX))]
     pub default_rooms: Option<Vec<RoomId>>,
-    /// An https address, or empty for none.
+    /// An HTTPS URL. An empty string clears it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = limits::CALL_URL_BYTES_MAX))]
     pub call_url: Option<String>,
 }
 
-/// `POST /api/v1/check-invitation`.
+/// Request body for `POST /api/v1/check-invitation`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct CheckInvitation {
     /// The secret in the link.
@@ -117,22 +118,22 @@ pub enum InvitationState {
     Valid,
     UsedUp,
     Expired,
-    /// Also if its creator could not create it any more.
+    /// The invitation was revoked, or its creator lost the permission to create it.
     Revoked,
-    /// It would be valid, but sign-up is closed.
+    /// The invitation is otherwise valid, but sign-up is closed.
     Closed,
     /// No invitation has this secret.
     Unknown,
 }
 
-/// Answers `POST /api/v1/check-invitation`.
+/// Response to `POST /api/v1/check-invitation`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct InvitationCheck {
     pub state: InvitationState,
     /// The role of the new account. Only for a valid invitation.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub role: Option<AccountRole>,
-    /// The name of the team. Only for a valid invitation.
+    /// The team name. Only for a valid invitation.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub team: Option<String>,
 }
@@ -156,7 +157,7 @@ impl From<v1::CheckInvitationResponse> for InvitationCheck {
     }
 }
 
-/// What a client should load again. Clients ignore kinds that they do not know.
+/// The data that a client should reload. Clients ignore unknown values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Reload {

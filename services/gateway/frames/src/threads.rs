@@ -8,33 +8,34 @@ use crate::ids::{Cid, RoomId, Seq};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ThreadState {
     pub room: RoomId,
-    /// The `seq` of the message that began it.
+    /// The `seq` of the thread's first message.
     pub thread: Seq,
     /// The user's read marker in the thread.
     pub read: Seq,
     pub following: bool,
-    /// Replies of others with `thread_only` after the marker that are not deleted: at most 100, and
-    /// 0 unless the user follows.
+    /// The number of unread `thread_only` replies from other users, excluding deleted replies.
+    /// Capped at 100. Always 0 if the user does not follow the thread.
     pub unread: u32,
-    /// The unread replies that mention the user by name, in a direct room all; at most 100.
+    /// The number of unread replies that mention the user by name. In direct messages, every unread
+    /// reply counts. Capped at 100.
     pub mentions: u32,
-    /// The counts include the events of the room up to this one.
+    /// The last room event included in the counts.
     pub head: Seq,
 }
 
-/// The unread messages of a room, without replies that are only in their threads.
+/// A room's unread counts, excluding replies that appear only in threads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct UnreadCounts {
-    /// At most 100.
+    /// Capped at 100.
     pub unread: u32,
-    /// There may be more than `unread`.
+    /// The actual count may be higher than `unread`.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub unread_more: bool,
-    /// At most 100.
+    /// Capped at 100.
     pub mentions: u32,
 }
 
-/// `POST /api/v1/rooms/{room}/messages/{seq}/read`.
+/// Request body for `POST /api/v1/rooms/{room}/messages/{seq}/read`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MarkThreadRead {
@@ -46,11 +47,11 @@ pub struct MarkThreadRead {
     pub unread: bool,
 }
 
-/// `POST /api/v1/rooms/{room}/messages/{seq}/follow`.
+/// Request body for `POST /api/v1/rooms/{room}/messages/{seq}/follow`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct FollowThread {
     pub cid: Cid,
-    /// `false` leaves the thread.
+    /// `false` unfollows the thread.
     pub on: bool,
 }

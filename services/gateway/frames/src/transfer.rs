@@ -9,7 +9,7 @@ use crate::ids::UserId;
 /// The people for whom one request makes links.
 pub const CLAIM_LINKS_MAX: usize = 50;
 
-/// A line of the answer to `POST /api/v1/import`. The last one has `report` or `error`.
+/// One line of the response to `POST /api/v1/import`. The last line contains `report` or `error`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ImportUpdate {
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -23,10 +23,10 @@ pub struct ImportUpdate {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ImportProgress {
     pub step: ImportStep,
-    /// The finished part of `total`, in a unit that depends on the step.
+    /// How much of `total` is complete. The unit depends on the step.
     pub done: u64,
     pub total: u64,
-    /// The estimated rest of this step.
+    /// The estimated time remaining for this step.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub seconds_left: Option<u64>,
 }
@@ -53,44 +53,45 @@ pub struct ImportFailure {
 pub struct TransferCounts {
     pub people: u64,
     pub rooms: u64,
-    /// Replies are included.
+    /// The number of messages, including replies.
     pub messages: u64,
     pub replies: u64,
     pub reactions: u64,
     pub files: u64,
 }
 
-/// The counts at its top level are those of the whole export, whether new or not.
+/// The result of an import. The top-level counts cover the whole export, including entries that
+/// already existed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ImportReport {
-    /// Every access change that this run has made, or that an import would make.
+    /// The access changes that this import made, or would make in the case of a dry run.
     #[serde(default)]
     pub access: Vec<AccessChange>,
     #[serde(flatten)]
     pub contents: TransferCounts,
-    /// The entries that are left out.
+    /// The number of skipped entries.
     pub skipped: u64,
-    /// The files of which the chat has only the name.
+    /// The number of files imported with a name but no content.
     pub files_without_content: u64,
-    /// The entries that a check has not found, or that differ.
+    /// The number of entries that verification found to be missing or different.
     pub missing: u64,
-    /// What this run has added, or what an import would add.
+    /// What this import added, or would add in the case of a dry run.
     pub added: TransferCounts,
     pub renamed: Vec<ImportRenamed>,
-    /// The people who had an account already.
+    /// The users who already had an account.
     pub matched: Vec<ImportMatched>,
     pub by_room: Vec<ImportRoomReport>,
     pub findings_total: u64,
-    /// The first 1,000.
+    /// The first 1,000 findings.
     pub findings: Vec<ImportFinding>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct AccessChange {
     pub kind: AccessChangeKind,
-    /// Empty if the change concerns no single person.
+    /// Empty if the change is not about a specific user.
     pub person: String,
-    /// Empty if the change concerns no single room.
+    /// Empty if the change is not about a specific room.
     pub room: String,
     /// An explanation in English.
     pub detail: String,
@@ -146,12 +147,12 @@ pub struct ImportRoomReport {
     pub skipped: u64,
 }
 
-/// An entry of an export that is not in the chat as it is there.
+/// An entry in the export that is missing or different in Chatterbox.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ImportFinding {
     /// Empty if the entry belongs to no room.
     pub room: String,
-    /// The place of the entry in the export.
+    /// The entry's location in the export.
     pub entry: String,
     pub reason: FindingReason,
     /// An explanation in English; may be empty.
@@ -179,13 +180,13 @@ pub enum FindingReason {
     DeletedHere,
 }
 
-/// Answers `GET /api/v1/unclaimed`.
+/// Response to `GET /api/v1/unclaimed`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct UnclaimedAnswer {
     pub people: Vec<UnclaimedPerson>,
 }
 
-/// An imported, active account that has no way to sign in yet.
+/// An active imported account that has no sign-in method yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct UnclaimedPerson {
     pub id: UserId,
@@ -194,21 +195,21 @@ pub struct UnclaimedPerson {
     pub email: Option<String>,
 }
 
-/// `POST /api/v1/unclaimed/links`.
+/// Request body for `POST /api/v1/unclaimed/links`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct MakeClaimLinks {
     #[schemars(length(max = CLAIM_LINKS_MAX))]
     pub people: Vec<UserId>,
-    /// People with an address get their link by mail.
+    /// Emails the link to each user who has an email address.
     #[serde(default)]
     pub mail: bool,
-    /// The language of the mails, such as `de`.
+    /// The language of the emails, such as `de`.
     #[serde(default)]
     #[schemars(length(max = LANGUAGE_BYTES_MAX))]
     pub language: String,
 }
 
-/// Answers `POST /api/v1/unclaimed/links`.
+/// Response to `POST /api/v1/unclaimed/links`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct ClaimLinksAnswer {
     pub links: Vec<ClaimLink>,
@@ -218,11 +219,12 @@ pub struct ClaimLinksAnswer {
 pub struct ClaimLink {
     #[serde(flatten)]
     pub person: UnclaimedPerson,
-    /// The link is the page's address with `#/password/SECRET`. Left out if it was mailed.
+    /// To build the link, append `#/password/SECRET` to the web app's URL. Omitted if the link was
+    /// emailed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub secret: Option<String>,
     pub mailed: bool,
-    /// Why there is no link, or why it was not mailed.
+    /// Why the link could not be created or emailed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub error: Option<String>,
 }

@@ -42,18 +42,18 @@ where
 {
     api_routes! {
         tag "account";
-        post "/api/v1/sign-up" => sign_up, "signUp", "Creates an account and signs in",
+        post "/api/v1/sign-up" => sign_up, "signUp", "Create an account and sign in",
             |op| op.fails(&[SignUpClosed, NameTaken]);
-        post "/api/v1/sign-out" => sign_out, "signOut", "Ends the session";
-        get "/api/v1/me" => me, "getMe", "The caller's account";
-        patch "/api/v1/me" => change_me, "changeMe", "Changes the caller's name, colour or status",
+        post "/api/v1/sign-out" => sign_out, "signOut", "Sign out";
+        get "/api/v1/me" => me, "getMe", "Get your account";
+        patch "/api/v1/me" => change_me, "changeMe", "Update your profile or status",
             |op| op.fails(&[NameTaken]);
-        post "/api/v1/me/password" => change_password, "changeMyPassword", "Changes the caller's password",
+        post "/api/v1/me/password" => change_password, "changeMyPassword", "Change your password",
             |op| op.fails(&[WrongCredentials, ConfirmationNeeded]);
-        post "/api/v1/me/deactivate" => deactivate, "deactivateMe", "Deactivates the caller's account",
+        post "/api/v1/me/deactivate" => deactivate, "deactivateMe", "Deactivate your account",
             |op| op.fails(&[WrongCredentials, ConfirmationNeeded]);
-        get "/api/v1/me/sessions" => sessions, "getMySessions", "The caller's sessions";
-        delete "/api/v1/me/sessions/{id}" => revoke_session, "deleteMySession", "Ends a session",
+        get "/api/v1/me/sessions" => sessions, "getMySessions", "List your sessions";
+        delete "/api/v1/me/sessions/{id}" => revoke_session, "deleteMySession", "Revoke a session",
             |op| op.path_text("id", "^[0-9a-f]{64}$");
     }
 }
@@ -109,7 +109,7 @@ async fn created_user(auth: &Auth, token: &Token, outcome: Outcome) -> Result<Me
         other => {
             tracing::error!(?other, "unexpected outcome of a sign-up");
             return Err(Error::internal(
-                "the replicas answered the sign-up with another kind of outcome",
+                "the replicas returned an unexpected result for the sign-up",
             ));
         }
     };

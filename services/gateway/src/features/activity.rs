@@ -25,13 +25,13 @@ use frames::{FollowThread, MarkThreadRead, MentionsAnswer, ThreadsAnswer};
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "rooms";
-        get "/api/v1/mentions" => mentions, "getMentions", "Messages that mention the caller";
-        get "/api/v1/threads" => threads, "getThreads", "The threads that the caller follows";
+        get "/api/v1/mentions" => mentions, "getMentions", "List messages that mention you";
+        get "/api/v1/threads" => threads, "getThreads", "List the threads you follow";
         post "/api/v1/rooms/{room}/messages/{seq}/read" => mark_read,
-            "markThreadRead", "Moves the caller's read marker of a thread",
+            "markThreadRead", "Move your read marker in a thread",
             |op| op.fails(&[NotMember]);
         post "/api/v1/rooms/{room}/messages/{seq}/follow" => follow,
-            "followThread", "Follows or leaves a thread",
+            "followThread", "Follow or unfollow a thread",
             |op| op.fails(&[NotMember]);
     }
 }
@@ -40,11 +40,12 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 struct PageParams {
-    /// The `next` of the page before.
+    /// The `next` value from the previous page.
     #[serde(deserialize_with = "number")]
     cursor: u64,
     limit: Limit<SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX>,
-    /// The highest slot that the client has seen from any gateway: the answer is not older.
+    /// The highest slot that the client has seen from any gateway. The response is at least this
+    /// recent.
     min_slot: Slot,
 }
 

@@ -29,22 +29,22 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "workspace";
         get "/api/v1/audit" => list,
-            "getAudit", "Changes to accounts, rights and integrations, the newest first";
+            "getAudit", "List audit log entries, newest first";
         get "/api/v1/audit.csv" => download,
-            "getAudit.csv", "The same as a table, from the first entry to the last",
-            |op| op.without(&["before", "limit"]).responds(200, "A table in UTF-8", &["text/csv"]);
+            "getAudit.csv", "Download the whole audit log as CSV",
+            |op| op.without(&["before", "limit"]).responds(200, "A CSV file in UTF-8", &["text/csv"]);
     }
 }
 
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 struct AuditParams {
-    /// The `next` of the page before.
+    /// The `next` value from the previous page.
     before: u64,
     limit: Limit<HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX>,
-    /// Only what this account did, or what concerned it.
+    /// Returns only actions that this user performed or was affected by.
     person: Option<u64>,
-    /// Only these: see `AuditAction`.
+    /// Returns only entries with this action. See `AuditAction`.
     #[schemars(with = "Option<String>")]
     action: Option<AuditAction>,
 }

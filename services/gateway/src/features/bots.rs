@@ -30,11 +30,11 @@ use frames::{
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "workspace";
-        get "/api/v1/bots" => bots, "getBots", "The active bots";
-        post "/api/v1/bots" => create, "createBot", "Creates a bot, and its access token",
+        get "/api/v1/bots" => bots, "getBots", "List active bots";
+        post "/api/v1/bots" => create, "createBot", "Create a bot and its access token",
             |op| op.fails(&[NameTaken, ConfirmationNeeded]);
         put "/api/v1/bots/{id}" => configure,
-            "configureBot", "Sets the slash commands and the events of a bot",
+            "configureBot", "Set a bot's slash commands and events",
             |op| op.fails(&[NameTaken, NotFound]);
     }
 }

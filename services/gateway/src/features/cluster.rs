@@ -15,10 +15,11 @@ use frames::Cluster;
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "cluster";
-        get "/api/v1/cluster" => cluster, "getCluster", "The state of the cluster";
-        get "/api/v1/slots/{slot}" => slots::slot, "getSlot", "Which replicas hold an entry of the log";
+        get "/api/v1/cluster" => cluster, "getCluster", "Get the cluster status";
+        get "/api/v1/slots/{slot}" => slots::slot, "getSlot",
+            "Check which replicas store a log entry";
         post "/api/v1/demo/{node}" => fault_injection::inject_fault,
-            "breakReplica", "Breaks a replica for 8 seconds, if the setting `demo` is on";
+            "breakReplica", "Inject a fault into a replica for 8 seconds (requires the `demo` setting)";
     }
 }
 

@@ -191,7 +191,7 @@ impl Files {
                     sleep(FILE_RETRY_DELAY).await;
                 }
                 Err(_) => {
-                    tracing::warn!(%file, "no reachable replica has a part of this file");
+                    tracing::warn!(%file, "part of this file is missing on every reachable replica");
                     return Err(Error::internal("no reachable replica has this file"));
                 }
             }
@@ -235,15 +235,15 @@ async fn put(channel: Channel, request: PutChunkRequest) -> Result<PutChunkRespo
     let mut client = FilesClient::new(channel);
     match timeout(FILE_CHUNK_TIMEOUT, client.put_chunk(request)).await {
         Ok(answer) => answer.map(tonic::Response::into_inner),
-        Err(_) => Err(Status::deadline_exceeded("the replica does not answer")),
+        Err(_) => Err(Status::deadline_exceeded("the replica does not respond")),
     }
 }
 
 /// The replicas bound what an upload stores that does not become a part of its file.
 fn too_much_content() -> Error {
     Error::bad_request(
-        "this upload has received much more than its size: delete it, begin another, and send one \
-         request at a time",
+        "this upload received far more data than its declared size: delete it, start a new \
+         upload, and send one request at a time",
     )
 }
 

@@ -20,9 +20,9 @@ where
 {
     api_routes! {
         tag "workspace";
-        get "/api/v1/jobs" => list, "getJobs", "How the latest deliveries have ended";
+        get "/api/v1/jobs" => list, "getJobs", "Get the status of background jobs";
         post "/api/v1/jobs/test-mail" => send_test_mail,
-            "sendTestMail", "Sends a mail, and reports why if that fails";
+            "sendTestMail", "Send a test email";
     }
 }
 

@@ -24,11 +24,11 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     let routes: ApiRouter<S> = api_routes! {
         tag "account";
         get "/api/v1/later" => list,
-            "getLater", "The caller's saved messages, reminders and scheduled messages";
-        put "/api/v1/later/saved/{room}/{seq}" => save, "saveMessage", "Saves a message for later",
+            "getLater", "List your saved messages, reminders and scheduled messages";
+        put "/api/v1/later/saved/{room}/{seq}" => save, "saveMessage", "Save a message for later",
             |op| op.fails(&[ErrorCode::BadRequest, ErrorCode::NotFound, ErrorCode::NotMember]);
         delete "/api/v1/later/saved/{room}/{seq}" => unsave,
-            "unsaveMessage", "Removes a message from the saved ones";
+            "unsaveMessage", "Remove a message from your saved messages";
     };
     routes.merge(scheduled::routes())
 }
@@ -36,9 +36,10 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 struct ListParams {
-    /// Whether to add the messages that are saved, or that reminders are about.
+    /// Whether to include the content of saved messages and of messages with reminders.
     messages: bool,
-    /// The highest slot that the client has seen from any gateway: the answer is not older.
+    /// The highest slot that the client has seen from any gateway. The response is at least this
+    /// recent.
     min_slot: Slot,
 }
 

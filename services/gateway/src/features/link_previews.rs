@@ -28,17 +28,17 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     let of_team = api_routes! {
         tag "workspace";
         get "/api/v1/link-previews" => settings,
-            "getLinkPreviewSettings", "Whether links get previews";
+            "getLinkPreviewSettings", "Check whether link previews are enabled";
         put "/api/v1/link-previews" => enable,
-            "setLinkPreviewSettings", "Switches previews of links on or off";
+            "setLinkPreviewSettings", "Turn link previews on or off";
     };
     of_team.merge(api_routes! {
         tag "rooms";
         get "/api/v1/rooms/{room}/messages/{seq}/previews" => list,
-            "getLinkPreviews", "The previews of the links in a message",
+            "getLinkPreviews", "List a message's link previews",
             |op| op.fails(&[NotMember]);
         post "/api/v1/rooms/{room}/messages/{seq}/previews/remove" => remove,
-            "removeLinkPreview", "Removes a preview from the caller's message",
+            "removeLinkPreview", "Remove a link preview from your message",
             |op| op.fails(&[NotMember, RoomArchived]);
     })
 }

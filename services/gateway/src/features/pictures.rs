@@ -33,9 +33,9 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "workspace";
         delete "/api/v1/people/{id}/picture" => remove_picture,
-            "deletePicture", "Removes the caller's profile picture, or as an admin that of another user";
-        get "/api/v1/emoji" => list_emoji, "getEmoji", "The custom emoji";
-        delete "/api/v1/emoji/{name}" => delete_emoji, "deleteEmoji", "Deletes a custom emoji",
+            "deletePicture", "Remove a profile photo (admins can remove another user's)";
+        get "/api/v1/emoji" => list_emoji, "getEmoji", "List custom emoji";
+        delete "/api/v1/emoji/{name}" => delete_emoji, "deleteEmoji", "Delete a custom emoji",
             |op| op.path_text("name", EMOJI_NAME);
     }
 }
@@ -48,8 +48,8 @@ where
     api_routes! {
         tag "files";
         put "/api/v1/me/picture" => set_picture,
-            "setPicture", "Sets the caller's profile picture", describe_upload;
-        put "/api/v1/emoji/{name}/picture" => add_emoji, "createEmoji", "Adds a custom emoji",
+            "setPicture", "Set your profile photo", describe_upload;
+        put "/api/v1/emoji/{name}/picture" => add_emoji, "createEmoji", "Add a custom emoji",
             |op| op.with(describe_upload).path_text("name", EMOJI_NAME).fails(&[NameTaken]);
     }
 }
@@ -62,7 +62,7 @@ fn describe_upload(op: TransformOperation<'_>) -> TransformOperation<'_> {
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 struct UploadQuery {
-    /// A retry with the same one has no second effect.
+    /// The idempotency key. A retry with the same `cid` has no further effect.
     cid: Option<Cid>,
 }
 
@@ -106,7 +106,7 @@ fn require_profile_scope(user: &Me) -> Result<(), Error> {
     if user.role == AccountRole::Bot || user.scope.is_none_or(|scope| scope == TokenScope::All) {
         return Ok(());
     }
-    let message = "the scope of the access token does not allow this request";
+    let message = "the access token's scope does not allow this request";
     Err(Error::new(Forbidden, message))
 }
 
@@ -134,11 +134,11 @@ async fn add_emoji(
 ) -> Result<NoContent, Error> {
     if !is_emoji_name(&name) {
         return Err(Error::bad_request(format!(
-            "name: must have 1 to {EMOJI_NAME_BYTES_MAX} small letters, digits, _, - or +"
+            "name: must have 1 to {EMOJI_NAME_BYTES_MAX} lower-case letters, digits, _, - or +"
         )));
     }
     if is_standard_name(&name) {
-        let message = "name: a standard emoji has this name: choose another one";
+        let message = "name: a standard emoji already has this name; choose another one";
         return Err(Error::new(NameTaken, message));
     }
     let user = caller.user.id;

@@ -20,15 +20,15 @@ use frames::{
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "account";
-        get "/api/v1/reminders" => list, "getReminders", "The caller's reminders";
-        post "/api/v1/reminders" => add, "createReminder", "Adds a reminder";
-        delete "/api/v1/reminders/{id}" => delete, "deleteReminder", "Deletes a reminder",
+        get "/api/v1/reminders" => list, "getReminders", "List your reminders";
+        post "/api/v1/reminders" => add, "createReminder", "Create a reminder";
+        delete "/api/v1/reminders/{id}" => delete, "deleteReminder", "Delete a reminder",
             |op| op.path_text("id", LONG_ID);
         post "/api/v1/later/reminders" => remind_of_message,
-            "remindOfMessage", "Adds a reminder of a message",
+            "remindOfMessage", "Create a reminder about a message",
             |op| op.fails(&[ErrorCode::NotFound, ErrorCode::NotMember]);
         patch "/api/v1/later/reminders/{id}" => change_time,
-            "moveReminder", "Changes the time of a reminder",
+            "moveReminder", "Reschedule a reminder",
             |op| op.path_text("id", LONG_ID).fails(&[ErrorCode::NotFound]);
     }
 }

@@ -26,13 +26,14 @@ use frames::{EraseAccount, RetentionAnswer, RoomRetention, SetRetention, SetRoom
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "workspace";
-        get "/api/v1/retention" => get, "getRetention", "How long messages are kept, and how many are past that time";
-        put "/api/v1/retention" => set_for_team, "setRetention", "Changes how long the team keeps messages",
+        get "/api/v1/retention" => get, "getRetention",
+            "Get retention policies and the number of messages due for deletion";
+        put "/api/v1/retention" => set_for_team, "setRetention", "Set the team's retention policy",
             |op| op.fails(&[ConfirmationNeeded]);
         put "/api/v1/rooms/{id}/retention" => set_for_room,
-            "setRoomRetention", "Changes how long a room keeps messages, or puts it on hold",
+            "setRoomRetention", "Set a room's retention policy or legal hold",
             |op| op.fails(&[ConfirmationNeeded, NotFound]);
-        post "/api/v1/people/{id}/erase" => erase, "eraseAccount", "Erases an account for good",
+        post "/api/v1/people/{id}/erase" => erase, "eraseAccount", "Erase an account permanently",
             |op| op.fails(&[ConfirmationNeeded, NotFound]);
     }
 }
@@ -41,7 +42,7 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 struct Preview {
-    /// The room whose rule would change; left out for the team's.
+    /// The room whose retention policy to preview. Omit it for the team's policy.
     room: u64,
     #[schemars(range(max = RETENTION_DAYS_MAX))]
     days: Option<u32>,
@@ -136,7 +137,7 @@ fn rule(room: u64, days: u32, hold: bool) -> Result<v1::SetRetention, Error> {
     match days <= RETENTION_DAYS_MAX {
         true => Ok(v1::SetRetention { room, days, hold }),
         false => Err(Error::bad_request(format!(
-            "days: at most {RETENTION_DAYS_MAX}, or 0"
+            "days: must be 0 to {RETENTION_DAYS_MAX}"
         ))),
     }
 }

@@ -33,26 +33,27 @@ use frames::{
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "rooms";
-        get "/api/v1/rooms" => list, "getRooms", "The rooms that the caller is in or can join";
-        get "/api/v1/rooms/{room}/events" => events, "getRoomEvents", "A page of a room's history",
+        get "/api/v1/rooms" => list, "getRooms", "List the rooms you are in or can join";
+        get "/api/v1/rooms/{room}/events" => events, "getRoomEvents",
+            "Get a page of a room's history",
             |op| op.fails(&[NotMember]);
-        get "/api/v1/rooms/{room}/members" => members, "getRoomMembers", "The members of a room",
+        get "/api/v1/rooms/{room}/members" => members, "getRoomMembers", "List a room's members",
             |op| op.fails(&[NotMember]);
-        get "/api/v1/rooms/{room}/pins" => pins, "getRoomPins", "The pinned messages of a room",
+        get "/api/v1/rooms/{room}/pins" => pins, "getRoomPins", "List a room's pinned messages",
             |op| op.without(&["before", "after"]).fails(&[NotMember]);
         get "/api/v1/rooms/{room}/files" => files,
-            "getRoomFiles", "The messages of a room with files, newest first",
+            "getRoomFiles", "List a room's messages with attachments, newest first",
             |op| op.without(&["after"]).fails(&[NotMember]);
-        post "/api/v1/rooms/{room}/messages" => post, "postMessage", "Posts a message",
+        post "/api/v1/rooms/{room}/messages" => post, "postMessage", "Post a message",
             |op| op.fails(&[NotMember, RoomArchived]);
         get "/api/v1/rooms/{room}/messages/{seq}/replies" => replies,
-            "getRoomMessageReplies", "The replies to a message",
+            "getRoomMessageReplies", "List the replies to a message",
             |op| op.without(&["before"]).fails(&[NotMember]);
         get "/api/v1/rooms/{room}/messages/{seq}/versions" => versions,
-            "getRoomMessageVersions", "A message and its edits",
+            "getRoomMessageVersions", "Get a message's edit history",
             |op| op.without(&["before"]).fails(&[NotMember]);
         get "/api/v1/unread" => unread,
-            "getUnread", "The caller's rooms, with the numbers of unread messages",
+            "getUnread", "List your rooms with their unread counts",
             |op| op.without(&["before", "after", "limit"]);
     }
 }
@@ -61,12 +62,13 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 struct PageQuery {
-    /// The newest ones below this `seq`.
+    /// Returns the newest entries before this `seq`.
     before: Option<Seq>,
-    /// The oldest ones above this `seq`. Not together with `before`.
+    /// Returns the oldest entries after this `seq`. Cannot be combined with `before`.
     after: Option<Seq>,
     limit: Limit<HISTORY_PAGE_DEFAULT, HISTORY_PAGE_MAX>,
-    /// The highest slot that the client has seen from any gateway: the answer is not older.
+    /// The highest slot that the client has seen from any gateway. The response is at least this
+    /// recent.
     min_slot: Slot,
 }
 

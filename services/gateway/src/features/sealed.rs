@@ -46,7 +46,7 @@ impl Key {
 
     pub(crate) fn seal<T: Content>(&self, content: &T) -> Result<String, Error> {
         self.seal_until(content, now_ms() + T::VALID_FOR.as_millis() as u64)
-            .ok_or_else(|| Error::internal("the state between two requests cannot be encrypted"))
+            .ok_or_else(|| Error::internal("cannot encrypt the state token"))
     }
 
     fn seal_until<T: Content>(&self, content: &T, until_ms: u64) -> Option<String> {

@@ -26,7 +26,7 @@ use frames::ids::{Slot, UserId, number};
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "rooms";
-        get "/api/v1/search" => search, "search", "Finds messages", |op| op.fails(&[TooLarge]);
+        get "/api/v1/search" => search, "search", "Search messages", |op| op.fails(&[TooLarge]);
     }
 }
 
@@ -37,16 +37,16 @@ struct SearchParams {
     /// Words, "phrases" and filters such as `from:ann`.
     #[schemars(length(min = 1, max = SEARCH_CHARS_MAX))]
     q: String,
-    /// The zone in which the days of `before:`, `after:` and `on:` begin, such as `Europe/Berlin`.
-    /// Without it, UTC.
+    /// The time zone for `before:`, `after:` and `on:`, such as `Europe/Berlin`. Defaults to UTC.
     #[serde(default)]
     time_zone: String,
-    /// The `next` of the page before.
+    /// The `next` value from the previous page.
     #[serde(default, deserialize_with = "number")]
     cursor: u64,
     #[serde(default)]
     limit: Limit<SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX>,
-    /// The highest slot that the client has seen from any gateway: the answer is not older.
+    /// The highest slot that the client has seen from any gateway. The response is at least this
+    /// recent.
     #[serde(default)]
     min_slot: Slot,
 }

@@ -143,7 +143,9 @@ impl SignIn {
 
     fn require_mailer(&self) -> Result<&Mailer, Error> {
         let mailer = self.mailer.as_ref();
-        mailer.ok_or_else(|| Error::bad_request("this chat sends no mails: ask an administrator"))
+        mailer.ok_or_else(|| {
+            Error::bad_request("email is not set up on this server: ask an administrator")
+        })
     }
 }
 

@@ -39,18 +39,18 @@ where
 {
     let own = api_routes! {
         tag "workspace";
-        get "/api/v1/people" => people::list, "getPeople", "The people whom the caller can see";
+        get "/api/v1/people" => people::list, "getPeople", "List the users you can see";
         patch "/api/v1/people/{id}" => change,
-            "changePerson", "Changes a role, or deactivates or reactivates an account",
+            "changePerson", "Change a user's role, or deactivate or reactivate the account",
             |op| op.fails(&[ConfirmationNeeded, WrongCredentials]);
         post "/api/v1/people/{id}/password" => reset_password,
-            "resetPassword", "Replaces a password at once", |op| op.fails(&[ConfirmationNeeded]);
-        get "/api/v1/settings" => settings, "getSettings", "Who can sign up, and the name of the team";
+            "resetPassword", "Set a user's password directly", |op| op.fails(&[ConfirmationNeeded]);
+        get "/api/v1/settings" => settings, "getSettings", "Get the sign-up mode and team name";
         patch "/api/v1/settings" => change_settings,
-            "changeSettings", "Changes who can sign up, or the name of the team";
-        get "/api/v1/team" => team, "getTeam", "The default rooms, and the address for calls";
+            "changeSettings", "Change the sign-up mode or team name";
+        get "/api/v1/team" => team, "getTeam", "Get the default rooms and video call URL";
         patch "/api/v1/team" => change_team,
-            "changeTeam", "Changes the default rooms, or the address for calls";
+            "changeTeam", "Change the default rooms or video call URL";
     };
     own.merge(invitations::routes()).merge(groups::routes())
 }
@@ -184,8 +184,8 @@ fn require_call_url(template: &str) -> Result<(), Error> {
         });
     is_valid.then_some(()).ok_or_else(|| {
         Error::bad_request(
-            "call_url: must be an https address without a user or password, such as \
-             https://meet.example.org; its only placeholder is {room}",
+            "call_url: must be an https URL without a username or password, such as \
+             https://meet.example.org; the only placeholder allowed is {room}",
         )
     })
 }

@@ -18,7 +18,7 @@ use frames::{CreateToken, TokenAnswer};
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "workspace";
-        post "/api/v1/me/tokens" => create, "createMyToken", "Creates an access token for a program",
+        post "/api/v1/me/tokens" => create, "createMyToken", "Create an access token",
             |op| op.tag("account").fails(&[ConfirmationNeeded]);
     }
 }

@@ -74,7 +74,7 @@ impl From<transfer::Error> for Error {
             transfer::Error::Input(message) => Self::bad_request(message),
             transfer::Error::Cluster(message) => Self::new(ErrorCode::NoQuorum, message),
             transfer::Error::Scratch(why) => {
-                tracing::warn!(why, "cannot use the scratch directory of an import");
+                tracing::warn!(why, "cannot use the scratch directory for an import");
                 Self::new(
                     ErrorCode::NoSpace,
                     format!(

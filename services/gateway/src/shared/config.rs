@@ -10,151 +10,166 @@ use reqwest::Url;
 
 ops::settings! {
     pub struct Options {
-        /// Address of the public HTTP server, host:port.
+        /// Listen address of the public HTTP server, as host:port.
         pub listen: String = "127.0.0.1:1050".to_owned(),
-        /// URL of the membership service, http://host:port.
+        /// URL of the membership service, as http://host:port.
         pub membership: String = "http://127.0.0.1:1051".to_owned(),
-        /// Replicas to start from while the membership service is unreachable, each host:port.
+        /// Replicas to contact at startup if the membership service is unreachable, each as
+        /// host:port.
         pub replicas: Vec<String> = Vec::new(),
-        /// Address for metrics, host:port; off when empty.
+        /// Listen address for metrics, as host:port. If empty, metrics are not served.
         pub metrics: String = String::new(),
-        /// Directory of ca.crt, tls.crt and tls.key for mutual TLS with the other services; plain
-        /// text when empty.
+        /// Directory containing ca.crt, tls.crt and tls.key for mutual TLS with the other services.
+        /// If empty, this traffic is not encrypted.
         pub tls: PathBuf = PathBuf::new(),
         /// Name of this gateway in the cluster panel.
         pub name: String = "gateway".to_owned(),
-        /// Origins under which a proxy publishes this gateway, such as `https://chat.example.org` or
-        /// `https://*.example.org`. Only for proxies that forward neither Host nor X-Forwarded-Host.
+        /// Origins at which users reach this gateway through a proxy, such as
+        /// `https://chat.example.org` or `https://*.example.org`. Needed only if the proxy forwards
+        /// neither Host nor X-Forwarded-Host.
         pub public_origins: Vec<String> = Vec::new(),
-        /// Requests per second and user, sustained.
+        /// Sustained rate limit for each user, in requests per second.
         #[range(1..=1_000_000)]
         pub sends_per_second: u32 = 10,
-        /// Requests of a user in a burst.
+        /// Maximum number of requests that a user can send in a burst.
         #[range(1..=1_000_000)]
         pub sends_burst: u32 = 20,
-        /// New accounts per second on this gateway, sustained.
+        /// Sustained rate limit for sign-ups on this gateway, in accounts per second.
         #[range(1..=1_000_000)]
         pub sign_ups_per_second: u32 = 50,
-        /// Password attempts per minute and account.
+        /// Maximum password attempts per minute for each account.
         #[range(1..=1_000_000)]
         pub sign_ins_per_minute: u32 = 10,
-        /// Failed sign-ins per minute and IP address.
+        /// Maximum failed sign-ins per minute from each IP address.
         #[range(1..=1_000_000)]
         pub sign_ins_per_minute_address: u32 = 60,
-        /// Memory per password hash, in KiB. Lower values than the default are for tests only.
+        /// Memory used to hash a password, in KiB. Use values below the default only in tests.
         pub argon2_memory_kib: u32 = 19 * 1024,
-        /// Passes per password hash. Lower values than the default are for tests only.
+        /// Number of passes used to hash a password. Use values below the default only in tests.
         pub argon2_passes: u32 = 2,
-        /// Networks of trusted proxies, such as 10.0.0.0/8. Limits per address then apply to the
-        /// client's address in X-Forwarded-For.
+        /// Networks of trusted reverse proxies, such as 10.0.0.0/8. For requests from these
+        /// proxies, per-address limits apply to the client IP address in `client_address_header`.
         pub trusted_proxies: Vec<String> = Vec::new(),
-        /// Header in which `trusted_proxies` name the client: X-Forwarded-For, Forwarded, or one
-        /// with a single address, such as X-Real-IP. The proxy must overwrite or extend the one that
-        /// a client sends.
+        /// Header in which trusted proxies send the client's IP address: X-Forwarded-For,
+        /// Forwarded, or a single-address header such as X-Real-IP. The proxy must overwrite or
+        /// append to any value that the client sends.
         pub client_address_header: String = "X-Forwarded-For".to_owned(),
-        /// Directory of tls.crt and tls.key for HTTPS on the public port; plain HTTP when empty.
+        /// Directory containing tls.crt and tls.key for HTTPS on the public port. If empty, the
+        /// port serves plain HTTP.
         pub public_tls: PathBuf = PathBuf::new(),
-        /// With `public_tls`: seconds for which browsers refuse plain HTTP after a visit, on all
-        /// ports of the host name. 0 ends that.
+        /// HSTS max-age in seconds, used when `public_tls` is set. For this long after a visit,
+        /// browsers require HTTPS on every port of the host name. 0 clears the policy.
         // A day: an operator who tries TLS on a host with other services can still go back.
         #[range(0..=63_072_000)]
         pub hsts_seconds: u32 = 86_400,
-        /// Open connections to the public port, WebSockets included.
+        /// Maximum open connections to the public port, including WebSockets.
         #[range(1..=1_000_000)]
         pub connections: u32 = 19_000,
-        /// Anonymous connections per IP address (IPv6: per /64). Each account can have as many of its own.
+        /// Maximum anonymous connections per IP address (per /64 for IPv6). The same limit applies
+        /// separately to each signed-in account.
         #[range(1..=1_000_000)]
         pub connections_per_address: u32 = 1_000,
-        /// Anonymous HTTP requests per second and IP address, sustained; twice as many in a burst.
+        /// Sustained rate limit for anonymous HTTP requests from each IP address, in requests per
+        /// second. Bursts of twice this number are allowed.
         #[range(1..=1_000_000)]
         pub requests_per_second_address: u32 = 500,
-        /// The same per account, for signed-in requests; 0: the value of `requests_per_second_address`.
+        /// Sustained rate limit for HTTP requests from each signed-in account, in requests per
+        /// second. Bursts of twice this number are allowed. 0 uses the value of
+        /// `requests_per_second_address`.
         #[range(0..=1_000_000)]
         pub requests_per_second_account: u32 = 0,
-        /// Size of a request's head in bytes, with its first line.
+        /// Maximum combined size of the request line and headers, in bytes.
         // Lower limits reject browsers that have a few cookies of neighbouring sites.
         #[range(8 * 1024..=256 * 1024)]
         pub head_bytes: u32 = 16 * 1024,
-        /// Number of header lines of a request.
+        /// Maximum number of headers in a request.
         #[range(1..=1_000_000)]
         pub head_lines: u32 = 64,
-        /// Milliseconds for a TLS handshake, and for the head of a request from its first byte.
+        /// Timeout in milliseconds for a TLS handshake. Also limits the time from a request's first
+        /// byte to the end of its headers.
         #[range(1..=1_000_000)]
         pub head_timeout_ms: u32 = 10_000,
-        /// Milliseconds for the body of a request.
+        /// Timeout in milliseconds for receiving a request body.
         #[range(1..=1_000_000)]
         pub body_timeout_ms: u32 = 10_000,
-        /// Milliseconds between two requests on a connection.
+        /// How long a connection may stay idle between requests, in milliseconds.
         #[range(1..=1_000_000)]
         pub idle_timeout_ms: u32 = 75_000,
-        /// The same for connections of `trusted_proxies`, if it is longer. It must exceed the time
-        /// for which the proxy keeps connections, or requests fail now and then.
+        /// Idle timeout in milliseconds for connections from `trusted_proxies`, used if it is
+        /// longer than `idle_timeout_ms`. Set it higher than the proxy's keep-alive timeout, or
+        /// requests will fail intermittently.
         // Google's load balancers keep them for 600 s, which cannot be changed.
         #[range(1..=1_000_000)]
         pub proxy_idle_timeout_ms: u32 = 620_000,
-        /// Milliseconds for which a client may stop reading an answer.
+        /// How long a client may pause while reading a response, in milliseconds.
         #[range(1..=1_000_000)]
         pub stall_timeout_ms: u32 = 30_000,
-        /// Frames per second and WebSocket, sustained, in addition to `sends_per_second`.
+        /// Sustained frames per second allowed on each WebSocket, in addition to
+        /// `sends_per_second`.
         #[range(1..=1_000_000)]
         pub frames_per_second: u32 = 20,
-        /// Frames of a WebSocket in a burst, in addition to `sends_burst`.
+        /// Frames allowed in a burst on each WebSocket, in addition to `sends_burst`.
         // Marking all rooms as read, or reconnecting with a full outbox, takes a frame for each
         // room. The burst is smaller than the queue for a client's answers, so that a flood is
         // reported as one and not as a slow reader.
         #[range(1..=1_000_000)]
         pub frames_burst: u32 = 400,
-        /// Open WebSockets per user.
+        /// Maximum open WebSockets per user.
         #[range(1..=1_000_000)]
         pub sockets_per_user: u32 = 16,
-        /// Open WebSockets in total.
+        /// Maximum open WebSockets on this gateway.
         #[range(1..=1_000_000)]
         pub sockets: u32 = 16_000,
-        /// Size of a file in MiB; 0: no files can be sent.
+        /// Maximum file size in MiB. 0 disables file uploads.
         #[range(0..=4096)]
         pub file_mib: u32 = 1024,
-        /// Size of all files of an account in MiB; 0: no limit.
+        /// File storage limit per account, in MiB. 0 means no limit.
         #[range(0..=1_000_000_000)]
         pub account_files_mib: u32 = 10 * 1024,
-        /// Size of all files in MiB; 0: as much as the replicas' disks can hold.
+        /// Total file storage limit in MiB. With 0, storage is limited only by the replicas' disk
+        /// space.
         #[range(0..=1_000_000_000)]
         pub files_mib: u32 = 0,
-        /// Size in MiB of an export that an owner imports on the page; 0: only operators can import.
+        /// Maximum size in MiB of an export that an owner can import in the web app. With 0, only
+        /// operators can import.
         #[range(0..=1_000_000)]
         pub import_mib: u32 = 4096,
-        /// Directory for that export and its sorted messages while the import runs; the system's for
-        /// temporary files when empty.
+        /// Directory for temporary files during an import: the uploaded export and its sorted
+        /// messages. If empty, the system's temporary directory is used.
         pub scratch_dir: String = String::new(),
-        /// How push services reach the operator, `mailto:…` or `https://…`. Apple's service requires it.
+        /// Operator contact sent to push services, as `mailto:…` or `https://…`. Apple's push
+        /// service requires it.
         pub push_contact: String = String::new(),
-        /// Mail server for invitations, new passwords and unread messages, such as smtps://USER:PASSWORD@mail.example.org
-        /// or smtp://mail.example.org?tls=required; no mails when empty.
+        /// SMTP server for invitations, password resets and emails about unread messages, such as
+        /// smtps://USER:PASSWORD@mail.example.org or smtp://mail.example.org?tls=required. If
+        /// empty, email is disabled.
         pub smtp_url: String = String::new(),
-        /// Sender of these mails, such as `Chat <chat@example.org>`.
+        /// Sender address for emails, such as `Chat <chat@example.org>`.
         pub mail_from: String = String::new(),
-        /// Address of the page, such as https://chat.example.org/, for mails, passkeys, providers of
-        /// sign-in, bots for Slack, and late answers to slash commands. Another host name ends all
-        /// passkeys.
+        /// Public URL of the web app, such as https://chat.example.org/. Used for emails, passkeys,
+        /// single sign-on (SSO), Slack bots and delayed responses to slash commands. Changing the
+        /// host name invalidates all passkeys.
         pub public_url: String = String::new(),
-        /// Minutes for which a message stays unread before a mail about it.
+        /// How many minutes a message must stay unread before an email notification is sent.
         #[range(0..=10_080)]
         pub mail_after_minutes: u32 = 10,
-        /// Hours between two mails to a person.
+        /// Minimum number of hours between email notifications to the same user.
         #[range(0..=720)]
         pub mail_hours: u32 = 4,
-        /// Networks besides the public internet that the gateway may send requests to for users, such
-        /// as 10.1.2.0/24 for a program with slash commands, the pictures of a bot, a provider of
-        /// sign-in or a directory.
+        /// Private networks that the gateway may connect to, such as 10.1.2.0/24. Needed for
+        /// integrations, bot images, identity providers and LDAP servers that are not on the public
+        /// internet.
         pub outgoing_networks: Vec<String> = Vec::new(),
-        /// Networks besides the public internet whose pages get previews of links, such as 10.1.3.0/24
-        /// for a wiki. Every user can then read the titles and pictures of all pages there.
+        /// Private networks for which link previews are allowed, such as 10.1.3.0/24 for an
+        /// internal wiki. Every user can then see the title and preview image of any page on these
+        /// networks.
         pub link_preview_networks: Vec<String> = Vec::new(),
-        /// Proxy for push, outgoing webhooks, slash commands and previews of links, such as
-        /// `http://USER:PASSWORD@proxy.example.org:3128`; none when empty. Requests to the networks above
-        /// bypass it.
+        /// HTTP proxy for push notifications, outgoing webhooks, slash commands and link previews,
+        /// such as `http://USER:PASSWORD@proxy.example.org:3128`. If empty, no proxy is used.
+        /// Requests to `outgoing_networks` and `link_preview_networks` bypass the proxy.
         pub outgoing_proxy: String = String::new(),
-        /// Lets owners and admins kill, pause and isolate replicas that have the same setting. Not
-        /// for production.
+        /// Lets owners and admins kill, pause and isolate replicas that also have `demo` enabled.
+        /// Do not use in production.
         pub demo: bool = false,
     }
 }
@@ -186,13 +201,14 @@ impl Options {
         errors.check(
             from.parse::<Mailbox>().is_ok(),
             "mail_from",
-            format!("`{from}` must be the sender of mails, such as `Chat <chat@example.org>`"),
+            format!("`{from}` must be a sender address, such as `Chat <chat@example.org>`"),
         );
         errors.check(
             web_url(page).is_some(),
             "public_url",
             format!(
-                "`{page}` must be the address for links in mails, such as https://chat.example.org/"
+                "`{page}` must be the web app's URL for links in emails, such as \
+                 https://chat.example.org/"
             ),
         );
     }
@@ -203,7 +219,7 @@ impl Settings for Options {
     const PREFIX: &'static str = "CHATTERBOX_GATEWAY_";
     const SECRETS: &'static [&'static str] = &["smtp_url", "outgoing_proxy"];
     const ABOUT: &'static str =
-        "Serves the page, its API and its WebSocket. Stores nothing itself.";
+        "Serves the web app, the HTTP API and WebSockets. Stores no data itself.";
 
     fn validate(&self, errors: &mut ConfigErrors) {
         errors.check(
@@ -263,7 +279,7 @@ impl Settings for Options {
             parse_header(&self.client_address_header).is_some(),
             "client_address_header",
             format!(
-                "`{}` is not the name of a header",
+                "`{}` is not a valid header name",
                 self.client_address_header
             ),
         );
@@ -276,21 +292,23 @@ impl Settings for Options {
                 errors.check(
                     parse_network(network).is_some(),
                     setting,
-                    format!("`{network}` must be a network or an address, such as 10.0.0.0/8"),
+                    format!("`{network}` must be an IP address or a network such as 10.0.0.0/8"),
                 );
             }
         }
         errors.check(
             self.outgoing_proxy.is_empty() || self.proxy().is_some(),
             "outgoing_proxy",
-            "must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, or the same with https; \
-             write special characters of the password as %XX",
+            "must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT (https also works); \
+             percent-encode special characters in the password as %XX",
         );
         let page = &self.public_url;
         errors.check(
             !page.contains(|c: char| c.is_whitespace() || c == '#' || c == '?'),
             "public_url",
-            format!("`{page}` must have no space, ? or #, such as https://chat.example.org/"),
+            format!(
+                "`{page}` must be a URL without spaces, ? or #, such as https://chat.example.org/"
+            ),
         );
         if !self.smtp_url.is_empty() {
             self.validate_mail(errors);

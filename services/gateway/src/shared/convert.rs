@@ -15,8 +15,8 @@ use frames::{
 pub(crate) fn event(event: v1::RoomEvent) -> Result<Event, Error> {
     let (room, seq) = (event.room, event.seq);
     let broken = || {
-        tracing::error!(room, seq, "an event of an unknown kind");
-        Error::internal("an event that this version of the gateway does not know")
+        tracing::error!(room, seq, "received an unknown event type");
+        Error::internal("this gateway version does not support the event type")
     };
     let kind = match event.kind.ok_or_else(broken)? {
         v1::room_event::Kind::Message(message) => self::message(message).ok_or_else(broken)?,
@@ -247,7 +247,7 @@ fn hit(hit: v1::SearchHit) -> SearchHit {
 fn thread(thread: v1::Thread) -> Result<Thread, Error> {
     let message = thread
         .message
-        .ok_or_else(|| Error::internal("a thread without its first message"))?;
+        .ok_or_else(|| Error::internal("the thread's first message is missing"))?;
     let room = RoomId(message.room);
     let message = event(message)?;
     let replies = match &message.kind {

@@ -128,7 +128,7 @@ pub(crate) trait Describe: Sized {
         in_context(|context| context.schema.subschema_for::<T>());
         self.responds(
             200,
-            &format!("{description}: an `{}` in each line", T::schema_name()),
+            &format!("{description}: one `{}` per line", T::schema_name()),
             &[media_type],
         )
     }

@@ -211,12 +211,16 @@ impl Error {
             | RefusalCode::SenderSessionClosed => {
                 tracing::error!(
                     ?refusal,
-                    "a refusal for a producer session, which was not opened"
+                    "received a producer session error, but this gateway opened no producer \
+                     session"
                 );
                 ErrorCode::Internal
             }
             RefusalCode::Unspecified => {
-                tracing::error!(?refusal, "a refusal without a known code");
+                tracing::error!(
+                    ?refusal,
+                    "a replica rejected a command with an unknown error code"
+                );
                 ErrorCode::Internal
             }
         };
@@ -232,7 +236,8 @@ impl Error {
                 "the command is too large for the replicas",
             ),
             Some(Reason::Upgrading) => Self::overloaded(
-                "this needs the new version on all replicas: finish the upgrade, and start them all",
+                "this feature needs the new version on all replicas: finish the upgrade and \
+                 make sure that every replica is running",
                 crate::shared::limits::UPGRADE_RETRY_MS,
             ),
             Some(Reason::NoSpace) => Self::new(ErrorCode::NoSpace, "the replicas' disks are full"),
@@ -241,7 +246,7 @@ impl Error {
                 "the leader is overloaded; try again shortly",
                 retry_ms.max(1),
             ),
-            _ => Self::internal("the leader did not answer in time"),
+            _ => Self::internal("the leader did not respond in time"),
         }
     }
 
@@ -254,8 +259,10 @@ impl Error {
             Code::InvalidArgument => Self::bad_request(message()),
             Code::Unavailable if status.message().contains(BEHIND) => Self::behind(),
             Code::ResourceExhausted | Code::DeadlineExceeded => Self::queue_full(Queue::Reads),
-            Code::Unimplemented => Self::internal("this needs newer replicas: finish the upgrade"),
-            _ => Self::internal("a replica did not answer"),
+            Code::Unimplemented => {
+                Self::internal("this feature needs a newer replica version: finish the upgrade")
+            }
+            _ => Self::internal("a replica did not respond"),
         }
     }
 

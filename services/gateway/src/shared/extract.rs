@@ -48,7 +48,8 @@ impl<S: SharedState, const NEEDED: usize, const MAY_ENROL: bool> FromRequestPart
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Error> {
         let caller = state.auth().authenticate(&parts.headers).await?;
         if caller.user.second_factor_missing && !MAY_ENROL {
-            let message = "the team requires a second factor: set one up on the page first";
+            let message =
+                "your team requires two-factor authentication: set it up in the web app first";
             return Err(Error::new(ErrorCode::SecondFactorMissing, message));
         }
         if !parts.method.is_safe() {
@@ -62,7 +63,7 @@ impl<S: SharedState, const NEEDED: usize, const MAY_ENROL: bool> FromRequestPart
             true => Ok(Self(caller)),
             false => Err(Error::new(
                 ErrorCode::Forbidden,
-                "the scope of the access token does not allow this request",
+                "the access token's scope does not allow this request",
             )),
         }
     }
@@ -245,7 +246,8 @@ impl<T: JsonSchema> OperationInput for JsonBody<T> {
 /// The query of a read that a frame has caused, which may have come from another gateway.
 #[derive(Deserialize, JsonSchema)]
 pub(crate) struct Freshness {
-    /// The answer contains at least this slot, such as that of a `changed` frame.
+    /// The response includes all changes up to this slot. For example, pass the `slot` of a
+    /// `changed` frame.
     #[serde(default)]
     pub(crate) min_slot: Slot,
 }
@@ -277,7 +279,7 @@ pub(crate) fn path_id(text: &str, what: &str) -> Result<u64, Error> {
     text.parse().map_err(|_| Error::no_such(what))
 }
 
-/// The size of a page.
+/// The page size.
 #[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
 #[schemars(extend("minimum" = 1, "maximum" = MAX, "default" = DEFAULT))]
 pub(crate) struct Limit<const DEFAULT: u32, const MAX: u32>(Option<u32>);
@@ -285,6 +287,6 @@ pub(crate) struct Limit<const DEFAULT: u32, const MAX: u32>(Option<u32>);
 impl<const DEFAULT: u32, const MAX: u32> Limit<DEFAULT, MAX> {
     pub(crate) fn get(self) -> Result<u32, Error> {
         let limit = Some(self.0.unwrap_or(DEFAULT)).filter(|limit| (1..=MAX).contains(limit));
-        limit.ok_or_else(|| Error::bad_request(format!("limit: 1 to {MAX} are allowed")))
+        limit.ok_or_else(|| Error::bad_request(format!("limit: must be 1 to {MAX}")))
     }
 }

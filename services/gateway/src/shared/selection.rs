@@ -11,7 +11,7 @@ use frames::ids::Slot;
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 pub(crate) struct ListQuery {
-    /// A part of the name, ignoring case and accents. The best matches come first.
+    /// Searches for part of a name, ignoring case and accents. The best matches come first.
     #[schemars(length(max = SEARCH_CHARS_MAX))]
     q: Option<String>,
     /// Up to 100 ids, separated by commas.
@@ -19,10 +19,12 @@ pub(crate) struct ListQuery {
     ids: Option<String>,
     /// The number of matches to skip.
     offset: Option<u32>,
-    /// The default is 500 with `q`, `ids` or `offset`, and otherwise the whole list.
+    /// Defaults to 500 if `q`, `ids` or `offset` is set. Otherwise, the whole list is returned by
+    /// default.
     #[schemars(range(min = 1, max = LIST_PAGE_MAX))]
     page_size: Option<u32>,
-    /// The highest slot that the client has seen from any gateway: the answer is not older.
+    /// The highest slot that the client has seen from any gateway. The response is at least this
+    /// recent.
     pub(crate) min_slot: Slot,
 }
 
@@ -35,13 +37,13 @@ impl ListQuery {
         let limit = self.page_size.unwrap_or(LIST_PAGE_MAX);
         if !(1..=LIST_PAGE_MAX).contains(&limit) {
             return Err(Error::bad_request(format!(
-                "page_size: use 1 to {LIST_PAGE_MAX}"
+                "page_size: must be 1 to {LIST_PAGE_MAX}"
             )));
         }
         let text = self.q.clone().unwrap_or_default();
         if text.chars().count() > SEARCH_CHARS_MAX {
             return Err(Error::bad_request(format!(
-                "q: use at most {SEARCH_CHARS_MAX} characters"
+                "q: must have at most {SEARCH_CHARS_MAX} characters"
             )));
         }
         let ids: Option<Vec<u64>> = self
@@ -52,7 +54,7 @@ impl ListQuery {
             .collect();
         let ids = ids.filter(|ids| ids.len() <= LIST_IDS_MAX).ok_or_else(|| {
             Error::bad_request(format!(
-                "ids: give 1 to {LIST_IDS_MAX} numbers, separated by commas"
+                "ids: must be 1 to {LIST_IDS_MAX} numbers, separated by commas"
             ))
         })?;
         Ok(Some(Selection {

@@ -52,9 +52,7 @@ pub(crate) fn body(body: &str) -> Result<(), Error> {
         return Err(Error::new(ErrorCode::TooLarge, message));
     }
     if body.trim().is_empty() {
-        return Err(Error::bad_request(
-            "body: must contain more than white space",
-        ));
+        return Err(Error::bad_request("body: must not be blank"));
     }
     Ok(())
 }
@@ -77,7 +75,7 @@ pub(crate) fn secret(secret: &str) -> Result<(), Error> {
     }
     let (low, high) = (SECRET_CHARS.start(), SECRET_CHARS.end());
     Err(Error::bad_request(format!(
-        "secret: must be {low} to {high} random characters of A-Z a-z 0-9 - _"
+        "secret: must be {low} to {high} random characters from A-Z a-z 0-9 - _"
     )))
 }
 
@@ -98,7 +96,7 @@ pub(crate) fn also_in_room(
 ) -> Result<(), Error> {
     if also_in_room && reply_to.is_none() {
         return Err(Error::bad_request(
-            "also_in_room: only a reply can have it; add reply_to",
+            "also_in_room: is only valid for a reply; add reply_to",
         ));
     }
     Ok(())

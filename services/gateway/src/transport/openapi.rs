@@ -19,9 +19,10 @@ use crate::transport::server::page;
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "cluster";
-        get "/api/v1/openapi.json" => openapi, "getDescription", "This description",
+        get "/api/v1/openapi.json" => openapi, "getDescription", "Get this OpenAPI description",
             |op| op.responds(200, "OK", &["application/json"]);
-        get "/api/v1/docs" => page::api_docs, "showDescription", "A page to try these requests",
+        get "/api/v1/docs" => page::api_docs, "showDescription",
+            "Open the interactive API reference",
             |op| op.responds(200, "OK", &["text/html"]);
     }
 }

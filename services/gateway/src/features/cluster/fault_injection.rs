@@ -33,7 +33,7 @@ pub(super) async fn inject_fault(
     JsonBody(InjectFault { fault }): JsonBody<InjectFault>,
 ) -> Result<NoContent, Error> {
     if !config.demo {
-        let message = "fault injection is disabled: the setting demo is off";
+        let message = "fault injection is disabled: the demo setting is off";
         return Err(Error::new(ErrorCode::NotFound, message));
     }
     // Checked after the setting: when that is off, the route does not exist for admins either.
@@ -56,7 +56,7 @@ pub(super) async fn inject_fault(
     let failed = |reason: &str| Error::bad_request(format!("r{id}: {reason}"));
     timeout(FAULT_TIMEOUT, client.r#break(request))
         .await
-        .map_err(|_| failed("does not answer"))?
+        .map_err(|_| failed("does not respond"))?
         .map_err(|status| failed(status.message()))?;
     replicas.cluster.poll_now();
     tracing::warn!(user = %admin.user.id, node = %id, ?fault, "injected a fault into a replica");

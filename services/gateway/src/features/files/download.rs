@@ -140,7 +140,7 @@ impl Files {
                     let (from, to) = (index(from), index(to));
                     match to <= bytes.len() {
                         true => Ok::<Bytes, Error>(bytes.slice(from..to)),
-                        false => Err(Error::internal("a part of the file is too short")),
+                        false => Err(Error::internal("a stored chunk of the file is too short")),
                     }
                 }
             })

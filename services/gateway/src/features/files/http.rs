@@ -39,15 +39,15 @@ where
 {
     let routes = api_routes! {
         tag "files";
-        get "/api/v1/files/{id}" => download, "getFile", "The content of a file", describe_download;
-        put "/api/v1/files/{id}" => upload, "uploadFile", "Uploads a file with this name",
+        get "/api/v1/files/{id}" => download, "getFile", "Download a file", describe_download;
+        put "/api/v1/files/{id}" => upload, "uploadFile", "Upload a file with the given name",
             |op| op.path_text("id", ANY_TEXT)
                 .takes("application/octet-stream")
                 .response::<201, Json<FileAnswer>>()
                 .fails(&[TooLarge])
                 .fails_with(StatusCode::LENGTH_REQUIRED, BadRequest);
         get "/api/v1/files/{id}/{name}" => download,
-            "getNamedFile", "The content of a file, with any name for people",
+            "getNamedFile", "Download a file from a URL that ends in any file name",
             |op| op.with(describe_download).path_text("name", ANY_TEXT);
     };
     routes.merge(tus::routes())
@@ -56,9 +56,9 @@ where
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 struct DownloadQuery {
-    /// Present: browsers save the file, whatever it is.
+    /// If present, browsers download the file instead of displaying it.
     save: Option<String>,
-    /// Present: a picture of at most 800 × 800 pixels.
+    /// If present, returns a thumbnail of at most 800 × 800 pixels.
     preview: Option<String>,
 }
 
@@ -77,7 +77,7 @@ async fn download(
     if received(&found) < found.file.as_ref().map_or(0, |file| file.size) {
         return Err(Error::new(
             ErrorCode::NotFound,
-            "the upload of this file is not complete",
+            "this file has not finished uploading",
         ));
     }
     let (user, save) = (caller.user.id, query.save.is_some());
@@ -132,7 +132,7 @@ async fn upload(
     body: Body,
 ) -> Result<Response, Error> {
     let Some(size) = body.size_hint().exact() else {
-        let error = Error::bad_request("the header Content-Length is missing");
+        let error = Error::bad_request("the Content-Length header is missing");
         return Ok((StatusCode::LENGTH_REQUIRED, error).into_response());
     };
     // hyper drops this handler with its connection, and the task has to clean up after that.
@@ -165,7 +165,7 @@ async fn upload_whole(
         size,
     };
     let stored = match receive(files.clone(), position, body).await {
-        Ok(end) if end < size => Err(Error::bad_request("the body of the request ended early")),
+        Ok(end) if end < size => Err(Error::bad_request("the request body ended early")),
         Ok(_) => find(&files, &caller, file, true).await,
         Err(error) => Err(error),
     };
@@ -209,8 +209,8 @@ pub(crate) async fn create(
     let bytes = |mib: u32| u64::from(mib) << 20;
     if size > bytes(options.file_mib) {
         let message = match options.file_mib {
-            0 => "files cannot be sent here".to_owned(),
-            mib => format!("a file can have at most {mib} MiB"),
+            0 => "file uploads are disabled on this server".to_owned(),
+            mib => format!("a file can be at most {mib} MiB"),
         };
         return Err(Error::new(ErrorCode::TooLarge, message));
     }
@@ -236,8 +236,8 @@ pub(crate) async fn create(
     match files.replicas.submit_once(user, body).await? {
         outcome::Result::FileCreated(created) => Ok(FileId(created.file)),
         other => {
-            tracing::error!(?other, "the outcome belongs to another kind of command");
-            Err(Error::internal("a replica gave another answer"))
+            tracing::error!(?other, "unexpected result type for a file command");
+            Err(Error::internal("a replica returned an unexpected result"))
         }
     }
 }
@@ -277,8 +277,12 @@ fn describe_download(op: TransformOperation<'_>) -> TransformOperation<'_> {
     // Generated clients return the content only if a concrete type stands beside the wildcard.
     let any = ["application/octet-stream", "*/*"];
     op.path_text("id", LONG_ID)
-        .responds(200, "The content", &any)
-        .responds(206, "The part that `Range` selects", &any)
-        .responds(304, "The client has it: see `If-None-Match`", &[])
-        .responds(416, "The file is shorter than `Range`", &[])
+        .responds(200, "The file content", &any)
+        .responds(206, "The byte range requested in `Range`", &any)
+        .responds(304, "Not modified: `If-None-Match` matches", &[])
+        .responds(
+            416,
+            "The requested range is beyond the end of the file",
+            &[],
+        )
 }

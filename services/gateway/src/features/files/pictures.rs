@@ -33,8 +33,7 @@ impl Files {
         let permit = self.uploads.acquire_within(user, UPLOAD_WAIT_TIMEOUT).await;
         let permit = permit.ok_or_else(|| Error::overloaded("too many uploads", 1000))?;
         let content = timeout(PICTURE_BODY_TIMEOUT, read(purpose, body)).await;
-        let content =
-            content.map_err(|_| Error::bad_request("the picture arrived too slowly"))??;
+        let content = content.map_err(|_| Error::bad_request("the image upload timed out"))??;
         let picture = self.convert(user, purpose, content).await?;
         drop(permit);
         self.store_picture(user, picture).await
@@ -49,7 +48,7 @@ impl Files {
     ) -> Result<Picture, Error> {
         let (formats, names) = purpose.formats();
         let unreadable =
-            || Error::bad_request(format!("the body must be a whole picture: {names}"));
+            || Error::bad_request(format!("the body must be a complete image: {names}"));
         if !formats.contains(&media_type::of(&content)) {
             return Err(unreadable());
         }
@@ -57,7 +56,7 @@ impl Files {
         let content = stream::iter([Ok(content)]).boxed();
         let (output, status) = run_process(Some(purpose), content).await?;
         if status.code() == Some(conversion::TOO_MANY_PIXELS.into()) {
-            let message = format!("the picture can have at most {}", purpose.pixel_limit());
+            let message = format!("the image can be at most {}", purpose.pixel_limit());
             return Err(Error::new(ErrorCode::TooLarge, message));
         }
         let picture = Picture::from_output(&output).filter(|_| status.success());
@@ -96,7 +95,7 @@ impl Files {
     /// Deletes a file unless a command has given it a place.
     pub(crate) async fn discard_upload(&self, user: UserId, file: FileId) {
         if let Err(error) = http::delete(self, user, file).await {
-            tracing::debug!(%file, %error, "cannot delete an unused picture; it expires in a day");
+            tracing::debug!(%file, %error, "cannot delete an unused image; it expires in a day");
         }
     }
 }
@@ -104,7 +103,7 @@ impl Files {
 async fn read(purpose: Purpose, body: Body) -> Result<Bytes, Error> {
     let (mut content, mut pieces) = (BytesMut::new(), body.into_data_stream());
     while let Some(piece) = pieces.next().await {
-        let piece = piece.map_err(|_| Error::bad_request("the body of the request ended early"))?;
+        let piece = piece.map_err(|_| Error::bad_request("the request body ended early"))?;
         if content.len() + piece.len() > purpose.bytes_max() {
             return Err(too_large(purpose));
         }
@@ -118,6 +117,6 @@ fn too_large(purpose: Purpose) -> Error {
         kib @ ..1024 => format!("{kib} KiB"),
         kib => format!("{} MiB", kib >> 10),
     };
-    let message = format!("the picture can have at most {limit}");
+    let message = format!("the image can be at most {limit}");
     Error::new(ErrorCode::TooLarge, message)
 }

@@ -94,7 +94,7 @@ impl Files {
         let bytes = match preview {
             Preview::Original => return self.download(user, found, request, false).await,
             Preview::Impossible => {
-                let message = "there is no preview of this file";
+                let message = "this file has no thumbnail";
                 return Err(Error::new(ErrorCode::NotFound, message));
             }
             Preview::Picture(bytes) => bytes,
@@ -139,7 +139,7 @@ impl Files {
             (true, true) => Preview::Original,
             (true, false) if is_picture => Preview::Picture(picture.into()),
             _ => {
-                tracing::info!(%file, %status, "no preview: the picture cannot be read");
+                tracing::info!(%file, %status, "cannot create a thumbnail: the image is unreadable");
                 Preview::Impossible
             }
         })
@@ -152,8 +152,8 @@ pub(super) async fn run_process(
     mut content: BoxStream<'static, Result<Bytes, Error>>,
 ) -> Result<(Vec<u8>, ExitStatus), Error> {
     let failed = |error: std::io::Error| {
-        tracing::warn!(%error, "cannot start the process that makes previews");
-        Error::internal("no preview can be made now")
+        tracing::warn!(%error, "cannot start the thumbnail process");
+        Error::internal("cannot create a thumbnail right now; try again later")
     };
     let mut command = Command::new(program().map_err(failed)?);
     command
@@ -172,7 +172,8 @@ pub(super) async fn run_process(
             return Ok::<(), Error>(());
         };
         while let Some(piece) = content.next().await {
-            let piece = piece.map_err(|_| Error::internal("the file cannot be read now"))?;
+            let piece = piece
+                .map_err(|_| Error::internal("cannot read the file right now; try again later"))?;
             // It may have seen enough.
             if input.write_all(&piece).await.is_err() {
                 break;
@@ -191,8 +192,11 @@ pub(super) async fn run_process(
     let ended = timeout(PREVIEW_TIMEOUT, async { tokio::join!(write, read) }).await;
     let Ok((written, ended)) = ended else {
         // A picture that is too much work ends at the process's limit of CPU time, before this.
-        tracing::info!("no preview now: the replicas or this machine are too slow");
-        return Err(Error::overloaded("the preview took too long", 1000));
+        tracing::info!("thumbnail timed out: the replicas or this machine are too slow");
+        return Err(Error::overloaded(
+            "creating the thumbnail took too long",
+            1000,
+        ));
     };
     written?;
     ended.map_err(failed)

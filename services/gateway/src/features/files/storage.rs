@@ -16,7 +16,7 @@ use frames::{AccountStorage, StorageAnswer};
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "workspace";
-        get "/api/v1/storage" => get, "getStorage", "The space that files take";
+        get "/api/v1/storage" => get, "getStorage", "Get file storage usage";
     }
 }
 

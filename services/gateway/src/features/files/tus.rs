@@ -43,31 +43,35 @@ where
     let method = json!({
         "type": "string",
         "enum": ["PATCH"],
-        "description": "With `HEAD`, `DELETE` or `OPTIONS`, the request is that operation instead.",
+        "description": "Overrides the request method. `HEAD`, `DELETE` and `OPTIONS` run those \
+            operations instead.",
     });
     let routes = api_routes! {
         tag "files";
         post "/api/v1/uploads" => post_to_all::<S>,
-            "createUpload", "Begins an upload that can continue after a break",
+            "createUpload", "Start a resumable upload",
             |op| op.extracts::<(Resumable, TrustedOrigin, Caller<WRITE>)>()
-                .header("Upload-Length", bytes("The size of the file."))
-                .responds(201, "`Location` ends with the id of the file", &[])
+                .header("Upload-Length", bytes("The file size in bytes."))
+                .responds(201, "Created. The `Location` header ends with the file id", &[])
                 .fails(&[TooLarge])
                 .fails_with(StatusCode::LENGTH_REQUIRED, BadRequest);
-        options "/api/v1/uploads" => options, "optionsUploads", "What uploads can do",
+        options "/api/v1/uploads" => options, "optionsUploads",
+            "Get the supported tus upload features",
             |op| op.responds(204, "Done", &[]);
-        patch "/api/v1/uploads/{id}" => resume, "continueUpload", "Continues an upload", describe_resume;
+        patch "/api/v1/uploads/{id}" => resume, "continueUpload", "Continue an upload", describe_resume;
         post "/api/v1/uploads/{id}" => post_to_one::<S>,
-            "continueUploadByPost", "Continues an upload, for proxies that do not know PATCH",
+            "continueUploadByPost", "Continue an upload through a proxy that does not support PATCH",
             |op| op.extracts::<(Resumable, TrustedOrigin, Caller<WRITE>)>()
                 .with(describe_resume)
                 .header("X-HTTP-Method-Override", method)
                 .fails_with(StatusCode::METHOD_NOT_ALLOWED, BadRequest);
-        head "/api/v1/uploads/{id}" => progress, "headUpload", "How much of an upload has arrived",
-            |op| op.path_text("id", LONG_ID).responds(200, "See the header `Upload-Offset`", &[]);
-        delete "/api/v1/uploads/{id}" => end, "deleteUpload", "Gives an upload up",
+        head "/api/v1/uploads/{id}" => progress, "headUpload", "Get the progress of an upload",
+            |op| op.path_text("id", LONG_ID)
+                .responds(200, "The `Upload-Offset` header contains the number of bytes received", &[]);
+        delete "/api/v1/uploads/{id}" => end, "deleteUpload", "Cancel an upload",
             |op| op.path_text("id", LONG_ID).responds(204, "Done", &[]);
-        options "/api/v1/uploads/{id}" => options, "optionsUpload", "What uploads can do",
+        options "/api/v1/uploads/{id}" => options, "optionsUpload",
+            "Get the supported tus upload features",
             |op| op.path_text("id", LONG_ID).responds(204, "Done", &[]);
     };
     routes
@@ -171,7 +175,7 @@ where
         Method::OPTIONS => options(State(state.config().clone())).await,
         _ => invalid(
             StatusCode::METHOD_NOT_ALLOWED,
-            "use POST to begin an upload",
+            "use POST to start an upload",
         )
         .into_response(),
     }
@@ -213,7 +217,7 @@ async fn begin(
     let size = size.ok_or_else(|| {
         invalid(
             StatusCode::LENGTH_REQUIRED,
-            "the header Upload-Length is missing",
+            "the Upload-Length header is missing",
         )
     })?;
     let metadata = headers.get(METADATA).map(HeaderValue::as_bytes);
@@ -271,12 +275,14 @@ async fn resume(
     }
     let (found, position) = upload(&files, &caller, &id).await?;
     if number(headers, OFFSET) != Some(position.offset) {
-        let message = "the header Upload-Offset is not what the file has so far";
+        let message = "Upload-Offset does not match the number of bytes received: get the \
+            current offset with HEAD";
         return Err(invalid(StatusCode::CONFLICT, message));
     }
     if found.chunks.len() >= FILE_CHUNKS_MAX && position.offset < position.size {
         let message = format!(
-            "an upload can have at most {FILE_CHUNKS_MAX} parts: begin again with larger ones, such as 1 MiB"
+            "an upload can have at most {FILE_CHUNKS_MAX} parts: start again with larger \
+             parts, such as 1 MiB"
         );
         return Err(Error::new(TooLarge, message).into());
     }
@@ -333,7 +339,10 @@ fn expiry(created_ms: u64) -> String {
 
 fn describe_resume(op: TransformOperation<'_>) -> TransformOperation<'_> {
     op.path_text("id", LONG_ID)
-        .header("Upload-Offset", bytes("What the file has so far."))
+        .header(
+            "Upload-Offset",
+            bytes("The number of bytes that the server has received so far."),
+        )
         .takes(CONTENT)
         .responds(204, "Done", &[])
         .fails(&[TooLarge])

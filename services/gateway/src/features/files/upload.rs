@@ -103,7 +103,7 @@ impl Upload {
 
     fn take(&mut self, mut piece: Bytes) -> Result<(), Error> {
         if self.received + piece.len() as u64 > self.position.size {
-            let message = "the content is longer than the size of the file";
+            let message = "the content exceeds the declared file size";
             return Err(Error::new(ErrorCode::TooLarge, message));
         }
         while !piece.is_empty() {

@@ -41,10 +41,10 @@ where
 {
     let routes = api_routes! {
         tag "workspace";
-        get "/api/v1/hooks" => list, "getHooks", "The webhooks";
-        post "/api/v1/hooks" => create, "createHook", "Creates a webhook",
+        get "/api/v1/hooks" => list, "getHooks", "List incoming webhooks";
+        post "/api/v1/hooks" => create, "createHook", "Create an incoming webhook",
             |op| op.fails(&[NameTaken, NotFound, NotMember, RoomArchived]);
-        delete "/api/v1/hooks/{id}" => delete, "deleteHook", "Deletes a webhook or a slash command";
+        delete "/api/v1/hooks/{id}" => delete, "deleteHook", "Delete a webhook or slash command";
     };
     routes.merge(outgoing::routes()).merge(commands::routes())
 }

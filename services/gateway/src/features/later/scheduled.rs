@@ -32,15 +32,15 @@ pub(super) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "account";
         post "/api/v1/later/scheduled" => schedule,
-            "scheduleMessage", "Schedules a message", |op| op.fails(REFUSALS);
+            "scheduleMessage", "Schedule a message", |op| op.fails(REFUSALS);
         patch "/api/v1/later/scheduled/{id}" => change,
-            "changeScheduledMessage", "Changes the time or the text of a scheduled message",
+            "changeScheduledMessage", "Change the time or text of a scheduled message",
             |op| op.path_text("id", ANY_TEXT).fails(REFUSALS);
         delete "/api/v1/later/scheduled/{id}" => delete,
-            "deleteScheduledMessage", "Deletes a scheduled message",
+            "deleteScheduledMessage", "Delete a scheduled message",
             |op| op.path_text("id", ANY_TEXT).fails(&[ErrorCode::NotFound]);
         post "/api/v1/later/scheduled/{id}/send" => send_now,
-            "sendScheduledMessage", "Posts a scheduled message at once",
+            "sendScheduledMessage", "Send a scheduled message now",
             |op| op.path_text("id", ANY_TEXT).fails(REFUSALS);
     }
 }

@@ -37,13 +37,16 @@ pub(crate) enum Content {
 /// Admins read these texts, so they name no address: it is a part of a message.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Failure {
-    #[error("A link leads neither to the public internet by HTTPS nor to link_preview_networks.")]
+    #[error(
+        "A link was blocked. It must be a public HTTPS URL or point to a host in \
+        link_preview_networks."
+    )]
     Refused,
     #[error("A site cannot be reached, or its address is not allowed.")]
     Unreachable,
     #[error("A site did not respond within {} s.", LINK_TIMEOUT.as_secs())]
     Slow,
-    #[error("A site responded with the status {0}.")]
+    #[error("A site responded with status {0}.")]
     Status(u16),
     #[error("A site redirected more than {LINK_REDIRECTS_MAX} times.")]
     Redirects,

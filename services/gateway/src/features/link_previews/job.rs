@@ -92,7 +92,7 @@ impl LinkPreviewJob {
         if let Some(picture) = picture
             && let Err(error) = self.add_picture(author, picture, &mut preview).await
         {
-            tracing::debug!(%error, "cannot store the picture of a link");
+            tracing::debug!(%error, "cannot store a link preview image");
         }
         Ok((preview.picture > 0 || !preview.title.is_empty()).then_some(preview))
     }
@@ -117,7 +117,7 @@ impl LinkPreviewJob {
     async fn convert(&self, author: UserId, content: Bytes) -> Option<Picture> {
         let converted = self.files.convert(author, Purpose::Link, content).await;
         converted
-            .inspect_err(|error| tracing::debug!(%error, "cannot convert the picture of a link"))
+            .inspect_err(|error| tracing::debug!(%error, "cannot convert a link preview image"))
             .ok()
     }
 
@@ -188,7 +188,7 @@ impl Kind for LinkPreviewJob {
             Err(error) if error.is_temporary() => return Err(error),
             // The job remains, and its long pauses spare the sites.
             Err(refusal) => {
-                let error = format!("A preview cannot be stored: {}", refusal.message);
+                let error = format!("Cannot store a link preview: {}", refusal.message);
                 let after = Self::PACE.retry_pause_max;
                 return Ok(Attempt::Retry { error, after });
             }

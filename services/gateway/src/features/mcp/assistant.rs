@@ -43,8 +43,8 @@ impl<S: SharedState> FromRequestParts<S> for Assistant {
             Ok(Caller(caller)) if caller.user.scope.is_some() => caller.user,
             Err(error) if error.code != ErrorCode::Unauthenticated => return Err(error),
             _ => {
-                let message = "Authorization: must be Bearer and an access token that has not \
-                               ended; create one under Profile and settings, Tokens";
+                let message = "Authorization: must be Bearer followed by a valid access \
+                    token; create one under Profile and settings > Tokens";
                 return Err(Error::new(ErrorCode::Unauthenticated, message));
             }
         };

@@ -16,7 +16,7 @@ use frames::ids::{RoomId, UserId};
 use frames::{RoomKind, RoomSummary};
 
 #[derive(Debug, Deserialize)]
-#[serde(untagged, expecting = "must be the id or the name of a room")]
+#[serde(untagged, expecting = "must be a room id or name")]
 pub(super) enum RoomName {
     Id(u64),
     Text(String),
@@ -29,7 +29,8 @@ impl JsonSchema for RoomName {
     }
 
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        let about = "The room: its id, or its name, such as `#general`, or `@Ann` for the direct room with Ann.";
+        let about =
+            "A room id or name, such as `#general`. Use `@Ann` for direct messages with Ann.";
         json_schema!({"type": "string", "description": about})
     }
 }
@@ -100,7 +101,7 @@ impl Directory {
         });
         let found = found.map_err(|error| {
             Error::bad_request(format!(
-                "room: {error}; ask the user if it is not clear which"
+                "room: {error}; if in doubt, ask the user which room they mean"
             ))
         })?;
         found

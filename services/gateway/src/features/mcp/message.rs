@@ -19,16 +19,16 @@ pub(super) struct Message {
     seq: Option<Seq>,
     time: String,
     author: String,
-    /// The author is a program.
+    /// The author is a bot.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     bot: bool,
     /// Markdown.
     #[serde(skip_serializing_if = "String::is_empty")]
     body: String,
-    /// The body is only the beginning of the text. `full_text` gives all of it.
+    /// The body is truncated. Set `full_text` to get the whole text.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     cut: bool,
-    /// The first message of the thread that it is in.
+    /// For a reply, the `seq` of the thread's first message.
     #[serde(skip_serializing_if = "Option::is_none")]
     reply_to: Option<Seq>,
     /// The number of replies in its thread.
@@ -40,7 +40,7 @@ pub(super) struct Message {
     pinned: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     deleted: bool,
-    /// The names of its files.
+    /// The names of attached files.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     files: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]

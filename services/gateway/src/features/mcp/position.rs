@@ -71,7 +71,9 @@ fn read<'de, D: Deserializer<'de>, T>(
 ) -> Result<T, D::Error> {
     let text = Cow::<'_, str>::deserialize(deserializer).ok();
     text.and_then(|text| parse(&text)).ok_or_else(|| {
-        D::Error::custom("must be the `next` of an earlier result, unchanged and as a string")
+        D::Error::custom(
+            "must be the `next` value from an earlier result, passed unchanged as a string",
+        )
     })
 }
 

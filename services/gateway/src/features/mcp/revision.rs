@@ -94,7 +94,7 @@ fn require_header(headers: &HeaderMap, name: &str, in_body: &str) -> Result<(), 
         (Some(value), None) if value.to_str().is_ok_and(agrees) => Ok(()),
         _ => Err(Fault::malformed(
             HEADER_MISMATCH,
-            format!("{name}: this header must be {in_body:?}, as in the body"),
+            format!("{name}: this header must be {in_body:?} to match the body"),
         )),
     }
 }

@@ -56,10 +56,17 @@ impl Request {
         let mut message = match serde_json::from_slice(body) {
             Ok(Value::Object(message)) => message,
             Ok(_) => {
-                let message = "the body must be one object: send each message by itself";
+                let message =
+                    "the body must be a single object: send each message in its own request";
                 return fail(None, INVALID_REQUEST, message);
             }
-            Err(error) => return fail(None, PARSE_ERROR, &format!("the body is no JSON: {error}")),
+            Err(error) => {
+                return fail(
+                    None,
+                    PARSE_ERROR,
+                    &format!("the body is not valid JSON: {error}"),
+                );
+            }
         };
         let id = message.remove("id");
         let is_id = |id: &Value| id.is_string() || id.is_i64() || id.is_u64();

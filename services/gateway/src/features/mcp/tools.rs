@@ -146,7 +146,7 @@ pub(super) async fn call(assistant: &Assistant, params: &Value) -> Result<Value,
     };
     let running = (tool.run)(assistant, arguments);
     let answer = timeout_at(assistant.arrived + CALL_TIMEOUT, running).await;
-    let late = |_| Err(Error::internal("the chat did not answer in time"));
+    let late = |_| Err(Error::internal("the server did not respond in time"));
     let content = |text: String| json!([{"type": "text", "text": text}]);
     Ok(match answer.unwrap_or_else(late) {
         // Clients give the model one of the two forms.
@@ -162,13 +162,13 @@ fn find(assistant: &Assistant, name: &Value) -> Result<&'static Entry, Fault> {
     match TOOLS.iter().find(|tool| name == tool.name) {
         Some(tool) if tool.is_for(assistant) => Ok(tool),
         Some(_) => Err(Fault::invalid_params(format!(
-            "name: {name} needs an access token with the scope write, and this one can only read"
+            "name: {name} needs an access token with the write scope, but this token is read-only"
         ))),
         None => {
             let allowed = TOOLS.iter().filter(|tool| tool.is_for(assistant));
             let names: Vec<_> = allowed.map(|tool| tool.name).collect();
             Err(Fault::invalid_params(format!(
-                "name: {name} is not one of the tools {}",
+                "name: {name} is not a tool; the tools are {}",
                 names.join(", ")
             )))
         }
@@ -180,13 +180,16 @@ fn explain(error: &Error, effect: Effect, room: &Value) -> String {
     let message = &error.message;
     match error.code {
         ErrorCode::NotFound if *error == Error::no_such("room") => {
-            format!("room: {room} is not a room that the user can see; the tool rooms lists those")
+            format!(
+                "room: {room} is not a room that the user can see; call `rooms` to \
+                list the visible rooms"
+            )
         }
         ErrorCode::NotMember => {
-            format!("room: the user is not in {room}, and has to join it in the chat first")
+            format!("room: the user is not in {room} and must join it in the web app first")
         }
         ErrorCode::RoomArchived => {
-            format!("room: {room} is archived, and read-only until someone restores it")
+            format!("room: {room} is archived and stays read-only until someone restores it")
         }
         ErrorCode::RateLimited => {
             let seconds = error.retry_ms.unwrap_or_default().div_ceil(1000).max(1);

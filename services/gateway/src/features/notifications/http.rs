@@ -31,15 +31,17 @@ where
 {
     let routes = api_routes! {
         tag "account";
-        get "/api/v1/me/notifications" => get, "getMyNotifications", "What notifies the caller";
-        put "/api/v1/me/notifications" => change, "setMyNotifications", "Replaces what notifies the caller";
+        get "/api/v1/me/notifications" => get, "getMyNotifications",
+            "Get your notification preferences";
+        put "/api/v1/me/notifications" => change, "setMyNotifications",
+            "Replace your notification preferences";
         put "/api/v1/me/push" => subscribe,
-            "subscribePush", "Sends notifications to the browser of this session";
+            "subscribePush", "Subscribe this browser to push notifications";
         delete "/api/v1/me/push" => unsubscribe,
-            "unsubscribePush", "Sends no more notifications to the browser of this session";
+            "unsubscribePush", "Unsubscribe this browser from push notifications";
         put "/api/v1/me/email" => set_email,
-            "setMyEmail", "Sends a mail that confirms the address for notifications";
-        delete "/api/v1/me/email" => remove_email, "deleteMyEmail", "Sends no more mails";
+            "setMyEmail", "Request a confirmation email for a new email address";
+        delete "/api/v1/me/email" => remove_email, "deleteMyEmail", "Turn off email notifications";
     };
     routes.merge(link::routes())
 }
@@ -144,13 +146,13 @@ async fn set_email(
     JsonBody(request): JsonBody<SetEmail>,
 ) -> Result<NoContent, Error> {
     let Some(mailer) = &senders.mailer else {
-        return Err(Error::bad_request("this chat sends no mails"));
+        return Err(Error::bad_request("email is not set up on this server"));
     };
-    require_no_end(&caller.user, "set a mail address")?;
+    require_no_end(&caller.user, "set an email address")?;
     let address = mail_address(&request.email)?;
     let user = caller.user.id;
     if !mailer.may_ask(user) {
-        let message = "a mail was sent a moment ago: wait a minute";
+        let message = "an email was just sent: try again in a minute";
         let pause_ms = MAIL_QUESTION_PAUSE.as_millis() as u32;
         return Err(Error::rate_limited(message, pause_ms));
     }
@@ -158,7 +160,9 @@ async fn set_email(
     let link = link::confirm(&auth, &caller, &address, &language).await?;
     match mailer.confirm(&address, &language, &link).await {
         Ok(()) => Ok(NoContent),
-        Err(_) => Err(Error::internal("the mail cannot be sent now")),
+        Err(_) => Err(Error::internal(
+            "cannot send the email right now; try again later",
+        )),
     }
 }
 
@@ -175,6 +179,6 @@ async fn remove_email(
 /// Checks the field `email` of a request.
 pub(crate) fn mail_address(typed: &str) -> Result<String, Error> {
     let address: Result<lettre::Address, _> = typed.trim().parse();
-    let address = address.map_err(|_| Error::bad_request("email: is not an address"))?;
+    let address = address.map_err(|_| Error::bad_request("email: is not a valid email address"))?;
     Ok(address.to_string())
 }

@@ -77,7 +77,7 @@ impl PushJob {
     async fn send(&self, browser: &BrowserId, item: &Item) -> Attempt {
         let answer = match self.push.get() {
             Some(Some(push)) => item.send(push).await,
-            _ => Answer::Refused("The cluster's key for push services is damaged.".to_owned()),
+            _ => Answer::Refused("The cluster's Web Push key is corrupt.".to_owned()),
         };
         let give_up = |error| Attempt::GiveUp {
             error,

@@ -128,7 +128,7 @@ impl Push {
         topic: &str,
         is_urgent: bool,
     ) -> Answer {
-        let refused = Answer::Refused("The subscription of a browser is invalid.".to_owned());
+        let refused = Answer::Refused("A browser's push subscription is invalid.".to_owned());
         let (Ok(url), Ok(key)) = (
             to.endpoint.parse::<Url>(),
             p256::PublicKey::from_sec1_bytes(&to.p256dh),
@@ -167,8 +167,8 @@ impl Push {
                 let error = anyhow::Error::new(error.without_url());
                 let cause = error.root_cause();
                 let error = format!(
-                    "Cannot reach the push service {host}: {cause}. Check the gateway's way to the \
-                     internet."
+                    "Cannot reach the push service {host}: {cause}. Check the gateway's \
+                     internet access."
                 );
                 Answer::Later(error, Duration::ZERO)
             }
@@ -222,7 +222,7 @@ fn topic(token_hash: &[u8], topic: &str) -> String {
 
 fn meaning(host: &str, status: StatusCode, headers: &HeaderMap) -> Answer {
     let after = retry_after::read(headers);
-    let error = || format!("The push service {host} answered {status}.");
+    let error = || format!("The push service {host} returned {status}.");
     match status.as_u16() {
         200..=299 => Answer::Accepted,
         404 | 410 => Answer::Gone,
@@ -243,7 +243,7 @@ mod tests {
         let answer = |status| meaning("push.example.org", status, &headers);
         assert_eq!(answer(StatusCode::CREATED), Answer::Accepted);
         assert_eq!(answer(StatusCode::GONE), Answer::Gone);
-        let error = "The push service push.example.org answered 403 Forbidden.";
+        let error = "The push service push.example.org returned 403 Forbidden.";
         assert_eq!(
             answer(StatusCode::FORBIDDEN),
             Answer::Refused(error.to_owned())

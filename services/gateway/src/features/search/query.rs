@@ -68,7 +68,7 @@ pub(crate) fn parse(input: &str, zone: &TimeZone) -> Result<SearchQuery, Error> 
             "has" if text.eq_ignore_ascii_case("file") => query.has_file = true,
             "has" => {
                 return Err(Error::bad_request(format!(
-                    "q: has:{text} is not a filter; the only one of its kind is has:file"
+                    "q: has:{text} is not a filter; did you mean has:file?"
                 )));
             }
             "before" => query.before_ms = Some(day(&text, "before", zone)?.start),

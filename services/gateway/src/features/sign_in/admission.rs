@@ -14,7 +14,7 @@ use frames::ErrorCode;
 use frames::ids::UserId;
 use frames::limits::{MAIL_ADDRESS_BYTES_MAX, PERSON_NAME_CHARS_MAX};
 
-const GROUPS_UNKNOWN: &str = "the provider has not named the person's groups";
+const GROUPS_UNKNOWN: &str = "the identity provider did not send the user's groups";
 
 /// A person for whom a provider vouches.
 #[derive(Default)]
@@ -69,14 +69,14 @@ impl Person {
                 .iter()
                 .any(|one| one.eq_ignore_ascii_case(&self.domain))
         {
-            return Err("the person has no verified address in an allowed domain");
+            return Err("the user has no verified email address in an allowed domain");
         }
         match (
             groups.is_empty() || groups.iter().any(|group| self.is_in(group)),
             &self.groups,
         ) {
             (true, _) => Ok(()),
-            (false, Some(_)) => Err("the person is in no allowed group"),
+            (false, Some(_)) => Err("the user is not in an allowed group"),
             (false, None) => Err(GROUPS_UNKNOWN),
         }
     }
@@ -193,7 +193,7 @@ impl SignIn {
                     }
                 }
                 let message =
-                    "this chat does not let your account at the provider in: ask an administrator";
+                    "your account is not allowed to sign in to this server: ask an administrator";
                 (
                     Error::new(ErrorCode::NotAdmitted, message),
                     reason.to_owned(),

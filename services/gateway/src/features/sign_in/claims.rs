@@ -29,8 +29,10 @@ where
 {
     api_routes! {
         tag "workspace";
-        get "/api/v1/unclaimed" => list, "getUnclaimed", "The imported people who cannot sign in yet";
-        post "/api/v1/unclaimed/links" => make_links, "createClaimLinks", "Makes a personal link for each of them, and mails it if wanted",
+        get "/api/v1/unclaimed" => list, "getUnclaimed",
+            "List imported users who cannot sign in yet";
+        post "/api/v1/unclaimed/links" => make_links, "createClaimLinks",
+            "Create password links for imported users and optionally email them",
             |op| op.fails(&[ConfirmationNeeded]);
     }
 }

@@ -56,7 +56,12 @@ impl Clients {
         work: impl FnOnce(Arc<Client>) -> F,
     ) -> Result<T, Trouble> {
         let client = self.of(provider).await?;
-        let busy = |_| Trouble::new(ProviderProblem::Timeout, "too many sign-ins wait for it");
+        let busy = |_| {
+            Trouble::new(
+                ProviderProblem::Timeout,
+                "too many sign-ins are waiting for this provider",
+            )
+        };
         let _waiting = client.waiting.try_acquire().map_err(busy)?;
         let done = timeout(PROVIDER_TIMEOUT, Box::pin(work(Arc::clone(&client)))).await;
         done.map_err(|_| Trouble::timeout())?

@@ -71,7 +71,7 @@ pub(super) fn offer(
         .and_then(|url| QrCode::encode_text(url, QrCodeEcc::Low).ok());
     let (url, code) = url
         .zip(code)
-        .ok_or_else(|| Error::internal("no QR code can be made"))?;
+        .ok_or_else(|| Error::internal("cannot generate the QR code"))?;
     let mut path = String::new();
     for (x, y) in (0..code.size()).flat_map(|y| (0..code.size()).map(move |x| (x, y))) {
         if code.get_module(x, y) {

@@ -29,7 +29,7 @@ where
     api_routes! {
         tag "account";
         post "/api/v1/me/confirm" => confirm,
-            "confirmMySession", "Allows this session sensitive changes for ten minutes",
+            "confirmMySession", "Confirm your identity to allow sensitive changes for ten minutes",
             |op| op.fails(&[WrongCredentials, Locked, NotAdmitted, ProviderFailed]);
     }
 }
@@ -57,7 +57,11 @@ async fn confirm(
                 .verify_factor(&account, (code, passkey), PasskeyPurpose::Confirm, &headers)
                 .await?
         }
-        _ => return Err(Error::bad_request("send one of password, code and passkey")),
+        _ => {
+            return Err(Error::bad_request(
+                "send exactly one of password, code or passkey",
+            ));
+        }
     };
     let body = Body::ConfirmSession(v1::ConfirmSession {
         session: caller.token_hash.to_vec(),

@@ -178,7 +178,7 @@ impl SignIn {
         let entry = found.first().ok_or(Verdict::Unknown)?;
         let reject = |reason: &str| Verdict::rejected(provider, settings, entry, reason);
         if found.len() > 1 {
-            return Err(reject("the name also matches another entry"));
+            return Err(reject("the username matches more than one LDAP entry"));
         }
         // Not every server checks this in a bind: OpenLDAP ignores `shadowExpire`, for example.
         if let Some(reason) = status::blocked(entry, now_ms()) {
@@ -238,7 +238,7 @@ async fn read_linked(
     if !has_people {
         return Err(Trouble::new(
             ProviderProblem::NoPeople,
-            "the filter finds no one with an id",
+            "the filter matches no user with an id attribute",
         ));
     }
     if !has_groups && !groups::named(provider).is_empty() {

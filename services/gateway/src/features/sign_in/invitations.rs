@@ -27,7 +27,7 @@ where
 {
     api_routes! {
         tag "workspace";
-        post "/api/v1/invitations/mail" => invite, "mailInvitation", "Mails an invitation for one account",
+        post "/api/v1/invitations/mail" => invite, "mailInvitation", "Email a single-use invitation",
             |op| op.fails(&[NotFound, NotMember, RoomArchived, SignUpClosed]);
     }
 }
@@ -42,7 +42,7 @@ async fn invite(
     let (mailer, address) = (state.require_mailer()?, mail_address(&request.email)?);
     let (key, setup) = tokio::try_join!(state.key(), state.setup())?;
     if setup.is_closed {
-        let message = "no one can sign up at present: allow invitations and passwords first";
+        let message = "sign-up is currently disabled: allow invitations and password sign-in first";
         return Err(Error::new(SignUpClosed, message));
     }
     // A repeated request mails the same link. With another address it mails one that does not exist.

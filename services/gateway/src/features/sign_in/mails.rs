@@ -8,21 +8,25 @@ type Mail = (String, String);
 /// Without a known language it has both, because the address may have come from a provider.
 pub(super) fn password_link(language: &str, team: &str, name: &str, link: &str) -> Mail {
     let english = format!(
-        "Someone asked for a new password for {name} in {team}.\n\nIf that was you, open this link within \
-         an hour. It works once:\n{link}\n\nIf not, ignore this mail. Your password stays as it is.\n"
+        "Someone asked to reset the password for {name} in {team}.\n\nIf that was you, open \
+         this link within an hour. You can use it only once:\n{link}\n\nOtherwise, you can \
+         ignore this email. Your password will not change.\n"
     );
     let german = format!(
-        "Jemand hat ein neues Passwort für {name} in {team} angefordert.\n\nWenn du das warst, öffne diesen \
-         Link innerhalb einer Stunde. Er gilt einmal:\n{link}\n\nSonst ignoriere diese Mail. Dein Passwort \
-         bleibt, wie es ist.\n"
+        "Jemand möchte das Passwort für {name} in {team} zurücksetzen.\n\nWenn du das warst, \
+         öffne diesen Link innerhalb einer Stunde. Du kannst ihn nur einmal \
+         verwenden:\n{link}\n\nAndernfalls kannst du diese E-Mail ignorieren. Dein Passwort \
+         bleibt unverändert.\n"
     );
     match language {
         "" => (
-            format!("A new password for {team}"),
+            format!("Reset your password for {team}"),
             format!("{english}\n--\n\n{german}"),
         ),
-        _ if language.starts_with("de") => (format!("Ein neues Passwort für {team}"), german),
-        _ => (format!("A new password for {team}"), english),
+        _ if language.starts_with("de") => {
+            (format!("Setze dein Passwort für {team} zurück"), german)
+        }
+        _ => (format!("Reset your password for {team}"), english),
     }
 }
 
@@ -31,15 +35,16 @@ pub(super) fn invitation(language: &str, team: &str, inviter: &str, link: &str) 
         true => (
             format!("{inviter} lädt dich zu {team} ein"),
             format!(
-                "{inviter} lädt dich in den Chat von {team} ein.\n\nMit diesem Link legst du dein Konto an. \
-                 Er gilt einmal, gib ihn also nicht weiter:\n{link}\n"
+                "{inviter} lädt dich in den Chat von {team} ein.\n\nÖffne diesen Link, um \
+                 dein Konto zu erstellen. Er funktioniert nur einmal, gib ihn also nicht \
+                 weiter:\n{link}\n"
             ),
         ),
         false => (
             format!("{inviter} invites you to {team}"),
             format!(
-                "{inviter} invites you to the chat of {team}.\n\nThis link creates your account. It works \
-                 once, so do not pass it on:\n{link}\n"
+                "{inviter} has invited you to join the {team} chat.\n\nOpen this link to \
+                 create your account. The link works only once, so do not share it:\n{link}\n"
             ),
         ),
     }
@@ -50,17 +55,18 @@ pub(super) fn claim(language: &str, team: &str, name: &str, link: &str) -> Mail 
         true => (
             format!("Dein Konto in {team}"),
             format!(
-                "Der Chat von {team} ist umgezogen, mit deinen Nachrichten. Dein Konto heißt {name}.\n\nMit diesem \
-                 Link wählst du dein Passwort. Er gilt drei Tage und nur einmal, gib ihn also nicht \
+                "Der Chat von {team} ist umgezogen, und deine Nachrichten wurden übernommen. \
+                 Dein Konto heißt {name}.\n\nÖffne diesen Link innerhalb von drei Tagen, um \
+                 dein Passwort festzulegen. Er funktioniert nur einmal, gib ihn also nicht \
                  weiter:\n{link}\n"
             ),
         ),
         false => (
             format!("Your account in {team}"),
             format!(
-                "The chat of {team} has moved, with your messages. Your account is called {name}.\n\nThis link \
-                 lets you choose your password. It works once, within three days, so do not pass it \
-                 on:\n{link}\n"
+                "The {team} chat has moved to a new server, along with your messages. Your \
+                 account name is {name}.\n\nOpen this link within three days to choose your \
+                 password. The link works only once, so do not share it:\n{link}\n"
             ),
         ),
     }
@@ -72,10 +78,11 @@ pub(super) fn held_sync(team: &str, provider: &str, held: &HeldSync, link: &str)
     (
         format!("{team}: the sync with {provider} needs your approval"),
         format!(
-            "The sync with {provider} would remove access from {affected} of {total} people, so it changed \
-             nothing. Review it under Administration, Sign-in:\n{link}\n\n--\n\nDer Abgleich mit {provider} \
-             würde {affected} von {total} Personen den Zugang entziehen und hat deshalb nichts geändert. \
-             Prüfe ihn unter Verwaltung, Anmeldung.\n"
+            "The sync with {provider} would remove access from {affected} of {total} people, \
+             so no changes were made. Review the sync under Administration > \
+             Sign-in:\n{link}\n\n--\n\nDie Synchronisierung mit {provider} würde {affected} \
+             von {total} Personen den Zugang entziehen. Deshalb wurde nichts geändert. Prüfe \
+             sie unter Verwaltung > Anmeldung.\n"
         ),
     )
 }

@@ -67,12 +67,14 @@ where
 {
     api_routes! {
         tag "account";
-        post "/api/v1/sign-in/providers/{id}" => start, "startRedirect", "Begins a visit to a provider",
+        post "/api/v1/sign-in/providers/{id}" => start, "startRedirect",
+            "Start an OpenID Connect sign-in",
             |op| op.fails(&[Unauthenticated, Forbidden, ConfirmationNeeded, ProviderFailed]);
-        get "/api/v1/sign-in/callback" => callback, "endRedirect", "Where a provider sends the browser back to",
-            |op| op.responds(303, "To the page, with the result in its parameter `sign_in`", &[]);
+        get "/api/v1/sign-in/callback" => callback, "endRedirect",
+            "Handle the OpenID Connect callback",
+            |op| op.responds(303, "Redirects to the web app, with the result in the `sign_in` query parameter", &[]);
         post "/api/v1/providers/{id}/backchannel-logout" => logout::receive,
-            "backchannelLogout", "Receives the form field `logout_token` from an OpenID Connect provider",
+            "backchannelLogout", "Handle an OpenID Connect back-channel logout (form field `logout_token`)",
             |op| op.takes("application/x-www-form-urlencoded")
                 .responds(200, "The sessions are revoked", &[])
                 .fails(&[BadRequest, ErrorCode::TooLarge, ErrorCode::Behind, ErrorCode::NoQuorum]);
@@ -108,9 +110,9 @@ impl Content for Flow {
 struct Answer {
     state: String,
     code: String,
-    /// The issuer, by RFC 9207.
+    /// The issuer, as defined in RFC 9207.
     iss: Option<String>,
-    /// Instead of `code`.
+    /// Sent instead of `code` if the sign-in failed.
     error: Option<String>,
 }
 
@@ -137,7 +139,7 @@ async fn start(
     let provider = setup.enabled_provider(path_id(&id, "provider")?)?;
     let settings = provider
         .openid()
-        .ok_or_else(|| Error::no_such("provider of OpenID Connect"))?;
+        .ok_or_else(|| Error::no_such("OpenID Connect provider"))?;
     let page = state.page(&headers).ok_or_else(no_public_url)?;
     let origin = headers
         .get(header::ORIGIN)
@@ -145,7 +147,7 @@ async fn start(
     if origin.is_some_and(|origin| origin.host() != page.host()) {
         // The cookie of the flow would not return with the browser.
         return Err(Error::bad_request(format!(
-            "open the chat at {page} to sign in with {}",
+            "open Chatterbox at {page} to sign in with {}",
             provider.name
         )));
     }
@@ -203,7 +205,7 @@ async fn callback(
 }
 
 fn no_public_url() -> Error {
-    Error::bad_request("a provider needs the address of this chat: an operator must set public_url")
+    Error::bad_request("single sign-on needs this server's URL: an operator must set public_url")
 }
 
 fn result_of(error: &Error) -> &'static str {
@@ -287,7 +289,7 @@ impl SignIn {
         let vouched = match (&answer.error, &answer.iss) {
             (_, Some(issuer)) if *issuer != settings.issuer => Err(Trouble::new(
                 ProviderProblem::IssuerDiffers,
-                "the redirect names another issuer",
+                "the redirect contains a different issuer",
             )),
             (Some(error), _) if flow.offline && OFFLINE_DENIALS.contains(&error.as_str()) => {
                 Err(Trouble::new(ProviderProblem::NoRefreshToken, error))
@@ -349,11 +351,7 @@ impl SignIn {
                 flow.caller.map_or(NO_USER, |(user, _)| user),
                 trouble.reason(provider),
             );
-            tracing::warn!(
-                provider = provider.name,
-                reason,
-                "a sign-in through a provider has failed"
-            );
+            tracing::warn!(provider = provider.name, reason, "an SSO sign-in failed");
             self.note_failure(user, SignInMethod::Provider, provider.id, reason)
                 .await;
         }
@@ -422,7 +420,7 @@ impl SignIn {
         }
         // An account with a second factor has a better way than a provider that does not say.
         if !is_recent.unwrap_or_else(|| !account.has_second_factor()) {
-            let reason = "the provider has not asked the person again".to_owned();
+            let reason = "the identity provider did not re-authenticate the user".to_owned();
             self.note_failure(user, SignInMethod::Provider, provider.id, reason)
                 .await;
             return Ok("invalid");

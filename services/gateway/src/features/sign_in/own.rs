@@ -45,24 +45,27 @@ where
 {
     api_routes! {
         tag "account";
-        get "/api/v1/me/sign-in" => get, "getMySignIn", "How the caller signs in", |op| op.fails(&[NoQuorum]);
+        get "/api/v1/me/sign-in" => get, "getMySignIn", "Get your sign-in methods", |op| op.fails(&[NoQuorum]);
         delete "/api/v1/me/sign-in/email" => remove_address,
-            "deleteMySignInEmail", "Removes the caller's address, for signing in and for mails";
-        post "/api/v1/me/totp-secret" => offer_totp, "offerMyTotp", "Makes a key for an authenticator app";
-        put "/api/v1/me/totp" => add_totp, "setMyTotp", "Adds or replaces the authenticator app",
+            "deleteMySignInEmail", "Remove your email address from sign-in and notifications";
+        post "/api/v1/me/totp-secret" => offer_totp, "offerMyTotp",
+            "Generate a key for an authenticator app";
+        put "/api/v1/me/totp" => add_totp, "setMyTotp", "Add or replace your authenticator app",
             |op| op.fails(&[WrongCredentials]);
-        delete "/api/v1/me/totp" => remove_totp, "deleteMyTotp", "Removes the authenticator app";
+        delete "/api/v1/me/totp" => remove_totp, "deleteMyTotp", "Remove your authenticator app";
         post "/api/v1/me/passkey-challenge" => offer_passkey,
-            "offerMyPasskey", "Makes a challenge for a new passkey";
-        post "/api/v1/me/passkeys" => add_passkey, "addMyPasskey", "Adds a passkey",
+            "offerMyPasskey", "Create a challenge to register a passkey";
+        post "/api/v1/me/passkeys" => add_passkey, "addMyPasskey", "Add a passkey",
             |op| op.fails(&[WrongCredentials]);
-        delete "/api/v1/me/passkeys/{id}" => remove_passkey, "deleteMyPasskey", "Removes a passkey",
+        delete "/api/v1/me/passkeys/{id}" => remove_passkey, "deleteMyPasskey", "Remove a passkey",
             |op| op.path_text("id", "^[A-Za-z0-9_-]+$");
-        post "/api/v1/me/recovery-codes" => replace_codes, "replaceMyRecoveryCodes", "Replaces the recovery codes";
+        post "/api/v1/me/recovery-codes" => replace_codes, "replaceMyRecoveryCodes",
+            "Replace your recovery codes";
         post "/api/v1/me/providers/{id}" => link_directory,
-            "linkMyDirectoryEntry", "Links the caller to an entry of a directory",
+            "linkMyDirectoryEntry", "Link your account to an LDAP entry",
             |op| op.fails(&[NotFound, WrongCredentials, NameTaken, NotAdmitted, ProviderFailed]);
-        delete "/api/v1/me/providers/{id}" => unlink, "unlinkMyProvider", "Removes the link to a provider";
+        delete "/api/v1/me/providers/{id}" => unlink, "unlinkMyProvider",
+            "Unlink your account from an identity provider";
     }
 }
 
@@ -136,7 +139,7 @@ async fn add_totp(
     let (OfferedKey(_, key), nonce) = opened
         .filter(|(offered, _)| offered.0 == caller.user.id)
         .ok_or_else(|| {
-            Error::bad_request("state: the key has expired: begin again with a new one")
+            Error::bad_request("state: the key has expired; start again with a new key")
         })?;
     let step = codes::totp_step(&key, &request.code, now_ms()).ok_or_else(wrong_code)?;
     let secret = key.to_vec();
@@ -174,7 +177,7 @@ async fn add_passkey(
         .await?
         .verify_creation(caller.user.id, &request);
     let (passkey, nonce) = verified
-        .map_err(|error| Error::bad_request(format!("the passkey is not accepted: {error}")))?;
+        .map_err(|error| Error::bad_request(format!("the passkey was rejected: {error}")))?;
     let change = Change::AddPasskey(passkey);
     state
         .add(&caller, request.cid, &request.secret, change, Some(nonce))

@@ -114,8 +114,8 @@ impl Site {
         ceremony: Result<(Vec<u8>, Value), Refused>,
     ) -> Result<PasskeyChallenge, Error> {
         let (ceremony, options) = ceremony.map_err(|error| {
-            tracing::error!(%error, "cannot make a challenge for a passkey");
-            Error::internal("no challenge can be made")
+            tracing::error!(%error, "cannot create a passkey challenge");
+            Error::internal("cannot create a passkey challenge")
         })?;
         let challenge = Challenge {
             purpose,
@@ -137,7 +137,7 @@ impl Site {
         let opened = self.key.open::<Challenge>(state);
         let opened = opened.filter(|(one, _)| one.purpose == purpose && one.user == user);
         let (challenge, nonce) =
-            opened.ok_or("the challenge has expired, or is for something else")?;
+            opened.ok_or("the challenge has expired or was issued for another purpose")?;
         Ok((BASE64.decode(challenge.ceremony)?, nonce))
     }
 

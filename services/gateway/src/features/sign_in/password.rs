@@ -40,7 +40,7 @@ where
 {
     api_routes! {
         tag "account";
-        post "/api/v1/sign-in" => sign_in, "signIn", "Signs in", |op| op.fails(&[
+        post "/api/v1/sign-in" => sign_in, "signIn", "Sign in with a password", |op| op.fails(&[
             WrongCredentials, SecondFactorNeeded, Locked, PasswordsOff, LinkNeeded, NotAdmitted, ProviderFailed,
         ]);
     }
@@ -92,8 +92,8 @@ async fn sign_in(
             };
             let cookie = state.pending_cookie(pending, &headers).await?;
             state.auth.rate_limiter.refund_attempt(client);
-            let message = "this account has a second factor: sign in on the page, add its code as `code`, \
-                           or use an access token";
+            let message = "this account uses two-factor authentication: send the 6-digit code \
+                as `code`, sign in with the web app, or use an access token";
             return Err(Refusal(with_cookies(
                 Error::new(SecondFactorNeeded, message),
                 cookie,
@@ -158,7 +158,7 @@ impl SignIn {
             Ok(Some(verified)) => return Ok(verified),
             Ok(None) if is_right => Error::new(
                 PasswordsOff,
-                "passwords are turned off: sign in through the team's provider",
+                "password sign-in is turned off: sign in through your team's identity provider",
             ),
             Ok(None) => Error::wrong_credentials(),
             Err(error) if error.code == ProviderFailed => error,

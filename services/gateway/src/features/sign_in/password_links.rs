@@ -43,10 +43,12 @@ where
     api_routes! {
         tag "account";
         post "/api/v1/sign-in/forgot" => forgot,
-            "forgotPassword", "Mails a link for a new password, if the account has an address";
-        post "/api/v1/sign-in/check-link" => check, "checkPasswordLink", "Whose password a link sets",
+            "forgotPassword", "Email a password reset link if the account has an email address";
+        post "/api/v1/sign-in/check-link" => check, "checkPasswordLink",
+            "Look up the account for a password reset link",
             |op| op.fails(&[NotFound]);
-        post "/api/v1/sign-in/password" => set, "usePasswordLink", "Sets a password with a link",
+        post "/api/v1/sign-in/password" => set, "usePasswordLink",
+            "Set a password with a password reset link",
             |op| op.fails(&[NotFound]);
     }
 }
@@ -60,8 +62,8 @@ async fn forgot(
     state.require_mailer()?;
     state.auth.rate_limiter.attempt_from(client)?;
     let permit = MAILING.try_acquire();
-    let permit =
-        permit.map_err(|_| Error::overloaded("too many mails at once; try again shortly", 1000))?;
+    let permit = permit
+        .map_err(|_| Error::overloaded("too many emails at once; try again shortly", 1000))?;
     // Before the answer, so that a cluster that cannot store a link says so, whatever the name.
     let found = credentials(&state.auth, Of::Name(request.name)).await?;
     let mailing = async move {
@@ -69,7 +71,7 @@ async fn forgot(
         if let Some(account) = found
             && let Err(error) = state.mail_password_link(account).await
         {
-            tracing::info!(%error, "no link for a new password is mailed");
+            tracing::info!(%error, "did not send a password reset email");
         }
     };
     tokio::spawn(for_client(client, mailing));
@@ -138,7 +140,7 @@ fn hash_of(link: &Password) -> Result<Vec<u8>, Error> {
 fn invalid() -> Error {
     Error::new(
         NotFound,
-        "this link is used, expired or incomplete: ask for a new one",
+        "this link has expired, was already used or is incomplete: request a new one",
     )
 }
 

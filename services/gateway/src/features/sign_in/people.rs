@@ -25,15 +25,16 @@ where
 {
     api_routes! {
         tag "workspace";
-        get "/api/v1/people/{id}/sign-in" => get, "getSignInOfPerson", "How a person signs in";
+        get "/api/v1/people/{id}/sign-in" => get, "getSignInOfPerson",
+            "Get a user's sign-in methods";
         post "/api/v1/people/{id}/password-link" => make_link,
-            "createPasswordLink", "Makes a link with which a person sets a new password",
+            "createPasswordLink", "Create a password reset link for a user",
             |op| op.fails(&[ConfirmationNeeded, PasswordsOff, NotAdmitted]);
         delete "/api/v1/people/{id}/second-factor" => clear_second_factor,
-            "clearSecondFactor", "Removes all second factors of a person, and ends their sessions",
+            "clearSecondFactor", "Reset a user's two-factor authentication and revoke their sessions",
             |op| op.fails(&[ConfirmationNeeded]);
         delete "/api/v1/people/{id}/providers/{provider}" => unlink,
-            "unlinkProvider", "Removes the link between a person and a provider",
+            "unlinkProvider", "Unlink a user from an identity provider",
             |op| op.fails(&[ConfirmationNeeded]);
     }
 }

@@ -73,7 +73,8 @@ pub(super) fn from_json(
         && (certificates(certificate).is_none() || certificate.contains("PRIVATE KEY"))
     {
         return Err(Error::bad_request(
-            "certificate: must be one or more certificates in PEM, from -----BEGIN CERTIFICATE-----, without a key",
+            "certificate: must be one or more PEM certificates, each starting with -----BEGIN \
+             CERTIFICATE-----, and must not include a private key",
         ));
     }
     let role = |role: AccountRole| i32::from(role.to_wire());
@@ -113,7 +114,7 @@ pub(super) fn from_json(
     let has_moved = stored.is_some_and(|stored| address_of(stored) != address_of(&provider));
     if has_moved && typed.is_none() && !secret_of(&provider).is_empty() {
         return Err(Error::bad_request(
-            "secret: enter it again, because the address has changed",
+            "secret: enter it again, because the URL has changed",
         ));
     }
     if provider.directory().is_some()
@@ -121,7 +122,8 @@ pub(super) fn from_json(
         && !provider.trusts_addresses
     {
         return Err(Error::bad_request(
-            "allowed_domains: a directory verifies no address, so this also needs trusts_addresses",
+            "allowed_domains: LDAP servers do not verify email addresses, so you must also \
+             turn on trusts_addresses",
         ));
     }
     Ok(provider)
@@ -135,7 +137,7 @@ fn openid_from_json(settings: &OpenIdSettings, secret: &str) -> Result<OpenIdPro
         .trim_end_matches("/.well-known/openid-configuration");
     if !is_plain_url(issuer, &["https", "http"]) {
         return Err(Error::bad_request(
-            "issuer: must be an address such as https://id.example.org/realms/team",
+            "issuer: must be a URL such as https://id.example.org/realms/team",
         ));
     }
     let scopes = or_default(&settings.scopes, "openid email profile").replace(',', " ");
@@ -167,7 +169,7 @@ fn directory_from_json(
     // A directory may take a name without a password as an anonymous visit.
     if !bind_dn.is_empty() && secret.is_empty() {
         return Err(Error::bad_request(
-            "secret: the service account needs its password",
+            "secret: enter the service account's password",
         ));
     }
     let filter = or_default(&settings.filter, "(objectClass=inetOrgPerson)");
@@ -238,7 +240,7 @@ fn attribute(field: &str, text: &str, default: &str) -> Result<String, Error> {
     {
         true => Ok(name),
         false => Err(Error::bad_request(format!(
-            "{field}: must be the name of an attribute, such as {default}"
+            "{field}: must be an attribute name, such as {default}"
         ))),
     }
 }

@@ -36,15 +36,16 @@ where
     api_routes! {
         tag "account";
         get "/api/v1/sign-in/pending" => pending,
-            "getPendingSignIn", "What can complete the sign-in that waits for its second factor",
+            "getPendingSignIn", "List the second factors that can complete a pending sign-in",
             |op| op.fails(&[Unauthenticated, Behind, NoQuorum]);
         post "/api/v1/sign-in/second-factor" => complete,
-            "completeSignIn", "Completes a sign-in with a code or a passkey",
+            "completeSignIn", "Complete a sign-in with a code or passkey",
             |op| op.fails(&[Unauthenticated, WrongCredentials, Locked, PasswordsOff, NotAdmitted]);
         post "/api/v1/sign-in/passkey-challenge" => challenge,
-            "getPasskeyChallenge", "Makes a challenge for a passkey to sign",
+            "getPasskeyChallenge", "Create a passkey authentication challenge",
             |op| op.fails(&[Unauthenticated]);
-        post "/api/v1/sign-in/passkey" => with_passkey, "signInWithPasskey", "Signs in with a passkey alone",
+        post "/api/v1/sign-in/passkey" => with_passkey, "signInWithPasskey",
+            "Sign in with a passkey",
             |op| op.fails(&[WrongCredentials, PasswordsOff]);
     }
 }
@@ -165,11 +166,11 @@ impl SignIn {
                         (proof.second, proof.nonces) = (Some(Second::Passkey(used)), vec![nonce])
                     }
                     Err(error) => {
-                        tracing::debug!(%user, %error, "refused a passkey");
+                        tracing::debug!(%user, %error, "rejected a passkey");
                         self.note_failure(user, SignInMethod::Passkey, 0, String::new())
                             .await;
                         let message =
-                            "the passkey is not accepted: try again, or sign in in another way";
+                            "the passkey was rejected: try again, or use another sign-in method";
                         return Err(Error::new(WrongCredentials, message));
                     }
                 }
@@ -196,6 +197,7 @@ impl SignIn {
 }
 
 pub(super) fn wrong_code() -> Error {
-    let message = "the code is wrong or was used already: wait for the next one, and check the device's clock";
+    let message =
+        "the code is wrong or was already used: check your device's clock and try the next code";
     Error::new(WrongCredentials, message)
 }

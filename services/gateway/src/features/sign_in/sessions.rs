@@ -144,7 +144,7 @@ impl SignIn {
         {
             return Ok((pending, nonce));
         }
-        let message = "no sign-in waits for its second factor, or it took too long: begin again";
+        let message = "the sign-in has expired or was not started: sign in again";
         Err(Error::new(ErrorCode::Unauthenticated, message))
     }
 
@@ -174,7 +174,7 @@ impl SignIn {
         reason: String,
     ) {
         if let Err(error) = self.record_failure(user, method, provider, reason).await {
-            tracing::debug!(%user, %error, "cannot write a failed sign-in into the audit log");
+            tracing::debug!(%user, %error, "cannot record a failed sign-in in the audit log");
         }
     }
 }

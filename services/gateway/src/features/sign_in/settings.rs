@@ -33,20 +33,27 @@ where
 {
     api_routes! {
         tag "workspace";
-        get "/api/v1/sign-in/methods" => methods, "getSignInMethods", "The ways in which people can sign in",
+        get "/api/v1/sign-in/methods" => methods, "getSignInMethods",
+            "List the available sign-in methods",
             |op| op.fails(&[Behind]);
-        get "/api/v1/sign-in/settings" => settings, "getSignInSettings", "The policy and the providers";
-        put "/api/v1/sign-in/policy" => set_policy, "setSignInPolicy", "Replaces the policy for signing in",
+        get "/api/v1/sign-in/settings" => settings, "getSignInSettings",
+            "Get the sign-in policy and identity providers";
+        put "/api/v1/sign-in/policy" => set_policy, "setSignInPolicy", "Replace the sign-in policy",
             |op| op.fails(&[ConfirmationNeeded]);
-        post "/api/v1/providers" => create, "createProvider", "Adds a provider or a directory",
+        post "/api/v1/providers" => create, "createProvider",
+            "Add an OpenID Connect provider or LDAP server",
             |op| op.fails(&[ConfirmationNeeded, NotFound]);
-        put "/api/v1/providers/{id}" => replace, "replaceProvider", "Replaces the settings of a provider",
+        put "/api/v1/providers/{id}" => replace, "replaceProvider",
+            "Replace an identity provider's settings",
             |op| op.fails(&[ConfirmationNeeded]);
-        delete "/api/v1/providers/{id}" => delete, "deleteProvider", "Deletes a provider, and its links to accounts",
+        delete "/api/v1/providers/{id}" => delete, "deleteProvider",
+            "Delete an identity provider and unlink its accounts",
             |op| op.fails(&[ConfirmationNeeded]);
-        post "/api/v1/providers/{id}/sync" => sync, "syncProvider", "Starts a sync, or approves a held one",
+        post "/api/v1/providers/{id}/sync" => sync, "syncProvider",
+            "Start a sync, or approve one that is on hold",
             |op| op.fails(&[ConfirmationNeeded]);
-        post "/api/v1/providers/test" => test, "testProvider", "Tries the settings of a provider",
+        post "/api/v1/providers/test" => test, "testProvider",
+            "Test an identity provider's settings",
             |op| op.fails(&[NotFound]);
     }
 }
@@ -290,8 +297,9 @@ async fn save(
             .is_empty()
         {
             return Err(Error::bad_request(
-                "accounts are linked by the ids of the earlier issuer or id_attribute: add a new provider, \
-                 or send same_people if the same ids still mean the same people",
+                "existing accounts are linked by ids from the previous issuer or \
+                 id_attribute: add a new provider, or send same_people if the ids still \
+                 identify the same users",
             ));
         }
     }

@@ -171,7 +171,8 @@ impl SyncJob {
                 {
                     tracing::warn!(
                         error,
-                        "cannot email an owner about a held sync; the settings show it"
+                        "cannot email an owner about a sync that needs approval; review it in \
+                         the sign-in settings"
                     );
                 }
             }

@@ -14,14 +14,15 @@ use frames::{ErrorCode, ProviderCheck, ProviderProblem, ProviderStep};
 const CERTIFICATE_ADVICE: [(&str, &str); 3] = [
     (
         "CaUsedAsEndEntity",
-        "the server's certificate is self-signed or a CA's: paste exactly that certificate",
+        "the server's certificate is self-signed or is a CA certificate: paste exactly that \
+         certificate into the provider's settings",
     ),
     ("not valid for any names", NO_NAMES),
     // X.509 version 1 has no extensions.
     ("UnsupportedCertVersion", NO_NAMES),
 ];
-const NO_NAMES: &str =
-    "the server's certificate has no subjectAltName: issue a new one that names the host there";
+const NO_NAMES: &str = "the server's certificate has no subjectAltName: issue a new certificate with the host \
+     name in that field";
 
 /// Its detail may quote the provider, so it leaves the gateway only by [`Trouble::reason`] or [`Checks`].
 #[derive(Debug)]
@@ -41,7 +42,10 @@ impl Trouble {
     }
 
     pub(super) fn timeout() -> Self {
-        Self::new(ProviderProblem::Timeout, "no answer in time")
+        Self::new(
+            ProviderProblem::Timeout,
+            "the server did not respond in time",
+        )
     }
 
     /// A connection has failed. The libraries tell the causes apart only in their texts.
@@ -73,9 +77,13 @@ impl Trouble {
     /// Logs it. Visitors learn nothing of the cause.
     pub(super) fn into_error(self, provider: &Provider) -> Error {
         let (name, reason) = (&provider.name, self.reason(provider));
-        tracing::warn!(provider = name, reason, "a provider of sign-ins has failed");
+        tracing::warn!(
+            provider = name,
+            reason,
+            "a request to an identity provider failed"
+        );
         let message =
-            format!("{name} does not answer as it should: try again, or tell an administrator");
+            format!("{name} is not responding correctly: try again, or contact an administrator");
         Error::new(ErrorCode::ProviderFailed, message)
     }
 }

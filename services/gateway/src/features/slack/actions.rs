@@ -33,7 +33,7 @@ where
     api_routes! {
         tag "rooms";
         post "/api/v1/rooms/{room}/actions" => act,
-            "createRoomAction", "Clicks a button of a bot's message, or chooses an option",
+            "createRoomAction", "Click a button or select an option in a bot's message",
             |op| op.fails(&[NotMember, RoomArchived]);
     }
 }

@@ -66,7 +66,7 @@ impl Actor {
     }
 
     pub(super) fn require_bot(&self) -> Result<(), Failure> {
-        let failure = || Failure::new("not_allowed_token_type", "this needs the token of a bot");
+        let failure = || Failure::new("not_allowed_token_type", "this method needs a bot token");
         self.is_bot.then_some(()).ok_or_else(failure)
     }
 
@@ -128,8 +128,13 @@ impl Actor {
         let found = found.map_err(|error| self.report_ambiguous(&error, 'C'))?;
         found.ok_or_else(|| {
             let remedy = match self.is_bot {
-                true => format!("no such channel, or send /invite @{} there", self.name),
-                false => "no such channel; conversations.list has those that exist".to_owned(),
+                true => format!(
+                    "the channel does not exist or the bot is not in it; to add the \
+                    bot, send /invite @{} there",
+                    self.name
+                ),
+                false => "no such channel; call conversations.list to see the available channels"
+                    .to_owned(),
             };
             Failure::new(NO_CHANNEL, remedy)
         })
@@ -161,7 +166,7 @@ impl Actor {
         let target = target(slack_id(name, "U"), ids::number(name, "U"), name);
         let found = target.resolve(self.everyone().await?, |person| (person.id.0, &person.name));
         let found = found.map_err(|error| self.report_ambiguous(&error, 'U'))?;
-        let remedy = "no one with whom the caller shares a room has this name or id";
+        let remedy = "no user with this name or id shares a room with the caller";
         found
             .map(|person| person.id.0)
             .ok_or_else(|| Failure::new(NO_CHANNEL, remedy))

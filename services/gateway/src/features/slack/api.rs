@@ -79,13 +79,14 @@ async fn run(name: &str, call: &Call, may_write: bool) -> Result<Value, Failure>
             // Whoever reads the error finds the method on the admin page.
             drop(recorded.await);
         }
-        let remedy = "Chatterbox does not have this method: its manual lists those that it has";
+        let remedy =
+            "Chatterbox does not support this method: see the manual for the supported methods";
         return Err(Failure::new("unknown_method", remedy));
     };
     if method.access != Access::Read && !may_write {
         return Err(Failure::new(
             "missing_scope",
-            "this needs a token that may write",
+            "this method needs a token with the write scope",
         ));
     }
     if method.access == Access::Bot {
@@ -115,7 +116,8 @@ async fn identify(
     };
     let found = found.filter(|caller| !caller.user.second_factor_missing);
     found.ok_or_else(|| {
-        let remedy = "the token is wrong or has ended: an admin makes one under Bots and tokens";
+        let remedy = "the token is invalid, expired or revoked: an admin can create a new \
+            one under Bots and tokens";
         Failure::new("invalid_auth", remedy)
     })
 }

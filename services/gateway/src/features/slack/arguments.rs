@@ -141,7 +141,7 @@ impl Arguments {
             text => text.parse().map_err(|_| {
                 Failure::new(
                     "invalid_cursor",
-                    "cursor must be the next_cursor of the page before",
+                    "cursor must be the next_cursor value from the previous page",
                 )
             }),
         }

@@ -208,7 +208,7 @@ impl Actor {
             if failure.word == "no_text" {
                 return Ok(None);
             }
-            tracing::info!(bot = %self.id, ?failure, "cannot show a bot's answer to a command");
+            tracing::info!(bot = %self.id, ?failure, "cannot show a bot's response to a slash command");
             Err(ProgramFailure::Unreadable)
         })
     }

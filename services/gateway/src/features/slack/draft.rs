@@ -109,8 +109,10 @@ impl Draft {
         let layout = Layout::of_payload(&payload);
         if blocks.len() > BLOCKS_BYTES_MAX {
             if !layout.controls.is_empty() {
-                let remedy =
-                    format!("a message with controls can have {BLOCKS_BYTES_MAX} bytes of JSON");
+                let remedy = format!(
+                    "a message with interactive elements can have at most \
+                        {BLOCKS_BYTES_MAX} bytes of JSON"
+                );
                 return Err(Failure::new("msg_blocks_too_long", remedy));
             }
             blocks.clear();

@@ -98,8 +98,9 @@ impl Actor {
         let frame = frame
             .filter(|frame| frame.len() <= RELAYED_BYTES_MAX)
             .ok_or_else(|| {
-                let remedy =
-                    format!("an ephemeral message can have {RELAYED_BYTES_MAX} bytes in all");
+                let remedy = format!(
+                    "an ephemeral message can have at most {RELAYED_BYTES_MAX} bytes in total"
+                );
                 Failure::new("msg_too_long", remedy)
             })?;
         self.slack.presence.send_ephemeral(UserId(user), &frame);

@@ -42,10 +42,10 @@ where
     api_routes! {
         tag "rooms";
         get "/api/v1/rooms/{room}/messages/{seq}/images/{id}" => image,
-            "getRoomMessageImage", "A picture in the blocks of a bot's message",
+            "getRoomMessageImage", "Get an image from a bot message's blocks",
             |op| op.path_text("id", ANY_TEXT)
-                .responds(200, "The picture, of at most 800 × 800 pixels", &["image/png", "image/jpeg"])
-                .responds(304, "The client has it: see `If-None-Match`", &[])
+                .responds(200, "The image, at most 800 × 800 pixels", &["image/png", "image/jpeg"])
+                .responds(304, "Not modified: `If-None-Match` matches", &[])
                 .fails(&[NotMember]);
     }
 }
@@ -89,7 +89,7 @@ async fn image(
     let mut images = Layout::of(&message.blocks).images.into_iter();
     let image = images
         .find(|image| image.id == id)
-        .ok_or_else(|| Error::no_such("picture"))?;
+        .ok_or_else(|| Error::no_such("image"))?;
     // Another message, or an edit, may mean a newer picture at the same address.
     let edit = message.state.as_ref().map_or(0, |state| state.edited_seq);
     let tag = format!("\"{room}-{seq}-{edit}-{id}\"");
@@ -124,7 +124,7 @@ impl Slack {
         fetched.map_err(|_| {
             Error::new(
                 NotFound,
-                "the picture cannot be fetched, or is larger than 1 MB",
+                "the image cannot be fetched or is larger than 1 MB",
             )
         })
     }
@@ -134,8 +134,9 @@ impl Slack {
             return Ok(Err(Instant::now()));
         };
         let fetched = fetch(outgoing, url, Instant::now() + LINK_TIMEOUT).await;
-        let fetched =
-            fetched.inspect_err(|error| tracing::info!(%error, "cannot fetch a bot's picture"));
+        let fetched = fetched.inspect_err(
+            |error| tracing::info!(%error, "cannot fetch an image for a bot's message"),
+        );
         let Ok(Content::Picture(content)) = fetched.map(|fetched| fetched.content) else {
             return Ok(Err(Instant::now()));
         };

@@ -66,44 +66,46 @@ macro_rules! methods {
 
 methods! {
     "apps.connections.open", Bot, socket::open, "",
-        "The address opens one socket, within a minute.";
+        "The returned URL is valid for one connection and expires after a minute.";
     "assistant.threads.setStatus", Write, chat::set_status, "channel_id status",
-        "The room shows the bot as typing for five seconds.";
+        "Shows the bot as typing in the room for five seconds.";
     "auth.test", Read, users::auth_test, "", "";
     "bots.info", Read, users::bot_info, "bot", "";
     "chat.appendStream", Bot, streams::append, "channel ts markdown_text chunks",
-        "Of the chunks, only `markdown_text` is shown.";
-    "chat.delete", Write, chat::delete, "channel ts", "It deletes only the caller's own messages.";
+        "Only `markdown_text` chunks are shown.";
+    "chat.delete", Write, chat::delete, "channel ts", "Deletes only the caller's own messages.";
     "chat.getPermalink", Read, chat::permalink, "channel message_ts", "";
     "chat.postEphemeral", Bot, chat::post_ephemeral,
         "channel user text markdown_text blocks attachments thread_ts",
-        "Only pages that are open get it.";
+        "The user sees the message only if the web app is open when it is sent.";
     "chat.postMessage", Write, chat::post,
         "channel text markdown_text blocks attachments mrkdwn thread_ts reply_broadcast username icon_emoji",
-        "`channel` is an id, a name, the id of a person, or `@` and a person's name.";
+        "`channel` can be a room id, a room name, a user id, or `@` followed by a user's name.";
     "chat.startStream", Bot, streams::start, "channel thread_ts markdown_text chunks", "";
     "chat.stopStream", Bot, streams::stop, "channel ts markdown_text chunks blocks", "";
     "chat.update", Write, chat::update, "channel ts text markdown_text blocks attachments",
-        "A text without `blocks` removes the blocks.";
+        "Sending text without `blocks` removes the existing blocks.";
     "conversations.history", Read, conversations::history,
-        "channel oldest latest inclusive limit cursor", "A page has at most 200 messages.";
+        "channel oldest latest inclusive limit cursor", "Returns at most 200 messages per page.";
     "conversations.info", Read, conversations::info, "channel", "";
     "conversations.join", Write, conversations::join, "channel",
-        "A bot cannot join by itself; it succeeds in a room that it was invited to.";
+        "Bots cannot join rooms on their own. For a bot, the call succeeds only if the bot \
+         was already invited.";
     "conversations.list", Read, conversations::list, "types exclude_archived limit cursor",
         "A bot sees only the rooms that it is in.";
     "conversations.members", Read, conversations::members, "channel limit cursor", "";
     "conversations.open", Write, conversations::open, "users channel", "";
     "conversations.replies", Read, conversations::replies,
-        "channel ts oldest latest inclusive limit cursor", "A page has at most 200 messages.";
+        "channel ts oldest latest inclusive limit cursor", "Returns at most 200 messages per page.";
     "conversations.setTopic", Write, conversations::set_topic, "channel topic",
-        "A bot or a guest gets `restricted_action`.";
+        "Returns `restricted_action` for bots and guests.";
     "files.completeUploadExternal", Write, files::complete,
         "files channel_id channels initial_comment blocks thread_ts",
-        "A file belongs to one message in one room, and has no title beside its name.";
+        "A file can be attached to only one message in one room. Files have a name but no \
+         separate title.";
     "files.getUploadURLExternal", Write, files::begin, "filename length",
-        "The address is valid for an hour.";
-    "files.info", Read, files::info, "file", "`url_private` needs the token, as in Slack.";
+        "The upload URL is valid for an hour.";
+    "files.info", Read, files::info, "file", "Downloading `url_private` requires the token, as in Slack.";
     "pins.add", Write, marks::pin, "channel timestamp", "";
     "pins.list", Read, marks::pins, "channel", "";
     "pins.remove", Write, marks::unpin, "channel timestamp", "";
@@ -112,12 +114,13 @@ methods! {
     "reactions.remove", Write, marks::unreact, "channel timestamp name", "";
     "team.info", Read, users::team_info, "", "";
     "users.conversations", Read, conversations::own, "types exclude_archived limit cursor",
-        "It lists the caller's own rooms.";
-    "users.info", Read, users::info, "user", "A profile has no address. Someone who has left the bot's rooms has only a name.";
+        "Lists only the caller's own rooms.";
+    "users.info", Read, users::info, "user", "Profiles do not include an email address. If the user no longer shares a \
+        room with the bot, the profile contains only the name.";
     "users.list", Read, users::list, "limit cursor",
-        "A bot sees only the people with whom it shares a room.";
+        "A bot sees only users who share a room with it.";
     "users.lookupByEmail", Read, users::by_address, "email",
-        "It is for bots and admins, and finds confirmed addresses.";
+        "Only bots and admins can call this method. It finds only confirmed email addresses.";
 }
 
 impl Call {
@@ -170,16 +173,16 @@ mod tests {
     fn the_manual_lists_every_method() -> std::io::Result<()> {
         const UPDATE: &str = "UPDATE=1 cargo test -p gateway --lib slack";
         let mut wanted = format!(
-            "<!-- Generated: {UPDATE} -->\n\n# The methods of Slack's API\n\n\
-             A [bot for Slack](slack-bots.md) can call these methods, and `{TEST}`, at `/slack/api/METHOD`. Any other one answers\n\
+            "<!-- Generated: {UPDATE} -->\n\n# Supported Slack API methods\n\n\
+             A [Slack bot](slack-bots.md) can call `{TEST}` and the methods below at `/slack/api/METHOD`. Other methods return\n\
              `unknown_method`. Arguments that are not listed are ignored.\n\n\
-             | Method | Token | Arguments | Remark |\n|---|---|---|---|\n"
+             | Method | Required token | Arguments | Notes |\n|---|---|---|---|\n"
         );
         for method in ALL {
             let token = match method.access {
                 Access::Read => "any",
-                Access::Write => "one that may write",
-                Access::Bot => "a bot's",
+                Access::Write => "write scope",
+                Access::Bot => "bot token",
             };
             let (arguments, remark) = method.manual;
             let arguments: Vec<String> = arguments

@@ -73,7 +73,7 @@ impl Actor {
         self.report_trouble(bot_trouble::Kind::Floods);
         let rate = self.slack.config.sends_per_second;
         let message =
-            format!("an account can write {rate} times a second: send fewer calls at once");
+            format!("an account can make {rate} write calls per second: send fewer calls at once");
         Err(Error::rate_limited(message, HTTP_RETRY_MS).into())
     }
 
@@ -94,7 +94,7 @@ impl Actor {
             tokio::spawn(async move {
                 tracing::info!(bot = %actor.id, ?report, "a bot has a problem: see Bots and tokens");
                 if let Err(failure) = actor.record(report).await {
-                    tracing::info!(bot = %actor.id, ?failure, "cannot record the problem of a bot");
+                    tracing::info!(bot = %actor.id, ?failure, "cannot record a bot's problem");
                 }
             })
         })

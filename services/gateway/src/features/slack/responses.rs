@@ -138,7 +138,7 @@ async fn respond(
     let expired = || {
         Failure::new(
             EXPIRED,
-            "a response_url works for 30 minutes, and ends with the token",
+            "a response_url expires after 30 minutes, or when its token expires or is revoked",
         )
     };
     let opened = patiently(|| slack.key()).await?.open(token);

@@ -86,7 +86,8 @@ pub(super) async fn upgrade(
     socket: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Response {
     let Ok(socket) = socket else {
-        let remedy = "this is a WebSocket; a proxy must forward the headers Upgrade and Connection";
+        let remedy =
+            "this is a WebSocket endpoint; a proxy must forward the Upgrade and Connection headers";
         return Failure::invalid(remedy).with_status();
     };
     let admitted = async {
@@ -148,6 +149,7 @@ async fn connection(slack: &Slack, ticket: &str) -> Result<Connection, Failure> 
 }
 
 fn expired() -> Failure {
-    let remedy = "the address opens one socket, within a minute: call apps.connections.open again";
+    let remedy = "the URL is valid for one connection and expires after a minute: call \
+        apps.connections.open again";
     Failure::new(super::failure::EXPIRED, remedy)
 }

@@ -20,13 +20,13 @@ use frames::{ChangeGroup, CreateGroup, GroupAnswer, GroupEntry, GroupsAnswer};
 pub(super) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "workspace";
-        get "/api/v1/groups" => list, "getGroups", "The groups that the caller can mention";
-        post "/api/v1/groups" => create, "createGroup", "Creates a group",
+        get "/api/v1/groups" => list, "getGroups", "List the groups you can mention";
+        post "/api/v1/groups" => create, "createGroup", "Create a group",
             |op| op.fails(&[NameTaken, NotFound]);
         patch "/api/v1/groups/{id}" => change,
-            "changeGroup", "Changes the name, the description or the members of a group",
+            "changeGroup", "Change a group's name, description or members",
             |op| op.fails(&[NameTaken]);
-        delete "/api/v1/groups/{id}" => delete, "deleteGroup", "Deletes a group";
+        delete "/api/v1/groups/{id}" => delete, "deleteGroup", "Delete a group";
     }
 }
 

@@ -29,12 +29,12 @@ use frames::{
 pub(super) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "workspace";
-        get "/api/v1/invitations" => list, "getInvitations", "The valid invitations";
-        post "/api/v1/invitations" => create, "createInvitation", "Creates an invitation",
+        get "/api/v1/invitations" => list, "getInvitations", "List valid invitations";
+        post "/api/v1/invitations" => create, "createInvitation", "Create an invitation",
             |op| op.fails(&[NotFound, NotMember, RoomArchived]);
-        delete "/api/v1/invitations/{id}" => revoke, "deleteInvitation", "Revokes an invitation";
+        delete "/api/v1/invitations/{id}" => revoke, "deleteInvitation", "Revoke an invitation";
         post "/api/v1/check-invitation" => check,
-            "checkInvitation", "Whether an account can be created with an invitation",
+            "checkInvitation", "Check whether an invitation is valid",
             |op| op.fails(&[Behind]);
     }
 }
@@ -93,7 +93,7 @@ fn create_command(request: &CreateInvitation) -> Result<command::Body, Error> {
             Ok(command::Body::CreateInvitationWithTerms(terms))
         }
         (Some(_), None, _) => Err(Error::bad_request(
-            "until_ms: send max_uses instead of uses with it",
+            "until_ms: requires max_uses instead of uses",
         )),
         _ => Err(Error::bad_request("send either uses or max_uses")),
     }

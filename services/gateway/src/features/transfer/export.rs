@@ -29,7 +29,7 @@ use frames::ErrorCode::{ConfirmationNeeded, ForbiddenOrigin, NotFound, NotMember
 use frames::ids::{RoomId, Seq, Slot};
 
 const ZIP: &str = "application/zip";
-const PROBED: &str = "With `probe`: the caller can download it";
+const PROBED: &str = "Response to `probe`: the download is allowed";
 
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S>
 where
@@ -37,28 +37,29 @@ where
 {
     api_routes! {
         tag "workspace";
-        get "/api/v1/export" => team, "export", "The chat with its files, in Mattermost's bulk format",
-            |op| op.responds(200, "A ZIP", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
-        get "/api/v1/me/export" => own, "exportOwnData", "The caller's profile, messages and files",
-            |op| op.without(&["private"]).responds(200, "A ZIP", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
-        get "/api/v1/rooms/{id}/export" => room, "exportRoom", "A room as one page to read",
-            |op| op.responds(200, "A file of HTML", &["text/html"]).fails(&[NotFound, NotMember, Overloaded]);
+        get "/api/v1/export" => team, "export",
+            "Export the team's messages and files in Mattermost's bulk format",
+            |op| op.responds(200, "A ZIP archive", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
+        get "/api/v1/me/export" => own, "exportOwnData", "Export your profile, messages and files",
+            |op| op.without(&["private"]).responds(200, "A ZIP archive", &[ZIP]).responds(204, PROBED, &[]).fails(&[ConfirmationNeeded, ForbiddenOrigin, Overloaded]);
+        get "/api/v1/rooms/{id}/export" => room, "exportRoom", "Export a room as an HTML page",
+            |op| op.responds(200, "An HTML file", &["text/html"]).fails(&[NotFound, NotMember, Overloaded]);
     }
 }
 
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 struct ExportParams {
-    /// Adds private and direct rooms. Only for owners.
+    /// Includes private rooms and direct messages. Only owners can use this option.
     private: bool,
-    /// Only asks whether the caller can download it.
+    /// Checks whether the caller can download the export, without starting it.
     probe: bool,
 }
 
 #[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 struct RoomParams {
-    /// The language of the page's own words, `en` or `de`.
+    /// The language of the labels in the HTML export: `en` or `de`.
     language: String,
 }
 
@@ -139,8 +140,9 @@ async fn room(
     let begin = move |link: &Link| {
         let outline = transfer::outline(link, "")?;
         let room = outline.rooms.iter().find(|room| room.room == id).cloned();
-        let room = room
-            .ok_or_else(|| transfer::Error::Input("the cluster room cannot be saved".to_owned()))?;
+        let room = room.ok_or_else(|| {
+            transfer::Error::Input("the cluster room cannot be exported".to_owned())
+        })?;
         let name = format!(
             "{}.html",
             if room.name.is_empty() {
@@ -181,7 +183,7 @@ impl Transfers {
             .await;
         place.ok_or_else(|| {
             Error::overloaded(
-                "another export is being downloaded: wait until it has ended",
+                "another export is being downloaded: wait for it to finish",
                 5000,
             )
         })
@@ -201,7 +203,7 @@ impl Transfers {
             tokio::task::spawn_blocking(move || begin(&link).map(|begun| (begun, link, place)))
                 .await;
         let ((name, begun), link, place) =
-            begun.map_err(|_| Error::internal("the export has failed"))??;
+            begun.map_err(|_| Error::internal("the export failed"))??;
         let (pieces, mut response) = streamed(media_type);
         if let Ok(value) = HeaderValue::try_from(disposition(&name, false)) {
             response
@@ -213,7 +215,7 @@ impl Transfers {
             let written = write(begun, &link, &mut out).and_then(|()| Ok(out.flush()?));
             drop((out.into_parts(), place));
             if let Err(error) = written {
-                tracing::info!(%error, "an export has ended early");
+                tracing::info!(%error, "an export was interrupted");
                 pieces
                     .blocking_send(Err(io::Error::other(error)))
                     .unwrap_or_default();
@@ -228,7 +230,7 @@ fn require_own_page(headers: &HeaderMap) -> Result<(), Error> {
     match headers.get("sec-fetch-site").map(HeaderValue::as_bytes) {
         Some(b"cross-site" | b"same-site") => Err(Error::new(
             ForbiddenOrigin,
-            "start the export on the chat's own page",
+            "start the export from the Chatterbox web app",
         )),
         _ => Ok(()),
     }
@@ -241,7 +243,7 @@ impl Write for Sending<'_> {
         self.1.require_current_right().map_err(io::Error::other)?;
         let sent = self.0.blocking_send(Ok(Bytes::copy_from_slice(bytes)));
         sent.map(|()| bytes.len())
-            .map_err(|_| io::Error::other("the client has left"))
+            .map_err(|_| io::Error::other("the client disconnected"))
     }
 
     fn flush(&mut self) -> io::Result<()> {

@@ -38,10 +38,11 @@ where
 {
     api_routes! {
         tag "workspace";
-        post "/api/v1/import" => receive, "import", "Imports an export of Slack or Mattermost, tries that, or checks it",
+        post "/api/v1/import" => receive, "import",
+            "Run, preview or verify an import from Slack or Mattermost",
             |op| op.takes("application/octet-stream")
-                .responds_in_lines::<ImportUpdate>("The progress, and at last the report or an error", MEDIA_TYPE)
-                .responds(204, "With `probe`: the caller can import", &[])
+                .responds_in_lines::<ImportUpdate>("Progress updates, followed by the report or an error", MEDIA_TYPE)
+                .responds(204, "Response to `probe`: the import is allowed", &[])
                 .fails(&[ConfirmationNeeded, Overloaded, TooLarge]);
     }
 }
@@ -70,10 +71,11 @@ struct ImportParams {
     format: ImportFormat,
     #[serde(default)]
     mode: ImportMode,
-    /// Admins stay admins, and creators manage their rooms.
+    /// Keeps imported roles: admins stay admins, and room creators can manage their rooms.
     #[serde(default)]
     keep_roles: bool,
-    /// Closed teams or workspaces whose public channels become public rooms, separated by commas.
+    /// A comma-separated list of closed teams or workspaces whose public channels become public
+    /// rooms.
     #[serde(default)]
     public_teams: String,
     /// Treats the export as the newest one, even if it seems older than an earlier import.
@@ -82,13 +84,13 @@ struct ImportParams {
     /// Downloads the files that the export only links to.
     #[serde(default)]
     fetch_files: bool,
-    /// Tells the exports of different servers apart.
+    /// A name that distinguishes exports from different servers.
     #[serde(default)]
     source: String,
-    /// The body begins with a mapping file of this size.
+    /// The size in bytes of the mapping file at the start of the request body.
     #[serde(default)]
     map_bytes: usize,
-    /// Only asks whether the caller can import.
+    /// Checks whether the caller can import, without starting an import.
     #[serde(default)]
     probe: bool,
 }
@@ -106,7 +108,7 @@ async fn receive(
     let permit = transfers.import.clone().try_acquire_owned();
     let permit = permit.map_err(|_| {
         Error::overloaded(
-            "this gateway runs another import: wait until it has ended",
+            "another import is running on this gateway: wait for it to finish",
             5000,
         )
     })?;
@@ -125,7 +127,7 @@ async fn receive(
     if params.map_bytes > MAPPING_BYTES_MAX {
         return Err(Error::new(
             TooLarge,
-            "map_bytes: the mapping file can have at most 8 MiB",
+            "map_bytes: the mapping file can be at most 8 MiB",
         ));
     }
     if params.probe {
@@ -198,8 +200,7 @@ async fn store(
     let mut file =
         tokio::fs::File::from_std(tempfile::tempfile_in(&options.scratch).map_err(no_space)?);
     let (mut body, mut size) = (body.into_data_stream(), 0);
-    let ended_early =
-        || Error::bad_request("the upload of the export has ended early: send it again");
+    let ended_early = || Error::bad_request("the upload was interrupted: send the export again");
     while let Some(piece) = timeout(UPLOAD_STALL_TIMEOUT, body.next())
         .await
         .map_err(|_| ended_early())?
@@ -224,7 +225,8 @@ fn too_large(bytes_max: u64) -> Error {
     Error::new(
         TooLarge,
         format!(
-            "this gateway takes exports of up to {mib} MiB: ask an operator to run `chatterbox import`, or to raise import_mib"
+            "this gateway accepts exports of up to {mib} MiB: ask an operator to run \
+             `chatterbox import` or to raise import_mib"
         ),
     )
 }

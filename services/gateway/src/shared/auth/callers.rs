@@ -33,7 +33,7 @@ pub(crate) struct Identity {
 impl Identity {
     /// Rejects an access token, for what only a person may do.
     pub(crate) fn require_device(&self) -> Result<(), Error> {
-        let message = "this needs the session of a device, not an access token: sign in";
+        let message = "this request needs a signed-in session, not an access token: sign in first";
         match self.user.scope {
             None => Ok(()),
             Some(_) => Err(Error::new(ErrorCode::Forbidden, message)),
@@ -155,8 +155,7 @@ impl Auth {
     /// Rejects a sensitive change unless the session of a device is confirmed.
     pub(crate) async fn require_confirmed(&self, caller: &Identity) -> Result<(), Error> {
         caller.require_device()?;
-        let message =
-            "confirm that it is you, with POST /api/v1/me/confirm, and repeat the request";
+        let message = "confirm your identity with POST /api/v1/me/confirm, then retry the request";
         match self.is_confirmed(caller).await? {
             true => Ok(()),
             false => Err(Error::new(ErrorCode::ConfirmationNeeded, message)),
@@ -184,7 +183,7 @@ impl Auth {
                     origin = ?headers.get(header::ORIGIN),
                     host = ?headers.get(header::HOST),
                     forwarded_host = ?headers.get("x-forwarded-host"),
-                    "rejected a request of another website. If the page is yours, configure the \
+                    "rejected a cross-origin request. If the origin is yours, configure the \
                      proxy to forward the Host header, or add the origin to public_origins"
                 );
             }

@@ -45,8 +45,8 @@ pub(crate) fn check_origin(
         Ok(())
     } else {
         reject(
-            "this page may not use this gateway: a proxy must forward the Host header, or the \
-             setting public_origins must name the page's address",
+            "this origin is not allowed: configure the proxy to forward the Host header, or \
+             add the origin to public_origins",
         )
     }
 }

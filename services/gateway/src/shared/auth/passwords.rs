@@ -125,7 +125,8 @@ pub(crate) fn require_strong(password: &Password) -> Result<(), Error> {
     let chars = password.0.chars().count();
     if chars < PASSWORD_CHARS_MIN || password.0.len() > PASSWORD_BYTES_MAX {
         return Err(Error::bad_request(format!(
-            "password: must have {PASSWORD_CHARS_MIN} characters to {PASSWORD_BYTES_MAX} bytes"
+            "password: must have at least {PASSWORD_CHARS_MIN} characters and at most \
+             {PASSWORD_BYTES_MAX} bytes"
         )));
     }
     Ok(())

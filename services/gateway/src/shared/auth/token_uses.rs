@@ -89,7 +89,7 @@ impl<const MAX: usize> Hashes<MAX> {
                 token_hashes: some.iter().map(|hash| hash.to_vec()).collect(),
             });
             if let Err(error) = replicas.submit_once(UserId(0), body).await {
-                tracing::debug!(%error, "the use of tokens and sessions is reported later");
+                tracing::debug!(%error, "cannot record token and session activity, will retry");
                 self.keep(some);
                 is_complete = false;
             }

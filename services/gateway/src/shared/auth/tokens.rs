@@ -27,8 +27,10 @@ pub(crate) fn require_no_end(caller: &Me, action: &str) -> Result<(), Error> {
     if caller.until_ms == 0 {
         return Ok(());
     }
-    let message =
-        format!("an access token with an end cannot {action}: sign in, or use one without an end");
+    let message = format!(
+        "an access token with an expiry date cannot {action}: sign in, or use a \
+            token that never expires"
+    );
     Err(Error::new(ErrorCode::Forbidden, message))
 }
 

@@ -164,7 +164,7 @@ impl Lease {
         *is_freed = true;
         let is_held = self.state.borrow().is_held();
         if is_held && let Err(error) = self.submit(0).await {
-            tracing::info!(%error, "cannot free the job lease, so it will run out");
+            tracing::info!(%error, "cannot release the job lease, will let it expire");
         }
     }
 

@@ -218,7 +218,7 @@ impl<K: Kind> Shared<K> {
         let attempt = timeout(limit, self.kind.attempt(key)).await;
         let attempt = attempt.unwrap_or_else(|_| {
             Ok(Attempt::Retry {
-                error: format!("The attempt did not end within {} s.", limit.as_secs()),
+                error: format!("The attempt did not finish within {} s.", limit.as_secs()),
                 after: Duration::ZERO,
             })
         });
@@ -235,7 +235,7 @@ impl<K: Kind> Shared<K> {
         METRICS.job_attempted(K::KIND, result);
         self.lease.report_result(K::KIND, error);
         if !error.is_empty() && self.is_worth_logging(error) {
-            tracing::warn!(kind, result, error, "a job has failed");
+            tracing::warn!(kind, result, error, "a job failed");
         }
         attempt
     }

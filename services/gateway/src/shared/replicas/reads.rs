@@ -110,14 +110,14 @@ impl Reads {
                 Ok(Ok(answer)) => return Ok(answer),
                 Ok(Err(status)) if !another_replica_may_answer(&status) => return Err(status),
                 Ok(Err(status)) => last = status,
-                Err(_) => last = Status::deadline_exceeded("a replica did not answer in time"),
+                Err(_) => last = Status::deadline_exceeded("a replica did not respond in time"),
             }
-            tracing::debug!(address, %last, "a replica did not answer a read");
+            tracing::debug!(address, %last, "a replica did not respond to a read");
             self.cluster.poll_now();
         }
         // Expected during an upgrade.
         if last.code() != Code::Unimplemented {
-            tracing::warn!(%min_slot, error = last.message(), "no replica answered a read");
+            tracing::warn!(%min_slot, error = last.message(), "no replica responded to a read");
         }
         Err(last)
     }
@@ -178,7 +178,7 @@ impl Reads {
                         | Code::Cancelled => self.cluster.poll_now(),
                         _ => return Err(Error::from_status(&status)),
                     },
-                    Err(_) => return Err(Error::internal("the leader did not answer in time")),
+                    Err(_) => return Err(Error::internal("the leader did not respond in time")),
                 }
             }
             sleep(LINK_BACKOFF).await;
@@ -286,7 +286,8 @@ async fn call<Q: Query>(
     match (chat.query(query).await, Q::RELEASED_METHOD) {
         (Ok(response), _) => {
             let response = response.into_inner().kind.and_then(Q::response);
-            let other = || Status::internal("a replica has answered another kind of query");
+            let other =
+                || Status::internal("a replica returned an unexpected result for the query");
             response.ok_or_else(other)
         }
         (Err(status), Some(method)) if status.code() == Code::Unimplemented => {

@@ -144,7 +144,7 @@ pub(crate) fn accepted(outcome: Outcome) -> Result<outcome::Result, Error> {
     match outcome.result {
         Some(outcome::Result::Refusal(refusal)) => Err(Error::from_refusal(&refusal)),
         Some(result) => Ok(result),
-        None => Err(Error::internal("a replica answered without a result")),
+        None => Err(Error::internal("a replica responded without a result")),
     }
 }
 

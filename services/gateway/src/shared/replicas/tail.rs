@@ -107,7 +107,7 @@ impl<C: LogConsumer> Tail<C> {
                 node = %node.id,
                 slot = %self.position(),
                 reason,
-                "stopped following a log"
+                "stopped following a replica's log"
             );
             self.avoid = Some(node.id);
             sleep(TAIL_BACKOFF).await;
@@ -153,7 +153,7 @@ impl<C: LogConsumer> Tail<C> {
         self.consumer.start_at(after);
         self.jobs.announce_everything();
         self.wakeups.wake_all();
-        tracing::info!(node = %node.id, after = %after, "following a log");
+        tracing::info!(node = %node.id, after = %after, "following a replica's log");
         let mut views = self.cluster.watch();
         views.mark_changed();
         // Checks run only while the view gives cause for doubt, and they need the slots of the others.
@@ -257,11 +257,12 @@ impl<C: LogConsumer> Tail<C> {
     fn reason_to_leave(&self, node: &Node, last_advance: Instant) -> Option<&'static str> {
         let view = self.cluster.view();
         if last_advance.elapsed() > TAIL_STALL_TIMEOUT && self.is_overtaken(node, &view) {
-            return Some("its log has stopped while another one advances");
+            return Some("the replica's log has stalled while another replica's log advances");
         }
         let (leader, since) = self.leader.filter(|_| view.quorum())?;
         let settled = since.elapsed() > TAIL_LEADER_SETTLED;
-        (settled && leader != node.id).then_some("another replica leads and applies first")
+        (settled && leader != node.id)
+            .then_some("switching to the leader, which applies entries first")
     }
 
     /// If the replica has dropped the slots after our last one, the log cannot be continued. All
@@ -270,7 +271,8 @@ impl<C: LogConsumer> Tail<C> {
         if status.code() == Code::OutOfRange {
             tracing::error!(
                 %status,
-                "cannot continue the log; closing all sockets, so clients resume from the history"
+                "cannot resume following the log; closing all sockets so that clients catch \
+                 up from history"
             );
             self.consumer.reset();
         }

@@ -39,8 +39,8 @@ pub(crate) fn over_limit(throttle: &LogThrottle, client: ClientAddress, limit: &
         tracing::warn!(
             address = %client.address,
             limit,
-            "rejected an address above its limit. If it is your proxy, add it to trusted_proxies; \
-             if many people share the address, raise the limit"
+            "rejected an IP address that exceeded its limit. If it is your proxy, add it to \
+             trusted_proxies; if many people share the address, raise the limit"
         );
     }
 }
@@ -76,8 +76,8 @@ impl ProxyWarnings {
             self.unlisted.call_once(|| {
                 tracing::warn!(
                     proxy = %peer.to_canonical(),
-                    "requests arrive through a proxy, so all users behind it share the limits of one \
-                     address. Add it to trusted_proxies"
+                    "requests arrive through a proxy, so all users behind it share the limits \
+                     of one IP address. Add the proxy to trusted_proxies"
                 );
             });
         }

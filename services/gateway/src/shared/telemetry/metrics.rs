@@ -190,23 +190,23 @@ pub(crate) fn registry(
         ("sockets", "Open WebSockets", &sockets),
         (
             "connections",
-            "Open connections to the public port, WebSockets included",
+            "Open connections to the public port, including WebSockets",
             &connections,
         ),
         (
             "followed_slot",
-            "Slot up to which this gateway has followed the log",
+            "Last log slot that this gateway has received",
             &followed_slot,
         ),
-        ("ready", "1: the gateway can serve requests", &ready),
+        ("ready", "1 if the gateway can serve requests", &ready),
         (
             "quorum",
-            "1: a leader reaches a majority of the replicas",
+            "1 if a leader can reach a majority of the replicas",
             &quorum,
         ),
         (
             "membership",
-            "1: the membership service answers",
+            "1 if the membership service is reachable",
             &membership,
         ),
         (
@@ -254,28 +254,28 @@ fn register_counters(registry: &mut Registry) {
     }
     registry.register(
         "job_attempts",
-        "Attempts to send a push notification, a mail, a webhook's message or reminders",
+        "Background job attempts, such as sending a push notification, email, webhook or reminder",
         metrics.job_attempts.clone(),
     );
     registry.register(
         "jobs_waiting",
-        "Browsers, users or webhooks for which a job runs or waits",
+        "Browsers, users or webhooks with a running or queued job",
         metrics.waiting_jobs.clone(),
     );
     registry.register(
         "notifications",
-        "Notifications for closed pages, by their result",
+        "Push notifications, by result",
         metrics.notifications.clone(),
     );
     registry.register_with_unit(
         "request",
-        "Time from the arrival of a request to its answer",
+        "Time from receiving a request to sending its response",
         Unit::Seconds,
         metrics.requests.clone(),
     );
     registry.register(
         "pending_commands",
-        "Commands that were submitted to the leader and have no outcome yet",
+        "Commands submitted to the leader that are waiting for a result",
         metrics.pending_commands.clone(),
     );
     registry.register(
@@ -285,7 +285,7 @@ fn register_counters(registry: &mut Registry) {
     );
     registry.register(
         "limited",
-        "Connections, requests and WebSockets rejected because of a setting",
+        "Connections, requests and WebSockets rejected by a configured limit",
         metrics.limits.clone(),
     );
     registry.register(
@@ -297,7 +297,7 @@ fn register_counters(registry: &mut Registry) {
         ("reads", "Queries sent to replicas", &metrics.reads),
         (
             "fan_out_events",
-            "Events added to the queues of WebSockets",
+            "Events queued for delivery over WebSockets",
             &metrics.queued_events,
         ),
         (
@@ -307,12 +307,12 @@ fn register_counters(registry: &mut Registry) {
         ),
         (
             "closed_slow_sockets",
-            "WebSockets closed because the client did not read its answers",
+            "WebSockets closed because the client did not read its responses",
             &metrics.closed_slow_clients,
         ),
         (
             "ephemeral_dropped",
-            "Typing notifications dropped because too many waited for a client",
+            "Typing notifications dropped because a client's queue was full",
             &metrics.dropped_typing,
         ),
         (

@@ -37,7 +37,7 @@ pub(crate) fn queue_full(queue: Queue) {
     if is_due(queue) {
         tracing::warn!(
             queue,
-            "overloaded: asked a client to retry. If this lasts, add CPU or gateways"
+            "overloaded: asked a client to retry. If this continues, add CPU or gateways"
         );
     }
 }
@@ -48,7 +48,8 @@ pub(crate) fn limit_reached(limit: &'static str) {
     if is_due(limit) {
         tracing::warn!(
             limit,
-            "rejected a client at a limit. Raise this setting if the traffic is legitimate"
+            "rejected a client that exceeded a limit. Raise this setting if the traffic is \
+             legitimate"
         );
     }
 }

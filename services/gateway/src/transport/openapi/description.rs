@@ -17,11 +17,14 @@ use frames::{ClientFrame, ErrorAnswer, ServerFrame};
 
 const BASE: &str = "/api/v1";
 
-const ABOUT: &str = "Programs send an access token as `Authorization: Bearer TOKEN`; a browser that is \
-                     signed in needs none. `X-RateLimit-Remaining` is how many requests are left of the limit \
-                     that is reached first, `X-RateLimit-Limit` its size, and `X-RateLimit-Reset` when all of \
-                     it is available again, in seconds since 1970. `x-token-scope` is the least scope that an \
-                     access token needs. `ClientFrame` and `ServerFrame` travel over the WebSocket.";
+const ABOUT: &str = "Authenticate by sending an access token as `Authorization: Bearer TOKEN`. A \
+    signed-in browser does not need a token. Each operation lists the minimum \
+    token scope in `x-token-scope`. Three response headers describe the rate limit \
+    that you are closest to reaching. `X-RateLimit-Limit` is the size of the \
+    quota, and `X-RateLimit-Remaining` is the number of requests left. \
+    `X-RateLimit-Reset` is when the full quota is available again, in Unix \
+    seconds. The `ClientFrame` and `ServerFrame` schemas describe WebSocket \
+    messages.";
 
 /// Replaces what is true for Rust by what is true for JSON.
 fn tidy(value: &mut Value, contract: &Contract) {
@@ -65,7 +68,7 @@ fn tidy(value: &mut Value, contract: &Contract) {
 fn describe_default(schema: &mut Map<String, Value>) {
     let default = schema.remove("default");
     if let Some(Value::String(default)) = default.filter(|default| *default != "") {
-        let meaning = format!("`{default}` if it is missing.");
+        let meaning = format!("Defaults to `{default}`.");
         schema.insert("description".to_owned(), meaning.into());
     }
 }
@@ -121,7 +124,7 @@ impl Components {
         });
         if matches!(status, 429 | 503) {
             let seconds = json!({ "type": "integer", "minimum": 1 });
-            let description = "Seconds until it makes sense to repeat the request.";
+            let description = "Seconds to wait before retrying.";
             response["headers"]["Retry-After"] =
                 json!({ "required": true, "schema": seconds, "description": description });
         }

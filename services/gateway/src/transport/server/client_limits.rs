@@ -52,9 +52,9 @@ pub(super) async fn limit_rate(
             proxy = %client.address,
             %header,
             ?values,
-            "a trusted proxy names no client in this header, so all users behind it share its \
-             limits. Configure it to add the client's address, and list only proxies in \
-             trusted_proxies"
+            "a trusted proxy sent no client IP address in this header, so all users behind it \
+             share the same limits. Configure the proxy to add the client's address, and list \
+             only proxies in trusted_proxies"
         );
     }
     let (limiter, tokens) = (&app.auth.rate_limiter, Tokens::of(&app, &request));
@@ -102,7 +102,7 @@ pub(super) async fn limit_connections(
             Ok(permit) => Arc::new(permit),
             Err(why) => {
                 METRICS.rejected(why);
-                return Error::rate_limited("too many connections from this address", 1000)
+                return Error::rate_limited("too many connections from this IP address", 1000)
                     .into_response();
             }
         };

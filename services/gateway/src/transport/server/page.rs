@@ -31,10 +31,11 @@ const GUESSED: [&str; 8] = [
     "health", "healthz", "live", "livez", "metrics", "ready", "readyz", "status",
 ];
 
-const NOT_BUILT: &str = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">\
-<title>Chatterbox</title><h1>The gateway is running, but the page was not built</h1>\
-<p>Build it with <code>make page</code> (or <code>cd web &amp;&amp; npm ci &amp;&amp; npm run build</code>) \
-and rebuild the gateway. The API and <code>/ws</code> work without it.</p>";
+const NOT_BUILT: &str = "<!doctype html><html lang=\"en\"><meta \
+    charset=\"utf-8\"><title>Chatterbox</title><h1>The gateway is running, but the \
+    web app was not built</h1><p>Build it with <code>make page</code> (or <code>cd \
+    web &amp;&amp; npm ci &amp;&amp; npm run build</code>) and rebuild the \
+    gateway. The API and <code>/ws</code> work without the web app.</p>";
 
 /// Scripts and style sheets by the hash of their content.
 static COMPRESSED: LazyLock<Cache<[u8; 32], Gzipped>> =
@@ -61,7 +62,7 @@ pub(crate) async fn serve(method: Method, uri: Uri, headers: HeaderMap) -> Respo
         return Error::new(ErrorCode::NotFound, "there is no such address").into_response();
     }
     if GUESSED.contains(&path.trim_end_matches('/')) {
-        let hint = "there is no such address: /health/live and /health/ready report the state";
+        let hint = "there is no such address: use /health/live or /health/ready for health checks";
         return Error::new(ErrorCode::NotFound, hint).into_response();
     }
     let name = if path.is_empty() { INDEX } else { path };

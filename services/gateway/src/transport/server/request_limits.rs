@@ -249,14 +249,14 @@ impl RequestLimits {
             Exceeded::BodySize => {
                 METRICS.rejected(Rejection::LargeBody);
                 let bytes_max = self.body_bytes_max;
-                let message = format!("the body of a request can have at most {bytes_max} bytes");
+                let message = format!("the request body can be at most {bytes_max} bytes");
                 Error::new(ErrorCode::TooLarge, message)
             }
             Exceeded::BodyTime => {
                 METRICS.rejected(Rejection::SlowBody);
-                Error::bad_request("the body of the request took too long")
+                Error::bad_request("the request body took too long to arrive")
             }
-            Exceeded::BodyBroken => Error::bad_request("the body of the request ended early"),
+            Exceeded::BodyBroken => Error::bad_request("the request body ended early"),
             Exceeded::LargeBodies | Exceeded::InProgress => self.overloaded(),
             Exceeded::ResponseTime => Error::internal("the request timed out"),
         };

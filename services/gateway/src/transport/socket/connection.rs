@@ -86,7 +86,7 @@ impl Connection {
 
     /// Called when the queue overflowed and was cleared.
     pub(super) fn report_lag(&self) {
-        tracing::debug!(user = %self.user, "a client reads too slowly and lags");
+        tracing::debug!(user = %self.user, "a client is reading too slowly and has fallen behind");
         self.notify(SessionEvent::Lags);
     }
 }

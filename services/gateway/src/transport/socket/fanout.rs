@@ -211,7 +211,7 @@ impl Room {
                 return;
             }
             if seq != last.next() {
-                tracing::error!(%seq, %last, "an event is missing in the followed log");
+                tracing::error!(%seq, %last, "an event is missing from the replica's log stream");
                 self.ring.clear();
                 self.ring_bytes = 0;
             }

@@ -253,7 +253,7 @@ pub(super) fn reply(cid: Cid, result: Result<Outcome, Error>) -> ServerFrame {
         Some(CommandResult::Refusal(refusal)) => Error::from_refusal(&refusal).frame(Some(cid)),
         other => {
             // The cid belongs to a command that is not sent over sockets, such as a sign-up.
-            tracing::warn!(%cid, ?other, "the outcome belongs to another kind of request");
+            tracing::warn!(%cid, ?other, "unexpected result type for a request");
             Error::reused_cid().frame(Some(cid))
         }
     }

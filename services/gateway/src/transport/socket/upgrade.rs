@@ -72,12 +72,12 @@ pub(crate) async fn upgrade(
             {
                 tracing::warn!(
                     reason = rejection.body_text(),
-                    "rejected a WebSocket. If a proxy is in front, configure it to use HTTP/1.1 \
-                     and to forward the headers Upgrade and Connection"
+                    "rejected a WebSocket. If the gateway is behind a proxy, configure the \
+                     proxy to use HTTP/1.1 and to forward the Upgrade and Connection headers"
                 );
             }
             let message = format!(
-                "{}; a proxy must use HTTP/1.1 and forward the headers Upgrade and Connection",
+                "{}; a proxy must use HTTP/1.1 and forward the Upgrade and Connection headers",
                 rejection.body_text()
             );
             return Error::bad_request(message).into_response();

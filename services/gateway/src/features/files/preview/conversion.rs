@@ -58,7 +58,7 @@ impl Purpose {
         match self {
             Self::Emoji => format!("{EMOJI_SOURCE_SIDE_MAX} × {EMOJI_SOURCE_SIDE_MAX} pixels"),
             Self::Profile | Self::Link => {
-                format!("{PIXELS_MAX} pixels, and {SIDE_MAX} on each side")
+                format!("{PIXELS_MAX} pixels in total and {SIDE_MAX} pixels per side")
             }
         }
     }

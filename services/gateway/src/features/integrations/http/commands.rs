@@ -33,9 +33,9 @@ where
 {
     api_routes! {
         tag "workspace";
-        get "/api/v1/commands" => list, "getCommands", "The slash commands of other programs";
+        get "/api/v1/commands" => list, "getCommands", "List custom slash commands";
         post "/api/v1/rooms/{room}/commands" => run,
-            "createRoomCommand", "Uses a slash command of another program",
+            "createRoomCommand", "Run a custom slash command",
             |op| op.tag("rooms").fails(&[NotMember, RoomArchived]);
     }
 }
@@ -78,7 +78,7 @@ async fn run(
     // Programs that do not answer must not take the place of other requests.
     let Ok(permit) = Arc::clone(&integrations.slash_commands).try_acquire_owned() else {
         return Err(Error::overloaded(
-            "too many commands wait for their programs",
+            "too many slash commands are in progress",
             3000,
         ));
     };

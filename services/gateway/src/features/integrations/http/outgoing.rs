@@ -26,9 +26,9 @@ where
     api_routes! {
         tag "workspace";
         get "/api/v1/outgoing-hooks" => list,
-            "getOutgoingHooks", "The slash commands of other programs, and the outgoing webhooks";
+            "getOutgoingHooks", "List outgoing webhooks and slash commands";
         post "/api/v1/outgoing-hooks" => create,
-            "createOutgoingHook", "Creates a slash command or an outgoing webhook",
+            "createOutgoingHook", "Create an outgoing webhook or slash command",
             |op| op.fails(&[NameTaken, NotFound, NotMember, RoomArchived]);
     }
 }
@@ -94,7 +94,7 @@ fn command_name(typed: &str) -> Result<String, Error> {
         return Err(Error::bad_request("command: is missing"));
     }
     if slash_commands::is_built_in(&name) {
-        let message = format!("command: the chat itself has a command /{name}");
+        let message = format!("command: /{name} is built in; choose another name");
         return Err(Error::new(ErrorCode::NameTaken, message));
     }
     Ok(name)
@@ -102,11 +102,12 @@ fn command_name(typed: &str) -> Result<String, Error> {
 
 async fn url(integrations: &Integrations, typed: &str) -> Result<String, Error> {
     let url: Url = typed.trim().parse().map_err(|_| {
-        Error::bad_request("url: must be an address such as https://deploy.example.org/chat")
+        Error::bad_request("url: must be a URL such as https://deploy.example.org/chat")
     })?;
     if let Some(outgoing) = &integrations.outgoing {
         outgoing.check_resolved(&url).await.map_err(|error| {
-            let remedy = "An operator can allow its network with the setting outgoing_networks";
+            let remedy =
+                "An operator can allow the host by adding its network to outgoing_networks";
             Error::bad_request(format!("url: {error}. {remedy}"))
         })?;
     }

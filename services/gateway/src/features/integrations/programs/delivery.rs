@@ -212,7 +212,7 @@ impl WebhookJob {
         };
         let until = Instant::now() + DELIVERY_RETRIED_FOR;
         if let Err(error) = posts::post(&self.replicas, hook, posts, cid, until).await {
-            tracing::info!(program = hook.name, %error, "the answer of a program was not posted");
+            tracing::info!(program = hook.name, %error, "cannot post an integration's response");
         }
     }
 }
@@ -226,11 +226,11 @@ fn progress(hook: &OutgoingHook, done: u64) -> Progress {
 fn describe(failure: &Failure) -> String {
     match failure {
         Failure::Unreachable => {
-            "cannot be reached. Check its address and the setting outgoing_networks".to_owned()
+            "cannot be reached. Check its URL and the outgoing_networks setting".to_owned()
         }
         Failure::Broken => "closed the connection without a response".to_owned(),
-        Failure::TimedOut => format!("did not answer within {} s", DELIVERY_TIMEOUT.as_secs()),
-        Failure::Status(status, _) => format!("answered {status}"),
+        Failure::TimedOut => format!("did not respond within {} s", DELIVERY_TIMEOUT.as_secs()),
+        Failure::Status(status, _) => format!("returned {status}"),
         Failure::Unreadable => "sent a response that is too large".to_owned(),
     }
 }

@@ -95,8 +95,7 @@ pub(super) async fn address(
     let key = private_key(&integrations.replicas, user).await?;
     let content = one.to_bytes();
     let signature = push::sign(&key, &[SIGNED, &content].concat());
-    let signature =
-        signature.ok_or_else(|| Error::internal("the key of the cluster is damaged"))?;
+    let signature = signature.ok_or_else(|| Error::internal("the cluster key is corrupt"))?;
     let token = BASE64.encode([content, signature].concat());
     Ok(Some(format!("{page}hooks/commands/{token}")))
 }
@@ -170,10 +169,10 @@ async fn place(
     let slot = Slot(outcome.slot);
     match accepted(outcome) {
         Ok(CommandResult::RoomChanged(changed)) => Ok((RoomId(changed.room), slot)),
-        Ok(_) => Err(Error::internal("a replica answered another command")),
+        Ok(_) => Err(Error::internal("a replica returned an unexpected result")),
         Err(refusal) if refusal.code == ErrorCode::NotFound => Err(Error::new(
             ErrorCode::Forbidden,
-            "a guest has direct rooms only with accounts that share a room with it",
+            "guests can exchange direct messages only with users who share a room with them",
         )),
         Err(refusal) => Err(refusal),
     }

@@ -45,7 +45,7 @@ pub(super) async fn send(
     timeout: Duration,
 ) -> Result<Reply, Failure> {
     let report = |error: &dyn std::fmt::Display| {
-        tracing::info!(program = hook.name, %error, "a program did not receive a request");
+        tracing::info!(program = hook.name, %error, "cannot deliver a request to an integration");
     };
     let url: Url = hook.url.parse().map_err(|_| Failure::Unreachable)?;
     let request = outgoing.post(&url).map_err(|error| {
@@ -75,7 +75,7 @@ pub(super) async fn send(
     })?;
     if !answer.status().is_success() {
         let status = answer.status();
-        tracing::info!(program = hook.name, %status, "a program refused a request");
+        tracing::info!(program = hook.name, %status, "an integration rejected a request");
         return Err(Failure::Status(status, retry_after::read(answer.headers())));
     }
     read(answer).await

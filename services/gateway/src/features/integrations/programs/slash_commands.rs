@@ -56,7 +56,7 @@ pub(crate) async fn run(
 ) -> Result<CommandAnswer, Error> {
     let Some(outgoing) = &integrations.outgoing else {
         return Err(Error::internal(
-            "this gateway cannot send requests: it has no certificates",
+            "this gateway cannot send requests: it has no CA certificates",
         ));
     };
     let mut fields: Vec<Field> = vec![

@@ -17,40 +17,40 @@ use crate::shared::extract::Limit;
 use frames::ErrorCode;
 use frames::ids::{RoomId, Seq};
 
-/// Reads the messages of a room, the newest first. Replies are left out: `thread` gives them for a
-/// message that has `replies`.
+/// Reads a room's messages, newest first. Replies are not included. If a message has `replies`,
+/// call `thread` to read them.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct History {
     room: RoomName,
-    /// Only messages from this time on, such as 2026-11-26T09:00:00Z.
+    /// Returns only messages at or after this time, such as 2026-11-26T09:00:00Z.
     since: Option<String>,
-    /// Only messages up to this time. The `time` of a message gives it and those before it.
+    /// Returns only messages up to and including this time. Accepts a message's `time` value.
     until: Option<String>,
-    /// The `next` of the page before.
+    /// The `next` value from the previous page.
     cursor: Option<Position>,
-    /// The most messages to return.
+    /// The maximum number of messages to return.
     #[serde(default)]
     limit: Limit<MESSAGES_DEFAULT, MESSAGES_MAX>,
-    /// Also gives the rest of the long texts that are otherwise marked with `cut`.
+    /// Returns long messages in full. By default they are truncated and marked with `cut`.
     #[serde(default)]
     full_text: bool,
 }
 
-/// Reads a message and its replies, the oldest first. For a reply, it reads the thread that the reply
-/// is in.
+/// Reads a message and its replies, oldest first. If the message is itself a reply, returns the
+/// thread that contains it.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Thread {
     room: RoomName,
     /// The `seq` of the message.
     seq: Seq,
-    /// The `next` of the page before.
+    /// The `next` value from the previous page.
     cursor: Option<Position>,
-    /// The most messages to return.
+    /// The maximum number of messages to return.
     #[serde(default)]
     limit: Limit<MESSAGES_DEFAULT, MESSAGES_MAX>,
-    /// Also gives the rest of the long texts that are otherwise marked with `cut`.
+    /// Returns long messages in full. By default they are truncated and marked with `cut`.
     #[serde(default)]
     full_text: bool,
 }
@@ -59,7 +59,7 @@ pub(super) struct Thread {
 pub(super) struct Page {
     room: RoomId,
     messages: Vec<Message>,
-    /// The `cursor` of the next page, if there is one.
+    /// Pass this value as `cursor` to get the next page. Omitted on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<Position>,
 }
@@ -169,7 +169,7 @@ fn bound(
     };
     let time: Timestamp = time.parse().map_err(|_| {
         Error::bad_request(format!(
-            "{argument}: must be a time with its zone, such as 2026-11-26T09:00:00Z or \
+            "{argument}: must be a time with a UTC offset, such as 2026-11-26T09:00:00Z or \
              2026-11-26T10:00:00+01:00"
         ))
     })?;

@@ -14,19 +14,19 @@ use crate::shared::errors::Error;
 use crate::shared::extract::Limit;
 use frames::ids::RoomId;
 
-/// Tells what has happened in all of the user's rooms since a position, in order: messages, edits,
-/// deletions, reactions, joins and leaves. Without `after` it only returns the present position as
-/// `next`. Pass each `next` as the following `after` to get every event once, and call again at once
-/// while `more` is true.
+/// Lists events in all of the user's rooms after a given position, in order: messages, edits,
+/// deletions, reactions, joins and leaves. Without `after`, returns only the current position as
+/// `next`. To get every event exactly once, pass each `next` as `after` in the following call.
+/// While `more` is true, call again immediately.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct News {
-    /// The `next` of an earlier call.
+    /// The `next` value from an earlier call.
     after: Option<LogPosition>,
-    /// The most events to return.
+    /// The maximum number of events to return.
     #[serde(default)]
     limit: Limit<MESSAGES_DEFAULT, MESSAGES_MAX>,
-    /// Also gives the rest of the long texts that are otherwise marked with `cut`.
+    /// Returns long messages in full. By default they are truncated and marked with `cut`.
     #[serde(default)]
     full_text: bool,
 }
@@ -34,9 +34,9 @@ pub(super) struct News {
 #[derive(Debug, Serialize, JsonSchema)]
 pub(super) struct Events {
     events: Vec<Event>,
-    /// The `after` of the next call.
+    /// Pass this value as `after` in the next call.
     next: LogPosition,
-    /// Later events may exist already.
+    /// More events may be available now.
     more: bool,
 }
 
@@ -51,7 +51,7 @@ struct Event {
 
 impl Tool for News {
     const NAME: &'static str = "news";
-    const TITLE: &'static str = "See what is new";
+    const TITLE: &'static str = "List new activity";
 
     type Answer = Events;
 
@@ -71,8 +71,9 @@ impl Tool for News {
             .is_some_and(|after| after.generation != generation)
         {
             return Err(Error::bad_request(
-                "after: the chat was restored from a backup since; leave `after` out to start from \
-                 now, and read what is missing with `history`",
+                "after: this position is no longer valid because the server was restored from \
+                 a backup; omit `after` to start from now, and use `history` to read what you \
+                 missed",
             ));
         }
         for _ in 1..NEWS_READS_MAX {
@@ -121,8 +122,8 @@ async fn require_reached(
     }
     match assistant.replicas().reads.query_leader(newest).await? {
         Some(newest) if newest.through < position => Err(Error::bad_request(
-            "after: the chat has not reached this position; pass a `next` unchanged, or leave \
-             `after` out to start from now",
+            "after: the server has not reached this position; pass a `next` value unchanged, \
+             or omit `after` to start from now",
         )),
         _ => Ok(()),
     }

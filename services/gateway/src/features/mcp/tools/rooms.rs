@@ -15,16 +15,16 @@ use crate::shared::extract::Limit;
 use frames::ids::{RoomId, Seq};
 use frames::{RoomKind, UnreadCounts};
 
-/// Lists the rooms that the user is in, and then the public ones that the user could join. The other
-/// tools work only in rooms with `joined: true`.
+/// Lists the user's rooms, followed by the public rooms that the user can join. The other tools
+/// work only in rooms with `joined: true`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Rooms {
     /// Only rooms whose name contains this text.
     name: Option<String>,
-    /// The `next` of the page before.
+    /// The `next` value from the previous page.
     cursor: Option<Position>,
-    /// The most rooms to return.
+    /// The maximum number of rooms to return.
     #[serde(default)]
     limit: Limit<ROOMS_DEFAULT, ROOMS_MAX>,
 }
@@ -32,7 +32,7 @@ pub(super) struct Rooms {
 #[derive(Debug, Serialize, JsonSchema)]
 pub(super) struct RoomList {
     rooms: Vec<Room>,
-    /// The `cursor` of the next page, if there is one.
+    /// Pass this value as `cursor` to get the next page. Omitted on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<Position>,
 }
@@ -81,9 +81,9 @@ impl Tool for Rooms {
     }
 }
 
-/// Lists the rooms and followed threads with messages that the user has not read, first those that
-/// mention the user. The unread messages are those of others with a `seq` above `read`; get them with
-/// `history` and `thread`. Counts stop at 100.
+/// Lists rooms and followed threads that have unread messages, with mentions first. A message is
+/// unread if another user wrote it and its `seq` is greater than `read`. Fetch the messages with
+/// `history` and `thread`. Counts are capped at 100.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Unread {}
@@ -99,7 +99,7 @@ struct UnreadRoom {
     room_name: String,
     #[serde(flatten)]
     counts: Counts,
-    /// The replies in these threads do not count for the room.
+    /// Threads with unread replies. These replies are not included in the room's counts.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     threads: Vec<UnreadThread>,
     /// There is more to read than the counts and threads show.
@@ -126,7 +126,7 @@ struct Counts {
 
 impl Tool for Unread {
     const NAME: &'static str = "unread";
-    const TITLE: &'static str = "List what is unread";
+    const TITLE: &'static str = "List unread rooms and threads";
 
     type Answer = UnreadList;
 

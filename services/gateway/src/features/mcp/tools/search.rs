@@ -16,21 +16,21 @@ use crate::shared::extract::Limit;
 use crate::shared::limits::{SEARCH_CHARS_MAX, SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX};
 use frames::ids::{RoomId, Seq};
 
-/// Finds messages in the user's rooms, the newest first. Each hit has an excerpt; `thread` with its
-/// `room` and `seq` gives the whole message and its replies.
+/// Searches messages in the user's rooms, newest first. Each result has an excerpt. To read the
+/// whole message and its replies, call `thread` with the result's `room` and `seq`.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Search {
-    /// Words, all of which must occur, "a phrase", -excluded, and the filters from:ann, from:me,
-    /// in:general, has:file, before:2026-11-26, after:2026-11-26 and on:2026-11-26. Filters also work
-    /// without words.
+    /// The search query. All words must match. Supports "a phrase", -excluded, and the filters
+    /// from:ann, from:me, in:general, has:file, before:2026-11-26, after:2026-11-26 and
+    /// on:2026-11-26. Filters also work without words.
     #[schemars(length(min = 1, max = SEARCH_CHARS_MAX))]
     q: String,
-    /// The zone in which the days of the filters begin, such as Europe/Berlin. Without it, UTC.
+    /// The time zone for date filters, such as Europe/Berlin. Defaults to UTC.
     time_zone: Option<String>,
-    /// The `next` of the page before.
+    /// The `next` value from the previous page.
     cursor: Option<Position>,
-    /// The most hits to return.
+    /// The maximum number of results to return.
     #[serde(default)]
     limit: Limit<SEARCH_PAGE_DEFAULT, SEARCH_PAGE_MAX>,
 }
@@ -38,7 +38,7 @@ pub(super) struct Search {
 #[derive(Debug, Serialize, JsonSchema)]
 pub(super) struct Hits {
     hits: Vec<Hit>,
-    /// The `cursor` of the next page, if there is one.
+    /// Pass this value as `cursor` to get the next page. Omitted on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<Position>,
     /// The index is behind, so the latest messages may be missing.
@@ -55,7 +55,7 @@ struct Hit {
     time: String,
     author: String,
     excerpt: String,
-    /// The first message of the thread that it is in.
+    /// For a reply, the `seq` of the thread's first message.
     #[serde(skip_serializing_if = "Option::is_none")]
     reply_to: Option<Seq>,
 }

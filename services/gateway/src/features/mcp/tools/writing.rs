@@ -16,18 +16,18 @@ use crate::shared::limits::MESSAGE_BYTES_MAX;
 use crate::shared::validate;
 use frames::ids::{RoomId, Seq};
 
-/// Posts a message in the user's name, to a room or as a reply in a thread. The room's members see it
-/// at once, and no tool takes it back. Send only what the user has asked for.
+/// Posts a message as the user, in a room or as a reply in a thread. The room's members see it
+/// immediately, and no tool can undo it. Send only what the user has asked for.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SendMessage {
     room: RoomName,
-    /// The text, in Markdown. @Ann notifies Ann, and @room everyone in the room.
+    /// The text, in Markdown. @Ann notifies Ann, and @room notifies everyone in the room.
     #[schemars(length(min = 1, max = MESSAGE_BYTES_MAX))]
     body: String,
     /// The `seq` of a message, to reply in its thread.
     reply_to: Option<Seq>,
-    /// Shows the reply in the room, too.
+    /// Also shows the reply in the room.
     #[serde(default)]
     also_in_room: bool,
 }
@@ -38,7 +38,7 @@ pub(super) struct Sent {
     /// The number of the new message in its room.
     seq: Seq,
     time: String,
-    /// The first message of the thread that it is in.
+    /// For a reply, the `seq` of the thread's first message.
     #[serde(skip_serializing_if = "Option::is_none")]
     reply_to: Option<Seq>,
 }
@@ -55,7 +55,7 @@ impl Tool for SendMessage {
         let reply_to = match self.reply_to {
             // In a command, 0 stands for no reply, so the text would appear in the room.
             Some(Seq(0)) => {
-                let message = "reply_to: must be the `seq` of a message, or left out";
+                let message = "reply_to: must be the `seq` of a message, or omitted";
                 return Err(Error::bad_request(message));
             }
             Some(seq) => Some(start_of_thread(assistant, room, seq).await?),
@@ -90,7 +90,7 @@ pub(super) struct React {
     room: RoomName,
     /// The `seq` of the message.
     seq: Seq,
-    /// One emoji, such as 👍, or a name, such as :tada:, also that of a custom emoji.
+    /// One emoji, such as 👍, or a standard or custom emoji name, such as :tada:.
     emoji: String,
     /// Removes the reaction.
     #[serde(default)]

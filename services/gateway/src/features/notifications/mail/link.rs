@@ -33,13 +33,15 @@ use frames::ids::{Slot, UserId};
 pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
     api_routes! {
         tag "workspace";
-        get "/api/v1/mail/{link}" => show, "showMailLink", "Shows what a link in a mail does",
+        get "/api/v1/mail/{link}" => show, "showMailLink",
+            "Show the confirmation page for an email link",
             |op| op.path_text("link", ANY_TEXT)
-                .responds(200, "A page", &["text/html"])
+                .responds(200, "An HTML page", &["text/html"])
                 .responds(404, "The link is not valid", &["text/html"]);
-        post "/api/v1/mail/{link}" => follow, "followMailLink", "Does what a link in a mail is for",
+        post "/api/v1/mail/{link}" => follow, "followMailLink",
+            "Confirm an email address or unsubscribe with an email link",
             |op| op.path_text("link", ANY_TEXT)
-                .responds(200, "A page", &["text/html"])
+                .responds(200, "An HTML page", &["text/html"])
                 .responds(404, "The link is not valid", &["text/html"])
                 .responds(409, "The account is deactivated", &["text/html"])
                 .fails(&[ForbiddenOrigin, NoQuorum, NoSpace]);
@@ -48,10 +50,11 @@ pub(crate) fn routes<S: SharedState>() -> ApiRouter<S> {
 
 const PREFIX: &str = "api/v1/mail/";
 
-const DEACTIVATED: &str = "<p>Nothing was changed, because this account is deactivated. It gets no mails. \
-    If it is reactivated, they can resume: then use the link in the next mail.</p>\
-    <p>Es wurde nichts geändert, weil dieses Konto deaktiviert ist. Es bekommt keine Mails. \
-    Wird es wieder aktiviert, können wieder Mails kommen: Dann hilft der Link in der nächsten Mail.</p>";
+const DEACTIVATED: &str = "<p>This account is deactivated and receives no emails, so nothing was changed. \
+    If the account is reactivated and emails resume, use the link in the next \
+    email.</p><p>Dieses Konto ist deaktiviert und erhält keine E-Mails. Deshalb \
+    wurde nichts geändert. Falls du nach einer Reaktivierung wieder E-Mails \
+    erhältst, verwende den Link in der nächsten E-Mail.</p>";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum Action {
@@ -142,10 +145,11 @@ fn end_of_new_link() -> u64 {
 }
 
 fn sign(key: &[u8], content: &Content) -> Result<String, Error> {
-    let content = serde_json::to_vec(content).map_err(|_| Error::internal("no link"))?;
+    let content =
+        serde_json::to_vec(content).map_err(|_| Error::internal("cannot create the link"))?;
     let content = BASE64.encode(content);
     let proof = push::sign(key, content.as_bytes());
-    let proof = proof.ok_or_else(|| Error::internal("the key of the cluster is damaged"))?;
+    let proof = proof.ok_or_else(|| Error::internal("the cluster key is corrupt"))?;
     Ok(format!("{PREFIX}{content}.{}", BASE64.encode(proof)))
 }
 
@@ -202,12 +206,13 @@ async fn show(State(auth): State<Auth>, Path(link): Path<String>) -> Result<Resp
     };
     let (question, button) = match content.action {
         Action::Confirm => (
-            "Use this address for your account, and get mails about unread messages? / \
-             Diese Adresse für dein Konto verwenden und Mails über ungelesene Nachrichten bekommen?",
+            "Use this email address for your account and receive emails about unread \
+             messages? / Diese E-Mail-Adresse für dein Konto verwenden und E-Mails zu \
+             ungelesenen Nachrichten erhalten?",
             "Yes / Ja",
         ),
         Action::Stop => (
-            "No more mails about unread messages? / Keine Mails mehr über ungelesene Nachrichten?",
+            "Stop emails about unread messages? / E-Mails zu ungelesenen Nachrichten abbestellen?",
             "Stop / Beenden",
         ),
     };
@@ -249,7 +254,7 @@ async fn is_deactivated(replicas: &Replicas, user: UserId) -> Result<bool, Error
 }
 
 fn invalid() -> Response {
-    let text = "<p>This link is not valid any more. / Dieser Link gilt nicht mehr.</p>";
+    let text = "<p>This link is no longer valid. / Dieser Link ist nicht mehr gültig.</p>";
     page(StatusCode::NOT_FOUND, text)
 }
 

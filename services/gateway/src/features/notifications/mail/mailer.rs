@@ -65,7 +65,7 @@ impl Mailer {
             Ok(sent) => sent.map(drop).map_err(|error| self.explain(&error)),
             Err(_) => Err(Failure {
                 error: format!(
-                    "The mail server did not answer within {} s. Check the host and port in \
+                    "The mail server did not respond within {} s. Check the host and port in \
                      smtp_url; port 465 needs smtps://.",
                     limit.as_secs()
                 ),
@@ -107,9 +107,10 @@ impl Mailer {
         // A mistake in `smtp_url` must lose no mail, although the server calls it permanent.
         let (remedy, is_temporary) = match error.status().map(u16::from) {
             Some(530 | 534 | 535 | 538) => ("Check the user and password in smtp_url.", true),
-            Some(400..=499) => ("The server may take it later.", true),
+            Some(400..=499) => ("The server may accept the email later.", true),
             Some(_) => (
-                "Check the recipient, and that the server allows the sender in mail_from.",
+                "Check the recipient's address, and make sure that the server allows the \
+                 sender in mail_from.",
                 false,
             ),
             None if cause.contains("STARTTLS") => (
@@ -117,18 +118,18 @@ impl Mailer {
                 true,
             ),
             None if cause.contains("authentication mechanism") => (
-                "The server offers no login here. Add ?tls=required to smtp_url, or remove the password.",
+                "The server does not offer authentication on this connection. Add \
+                 ?tls=required to smtp_url, or remove the password.",
                 true,
             ),
             // The library has no kind of error for an address that needs an extension.
-            None if cause.contains("SMTPUTF8") => ("Use an address in ASCII.", false),
-            None => (
-                "Check the host, the port and the kind of TLS in smtp_url.",
-                true,
-            ),
+            None if cause.contains("SMTPUTF8") => {
+                ("Use an email address with only ASCII characters.", false)
+            }
+            None => ("Check the host, port and TLS mode in smtp_url.", true),
         };
         Failure {
-            error: format!("Cannot hand the email to the mail server: {cause}. {remedy}"),
+            error: format!("Cannot deliver the email to the mail server: {cause}. {remedy}"),
             is_temporary,
         }
     }
@@ -142,7 +143,7 @@ impl Mailer {
             ..Mail::default()
         };
         let sent = self.send(mail, MAIL_QUESTION_TIMEOUT).await;
-        sent.inspect_err(|failure| tracing::warn!(error = failure.error, "cannot send a mail"))
+        sent.inspect_err(|failure| tracing::warn!(error = failure.error, "cannot send an email"))
     }
 
     /// Sends a mail that shows whether the settings work. The error is for an admin.
@@ -220,7 +221,7 @@ mod tests {
             asked
                 .unwrap_err()
                 .error
-                .contains("did not answer within 8 s")
+                .contains("did not respond within 8 s")
         );
     }
 }

@@ -30,41 +30,45 @@ pub(super) struct Words {
 }
 
 const ENGLISH: Words = Words {
-    confirm_subject: "Is this your address?",
+    confirm_subject: "Confirm your email address",
     confirm: |link| {
         format!(
-            "Someone entered this address in a chat, to sign in with it and to get mails about unread messages.\n\nIf that \
-             was you, open this link:\n{link}\n\nIf not, ignore this mail.\n"
+            "Someone asked to add this email address to a Chatterbox account. The address \
+             will be used for signing in and for emails about unread messages.\n\nIf that was \
+             you, open this link to confirm:\n{link}\n\nOtherwise, you can ignore this \
+             email.\n"
         )
     },
     reminder_subject: |count| match count {
-        1 => "An unread message for you".to_owned(),
-        _ => format!("{count} unread messages for you"),
+        1 => "You have an unread message".to_owned(),
+        _ => format!("You have {count} unread messages"),
     },
     test_subject: "Test email",
-    test: "An admin has sent this email to check that the chat can reach you. It can.",
+    test: "An admin sent this test email from Chatterbox. Email delivery is working.",
     direct: "Direct messages",
-    open: "Open the chat",
-    stop: "No more of these mails",
+    open: "Open Chatterbox",
+    stop: "Unsubscribe from these emails",
 };
 
 const GERMAN: Words = Words {
-    confirm_subject: "Ist das deine Adresse?",
+    confirm_subject: "Bestätige deine E-Mail-Adresse",
     confirm: |link| {
         format!(
-            "Jemand hat diese Adresse in einem Chat eingetragen, um sich damit anzumelden und Mails über ungelesene Nachrichten zu \
-             bekommen.\n\nWenn du das warst, öffne diesen Link:\n{link}\n\nSonst ignoriere diese Mail.\n"
+            "Jemand möchte diese E-Mail-Adresse zu einem Chatterbox-Konto hinzufügen. Sie \
+             wird für die Anmeldung und für E-Mails zu ungelesenen Nachrichten \
+             verwendet.\n\nWenn du das warst, öffne zur Bestätigung diesen \
+             Link:\n{link}\n\nAndernfalls kannst du diese E-Mail ignorieren.\n"
         )
     },
     reminder_subject: |count| match count {
-        1 => "Eine ungelesene Nachricht für dich".to_owned(),
-        _ => format!("{count} ungelesene Nachrichten für dich"),
+        1 => "Du hast eine ungelesene Nachricht".to_owned(),
+        _ => format!("Du hast {count} ungelesene Nachrichten"),
     },
     test_subject: "Test-E-Mail",
-    test: "Mit dieser E-Mail prüft ein Admin, ob der Chat dich erreicht. Es hat geklappt.",
+    test: "Ein Admin hat den E-Mail-Versand von Chatterbox geprüft. Der Test war erfolgreich.",
     direct: "Direktnachrichten",
-    open: "Chat öffnen",
-    stop: "Keine solchen Mails mehr",
+    open: "Chatterbox öffnen",
+    stop: "Diese E-Mails abbestellen",
 };
 
 pub(super) fn of(language: &str) -> &'static Words {

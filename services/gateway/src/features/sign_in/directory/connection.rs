@@ -42,7 +42,7 @@ pub(super) struct Connection {
 /// Tries the addresses side by side: the name of a domain stands for all its controllers, dead ones too.
 async fn connect(addresses: Vec<SocketAddr>) -> io::Result<TcpStream> {
     let mut attempts: JoinSet<_> = addresses.into_iter().map(TcpStream::connect).collect();
-    let mut last = io::Error::other("the name has no address");
+    let mut last = io::Error::other("the host name does not resolve to an IP address");
     while let Some(Ok(attempt)) = attempts.join_next().await {
         match attempt {
             Ok(stream) => return stream.set_nodelay(true).map(|()| stream),
@@ -101,9 +101,9 @@ async fn connect_with_tls(
 fn broken(error: LdapError) -> Trouble {
     match error {
         LdapError::FilterParsing => Trouble::new(ProviderProblem::FilterInvalid, ""),
-        _ => Trouble::bad_answer(
-            "the server has closed the connection, or its answer is not one of LDAP",
-        ),
+        _ => {
+            Trouble::bad_answer("the server closed the connection or sent an invalid LDAP response")
+        }
     }
 }
 
@@ -292,7 +292,7 @@ impl Connection {
                 None => return Ok(stream.finish().await),
             }
         }
-        let detail = format!("the filter finds over {DIRECTORY_ENTRIES_MAX} people");
+        let detail = format!("the filter matches more than {DIRECTORY_ENTRIES_MAX} users");
         Err(Trouble::new(ProviderProblem::Incomplete, detail))
     }
 }

@@ -81,7 +81,7 @@ pub(super) async fn read(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Ve
 fn malformed() -> io::Error {
     io::Error::new(
         io::ErrorKind::InvalidData,
-        "the server's answer is not one of LDAP",
+        "the server sent an invalid LDAP response",
     )
 }
 

@@ -75,7 +75,7 @@ pub(in crate::features::sign_in) async fn run(
                 };
                 Err(Trouble::new(
                     problem,
-                    "the provider does not list the scope offline_access",
+                    "the provider does not list the offline_access scope",
                 ))
             }
             _ => Ok(String::new()),
@@ -101,7 +101,7 @@ async fn try_userinfo(client: &Client, url: &Url, token: &str) -> Result<String,
 fn not_checked(status: StatusCode) -> Trouble {
     Trouble::new(
         ProviderProblem::NotChecked,
-        format!("the provider answers {status}"),
+        format!("the provider returned {status}"),
     )
 }
 

@@ -122,7 +122,7 @@ impl Fetched {
             true => ProviderProblem::Unreachable,
             false => ProviderProblem::BadAnswer,
         };
-        Trouble::new(problem, format!("{endpoint} answers {}", self.status))
+        Trouble::new(problem, format!("{endpoint} returned {}", self.status))
     }
 }
 
@@ -147,7 +147,7 @@ pub(super) async fn fetch_as(
         bytes.extend_from_slice(&chunk);
         if bytes.len() > PROVIDER_ANSWER_BYTES_MAX {
             return Err(Trouble::bad_answer(format!(
-                "it has over {PROVIDER_ANSWER_BYTES_MAX} bytes"
+                "the response exceeds {PROVIDER_ANSWER_BYTES_MAX} bytes"
             )));
         }
     }
@@ -163,7 +163,7 @@ async fn fetch_document(client: &Client, url: &Url) -> Result<Fetched, Trouble> 
     let fetched = fetch(client.outgoing.get(url)?).await?;
     match (fetched.status, fetched.body.is_object()) {
         (StatusCode::OK, true) => Ok(fetched),
-        (StatusCode::OK, false) => Err(Trouble::bad_answer(format!("{url} is not JSON"))),
+        (StatusCode::OK, false) => Err(Trouble::bad_answer(format!("{url} did not return JSON"))),
         _ => Err(fetched.unexpected(url.as_str())),
     }
 }
@@ -187,7 +187,7 @@ pub(super) async fn endpoints(
         fetch_document(client, &url.parse().map_err(Trouble::bad_answer)?).await?;
     let issuer = body["issuer"]
         .as_str()
-        .ok_or_else(|| Trouble::bad_answer(format!("{url} names no issuer")))?;
+        .ok_or_else(|| Trouble::bad_answer(format!("{url} does not specify an issuer")))?;
     if issuer != settings.issuer {
         return Err(Trouble::new(ProviderProblem::IssuerDiffers, issuer));
     }

@@ -145,14 +145,14 @@ pub(super) async fn redeem(
         };
         return Err(Trouble::new(
             problem,
-            format!("the token endpoint answers {status}: {error}"),
+            format!("the token endpoint returned {status}: {error}"),
         ));
     };
     let access = body["access_token"].as_str().unwrap_or_default();
     let token = id_token::verify(client, &endpoints, settings, id, access).await?;
     token.ensure(
         token.claims["nonce"] == flow.secrets.nonce,
-        "has another nonce",
+        "has the wrong nonce",
     )?;
     let subject = token.claims["sub"].as_str().unwrap_or_default();
     let userinfo = userinfo::read(client, &endpoints, settings, access, subject).await?;
@@ -167,7 +167,8 @@ pub(super) async fn redeem(
         || !claims::settle_domain(provider, sources, &person);
     if userinfo.is_null() && lacks_claims {
         return Err(Trouble::bad_answer(
-            "userinfo rejects the access token, and the ID token lacks a name or a verified email address",
+            "the userinfo endpoint rejected the access token, and the ID token lacks a name \
+             or a verified email address",
         ));
     }
     // After offline access was denied, a refresh token would expire with the session at the provider.

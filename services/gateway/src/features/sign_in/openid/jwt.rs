@@ -48,12 +48,13 @@ impl Jwt {
         };
         let Some(algorithm) = ALGORITHMS.into_iter().find(|one| header["alg"] == *one) else {
             return Err(bad(
-                "has an algorithm that is not allowed: let the provider sign with RS256 or ES256",
+                "uses an algorithm that is not allowed: configure the provider to sign with \
+                 RS256 or ES256",
             ));
         };
         // RFC 7515, section 4.1.11: no extension is understood here.
         if !header["crit"].is_null() {
-            return Err(bad("has a critical extension"));
+            return Err(bad("has an unsupported critical extension"));
         }
         let key_id = header["kid"].as_str();
         for in_doubt in [false, true] {
@@ -71,7 +72,7 @@ impl Jwt {
                 return Ok(token);
             }
         }
-        let detail = format!("no key of the provider has signed {kind}");
+        let detail = format!("{kind} is not signed with any of the provider's keys");
         Err(Trouble::new(ProviderProblem::NoKeys, detail))
     }
 
@@ -102,7 +103,7 @@ impl Jwt {
     fn check_registered_claims(&self, settings: &OpenIdProvider) -> Result<(), Trouble> {
         let (kind, client_id) = (self.kind, settings.client_id.as_str());
         if !self.is_absent_or("iss", &settings.issuer) {
-            let detail = format!("{kind} has another issuer");
+            let detail = format!("{kind} has the wrong issuer");
             return Err(Trouble::new(ProviderProblem::IssuerDiffers, detail));
         }
         let is_for_us = match self.claims["aud"].as_array() {

@@ -60,7 +60,7 @@ pub(super) async fn receive(
                 "cannot verify a logout token, ignoring it"
             );
         }
-        Error::bad_request("cannot verify logout_token: the gateway's log has the reason")
+        Error::bad_request("cannot verify logout_token: see the gateway's log for the reason")
     })?;
     match state.log_out(provider, &subject, logout).await {
         Ok(()) => Ok(Response::default()),

@@ -72,7 +72,7 @@ impl SignIn {
         let (Some(access), StatusCode::OK) = (body["access_token"].as_str(), status) else {
             let error = exchange::error_code(fetched.error());
             return Err(Trouble::bad_answer(format!(
-                "the token endpoint answers {status}: {error}"
+                "the token endpoint returned {status}: {error}"
             )));
         };
         let rotated = body["refresh_token"].as_str().unwrap_or_default();
@@ -84,7 +84,10 @@ impl SignIn {
         let token = match body["id_token"].as_str() {
             Some(text) => {
                 let token = id_token::verify(&client, &endpoints, settings, text, access).await?;
-                token.ensure(token.claims["sub"] == subject, "is about another person")?;
+                token.ensure(
+                    token.claims["sub"] == subject,
+                    "belongs to a different user",
+                )?;
                 token.claims
             }
             None => Value::Null,

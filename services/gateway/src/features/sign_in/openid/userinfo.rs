@@ -42,6 +42,8 @@ pub(super) async fn read(
     }
     match claims["sub"] == subject {
         true => Ok(claims),
-        false => Err(Trouble::bad_answer("userinfo is about another person")),
+        false => Err(Trouble::bad_answer(
+            "the userinfo response belongs to a different user",
+        )),
     }
 }

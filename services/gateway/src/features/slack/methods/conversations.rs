@@ -24,7 +24,7 @@ pub(super) async fn own(call: &Call) -> Answer {
     if !user.is_empty() && user != ids::user(call.actor.id.0) {
         return Err(Failure::new(
             "restricted_action",
-            "leave user out: only one's own rooms are listed",
+            "omit user: you can list only your own rooms",
         ));
     }
     let mut rooms = call.actor.rooms().await?;
@@ -40,7 +40,7 @@ fn listed(call: &Call, mut rooms: Vec<RoomSummary>) -> Answer {
         "mpim" => Ok("mpim"),
         _ => Err(Failure::new(
             "invalid_types",
-            "types are public_channel, private_channel, im and mpim",
+            "valid types are public_channel, private_channel, im and mpim",
         )),
     };
     let mut kinds: Vec<&str> = call
@@ -80,7 +80,7 @@ pub(super) async fn open(call: &Call) -> Answer {
     if users.is_empty() {
         return Err(Failure::new(
             "users_list_not_supplied",
-            "name users or a channel",
+            "specify users or channel",
         ));
     }
     let people: Option<Vec<u64>> = users.iter().map(|user| ids::number(user, "U")).collect();

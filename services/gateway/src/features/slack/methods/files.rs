@@ -53,7 +53,7 @@ pub(super) async fn complete(call: &Call) -> Answer {
     for one in &named {
         let found = file(call, &text(one, "id")).await?;
         let is_whole = |file: &proto::v1::File| file.size == received(&found);
-        let remedy = "post the whole content to the upload_url first";
+        let remedy = "upload the complete file to upload_url first";
         files.push(
             found
                 .file
@@ -68,7 +68,7 @@ pub(super) async fn complete(call: &Call) -> Answer {
     };
     if channels.len() > 1 {
         return Err(Failure::invalid(
-            "a file can be shared in one channel: upload it for each",
+            "a file can be shared in only one channel: upload it again for each channel",
         ));
     }
     if let Some(channel) = channels.first() {

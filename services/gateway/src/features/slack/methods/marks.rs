@@ -30,7 +30,7 @@ async fn target(call: &Call) -> Result<(u64, u64, MessageState), Failure> {
 /// The emoji of the call, and whether the caller has reacted with it.
 fn emoji(call: &Call, state: &MessageState) -> Result<(String, bool), Failure> {
     let emoji = toned_reaction(&call.arguments.required("name")?);
-    let emoji = emoji.ok_or_else(|| Failure::new(INVALID_NAME, "name must be that of an emoji"))?;
+    let emoji = emoji.ok_or_else(|| Failure::new(INVALID_NAME, "name must be an emoji name"))?;
     let mut same = state
         .reactions
         .iter()
@@ -55,7 +55,7 @@ pub(super) async fn react(call: &Call) -> Answer {
     if is_own {
         return Err(Failure::new(
             "already_reacted",
-            "the message has this reaction already",
+            "the message already has this reaction",
         ));
     }
     let is_custom = emoji.starts_with(':');
@@ -102,7 +102,7 @@ pub(super) async fn pin(call: &Call) -> Answer {
         }
         _ => Err(Failure::new(
             "already_pinned",
-            "the message is pinned already",
+            "the message is already pinned",
         )),
     }
 }

@@ -112,8 +112,9 @@ fn piece(call: &Call) -> Result<String, Failure> {
 }
 
 fn require_fits(bytes: usize) -> Result<(), Failure> {
-    let remedy =
-        || format!("a stream can have {MESSAGE_BYTES_MAX} bytes: stop it, and start another");
+    let remedy = || {
+        format!("a stream can have at most {MESSAGE_BYTES_MAX} bytes: stop it and start a new one")
+    };
     (bytes <= MESSAGE_BYTES_MAX)
         .then_some(())
         .ok_or_else(|| Failure::new("msg_too_long", remedy()))
@@ -124,7 +125,7 @@ async fn show_later(bot: Actor, room: u64, seq: u64) {
     sleep(STREAM_EDIT_INTERVAL).await;
     bot.slack.streams.all().remove(&(room, seq));
     if let Err(failure) = write(&bot, room, ids::by_seq(seq), "", Showing::Now).await {
-        tracing::debug!(?failure, "did not show the last pieces of a stream");
+        tracing::debug!(?failure, "cannot show the last chunks of a stream");
     }
 }
 
@@ -182,7 +183,7 @@ async fn write(
         }
     }
     Err(Error::overloaded(
-        "other pieces of this stream came first: send one at a time",
+        "another request updated this stream first: send one chunk at a time",
         1000,
     )
     .into())

@@ -55,7 +55,7 @@ async fn store(
     let expired = || {
         Failure::new(
             EXPIRED,
-            "an upload_url works for an hour, and ends with the token",
+            "an upload_url expires after an hour, or when its token expires or is revoked",
         )
     };
     let opened = patiently(|| slack.key()).await?.open(token);
@@ -79,7 +79,7 @@ async fn store(
             file_in_form(body, boundary, position.size),
         )
         .await;
-        let remedy = "the form must have the content as a file, or in the field body";
+        let remedy = "send the content as a file, or in the form field named body";
         body = part
             .ok()
             .flatten()

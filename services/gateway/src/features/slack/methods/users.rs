@@ -54,7 +54,7 @@ async fn person(call: &Call, argument: &str, letter: &str) -> Result<Option<Pers
 fn unseen(word: &'static str) -> Failure {
     Failure::new(
         word,
-        "there is no such account, or the caller shares no room with it",
+        "the user does not exist or does not share a room with the caller",
     )
 }
 
@@ -91,7 +91,7 @@ pub(super) async fn by_address(call: &Call) -> Answer {
     let found = call.actor.query(FindPersonRequest { user, address }).await;
     let mut found = found.map_err(|error| match error.code {
         frames::ErrorCode::NotMember => {
-            Failure::new("missing_scope", "this is for bots and admins")
+            Failure::new("missing_scope", "only bots and admins can call this method")
         }
         _ => error.into(),
     })?;

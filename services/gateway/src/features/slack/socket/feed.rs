@@ -186,7 +186,7 @@ impl Connection {
         let bot = self.bot.id;
         saved
             .inspect_err(
-                |failure| tracing::info!(%bot, ?failure, "cannot save the position of a bot"),
+                |failure| tracing::info!(%bot, ?failure, "cannot save a bot's position in the event stream"),
             )
             .is_ok()
     }

@@ -83,7 +83,7 @@ pub(super) async fn run(
         () = connection.save_positions(announced) => End::Closed,
         () = requests.receive(calls, request) => End::Closed,
     };
-    tracing::info!(bot = %connection.bot.id, ?end, "the socket of a bot has ended");
+    tracing::info!(bot = %connection.bot.id, ?end, "a bot's socket closed");
     session.close(end).await;
 }
 

@@ -35,10 +35,7 @@ pub(super) async fn follow(
     connections: Arc<AtomicU32>,
 ) {
     let Some(endpoint) = endpoint(&options.membership) else {
-        tracing::error!(
-            url = options.membership,
-            "invalid URL of the membership service"
-        );
+        tracing::error!(url = options.membership, "invalid membership service URL");
         return;
     };
     let mut client = MembershipClient::new(tls.connect_lazy(&endpoint, &[tls::Role::Membership]));

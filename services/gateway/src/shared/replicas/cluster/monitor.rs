@@ -185,7 +185,7 @@ impl Monitor {
             return;
         }
         let Some(channels) = self.channels.get(address) else {
-            tracing::error!(address, "invalid address of a replica");
+            tracing::error!(address, "invalid replica address");
             return;
         };
         let source = StatusSource {

@@ -75,7 +75,7 @@ impl View {
             restore_generation: 1,
             name: String::new(),
             membership: false,
-            waiting_for: "the membership service to answer".to_owned(),
+            waiting_for: "the membership service to respond".to_owned(),
             gateways: Vec::new(),
             nodes: Vec::new(),
             as_of: None,

@@ -280,7 +280,7 @@ impl Actor {
                 } else {
                     LINK_BACKOFF
                 };
-                self.drop_link("the replica does not lead", wait);
+                self.drop_link("the replica is not the leader", wait);
                 self.hint_allowed &= follow.is_none();
                 self.hint = follow;
             }
@@ -296,7 +296,7 @@ impl Actor {
         let other = view.quorum_leader().filter(|leader| leader.id != link.node);
         // Leave only for another leader: a single missed poll does not mean that this one failed.
         if let Some(other) = other {
-            let reason = format!("r{} leads", other.id);
+            let reason = format!("r{} is the leader", other.id);
             self.drop_link(&reason, Duration::ZERO);
         }
     }
@@ -310,7 +310,7 @@ impl Actor {
                 .map_or((None, 0), |(reason, ms)| (Some(reason), ms));
             // Logged within the span, if there is one, so that the line carries the trace id.
             let within = pending.trace.as_ref().map(|trace| trace.span().enter());
-            tracing::warn!(cid = %pending.key.1, ?reason, quorum, "no outcome in time");
+            tracing::warn!(cid = %pending.key.1, ?reason, quorum, "a command timed out");
             drop(within);
             pending.finish(&Err(Error::from_rejection(reason, retry_ms, quorum)));
         }

@@ -89,7 +89,7 @@ impl PendingCommand {
             if let Err(mpsc::error::TrySendError::Full(_)) =
                 requester.replies.try_send(Reply::Final { cid, result })
             {
-                tracing::error!(%cid, "dropped an outcome: too many requests in flight");
+                tracing::error!(%cid, "dropped a command result: too many requests in flight");
             }
         }
     }
