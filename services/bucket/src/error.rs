@@ -7,14 +7,15 @@ pub enum Error {
     #[error("`{0}` must be s3://BUCKET or s3://BUCKET/FOLDER")]
     Url(String),
     #[error(
-        "S3 needs a key: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE; the role of \
-         a machine is used only if AWS_EC2_METADATA_SERVICE_ENDPOINT names its address"
+        "no S3 credentials found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or \
+         AWS_PROFILE. To use an instance role, set AWS_EC2_METADATA_SERVICE_ENDPOINT to the URL \
+         of the metadata service"
     )]
     NoKey,
     /// A variable or a profile is wrong. The text names it, and the remedy.
     #[error("{0}")]
     Setting(String),
-    #[error("cannot get a key from {origin}: {cause}")]
+    #[error("cannot get credentials from {origin}: {cause}")]
     Key {
         origin: &'static str,
         cause: Box<Self>,
@@ -25,9 +26,9 @@ pub enum Error {
         code: String,
         message: String,
     },
-    #[error("the server answers {0}")]
+    #[error("the server returned {0}")]
     Status(StatusCode),
-    #[error("the answer of the server cannot be read")]
+    #[error("cannot parse the server's response")]
     Answer,
     #[error(transparent)]
     Http(reqwest::Error),

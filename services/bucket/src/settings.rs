@@ -175,8 +175,9 @@ impl Settings {
         url.and_then(|url| rusty_s3::Bucket::new(url, style, name, region).ok())
             .ok_or_else(|| {
                 Error::Setting(format!(
-                    "the bucket has no address at `{endpoint}`: AWS_ENDPOINT_URL must be \
-                     http(s)://HOST, with a name for HOST if the addressing style is virtual"
+                    "cannot build a bucket URL from `{endpoint}`: AWS_ENDPOINT_URL must be \
+                     http(s)://HOST. With the virtual addressing style, HOST must be a host \
+                     name, not an IP address"
                 ))
             })
     }

@@ -59,7 +59,7 @@ async fn follow(
     ensure_all: &impl Fn() -> anyhow::Result<Vec<(Identity, PathBuf)>>,
     output: &mut Output,
 ) -> anyhow::Result<()> {
-    let shutdown = ops::shutdown::on_signals().context("handle signals")?;
+    let shutdown = ops::shutdown::on_signals().context("cannot handle signals")?;
     loop {
         let wait = tokio::time::sleep(CHECK_EVERY);
         if shutdown.run_until_cancelled(wait).await.is_none() {

@@ -9,12 +9,12 @@ use clap::{Arg, Args, Parser, Subcommand};
 use crate::Services;
 use crate::moving::args::{ExportArgs, ImportCommand};
 
-/// Operates a Chatterbox cluster from the terminal.
+/// Run and manage a Chatterbox cluster.
 #[derive(Debug, Parser)]
 #[command(name = "chatterctl", version, arg_required_else_help = true)]
 pub(crate) struct Cli {
-    /// Directory with ca.crt, tls.crt and tls.key for TLS with the services [default: the
-    /// operator's certificate of the local cluster, if there is one].
+    /// Directory with the ca.crt, tls.crt and tls.key used to connect to the services [default: the
+    /// local cluster's operator certificate, if any].
     #[arg(long, global = true, env = "CHATTERBOX_TLS", value_name = "DIR")]
     pub(crate) tls: Option<OsString>,
     #[command(subcommand)]
@@ -33,15 +33,16 @@ pub(crate) fn with_services(command: clap::Command, services: Services) -> clap:
     command.subcommands([
         service(
             "replica",
-            "Run a replica, which stores the chat. --help lists its settings",
+            "Run a replica, which stores the data. See --help for its settings",
         ),
         service(
             "gateway",
-            "Run a gateway, which serves the page. --help lists its settings",
+            "Run a gateway, which serves the web app and the API. See --help for its settings",
         ),
         service(
             "membership",
-            "Run the membership service, which replaces dead replicas. --help lists its settings",
+            "Run the membership service, which replaces failed replicas. See --help for its \
+             settings",
         ),
     ])
 }
@@ -50,37 +51,38 @@ pub(crate) fn with_services(command: clap::Command, services: Services) -> clap:
 pub(crate) enum Command {
     /// Start a local cluster and wait until it is ready.
     Up(UpArgs),
-    /// Stop the local cluster. The data stays.
+    /// Stop the local cluster and keep its data.
     Down(DataArgs),
     /// Show the leader and the state of all replicas. Exits with 1 if there is no quorum.
     Status(StatusArgs),
-    /// List the nodes, drain or replace a voter, transfer leadership.
+    /// List nodes, drain or replace a voter, or transfer leadership.
     #[command(subcommand)]
     Node(NodeCommand),
     /// Back up a running cluster into a new directory.
     Backup(BackupArgs),
-    /// Create the data of a new cluster from a backup. Start the new cluster afterwards.
+    /// Restore a backup as a new cluster, which you then start.
     Restore(RestoreArgs),
-    /// Create the data of a new cluster from a stopped replica, if a majority of its cluster is
-    /// lost for good. Reports what may be lost and asks for confirmation.
+    /// Create a new cluster from one stopped replica after permanent loss of quorum.
+    ///
+    /// Reports which data may be lost and asks for confirmation.
     Rescue(RescueArgs),
-    /// List the accounts, and help a person who cannot sign in.
+    /// List users, reset a password or two-factor authentication (2FA), or make a user an owner.
     #[command(subcommand)]
     User(UserCommand),
-    /// Bring the history of Slack or Mattermost into a running cluster.
+    /// Import a Slack or Mattermost export into a running cluster.
     #[command(subcommand)]
     Import(ImportCommand),
-    /// Write the chat into a ZIP in Mattermost's bulk format, or one room into a page of HTML.
+    /// Export data as a ZIP file in Mattermost's bulk format, or one room as HTML.
     Export(ExportArgs),
-    /// Compare the logs and states of all replicas. Exits with 1 if one differs.
+    /// Compare the logs and states of all replicas. Exits with 1 if they differ.
     Verify(VerifyArgs),
-    /// Show the entries of the replicated log, which are the commands that the replicas agreed on.
+    /// Show the replicated log: the commands that the replicas agreed on.
     ///
-    /// For the output of the processes, use `logs`.
+    /// For process output, use `logs`.
     Log(LogArgs),
-    /// Show what the processes of the local cluster have logged, such as warnings and errors.
+    /// Show the local cluster's process logs, including warnings and errors.
     ///
-    /// For the entries of the replicated log, use `log`.
+    /// For the replicated log, use `log`.
     Logs(LogsArgs),
     /// Kill a process of the local cluster (SIGKILL); the supervisor restarts it.
     Kill(NameArgs),
@@ -90,20 +92,21 @@ pub(crate) enum Command {
     Resume(NameArgs),
     /// Chat in the terminal.
     Chat(ChatArgs),
-    /// Send one message, with files if wanted. Waits until it is stored.
+    /// Send a message, optionally with files, and wait until it is stored.
     ///
-    /// CHATTERBOX_TOKEN may contain an access token, which needs no --name. The command fails with status 1
-    /// if the message was refused, 2 if an option is wrong, and 75 if it was not sent within a minute but may
-    /// be later.
+    /// To authenticate with an access token instead of --name, set CHATTERBOX_TOKEN.
+    ///
+    /// Exits with 1 if the message was rejected, or 2 if an option is invalid. Exits with 75 if a
+    /// temporary error prevented sending for a minute; you can then try again later.
     Send(SendArgs),
     /// Fill a cluster with sample users, rooms and messages. Running it again changes nothing.
     Demo(DemoArgs),
     /// Check the health of one process: http(s)://… or grpc://host:port.
     Health(HealthArgs),
-    /// Create certificates for the services, with an authority of your own.
+    /// Issue TLS certificates for the services from your own certificate authority (CA).
     #[command(subcommand)]
     Ca(CaCommand),
-    /// Delete the data of the local cluster after confirmation.
+    /// Delete the local cluster's data. Asks for confirmation.
     Purge(PurgeArgs),
     /// The supervisor of the local cluster, started by `up`.
     #[command(hide = true)]
@@ -132,27 +135,27 @@ pub(crate) struct DataArgs {
 pub(crate) struct UpArgs {
     #[command(flatten)]
     pub(crate) data: DataArgs,
-    /// Number of voters, 1 to 7 [default: 3, or that of the existing data].
+    /// Number of voters, 1 to 7 [default: 3, or the size of the existing cluster].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=7))]
     pub(crate) replicas: Option<u16>,
-    /// Port of the first gateway [default: 1050]. Membership uses the next port.
+    /// Port of the first gateway [default: 1050]. The membership service uses the next port.
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=65_000))]
     pub(crate) port: Option<u16>,
     /// Port of the first replica [default: the gateway's port + 11].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=65_000))]
     pub(crate) base_port: Option<u16>,
-    /// Address on which the gateways serve the page; 0.0.0.0 lets colleagues in your network reach
-    /// it [default: 127.0.0.1, or as before].
+    /// IP address that the gateways listen on. Use 0.0.0.0 to allow access from other computers
+    /// [default: the previous value, or 127.0.0.1].
     #[arg(long, value_name = "ADDRESS")]
     pub(crate) host: Option<IpAddr>,
     /// Number of gateways [default: 1].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=8))]
     pub(crate) gateways: Option<u16>,
-    /// Serve metrics of all processes at 127.0.0.1, on this port and the following ones. 0 turns them
-    /// off [default: off, or as before].
+    /// Serve metrics on 127.0.0.1, with one port per process starting at PORT. Use 0 to turn
+    /// metrics off [default: the previous value, or off].
     #[arg(long, value_parser = clap::value_parser!(u16).range(0..=65_000), value_name = "PORT")]
     pub(crate) metrics: Option<u16>,
-    /// Use plain text between the services instead of TLS, for example to capture traffic.
+    /// Turn off TLS between the services, for example to capture traffic.
     #[arg(long)]
     pub(crate) plain: bool,
     /// Run in the foreground until Ctrl+C.
@@ -165,17 +168,20 @@ pub(crate) struct UpArgs {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum CaCommand {
-    /// Create an authority in DIR/ca, if there is none, and a certificate for each role in
-    /// DIR/replica, DIR/gateway, DIR/membership and DIR/operator. Renews those with less than a
-    /// third of their validity left.
+    /// Create the CA and a certificate for each role, or renew the certificates.
+    ///
+    /// Creates the CA in DIR/ca if it does not exist. Writes the certificates to DIR/replica,
+    /// DIR/gateway, DIR/membership and DIR/operator. Renews any certificate that has less than a
+    /// third of its lifetime left.
     Ensure(CaEnsureArgs),
-    /// Like `ensure`, in a Kubernetes pod: keep the authority in the Secret authority-tls, and the
-    /// certificates in replica-tls, gateway-tls, membership-tls and operator-tls. Refuses to replace
-    /// certificates of another authority.
+    /// Like `ensure`, but runs in a Kubernetes pod and stores the results in Secrets.
+    ///
+    /// Stores the CA in the Secret authority-tls, and the certificates in replica-tls, gateway-tls,
+    /// membership-tls and operator-tls. Never replaces certificates that another CA signed.
     Secrets(CaSecretsArgs),
     /// Issue one certificate now.
     Issue(CaIssueArgs),
-    /// Show the owner and validity of a certificate. Exits with 1 if it is invalid.
+    /// Show a certificate's identity and remaining lifetime. Exits with 1 if it is invalid.
     Show {
         /// Directory with ca.crt, tls.crt and tls.key.
         #[arg(value_name = "DIR")]
@@ -185,13 +191,13 @@ pub(crate) enum CaCommand {
 
 #[derive(Debug, Args)]
 pub(crate) struct CaArgs {
-    /// Directory of the certificates; the authority is in its subdirectory ca.
+    /// Certificate directory. The CA is stored in DIR/ca.
     #[arg(long, value_name = "DIR")]
     pub(crate) dir: PathBuf,
-    /// Name of the cluster, as in CHATTERBOX_MEMBERSHIP_CLUSTER.
+    /// Cluster name. Must match CHATTERBOX_MEMBERSHIP_CLUSTER.
     #[arg(long, default_value = "chatterbox", value_name = "NAME")]
     pub(crate) cluster: String,
-    /// Validity of certificates in days.
+    /// Certificate lifetime in days.
     #[arg(long, default_value_t = 90, value_parser = clap::value_parser!(u64).range(1..=3650))]
     pub(crate) days: u64,
 }
@@ -207,10 +213,10 @@ pub(crate) struct CaEnsureArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct CaSecretsArgs {
-    /// Name of the cluster, as in CHATTERBOX_MEMBERSHIP_CLUSTER.
+    /// Cluster name. Must match CHATTERBOX_MEMBERSHIP_CLUSTER.
     #[arg(long, default_value = "chatterbox", value_name = "NAME")]
     pub(crate) cluster: String,
-    /// Validity of certificates in days.
+    /// Certificate lifetime in days.
     #[arg(long, default_value_t = 90, value_parser = clap::value_parser!(u64).range(1..=3650))]
     pub(crate) days: u64,
 }
@@ -222,7 +228,8 @@ pub(crate) struct CaIssueArgs {
     /// Role of the service: replica, gateway, membership or operator.
     #[arg(long, value_name = "ROLE")]
     pub(crate) role: String,
-    /// Target directory for ca.crt, tls.crt and tls.key [default: that of the role].
+    /// Output directory for ca.crt, tls.crt and tls.key [default: the role's subdirectory of
+    /// --dir].
     #[arg(long, value_name = "DIR")]
     pub(crate) into: Option<PathBuf>,
 }
@@ -238,12 +245,14 @@ pub(crate) struct StatusArgs {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum NodeCommand {
-    /// List all nodes of the cluster, and the next change that membership plans.
+    /// List all nodes and the next planned membership change.
     List(NodeListArgs),
-    /// Drain the address of a node: membership replaces the voter there with a standby. Use it
-    /// before maintenance. It stays drained until `undrain`.
+    /// Drain a node before maintenance.
+    ///
+    /// The membership service replaces the voter at the node's address with a standby. The address
+    /// stays drained until you run `undrain`.
     Drain(DrainArgs),
-    /// End the drain: nodes at this address may vote again.
+    /// Allow nodes at a drained address to become voters again.
     Undrain(DrainArgs),
     /// Replace a voter with a standby. The old voter rejoins as a new standby.
     Replace(ReplaceArgs),
@@ -265,8 +274,8 @@ pub(crate) struct ClusterArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct VerifyArgs {
-    /// Also let every replica check all its data for damage, which changes nothing. Exits with 1
-    /// if one finds damage or cannot check.
+    /// Also run a read-only corruption check on every replica. Exits with 1 if a replica finds
+    /// corruption or cannot run the check.
     #[arg(long)]
     pub(crate) deep: bool,
     /// Check the data directory of a stopped replica instead of a running cluster. May be repeated.
@@ -293,8 +302,11 @@ pub(crate) struct ReplaceArgs {
     /// The standby that replaces it, such as r1030.
     #[arg(value_name = "NEW")]
     pub(crate) new: String,
-    /// Also if the standby has not caught up; the cluster may stall until it has. It must still have
-    /// all files, except parts that only an unreachable voter may have, which are given up.
+    /// Replace the voter even if the standby has not caught up. The cluster may stall until it
+    /// does.
+    ///
+    /// The standby must still have all uploaded files. The exception is content that may exist only
+    /// on an unreachable voter: the cluster treats that content as lost.
     #[arg(long)]
     pub(crate) force: bool,
     #[command(flatten)]
@@ -303,7 +315,7 @@ pub(crate) struct ReplaceArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct DrainArgs {
-    /// A node at the address, such as r2.
+    /// The node, such as r2. The command applies to this node's address.
     #[arg(value_name = "NODE")]
     pub(crate) node: String,
     #[command(flatten)]
@@ -331,25 +343,25 @@ pub(crate) struct BackupArgs {
         conflicts_with = "into"
     )]
     pub(crate) target: Option<PathBuf>,
-    /// Create the backup in this directory, named after the time: 2026-12-20T03-00-00Z.
+    /// Create the backup in a timestamped subdirectory of DIR, such as 2026-12-20T03-00-00Z.
     #[arg(long, value_name = "DIR")]
     pub(crate) into: Option<PathBuf>,
-    /// Delete the oldest backups of this cluster in --into until this many are left.
+    /// Keep this many of the cluster's backups in the --into directory, and delete older ones.
     #[arg(long, value_name = "NUMBER", conflicts_with = "target", value_parser = parse_keep)]
     pub(crate) keep: Option<usize>,
-    /// Also copy the backup to S3-compatible storage, s3://BUCKET/FOLDER, where --keep holds as well.
-    /// Uses the settings of the AWS tools, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY,
+    /// Also copy the backup to S3-compatible storage at s3://BUCKET/FOLDER. --keep applies there
+    /// too. Uses the standard AWS settings, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY,
     /// AWS_PROFILE, AWS_REGION and AWS_ENDPOINT_URL.
     #[arg(long, env = "CHATTERBOX_COPY_TO", value_name = "URL")]
     pub(crate) copy_to: Option<String>,
-    /// Leave out files whose content only a voter that does not respond may have, instead of failing.
+    /// If a file may exist only on an unreachable voter, skip the file instead of failing.
     #[arg(long, conflicts_with = "keep")]
     pub(crate) allow_missing_files: bool,
-    /// The replica to copy, such as r2 [default: one that does not lead].
+    /// The replica to copy, such as r2 [default: a replica other than the leader].
     #[arg(long, value_name = "NODE")]
     pub(crate) from: Option<String>,
-    /// Wait up to this long for a leader to respond, as a job should that starts with its machine or
-    /// before its network is ready.
+    /// How long to wait for a leader. Useful for jobs that start at boot or before the network is
+    /// ready.
     #[arg(
         long,
         env = "CHATTERBOX_BACKUP_WAIT",
@@ -363,7 +375,7 @@ pub(crate) struct BackupArgs {
 
 fn parse_keep(text: &str) -> Result<usize, String> {
     match text.parse() {
-        Ok(0) => Err("at least 1, the new backup".to_owned()),
+        Ok(0) => Err("must be at least 1, because the new backup is always kept".to_owned()),
         Ok(keep) => Ok(keep),
         Err(error) => Err(format!("{error}")),
     }
@@ -371,12 +383,14 @@ fn parse_keep(text: &str) -> Result<usize, String> {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum BackupCommand {
-    /// Prove that a backup can be restored: restore it into a temporary directory, start a cluster
-    /// of one replica from it, and delete it again. Exits with 1 if that fails.
+    /// Test that a backup can be restored. Exits with 1 if the test fails.
+    ///
+    /// Restores the backup into a temporary directory, starts a single-replica cluster there, then
+    /// deletes the temporary directory.
     Check(CheckArgs),
-    /// Fetch a backup from S3-compatible storage, and verify it.
+    /// Download a backup from S3-compatible storage and verify it.
     Fetch {
-        /// The folder of the backup: s3://BUCKET/FOLDER/2026-12-20T03-00-00Z.
+        /// URL of the backup, such as s3://BUCKET/FOLDER/2026-12-20T03-00-00Z.
         #[arg(value_name = "URL")]
         url: String,
         /// Directory to create.
@@ -387,10 +401,11 @@ pub(crate) enum BackupCommand {
 
 #[derive(Debug, Args)]
 pub(crate) struct CheckArgs {
-    /// Directory of the backup.
+    /// Backup directory.
     #[arg(value_name = "BACKUP")]
     pub(crate) backup: PathBuf,
-    /// Where to restore it for the moment, with space for the state [default: beside the backup].
+    /// Directory for the test restore. Needs enough space for the restored data [default: the
+    /// backup's parent directory].
     #[arg(long, value_name = "DIR")]
     pub(crate) work: Option<PathBuf>,
 }
@@ -406,32 +421,32 @@ pub(crate) struct NewClusterArgs {
         conflicts_with = "voter"
     )]
     pub(crate) data: Option<PathBuf>,
-    /// Number of replicas of a local cluster, 1 to 7.
+    /// Number of replicas in the new local cluster, 1 to 7.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u16).range(1..=7))]
     pub(crate) replicas: u16,
-    /// Port of the first gateway of a local cluster [default: 1050].
+    /// First gateway port of the new local cluster [default: 1050].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=65_000))]
     pub(crate) port: Option<u16>,
-    /// Port of the first replica of a local cluster [default: the gateway's port + 11].
+    /// First replica port of the new local cluster [default: the gateway's port + 11].
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=65_000))]
     pub(crate) base_port: Option<u16>,
     /// New data directory and address of a voter. Repeat it for each voter.
     #[arg(long, value_name = "DIR=HOST:PORT")]
     pub(crate) voter: Vec<String>,
-    /// Name of the new cluster with --voter, as in the setting cluster of its membership service
-    /// [default: the old name].
+    /// Name of the new cluster, for use with --voter. Must match the membership service's `cluster`
+    /// setting [default: the old name].
     #[arg(long, value_name = "NAME", conflicts_with = "data")]
     pub(crate) cluster: Option<String>,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct RestoreArgs {
-    /// Directory of the backup.
+    /// Backup directory.
     #[arg(value_name = "BACKUP")]
     pub(crate) backup: PathBuf,
-    /// End all sessions, personal access tokens and invitations of the backup, so that everyone must
-    /// sign in again. Webhooks, slash commands and bots keep working, except bots that an access token
-    /// has created.
+    /// Revoke all sessions, personal access tokens and invitations in the backup, so that everyone
+    /// must sign in again. Webhooks, slash commands and bots keep working, except for bots that
+    /// were created with an access token.
     #[arg(long)]
     pub(crate) end_sessions: bool,
     #[command(flatten)]
@@ -440,14 +455,16 @@ pub(crate) struct RestoreArgs {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum UserCommand {
-    /// List the accounts of people, and how each signs in.
+    /// List users and their sign-in methods.
     List(UserListArgs),
-    /// Print a link with which a person sets a new password. It works once, within three days.
+    /// Print a password reset link. The link works once and expires after three days.
     ResetPassword(ResetPasswordArgs),
-    /// Make a person an owner. A deactivated account becomes active, too.
+    /// Make a user an owner. Also reactivates a deactivated account.
     MakeOwner(PersonArgs),
-    /// Remove a person's authenticator app, passkeys and recovery codes. Ends their sessions and access
-    /// tokens.
+    /// Reset a user's two-factor authentication (2FA).
+    ///
+    /// Removes their authenticator app, passkeys and recovery codes, and revokes their sessions and
+    /// access tokens.
     ClearSecondFactor(PersonArgs),
 }
 
@@ -462,7 +479,7 @@ pub(crate) struct UserListArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct PersonArgs {
-    /// The name of the account, as `user list` shows it.
+    /// Account name, as shown by `user list`.
     #[arg(value_name = "NAME")]
     pub(crate) name: String,
     #[command(flatten)]
@@ -473,20 +490,21 @@ pub(crate) struct PersonArgs {
 pub(crate) struct ResetPasswordArgs {
     #[command(flatten)]
     pub(crate) user: PersonArgs,
-    /// Address of the page, such as https://chat.example.org/ [default: CHATTERBOX_GATEWAY_PUBLIC_URL,
-    /// or that of the local cluster, or http://localhost:1050].
-    #[arg(long, env = "CHATTERBOX_URL", value_name = "PAGE")]
+    /// URL of the web app, such as https://chat.example.org/ [default:
+    /// CHATTERBOX_GATEWAY_PUBLIC_URL, then the local cluster's URL, then http://localhost:1050].
+    #[arg(long, env = "CHATTERBOX_URL", value_name = "URL")]
     pub(crate) url: Option<String>,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct RescueArgs {
-    /// Data directory of the stopped replica. Only a note is written into it.
+    /// Data directory of the stopped replica. The command adds a record of the rescue there and
+    /// changes nothing else.
     #[arg(value_name = "DIRECTORY")]
     pub(crate) directory: PathBuf,
     #[command(flatten)]
     pub(crate) new: NewClusterArgs,
-    /// The sentence to confirm with, instead of typing it.
+    /// Pass the confirmation sentence here instead of typing it at the prompt.
     #[arg(long, value_name = "SENTENCE")]
     pub(crate) i_accept: Option<String>,
 }
@@ -498,7 +516,7 @@ pub(crate) struct LogArgs {
     pub(crate) node: String,
     #[command(flatten)]
     pub(crate) data: DataArgs,
-    /// URL of the membership service, which knows the replica's address.
+    /// URL of the membership service, used to look up the replica's address.
     #[arg(long, value_name = "URL")]
     pub(crate) membership: Option<String>,
     /// First slot to show.
@@ -537,7 +555,7 @@ pub(crate) struct LogsArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct NameArgs {
-    /// Name of the process: r1, gateway-1, membership.
+    /// Process name, such as r1, gateway-1 or membership.
     #[arg(value_name = "NAME")]
     pub(crate) name: String,
     #[command(flatten)]
@@ -546,24 +564,25 @@ pub(crate) struct NameArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct UserArgs {
-    /// URL of a gateway. For https, its authority must be trusted by this machine, or listed in the
-    /// file SSL_CERT_FILE.
+    /// Gateway URL. For HTTPS, the server's CA must be in the system trust store or in the file
+    /// that SSL_CERT_FILE points to.
     #[arg(long, default_value = "http://localhost:1050", env = "CHATTERBOX_URL")]
     pub(crate) url: String,
-    /// Data directory of a local cluster, whose gateway is used instead of --url.
+    /// Connect to the local cluster in this data directory instead of --url.
     #[arg(long, value_name = "DIR")]
     pub(crate) data: Option<PathBuf>,
-    /// Your user name [default: the last one used here]. Without a stored session or
-    /// CHATTERBOX_PASSWORD it creates an account, at a terminal after a question.
+    /// Your user name [default: the last name used with this server]. If you have no saved session
+    /// and CHATTERBOX_PASSWORD is not set, the command creates an account. In a terminal, it asks
+    /// first.
     #[arg(long)]
     pub(crate) name: Option<String>,
-    /// Create the account without a question.
+    /// Create the account without asking.
     #[arg(long)]
     pub(crate) sign_up: bool,
     /// Fail instead of creating an account.
     #[arg(long, conflicts_with = "sign_up")]
     pub(crate) no_sign_up: bool,
-    /// Link or secret of an invitation, if a new account requires one.
+    /// Invitation link or secret, if sign-up requires an invitation.
     #[arg(long, value_name = "LINK")]
     pub(crate) invitation: Option<String>,
 }
@@ -572,7 +591,7 @@ pub(crate) struct UserArgs {
 pub(crate) struct ChatArgs {
     #[command(flatten)]
     pub(crate) user: UserArgs,
-    /// The room to open first: its name, or its id as in `id:7`.
+    /// Room to open first, by name or by id (such as `id:7`).
     #[arg(long, default_value = "general")]
     pub(crate) room: String,
 }
@@ -581,34 +600,35 @@ pub(crate) struct ChatArgs {
 pub(crate) struct SendArgs {
     #[command(flatten)]
     pub(crate) user: UserArgs,
-    /// A room that you are in: its name, or its id as in `id:7`.
+    /// Room to send to, by name or by id (such as `id:7`). You must be a member.
     #[arg(long, default_value = "general")]
     pub(crate) room: String,
-    /// A file to send with the message. Repeat the option for several.
+    /// File to attach. May be repeated.
     #[arg(long, value_name = "PATH")]
     pub(crate) file: Vec<PathBuf>,
-    /// The room, if it begins with #, and the text; - or no text: read from stdin.
+    /// An optional #room, followed by the message text. Reads from stdin if the text is -, or if
+    /// you give neither text nor --file.
     #[arg(value_name = "#ROOM] [TEXT", num_args = 0..=2)]
     pub(crate) message: Vec<String>,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct DemoArgs {
-    /// URL of a gateway. For https, its authority must be trusted by this machine, or listed in the
-    /// file SSL_CERT_FILE.
+    /// Gateway URL. For HTTPS, the server's CA must be in the system trust store or in the file
+    /// that SSL_CERT_FILE points to.
     #[arg(long, default_value = "http://localhost:1050", env = "CHATTERBOX_URL")]
     pub(crate) url: String,
-    /// Secret of an invitation, if sign-up requires one.
+    /// Invitation secret, if sign-up requires an invitation.
     #[arg(long, value_name = "SECRET")]
     pub(crate) invitation: Option<String>,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct HealthArgs {
-    /// http://… and https://… expect status 2xx (any certificate is accepted), grpc://host:port or
-    /// grpc://host:port/SERVICE expects SERVING.
+    /// URL to check. An http://… or https://… URL must return a 2xx status; its certificate is not
+    /// verified. grpc://host:port and grpc://host:port/SERVICE must report SERVING.
     pub(crate) url: String,
-    /// Only check that the process responds, which needs no certificate. For liveness probes.
+    /// Only check that the process responds. Needs no certificate. Use this for liveness probes.
     #[arg(long)]
     pub(crate) alive: bool,
 }

@@ -80,7 +80,7 @@ async fn grpc(target: &str) -> anyhow::Result<String> {
         .await
         .map_err(remote::describe)?
         .into_inner();
-    let status = ServingStatus::try_from(answer.status).context("an unknown health status")?;
+    let status = ServingStatus::try_from(answer.status).context("unknown health status")?;
     if status != ServingStatus::Serving {
         bail!("{}", status.as_str_name());
     }

@@ -6,15 +6,15 @@ const GROUPS: [(&str, &[&str]); 8] = [
         "Run a cluster on this machine",
         &["up", "down", "logs", "purge"],
     ),
-    ("Use the chat", &["chat", "send", "demo"]),
+    ("Send and read messages", &["chat", "send", "demo"]),
     (
         "Inspect any cluster",
         &["status", "health", "verify", "log"],
     ),
-    ("Maintain it", &["node", "ca", "user"]),
-    ("Move in and out", &["import", "export"]),
+    ("Maintain a cluster", &["node", "ca", "user"]),
+    ("Import and export", &["import", "export"]),
     ("Back up and recover", &["backup", "restore", "rescue"]),
-    ("Try out failures", &["kill", "pause", "resume"]),
+    ("Simulate failures", &["kill", "pause", "resume"]),
     ("Run one service", &["replica", "gateway", "membership"]),
 ];
 

@@ -43,7 +43,9 @@ pub(crate) async fn open_socket(url: &str, token: &str) -> anyhow::Result<Socket
     let headers = request.headers_mut();
     headers.insert(AUTHORIZATION, format!("Bearer {token}").parse()?);
     headers.insert(SEC_WEBSOCKET_PROTOCOL, SUBPROTOCOL);
-    let (socket, _) = connect_async(request).await.context("open a socket")?;
+    let (socket, _) = connect_async(request)
+        .await
+        .context("cannot open a WebSocket")?;
     Ok(socket)
 }
 

@@ -61,7 +61,7 @@ pub fn main(args: Vec<OsString>, services: Services) -> ExitCode {
     let runtime = match builder.enable_all().build() {
         Ok(runtime) => runtime,
         Err(error) => {
-            Output::stderr_line(&format!("error: start the runtime: {error}"));
+            Output::stderr_line(&format!("error: cannot start the runtime: {error}"));
             return ExitCode::FAILURE;
         }
     };

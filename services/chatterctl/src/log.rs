@@ -81,9 +81,12 @@ async fn address(args: &LogArgs) -> anyhow::Result<String> {
         return Ok(address);
     }
     let number = args.node.strip_prefix('r').unwrap_or(&args.node);
-    let node: u64 = number
-        .parse()
-        .with_context(|| format!("`{}` must be r1, 1, or host:port", args.node))?;
+    let node: u64 = number.parse().with_context(|| {
+        format!(
+            "`{}` must be a replica name, number or address, such as r1, 1 or host:port",
+            args.node
+        )
+    })?;
     let services = find_services(&args.data.data, args.membership.as_deref(), &[])?;
     let is_guess = services.is_guess();
     let membership = services
@@ -108,7 +111,7 @@ async fn address(args: &LogArgs) -> anyhow::Result<String> {
         Ok(_) => bail!("unknown node r{node}; see chatterbox status"),
         Err(error) => {
             let error = explain(&membership, error).await;
-            Err(error.context("locate the replica through membership"))
+            Err(error.context("cannot locate the replica through the membership service"))
         }
     }
 }

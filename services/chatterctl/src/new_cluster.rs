@@ -97,8 +97,9 @@ impl NewCluster {
                 shell_word(data.display())
             ),
             None => format!(
-                "Start membership on an empty directory with the settings cluster={} and replicas={}, then \
-                 these replicas, then the gateways. The cluster is ready once all replicas run.",
+                "Start the membership service on an empty directory with the settings \
+                 cluster={} and replicas={}. Then start these replicas, followed by the \
+                 gateways. The cluster is ready once all replicas are running.",
                 self.plan.cluster_name,
                 self.plan.voters.len()
             ),

@@ -87,7 +87,7 @@ async fn drain(args: DrainArgs, draining: bool, output: &mut Output) -> anyhow::
         return Ok(());
     }
     output.line(&format!(
-        "{drained} (r{node}) is drained: membership replaces any voter there"
+        "{drained} (r{node}) is drained: the membership service replaces any voter at this address"
     ))?;
     let plan = remote::servers(&address).await?.plan;
     output.line(&format!("plan: {plan}"))?;
@@ -121,7 +121,7 @@ async fn successor(
 fn membership(cluster: &ClusterArgs) -> anyhow::Result<String> {
     Services::of(cluster)?
         .membership
-        .context("this requires the membership service: name it with --membership")
+        .context("this requires the membership service: specify its URL with --membership")
 }
 
 async fn replace(args: ReplaceArgs, output: &mut Output) -> anyhow::Result<()> {
@@ -199,7 +199,7 @@ fn parse_node(node: &str) -> anyhow::Result<u64> {
     let number = node.strip_prefix('r').unwrap_or(node);
     let number: u64 = number
         .parse()
-        .with_context(|| format!("`{node}` must be r2 or 2"))?;
+        .with_context(|| format!("`{node}` must be a node name or number, such as r2 or 2"))?;
     ensure!(number > 0, "there is no node 0");
     Ok(number)
 }
@@ -211,7 +211,7 @@ fn voters_with(voters: &[u64], old: u64, new: u64) -> anyhow::Result<Vec<u64>> {
         bail!("r{old} is not a voter");
     }
     if !voters.insert(new) {
-        bail!("r{new} is a voter already");
+        bail!("r{new} is already a voter");
     }
     Ok(voters.into_iter().collect())
 }

@@ -60,7 +60,9 @@ pub(crate) async fn run(
             output.line("To continue, type this sentence:")?;
             output.prompt(&format!("  {expected}\n> "))?;
             let mut typed = String::new();
-            input.read_line(&mut typed).context("read the answer")?;
+            input
+                .read_line(&mut typed)
+                .context("cannot read the answer")?;
             typed
         }
     };
@@ -85,13 +87,13 @@ pub(crate) async fn run(
     let (source, skipped) = survivor.export_state(&scratch)?;
     for failure in skipped {
         output.line(&format!(
-            "LEFT OUT: {failure}. The cause is a bug, or damage in the state of this replica."
+            "LEFT OUT: {failure}. The cause is a bug, or corruption in this replica's state."
         ))?;
     }
     new.create(&source, &audit, output)?;
-    fs::remove_dir_all(&scratch).with_context(|| format!("remove {}", scratch.display()))?;
+    fs::remove_dir_all(&scratch).with_context(|| format!("cannot remove {}", scratch.display()))?;
     output.line(&format!(
-        "A record of this is in {} and beside the new data.\nDo not start {} again.",
+        "A record of this rescue is in {} and next to the new data.\nDo not start {} again.",
         note.display(),
         args.directory.display()
     ))?;
@@ -104,7 +106,7 @@ fn rehearse(survivor: Survivor, scratch: &Path) -> anyhow::Result<Survivor> {
     let directory = &accepted.directory;
     // The children need the lock of the directory.
     drop(survivor);
-    let mut child = Command::new(std::env::current_exe().context("find this program")?);
+    let mut child = Command::new(std::env::current_exe().context("cannot locate this binary")?);
     child
         .args(["rehearse-rescue", "--"])
         .arg(directory)
@@ -122,13 +124,17 @@ fn rehearse(survivor: Survivor, scratch: &Path) -> anyhow::Result<Survivor> {
 
 /// A temporary directory beside that of the first voter, whose disk needs the space anyway.
 fn scratch(new: &NewCluster) -> anyhow::Result<PathBuf> {
-    let first = new.plan.voters.first().context("a cluster has a voter")?;
+    let first = new
+        .plan
+        .voters
+        .first()
+        .context("a cluster needs at least one voter")?;
     let mut name = first.directory.as_os_str().to_owned();
     name.push(".rescue");
     let scratch = PathBuf::from(name);
     if scratch.exists() {
         bail!(
-            "{} is left from an earlier rescue: delete it",
+            "{} is left over from an earlier rescue: delete it",
             scratch.display()
         );
     }
@@ -191,7 +197,7 @@ fn summary(report: &Report, voters: &[VoterStatus]) -> String {
             "r{} of cluster {} ({}), epoch {}",
             report.node, report.cluster_name, report.cluster_id, report.epoch
         ),
-        "Its voters:".to_owned(),
+        "Voters:".to_owned(),
     ];
     for voter in voters {
         let VoterStatus {
@@ -210,11 +216,10 @@ fn summary(report: &Report, voters: &[VoterStatus]) -> String {
     }
     let age = now_ms().saturating_sub(report.last_row_ms);
     lines.push(format!(
-        "Decided: everything up to slot {}.\n\
-         Taken as well: {} rows up to slot {} that this replica accepted; whether they were decided \
-         is unknown.\n\
-         Left out: {} rows that do not continue these.\n\
-         The last row is {} old. The highest promised ballot is {}.",
+        "Decided: everything up to slot {}.\nAlso included: {} log entries up to slot {} that \
+         this replica accepted, but that may not have been decided.\nLeft out: {} log entries \
+         that do not follow on from the included ones.\nThe last entry is {} old. The highest \
+         promised ballot is {}.",
         report.decided,
         report.undecided_taken,
         report.taken_up_to,

@@ -19,13 +19,13 @@ pub(crate) fn run(args: &RestoreArgs, output: &mut Output) -> anyhow::Result<Exi
         restore_generation: manifest.restore_generation,
     };
     let new = NewCluster::new(&args.new, &old)?;
-    backup.check().context("the backup is damaged")?;
+    backup.check().context("the backup is corrupt")?;
     let access = backup.access()?;
     ensure!(
         !args.end_sessions || access.accounts == 0 || access.owners_with_sign_in > 0,
-        "no owner has a password, passkey or provider in this backup, so no owner could sign in without an \
-         existing session: restore it without --end-sessions, and set a password in the new cluster with \
-         `chatterbox user reset-password`"
+        "no owner has a password, passkey or identity provider in this backup, so no owner \
+         could sign in without an existing session: restore it without --end-sessions, and set \
+         a password in the new cluster with `chatterbox user reset-password`"
     );
     let source = json!({
         "backup": backup.directory(),
@@ -57,20 +57,23 @@ fn access_summary(access: &Access, end_sessions: bool) -> String {
         invitations,
         ..
     } = access;
-    let undone = "Accounts that were deactivated after the backup are active again. Passwords, second factors \
-                  and providers are as they were then, and recovery codes that were used since count again.";
+    let undone = "Accounts that were deactivated after the backup are active again. Passwords, two-factor \
+     authentication and identity providers are back to their state at the time of the backup. \
+     Recovery codes used since then are valid again.";
     if end_sessions {
         return format!(
-            "All {sessions} sessions and {invitations} invitations of the backup are ended, personal access \
-             tokens included. Its {accounts} active accounts must sign in again.\n{undone}\n\
-             Accounts without a password, passkey or provider that signs them in: {without_sign_in}. An owner \
-             or admin can give them a link that sets a password."
+            "All {sessions} sessions and {invitations} invitations in the backup were revoked, \
+             including personal access tokens. All {accounts} active accounts must sign in \
+             again.\n{undone}\nAccounts without a password, passkey or usable identity \
+             provider: {without_sign_in}. An owner or admin can give them a password reset \
+             link."
         );
     }
     format!(
-        "The backup contains {accounts} active accounts, {sessions} sessions, {invitations} invitations, \
-         which all work again.\n{undone} Sessions that were ended and invitations that were used or \
-         revoked after the backup are valid again.\nTo end all sessions and invitations, restore with --end-sessions."
+        "The backup contains {accounts} active accounts, {sessions} sessions, {invitations} \
+         invitations, which all work again.\n{undone} Sessions that were signed out and \
+         invitations that were used or revoked after the backup are valid again.\nTo revoke all \
+         sessions and invitations, restore with --end-sessions."
     )
 }
 
@@ -79,8 +82,9 @@ fn integrations_summary(access: &Access) -> Option<String> {
     let (webhooks, bot_tokens) = (access.webhooks, access.bot_tokens);
     (webhooks > 0 || bot_tokens > 0).then(|| {
         format!(
-            "{webhooks} webhooks and slash commands and {bot_tokens} tokens of bots keep working, also those \
-             that were deleted after the backup. An admin has to delete these again on the page."
+            "{webhooks} webhooks and slash commands and {bot_tokens} bot tokens keep working. \
+             If any were deleted after the backup, an admin must delete them again in the web \
+             app."
         )
     })
 }
@@ -101,12 +105,12 @@ mod tests {
             bot_tokens: 5,
         };
         let integrations = integrations_summary(&access).expect("there are some");
-        assert!(integrations.contains("4 webhooks and slash commands and 5 tokens of bots keep"));
+        assert!(integrations.contains("4 webhooks and slash commands and 5 bot tokens keep"));
         let kept = access_summary(&access, false);
         assert!(kept.contains("12 active accounts, 31 sessions, 2 invitations"));
         assert!(kept.contains("--end-sessions") && kept.contains("deactivated"));
         let ended = access_summary(&access, true);
         assert!(ended.contains("All 31 sessions and 2 invitations"));
-        assert!(ended.contains("passkey or provider that signs them in: 3."));
+        assert!(ended.contains("passkey or usable identity provider: 3."));
     }
 }

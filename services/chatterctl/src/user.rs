@@ -55,18 +55,17 @@ async fn reset_password(args: &ResetPasswordArgs) -> anyhow::Result<String> {
     let before = restore(&args.user, Change::PasswordLink(hash)).await?;
     let name = &before.name;
     let mut text = format!(
-        "With this link {name} sets a new password. It works once, within three days:\n\
-         {link}"
+        "Password reset link for {name}. It works once and expires after three days:\n{link}"
     );
     if is_guessed {
         text.push_str(
-            "\nIf the chat has another address, put that before the #, or name it with --url.",
+            "\nIf your server has a different URL, replace the part before the #, or use --url.",
         );
     }
     if before.has_second_factor {
         text.push_str(&format!(
-            "\n{name} also has a second factor. If that is lost, too:\n  \
-             chatterbox user clear-second-factor {}",
+            "\n{name} also uses two-factor authentication. To reset that too:\n  chatterbox \
+             user clear-second-factor {}",
             shell_word(name)
         ));
     }
@@ -77,9 +76,9 @@ async fn make_owner(args: &PersonArgs) -> anyhow::Result<String> {
     let before = restore(args, Change::MakeOwner(true)).await?;
     let name = &before.name;
     Ok(match (before.active, before.role == Role::Owner as i32) {
-        (true, true) => format!("{name} is an owner already."),
+        (true, true) => format!("{name} is already an owner."),
         (true, false) => format!("{name} is now an owner."),
-        (false, _) => format!("{name} is active again, and an owner."),
+        (false, _) => format!("{name} was reactivated and is now an owner."),
     })
 }
 
@@ -87,11 +86,12 @@ async fn clear_second_factor(args: &PersonArgs) -> anyhow::Result<String> {
     let before = restore(args, Change::ClearSecondFactor(true)).await?;
     let name = &before.name;
     let mut text = format!(
-        "{name} has no second factor any more. Their sessions and access tokens are ended."
+        "Two-factor authentication was reset for {name}. Their sessions and access tokens were \
+         revoked."
     );
     if !before.has_password && before.providers.is_empty() {
         text.push_str(&format!(
-            "\n{name} has no password either. To set one:\n  chatterbox user reset-password {}",
+            "\n{name} has no password. To set one:\n  chatterbox user reset-password {}",
             shell_word(name)
         ));
     }
@@ -107,15 +107,15 @@ async fn restore(args: &PersonArgs, change: Change) -> anyhow::Result<SignInSumm
     let mut leader = node::leader(&args.cluster).await?;
     let answer = leader.restore_user_access(request).await.map_err(explain)?;
     let before = answer.into_inner().before;
-    before.context("the leader has not named the account")
+    before.context("the leader's response does not include the account")
 }
 
 pub(crate) fn explain(status: Status) -> anyhow::Error {
     match status.code() {
         // A release without the method also lets no role call it.
         Code::Unimplemented | Code::PermissionDenied => anyhow!(
-            "the leader refuses: {}. This needs the operator's certificate, and this release on all \
-             voters: upgrade them first",
+            "the leader rejected the request: {}. Use the operator's certificate. If any voters \
+             run an earlier release, upgrade them first",
             remote::describe(status)
         ),
         _ => remote::describe(status),
@@ -137,7 +137,7 @@ fn page(url: &str) -> anyhow::Result<String> {
         && !url.contains(|c: char| c.is_whitespace() || c == '#' || c == '?');
     ensure!(
         is_page,
-        "`{url}` must be the address of the page, such as https://chat.example.org/"
+        "`{url}` must be the URL of the web app, such as https://chat.example.org/"
     );
     Ok(format!("{}/", url.trim_end_matches('/')))
 }

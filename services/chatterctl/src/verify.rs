@@ -121,7 +121,7 @@ async fn find_members(view: &View) -> (Vec<Member>, Vec<Line>) {
             // twice, it could outvote a correct one.
             Ok(status) if members.iter().any(|known| known.disk_id == status.disk_id) => {
                 lines.push(absent(
-                    "this disk also answers at another address".to_owned(),
+                    "the same replica also responds at another address".to_owned(),
                 ));
             }
             Ok(status) if status.phase() == Phase::Member => members.push(Member {
@@ -220,7 +220,7 @@ async fn hash(member: &Member, slot: u64) -> Hashed {
                     Hashed::Failed(message)
                 });
             }
-            Err(_) => return Ok(Hashed::Failed("returned no hash in time".to_owned())),
+            Err(_) => return Ok(Hashed::Failed("timed out computing its hash".to_owned())),
         };
         let row = chain_at(&mut admin, slot).await;
         anyhow::Ok(Hashed::Done(Compared {

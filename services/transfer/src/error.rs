@@ -9,11 +9,11 @@ pub enum Error {
     /// The text names the input and the remedy.
     #[error("{0}")]
     Input(String),
-    #[error("the cluster refuses: {}", .0.message)]
+    #[error("the cluster rejected the request: {}", .0.message)]
     Refused(Refusal),
     #[error("{0}")]
     Cluster(String),
-    #[error("cannot use the scratch directory: {0}; name one with more space")]
+    #[error("cannot use the scratch directory: {0}; choose a directory with more space")]
     Scratch(String),
     #[error("cannot write the export: {0}")]
     Output(#[from] io::Error),
@@ -27,7 +27,7 @@ impl Error {
     }
 
     pub(crate) fn wrong_answer() -> Self {
-        Self::Cluster("a replica has answered with another kind of result".to_owned())
+        Self::Cluster("a replica returned an unexpected type of response".to_owned())
     }
 }
 

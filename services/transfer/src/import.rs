@@ -164,7 +164,8 @@ pub fn run(
         && !contents.people.iter().any(|person| person.needs_account);
     if has_no_one && !(contents.rooms.is_empty() && contents.emoji.is_empty()) {
         return Err(Error::Input(
-            "the export has no people who could create its rooms: sign up first, then import it"
+            "the export has no users who could be the creator of its rooms: sign up first, then \
+             import it"
                 .to_owned(),
         ));
     }

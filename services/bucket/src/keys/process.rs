@@ -28,7 +28,12 @@ pub(super) async fn run(line: &str) -> Result<Key, Error> {
     command.kill_on_drop(true);
     let output = timeout(KEY_TIMEOUT, Box::pin(command.output())).await;
     let output = output
-        .map_err(|_| failed(&format!("did not end within {} s", KEY_TIMEOUT.as_secs())))?
+        .map_err(|_| {
+            failed(&format!(
+                "did not finish within {} s",
+                KEY_TIMEOUT.as_secs()
+            ))
+        })?
         .map_err(|error| failed(&format!("cannot be started: {error}")))?;
     if !output.status.success() {
         let text = String::from_utf8_lossy(&output.stderr);
@@ -38,8 +43,8 @@ pub(super) async fn run(line: &str) -> Result<Key, Error> {
     }
     parse(&output.stdout).ok_or_else(|| {
         failed(
-            "must print JSON with Version 1, AccessKeyId and SecretAccessKey, and an Expiration \
-             only as in RFC 3339",
+            "must print JSON with Version 1, AccessKeyId and SecretAccessKey; Expiration is \
+             optional and must be an RFC 3339 timestamp",
         )
     })
 }

@@ -111,11 +111,11 @@ impl Source {
 
     pub(super) const fn name(&self) -> &'static str {
         match self {
-            Self::Variables(_) => "the variables",
+            Self::Variables(_) => "the environment variables",
             Self::WebIdentity { .. } => "the web identity",
             Self::Profile(_) => "the profile",
-            Self::Container { .. } => "the role of the container",
-            Self::Machine { .. } => "the role of the machine",
+            Self::Container { .. } => "the container role",
+            Self::Machine { .. } => "the instance role",
         }
     }
 
@@ -216,13 +216,13 @@ fn checked(variable: &str, url: String) -> Result<String, Error> {
     match Url::parse(&url).is_ok_and(|url| matches!(url.scheme(), "http" | "https")) {
         true => Ok(url),
         false => Err(Error::Setting(format!(
-            "`{url}` is no address: {variable} must be http(s)://HOST"
+            "`{url}` is not a valid URL: {variable} must be http(s)://HOST"
         ))),
     }
 }
 
 fn needs(variable: &str, other: &str) -> Error {
-    Error::Setting(format!("{variable} is set, which also needs {other}"))
+    Error::Setting(format!("{variable} is set, so {other} must be set too"))
 }
 
 fn key_in(values: &Values, [id, secret, token]: [&str; 3]) -> Option<Credentials> {

@@ -60,7 +60,7 @@ fn chooses_no_metadata_service_without_its_address() {
         assert!(matches!(chosen, Err(Error::NoKey)), "{other:?}");
     }
     let chosen = keys_of(&[address, KEY[0], KEY[1]]);
-    assert_eq!(format!("{chosen:?}"), "Keys(the variables)");
+    assert_eq!(format!("{chosen:?}"), "Keys(the environment variables)");
 }
 
 #[tokio::test]

@@ -28,7 +28,7 @@ pub(crate) async fn run(
 ) -> anyhow::Result<ExitCode> {
     let started = Instant::now();
     let backup = Backup::open(&args.backup)?;
-    backup.check().context("the backup is damaged")?;
+    backup.check().context("the backup is corrupt")?;
     let access = backup.access()?;
     let slot = backup.manifest().snapshot.applied.slot.0;
     let work = WorkDirectory::create(&args.backup, args.work.as_deref())?;
@@ -56,14 +56,14 @@ pub(crate) async fn run(
     };
     // Stops it before anything is reported, so that an error leaves no process behind.
     let stopped = local::down::run(&data, &mut quiet).await;
-    started_cluster.context("the restored cluster does not start")?;
+    started_cluster.context("the restored cluster failed to start")?;
     let applied = answered
-        .context("the restored replica does not answer")?
+        .context("the restored replica does not respond")?
         .applied;
     stopped?;
     ensure!(
         applied >= slot,
-        "the restored replica has slot {applied}, but the backup has {slot}"
+        "the restored replica is at slot {applied}, but the backup goes up to slot {slot}"
     );
     output.line(&format!(
         "{}: restored and started in {:.1} s; {} accounts, everything up to slot {slot}",
@@ -112,7 +112,7 @@ fn free_ports() -> anyhow::Result<u16> {
             return Ok(port);
         }
     }
-    bail!("no three free ports were found for the restored cluster");
+    bail!("cannot find three free ports for the restored cluster");
 }
 
 /// The restored data. Deleted when dropped, since it contains all messages.
@@ -125,13 +125,13 @@ impl WorkDirectory {
     fn create(backup: &Path, parent: Option<&Path>) -> anyhow::Result<Self> {
         let backup = backup
             .canonicalize()
-            .with_context(|| format!("find {}", backup.display()))?;
+            .with_context(|| format!("cannot find {}", backup.display()))?;
         let parent = parent.or_else(|| backup.parent()).unwrap_or(&backup);
         let path = parent.join(format!(".check-{}", now_ms()));
         let mut private = fs::DirBuilder::new();
         private.mode(0o700).create(&path).with_context(|| {
             format!(
-                "create {}; --work names another directory for the restored copy",
+                "cannot create {}; use --work to choose another directory for the test restore",
                 path.display()
             )
         })?;
@@ -142,7 +142,10 @@ impl WorkDirectory {
 impl Drop for WorkDirectory {
     fn drop(&mut self) {
         if let Err(error) = fs::remove_dir_all(&self.path) {
-            Output::stderr_line(&format!("delete {} yourself: {error}", self.path.display()));
+            Output::stderr_line(&format!(
+                "cannot delete {}, so delete it manually: {error}",
+                self.path.display()
+            ));
         }
     }
 }

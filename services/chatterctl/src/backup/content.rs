@@ -77,8 +77,8 @@ pub(super) async fn fetch(
     }
     if let (Some(previous), Some(first)) = (&previous, damaged.first()) {
         output.line(&format!(
-            "{} files are damaged in {}, the first of them files/{first}; they were fetched again. \
-             Earlier backups may share the damage: check this disk",
+            "{} files are corrupt in {} (first: files/{first}) and were downloaded again. \
+             Earlier backups may share the corrupt files, so check this disk",
             damaged.len(),
             previous.display()
         ))?;
@@ -86,13 +86,13 @@ pub(super) async fn fetch(
     let deleted = partial.missing() - lost.len();
     if deleted > 0 {
         output.line(&format!(
-            "{deleted} files are left out: they were deleted while the backup ran"
+            "{deleted} files were skipped because they were deleted during the backup"
         ))?;
     }
     if let Some(first) = lost.first() {
         output.line(&format!(
-            "The backup is incomplete. {} files are left out, the first of them files/{first}: no \
-             replica that responds has their content. Run `chatterbox verify --deep`",
+            "The backup is incomplete. {} files were skipped (first: files/{first}) because no \
+             reachable replica has their content. Run `chatterbox verify --deep`",
             lost.len()
         ))?;
     }
@@ -147,7 +147,7 @@ impl Transfer<'_> {
                 Ok(true) => store.link_from(&previous, chunk.file, &chunk.hash),
                 Ok(false) | Err(_) => Ok(false),
             };
-            if spawn_blocking(link).await?.context("store a file")? {
+            if spawn_blocking(link).await?.context("cannot store a file")? {
                 return Ok(added);
             }
             added.was_damaged = true;
@@ -156,7 +156,7 @@ impl Transfer<'_> {
             Ok(content) => {
                 let store = Arc::clone(&self.store);
                 let stored = spawn_blocking(move || store.put(chunk.file, &content)).await?;
-                stored.context("store a file")?;
+                stored.context("cannot store a file")?;
             }
             Err(gap) => added.gap = Some(gap),
         }
@@ -177,8 +177,8 @@ impl Transfer<'_> {
             return Ok(Err(Gap::Lost));
         }
         bail!(
-            "no replica delivers the content of files/{}, and {} may have it{}: try again when all \
-             voters respond, or leave it out with --allow-missing-files",
+            "no replica returned the content of files/{}, but {} may have it{}: try again when \
+             all voters are reachable, or skip the file with --allow-missing-files",
             chunk.file.0,
             undecided.join(" or "),
             failures.concat()
@@ -197,7 +197,7 @@ async fn download_from(
         report_deleted: true,
     };
     let answer = tokio::time::timeout(TIMEOUT, client.get_chunk(request)).await;
-    let data = match answer.context("no answer in time")? {
+    let data = match answer.context("the request timed out")? {
         Ok(answer) if answer.get_ref().deleted => return Ok(Err(Gap::Deleted)),
         Ok(answer) => answer.into_inner().data,
         Err(status) if status.code() == Code::NotFound => return Ok(Err(Gap::Lost)),

@@ -46,12 +46,12 @@ pub(super) async fn store(
     let (url, cluster) = (bucket.url(), backup.manifest().cluster_id);
     let sent = send(bucket, backup, name).await;
     sent.with_context(|| {
-        format!("the backup is on this disk, but its copy to {url}/{name} failed")
+        format!("the backup was saved locally, but the copy to {url}/{name} failed")
     })?;
     output.line(&format!("copied to {url}/{name}"))?;
     let Some(keep) = keep else { return Ok(()) };
     let pruned = prune(bucket, cluster, name, keep, output).await;
-    pruned.with_context(|| format!("delete old backups in {url}"))
+    pruned.with_context(|| format!("cannot delete old backups in {url}"))
 }
 
 async fn send(bucket: &Bucket, backup: &Backup, name: &str) -> anyhow::Result<()> {
@@ -62,20 +62,23 @@ async fn send(bucket: &Bucket, backup: &Backup, name: &str) -> anyhow::Result<()
         && let Ok(Folder::Complete(other) | Folder::Incomplete(other)) = inspect(bucket, name).await
         && other != cluster
     {
-        bail!("cluster {other} has a copy with this name: give each cluster a folder of its own");
+        bail!(
+            "cluster {other} already has a backup with this name: give each cluster a folder of its \
+         own"
+        );
     }
     let owner = Bytes::from(format!("{cluster}\n"));
     bucket.put(&format!("{name}/{OWNER}"), owner).await?;
     let sent = stream::iter(content_paths(backup)?).map(|path| async move {
         let below = path.strip_prefix(backup.directory())?.to_str();
-        let below = below.context("a name that is not UTF-8")?;
+        let below = below.context("a file name is not valid UTF-8")?;
         anyhow::Ok(bucket.put_file(&format!("{name}/{below}"), &path).await?)
     });
     sent.buffer_unordered(PARALLEL).try_collect::<()>().await?;
     for file in Backup::FILES {
         let path = backup.directory().join(file);
         let sent = bucket.put_file(&format!("{name}/{file}"), &path).await;
-        sent.with_context(|| format!("send {file}"))?;
+        sent.with_context(|| format!("cannot upload {file}"))?;
     }
     Ok(())
 }
@@ -85,7 +88,7 @@ fn content_paths(backup: &Backup) -> anyhow::Result<Vec<PathBuf>> {
     let root = backup.directory().join(CONTENT_DIRECTORY);
     let directories = match std::fs::read_dir(&root) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-        read => read.with_context(|| format!("read {}", root.display()))?,
+        read => read.with_context(|| format!("cannot read {}", root.display()))?,
     };
     let mut paths = Vec::new();
     for entry in directories {

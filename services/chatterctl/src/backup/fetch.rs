@@ -23,19 +23,20 @@ pub(super) async fn run(url: &str, target: &Path, output: &mut Output) -> anyhow
     if fetched.is_err() && matches!(bucket.find(Backup::MANIFEST).await, Ok(None)) {
         let (url, manifest) = (bucket.url(), Backup::MANIFEST);
         let remedy = match Box::pin(newest_complete(&bucket)).await {
-            Ok(Some(name)) => format!("the newest one in it is {url}/{name}"),
-            Ok(None) | Err(_) => "name the folder of --copy-to to see its newest one".to_owned(),
+            Ok(Some(name)) => format!("the newest backup in that folder is {url}/{name}"),
+            Ok(None) | Err(_) => "to find the newest backup, run this command with the URL that you use for --copy-to".to_owned(),
         };
-        bail!("{url} is no complete copy of a backup, because it has no {manifest}: {remedy}");
+        bail!("{url} is not a complete backup, because it has no {manifest}: {remedy}");
     }
-    let (backup, lost) = fetched.with_context(|| format!("fetch {url}"))?;
-    let length = super::size::bytes_below(backup.directory()).context("measure the backup")?;
+    let (backup, lost) = fetched.with_context(|| format!("cannot fetch {url}"))?;
+    let length =
+        super::size::bytes_below(backup.directory()).context("cannot measure the backup")?;
     let target = target.display();
     // The backup is kept, because it may be all that is left of the chat.
     if let Some(first) = lost.first() {
         bail!(
-            "the content of {} files is missing or damaged in {url}, the first of them files/{first}: \
-             {target} can be restored without them, or fetch another copy",
+            "the content of {} files is missing or corrupt in {url} (first: files/{first}): \
+             restore {target} without these files, or fetch another backup",
             lost.len()
         );
     }
@@ -50,7 +51,7 @@ async fn fetch_all(bucket: &Bucket, target: &Path) -> anyhow::Result<(Backup, BT
     for name in Backup::FILES.into_iter().rev() {
         let file = copy.create_file(name)?;
         let fetched = bucket.get_file(name, &file).await;
-        fetched.with_context(|| format!("download {name}"))?;
+        fetched.with_context(|| format!("cannot download {name}"))?;
         file.sync_all()?;
     }
     let mut partial = copy.finish_state()?;

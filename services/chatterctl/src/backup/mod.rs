@@ -56,7 +56,7 @@ pub(crate) async fn run(
     let target = match (&args.target, &args.into) {
         (Some(target), _) => target.clone(),
         (None, Some(directory)) => series::next(directory, SystemTime::now()),
-        (None, None) => bail!("name the directory to create, or use --into"),
+        (None, None) => bail!("specify the directory to create, or use --into"),
     };
     PartialBackup::require_free(&target)?;
     let services = Services::of(&args.cluster)?;
@@ -66,12 +66,12 @@ pub(crate) async fn run(
     let at_least = at_least.max().unwrap_or(0);
     let candidates = candidates(&view, args.from.as_deref())?;
     if view.leader.is_none() {
-        output.line("No leader responds: the backup may lack the latest messages.")?;
+        output.line("No leader is reachable, so the backup may lack the latest messages.")?;
     }
     for issue in &view.issues {
         if issue.message.starts_with("bug: a check fails") {
             output.line(&format!(
-                "The backup will contain what the replicas report: {}",
+                "The replicas report a problem that the backup will also contain: {}",
                 issue.message
             ))?;
         }
@@ -95,7 +95,7 @@ pub(crate) async fn run(
     )
     .await?;
     let backup = tokio::task::spawn_blocking(move || partial.publish()).await??;
-    let length = size::bytes_below(backup.directory()).context("measure the backup")?;
+    let length = size::bytes_below(backup.directory()).context("cannot measure the backup")?;
     output.line(&summary(&backup, length))?;
     // Each step runs whatever became of the other: a bucket that refuses must not fill the disk, and a
     // directory that cannot be deleted must not prevent the copy.
@@ -142,7 +142,7 @@ fn candidates<'a>(view: &'a View, from: Option<&str>) -> anyhow::Result<Vec<&'a 
     members.sort_by_key(|replica| (replica.role == "leader", Reverse(replica.applied)));
     ensure!(
         !members.is_empty(),
-        "no replica can copy its state: {}",
+        "no replica is available for a backup: {}",
         view.reason()
     );
     Ok(members)
@@ -158,12 +158,12 @@ async fn request_copy(
     for replica in replicas {
         let (name, address) = (&replica.name, &replica.address);
         output.line(&format!(
-            "{name} at {address} copies its state, at least up to slot {at_least} …"
+            "Copying the state of {name} at {address}, at least up to slot {at_least} …"
         ))?;
         match request_from(address, at_least).await {
             Ok(found) => return Ok(found),
             Err(error) => {
-                let error = error.context(format!("request a copy from {name}"));
+                let error = error.context(format!("cannot request a copy from {name}"));
                 output.line(&format!("{error:#}"))?;
                 failed = Some(error);
             }
@@ -185,7 +185,7 @@ async fn request_from(
     });
     let (first, pieces) = response
         .await
-        .context("no copy in time")?
+        .context("timed out waiting for the copy")?
         .map_err(remote::describe)?;
     match first.and_then(|piece| piece.kind) {
         Some(backup_piece::Kind::Header(header)) => Ok((header, pieces)),

@@ -87,14 +87,14 @@ fn time_of(name: &str) -> Option<SystemTime> {
 /// Deletes the oldest backups of the same cluster until `keep` are left, and abandoned partial ones.
 /// The new backup is always kept, and so are the ones that [`retention`] spares.
 pub(crate) fn prune(new: &Backup, keep: usize, output: &mut Output) -> anyhow::Result<()> {
-    ensure!(keep > 0, "at least the new backup is kept");
+    ensure!(keep > 0, "--keep must be at least 1");
     let directory = new
         .directory()
         .parent()
-        .context("find the directory of the backup")?;
+        .context("cannot find the directory of the backup")?;
     let mut backups = Vec::new();
     let entries =
-        fs::read_dir(directory).with_context(|| format!("read {}", directory.display()))?;
+        fs::read_dir(directory).with_context(|| format!("cannot read {}", directory.display()))?;
     for entry in entries {
         let path = entry?.path();
         let name = path.file_name().and_then(|name| name.to_str());
@@ -125,7 +125,7 @@ fn lost_files(backup: &Path) -> anyhow::Result<Lost> {
     let path = backup.join(CONTENT_DIRECTORY).join(LOST_LIST);
     let list = match fs::read(&path) {
         Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
-        read => read.with_context(|| format!("read {}", path.display()))?,
+        read => read.with_context(|| format!("cannot read {}", path.display()))?,
     };
     Ok(retention::parse_ids(&list))
 }
@@ -142,7 +142,8 @@ fn is_abandoned(directory: &Path) -> bool {
 }
 
 fn remove(path: &PathBuf, what: &str, output: &mut Output) -> anyhow::Result<()> {
-    fs::remove_dir_all(path).with_context(|| format!("delete {what}, {}", path.display()))?;
+    fs::remove_dir_all(path)
+        .with_context(|| format!("cannot delete {what}, {}", path.display()))?;
     output.line(&format!("deleted {what}: {}", path.display()))?;
     Ok(())
 }

@@ -38,14 +38,16 @@ impl Api {
     pub(super) fn of_this_pod() -> anyhow::Result<Self> {
         let variable = |name: &str| {
             std::env::var(name).with_context(|| {
-                format!("read {name}: run this command in a pod, or use `chatterbox ca ensure`")
+                format!(
+                    "cannot read {name}: run this command in a pod, or use `chatterbox ca ensure`"
+                )
             })
         };
         let file = |name: &str| {
             let path = Path::new(SERVICE_ACCOUNT).join(name);
             fs::read_to_string(&path).with_context(|| {
                 format!(
-                    "read {}: the pod needs automountServiceAccountToken: true",
+                    "cannot read {}: the pod needs automountServiceAccountToken: true",
                     path.display()
                 )
             })
@@ -59,11 +61,15 @@ impl Api {
             .connect_timeout(CONNECT_TIMEOUT)
             .timeout(REQUEST_TIMEOUT);
         let authorities = Certificate::from_pem_bundle(file("ca.crt")?.as_bytes());
-        for authority in authorities.context("read the authority of the Kubernetes API")? {
+        for authority in
+            authorities.context("cannot read the CA certificate of the Kubernetes API")?
+        {
             client = client.add_root_certificate(authority);
         }
         Ok(Self {
-            client: client.build().context("prepare the Kubernetes client")?,
+            client: client
+                .build()
+                .context("cannot prepare the Kubernetes client")?,
             url: secrets_url(&host, &port, &namespace),
             namespace,
             token: file("token")?.trim().to_owned(),
@@ -77,7 +83,7 @@ impl Api {
         match status {
             StatusCode::OK => {
                 let secret = serde_json::from_str(&body);
-                secret.with_context(|| format!("read the Secret {name}"))
+                secret.with_context(|| format!("cannot read the Secret {name}"))
             }
             StatusCode::NOT_FOUND => Ok(None),
             _ => Err(refusal("get", name, &self.namespace, status, &body)),
@@ -123,7 +129,7 @@ impl Api {
             };
             if Instant::now() >= deadline {
                 bail!(
-                    "the Kubernetes API has not answered for {} s ({failure}): check that the \
+                    "the Kubernetes API has not responded for {} s ({failure}): check that the \
                      network policies let this pod reach it",
                     RETRY_FOR.as_secs()
                 );
@@ -155,7 +161,7 @@ fn refusal(
     body: &str,
 ) -> anyhow::Error {
     let body: Value = serde_json::from_str(body).unwrap_or_default();
-    let reason = body["message"].as_str().unwrap_or("no reason is given");
+    let reason = body["message"].as_str().unwrap_or("no reason given");
     let remedy = match status {
         StatusCode::FORBIDDEN => {
             format!(": the pod's service account needs a Role that grants `{verb}` on secrets")

@@ -55,8 +55,8 @@ pub(super) async fn run(
         return Ok(());
     }
     bail!(
-        "another client changed the Secrets during each of {ATTEMPTS_MAX} attempts: let only one \
-         program manage them"
+        "another client changed the Secrets during each of {ATTEMPTS_MAX} attempts: make sure \
+         that only one tool manages them"
     );
 }
 
@@ -72,7 +72,7 @@ fn plan(
 ) -> anyhow::Result<Vec<(String, Value)>> {
     require_one_authority(found)?;
     let scratch = tempfile::tempdir()
-        .context("create a temporary directory: the pod needs a writable /tmp")?;
+        .context("cannot create a temporary directory: the pod needs a writable /tmp")?;
     let mut places = vec![(
         AUTHORITY_SECRET.to_owned(),
         "Opaque",
@@ -91,11 +91,11 @@ fn plan(
     for (name, _, directory, files) in &places {
         if let Some(secret) = found.get(name) {
             unpack(secret, files, directory)
-                .with_context(|| format!("unpack the Secret {name}"))?;
+                .with_context(|| format!("cannot unpack the Secret {name}"))?;
         }
     }
     super::ensure(scratch.path(), cluster, validity)
-        .with_context(|| format!("issue certificates with the Secret {AUTHORITY_SECRET}"))?;
+        .with_context(|| format!("cannot issue certificates with the Secret {AUTHORITY_SECRET}"))?;
     let mut writes = Vec::new();
     for (name, kind, directory, files) in places {
         let before = found.get(&name);
@@ -130,15 +130,15 @@ fn require_one_authority(found: &Secrets) -> anyhow::Result<()> {
     let foreign: Vec<String> = names.into_iter().filter(is_foreign).collect();
     let problem = match authority {
         Some(_) => "did not sign",
-        None => "is missing, so no known authority signed",
+        None => "is missing, so no known CA signed",
     };
     ensure!(
         foreign.is_empty(),
-        "the Secret {AUTHORITY_SECRET} {problem} the certificates in {}; they were left as they \
-         are. If another program such as cert-manager renews them, do not run this command. If you \
-         have their authority, store it: kubectl create secret generic {AUTHORITY_SECRET} \
-         --from-file={CA_FILE} --from-file={CA_KEY_FILE}. Otherwise delete these Secrets, run this \
-         command again and restart all pods, which interrupts the chat",
+        "the Secret {AUTHORITY_SECRET} {problem} the certificates in {}; they were left \
+         unchanged. If another tool such as cert-manager renews them, do not run this command. \
+         If you have the CA that signed them, store it with: kubectl create secret generic \
+         {AUTHORITY_SECRET} --from-file={CA_FILE} --from-file={CA_KEY_FILE}. Otherwise, delete \
+         these Secrets, run this command again and restart all pods, which causes downtime",
         foreign.join(", ")
     );
     Ok(())

@@ -97,8 +97,8 @@ pub(super) async fn sign_up(
              another name with --name"
         ),
         Err(Failure::Refused { code, .. }) if code == "sign_up_closed" => bail!(
-            "a new account needs an invitation: name its link with --invitation; or set \
-             CHATTERBOX_PASSWORD to sign in to your account"
+            "a new account needs an invitation: pass the invitation link with --invitation, or \
+             set CHATTERBOX_PASSWORD to sign in to your account"
         ),
         answer => answer?,
     };
@@ -140,8 +140,8 @@ fn remember(me: Me, api: &Api, tokens: &mut Tokens, output: &mut Output) -> anyh
         && let Err(error) = tokens.store(&api.url, &me.name, token)
     {
         output.line(&format!(
-            "{} stays signed in only until this ends: {error:#}. XDG_STATE_HOME can name another \
-             directory",
+            "cannot save the session, so {} stays signed in only until this command exits: \
+             {error:#}. Set XDG_STATE_HOME to a writable directory",
             me.name
         ))?;
     }

@@ -185,7 +185,7 @@ async fn read<T: DeserializeOwned>(answer: Response) -> Result<T, Failure> {
 fn unreachable(url: &str, error: reqwest::Error) -> Failure {
     let why = ops::errors::chain(&error.without_url());
     let remedy = if why.contains("certificate") {
-        "; set SSL_CERT_FILE to a file with the certificate of its authority"
+        "; set SSL_CERT_FILE to a file that contains the server's CA certificate"
     } else {
         ""
     };

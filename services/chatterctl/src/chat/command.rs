@@ -38,9 +38,7 @@ pub(super) fn parse(line: &str) -> Command {
     let argument = argument.trim();
     let name = argument.trim_start_matches('#');
     match (word, name.is_empty()) {
-        ("join" | "create", true) => {
-            Command::Invalid(format!("/{word} requires the name of a room"))
-        }
+        ("join" | "create", true) => Command::Invalid(format!("/{word} requires a room name")),
         ("join" | "room", false) => Command::Join(argument.to_owned()),
         ("create", false) => Command::Create(name.to_owned()),
         ("rooms" | "list", _) => Command::Rooms,

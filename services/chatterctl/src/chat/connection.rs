@@ -81,7 +81,7 @@ pub(super) async fn run(
         }
         if !lost {
             chat.output
-                .line("— reconnecting … messages are sent later —")?;
+                .line("— reconnecting … messages will be sent later —")?;
             lost = true;
         }
         // Full jitter, so that the clients of a failed gateway do not all reconnect at once.
@@ -332,7 +332,7 @@ async fn quit(mut socket: Socket) -> anyhow::Result<ConnectionEnd> {
 /// From close code 4500 on, reconnecting is useless.
 fn on_close(code: u16, reason: &str) -> anyhow::Result<ConnectionEnd> {
     match code {
-        4501 => bail!("the session has ended; start `chatterbox chat` again"),
+        4501 => bail!("the session has expired or was revoked; start `chatterbox chat` again"),
         4500.. => bail!("the gateway closed the connection: {reason} ({code})"),
         _ => Ok(ConnectionEnd::Lost(0)),
     }

@@ -416,7 +416,9 @@ impl Client {
         let text = match quorum {
             true => format!("— the cluster has a leader again: {up} of {voters} replicas are up —"),
             // A majority is up, so the election will succeed.
-            false if up > voters / 2 => "— the leader is lost; electing a new one —".to_owned(),
+            false if up > voters / 2 => {
+                "— the leader is unreachable; electing a new one —".to_owned()
+            }
             false => format!(
                 "— no quorum: {up} of {voters} replicas are up; {waiting} unsent messages —"
             ),

@@ -67,7 +67,7 @@ async fn send(args: SendArgs, output: &mut Output) -> anyhow::Result<()> {
 
 async fn sign_in(api: &mut Api, user: &UserArgs, output: &mut Output) -> anyhow::Result<()> {
     let url = api.url.clone();
-    let silent = |_| Failure::Unreachable(format!("{url} does not answer"));
+    let silent = |_| Failure::Unreachable(format!("{url} does not respond"));
     let mut tokens = Tokens::open()?;
     let name = user.name.clone().or_else(|| tokens.last(&url));
     let name = name.context("no name was given; use --name, or set CHATTERBOX_TOKEN")?;
@@ -81,7 +81,9 @@ async fn sign_in(api: &mut Api, user: &UserArgs, output: &mut Output) -> anyhow:
     if let Some(question) = account::question(user, &name, is_at_terminal)? {
         write!(stderr(), "{question}")?;
         let mut answer = String::new();
-        stdin().read_line(&mut answer).context("read stdin")?;
+        stdin()
+            .read_line(&mut answer)
+            .context("cannot read stdin")?;
         account::require_yes(&name, &answer)?;
     }
     let signing_up = account::sign_up(api, &mut tokens, &name, user, output);
@@ -99,7 +101,10 @@ fn room_and_text(
     match (message.pop(), text) {
         (Some(first), text) if is_room(&first) => Ok((first, text)),
         (Some(first), _) => {
-            bail!("`{first}` is no room; its name begins with #. Quote a text with spaces")
+            bail!(
+                "`{first}` is not a room: room names begin with #. If the message contains spaces, \
+             put it in quotes"
+            )
         }
         (None, Some(only)) if is_room(&only) => Ok((only, None)),
         (None, text) => Ok((room, text)),
@@ -115,14 +120,15 @@ fn text(given: Option<String>, has_files: bool) -> anyhow::Result<String> {
             stdin()
                 .lock()
                 .read_to_end(&mut text)
-                .context("read stdin")?;
-            String::from_utf8(text).context("stdin is no text in UTF-8; send it with --file")?
+                .context("cannot read stdin")?;
+            String::from_utf8(text)
+                .context("stdin is not UTF-8 text; to send binary data, use --file")?
         }
     };
     let text = text.trim_end().to_owned();
     ensure!(
         has_files || !text.is_empty(),
-        "the message is empty; give a text or --file"
+        "the message is empty; provide text or use --file"
     );
     Ok(text)
 }
@@ -145,10 +151,10 @@ struct Attached {
 
 impl Attached {
     fn open(path: PathBuf) -> anyhow::Result<Self> {
-        let opened = || format!("read {}", path.display());
+        let opened = || format!("cannot read {}", path.display());
         // Opening a named pipe would wait for its other end.
         let is_file = std::fs::metadata(&path).with_context(opened)?.is_file();
-        ensure!(is_file, "{} is no file", path.display());
+        ensure!(is_file, "{} is not a regular file", path.display());
         let content = std::fs::File::open(&path).with_context(opened)?;
         let size = content.metadata().with_context(opened)?.len();
         Ok(Self {
@@ -166,7 +172,7 @@ impl Attached {
         let mut part = vec![0; length];
         self.content
             .read_exact_at(&mut part, offset)
-            .with_context(|| format!("read {}", self.path.display()))?;
+            .with_context(|| format!("cannot read {}", self.path.display()))?;
         Ok(part)
     }
 }
@@ -177,7 +183,7 @@ async fn upload(api: &Api, file: Attached) -> anyhow::Result<String> {
     let name = name.display().to_string();
     let id = repeat(async || api.begin_upload(&name, file.size).await)
         .await
-        .with_context(|| format!("send {}", file.path.display()))?;
+        .with_context(|| format!("cannot send {}", file.path.display()))?;
     let mut offset = 0;
     while offset < file.size {
         let part = file.part(offset)?;
@@ -192,7 +198,7 @@ async fn upload(api: &Api, file: Attached) -> anyhow::Result<String> {
             api.upload(&id, offset, part.clone()).await
         })
         .await
-        .with_context(|| format!("send {}", file.path.display()))?;
+        .with_context(|| format!("cannot send {}", file.path.display()))?;
     }
     Ok(id)
 }

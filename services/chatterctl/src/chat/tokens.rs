@@ -38,7 +38,9 @@ impl Tokens {
             // A damaged file only means that the user needs a new account.
             Ok(bytes) => serde_json::from_slice(&bytes).unwrap_or_default(),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
-            Err(error) => return Err(error).with_context(|| format!("read {}", path.display())),
+            Err(error) => {
+                return Err(error).with_context(|| format!("cannot read {}", path.display()));
+            }
         };
         Ok(Self { path, sessions })
     }
@@ -73,7 +75,7 @@ impl Tokens {
         let surplus = self.sessions.len().saturating_sub(SESSIONS_MAX);
         self.sessions.drain(..surplus);
         state_files::write(&self.path, &self.sessions)
-            .with_context(|| format!("write {}", self.path.display()))
+            .with_context(|| format!("cannot write {}", self.path.display()))
     }
 }
 

@@ -59,5 +59,5 @@ fn offset(headers: &HeaderMap) -> Result<u64, Failure> {
 }
 
 fn no_header(name: &str) -> Failure {
-    Failure::Unreachable(format!("the response has no header {name}"))
+    Failure::Unreachable(format!("the response has no {name} header"))
 }

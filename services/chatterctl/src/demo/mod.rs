@@ -192,14 +192,14 @@ impl Demo {
         } = self.tally;
         let rooms: Vec<String> = ROOMS.iter().map(|room| format!("#{}", room.name)).collect();
         output.line(&format!(
-            "{messages} messages of {} people in {}.",
+            "{messages} messages from {} people in {}.",
             PEOPLE.len(),
             rooms.join(", ")
         ))?;
         if before == done {
             output.line("Everything existed already; nothing was changed.")?;
         } else if before > 0 {
-            output.line(&format!("{before} of {done} steps had been done before."))?;
+            output.line(&format!("{before} of {done} steps were already done."))?;
         }
         output.line(&format!(
             "\nOpen {url}, choose a name and join these rooms (\"Browse rooms\").\n\
@@ -209,7 +209,7 @@ impl Demo {
         ))?;
         if first {
             output.line(&format!(
-                "There were no accounts before, so {} is the owner of this chat.",
+                "There were no accounts before, so {} is the owner of this server.",
                 PEOPLE[0]
             ))?;
         }

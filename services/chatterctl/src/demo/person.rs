@@ -67,7 +67,10 @@ async fn get(url: &str, path: &str, token: Option<&str>) -> anyhow::Result<Value
 /// The response body, or the gateway's error.
 async fn read(answer: reqwest::Response) -> anyhow::Result<Value> {
     let is_success = answer.status().is_success();
-    let body: Value = answer.json().await.context("read the gateway's answer")?;
+    let body: Value = answer
+        .json()
+        .await
+        .context("cannot read the gateway's response")?;
     if is_success {
         return Ok(body);
     }
@@ -115,24 +118,25 @@ impl Person {
         let token = match signed_up {
             Ok(token) => token,
             Err(error) if is_refused(&error, "name_taken") => bail!(
-                "the name `{name}` is taken: by another account, or by a demo from another machine. The demo \
-                 needs a new cluster; `chatterbox purge` deletes the local one"
+                "the name `{name}` is taken by an existing account or by a demo run from \
+                 another machine. The demo needs a new cluster; `chatterbox purge` deletes the \
+                 local one"
             ),
             Err(error) if is_refused(&error, "sign_up_closed") => bail!(
                 "sign-up requires an invitation: use chatterbox demo --invitation SECRET, with an \
                  invitation for {} accounts",
                 super::PEOPLE.len()
             ),
-            Err(error) => return Err(error.context(format!("sign up {name}"))),
+            Err(error) => return Err(error.context(format!("cannot sign up {name}"))),
         };
         let token = match get(url, "/api/v1/me", Some(&token)).await {
             Ok(_) => token,
             // The session of the earlier run has ended.
             Err(error) if is_refused(&error, "unauthenticated") => {
                 let body = json!({"cid": Uuid::now_v7(), "name": name, "password": password});
-                post(url, "/api/v1/sign-in", &body)
-                    .await
-                    .with_context(|| format!("sign in as {name}, whose password was changed"))?
+                post(url, "/api/v1/sign-in", &body).await.with_context(|| {
+                    format!("cannot sign in as {name}, whose password may have changed")
+                })?
             }
             Err(error) => return Err(error),
         };
@@ -149,7 +153,9 @@ impl Person {
         let rooms = answer["rooms"].as_array();
         let room = rooms.and_then(|rooms| rooms.iter().find(|room| room["name"] == name));
         let id = room.and_then(|room| room["id"].as_u64());
-        id.with_context(|| format!("a room {name} exists that the demo's users cannot see"))
+        id.with_context(|| {
+            format!("the room {name} already exists, but the demo users cannot see it")
+        })
     }
 
     /// Sends a request until it is answered. Repeating it is safe, because a cid takes effect once.
@@ -169,12 +175,12 @@ impl Person {
                     sleep(PAUSE).await;
                 }
                 Err(_) => {
-                    last = anyhow!("no response in time");
+                    last = anyhow!("the request timed out");
                     self.socket = None;
                 }
             }
         }
-        Err(last.context("no answer after several attempts"))
+        Err(last.context("no response after several attempts"))
     }
 
     /// `Ok(Err(pause))`: try again after the pause.
@@ -249,7 +255,7 @@ async fn receive(socket: &mut Socket) -> anyhow::Result<Value> {
     loop {
         match socket.next().await {
             Some(Ok(Message::Text(text))) => {
-                return serde_json::from_str(&text).context("read a frame");
+                return serde_json::from_str(&text).context("cannot read a frame");
             }
             Some(Ok(Message::Close(close))) => {
                 let reason = close.map(|close| close.reason.to_string());
@@ -260,7 +266,7 @@ async fn receive(socket: &mut Socket) -> anyhow::Result<Value> {
             }
             Some(Ok(_)) => {}
             Some(Err(error)) => return Err(error).context("the connection failed"),
-            None => bail!("the connection ended"),
+            None => bail!("the connection was closed"),
         }
     }
 }

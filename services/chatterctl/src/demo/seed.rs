@@ -34,12 +34,14 @@ impl Seed {
         let mut all: BTreeMap<String, Self> = match fs::read(&path) {
             Ok(bytes) => serde_json::from_slice(&bytes).with_context(|| {
                 format!(
-                    "{} is damaged; without it the demo cannot use its accounts again",
+                    "{} is corrupt; the demo needs this file to sign in to its accounts",
                     path.display()
                 )
             })?,
             Err(error) if error.kind() == io::ErrorKind::NotFound => BTreeMap::new(),
-            Err(error) => return Err(error).with_context(|| format!("read {}", path.display())),
+            Err(error) => {
+                return Err(error).with_context(|| format!("cannot read {}", path.display()));
+            }
         };
         if let Some(seed) = all.get(url) {
             return Ok(seed.clone());
@@ -47,7 +49,8 @@ impl Seed {
         let seed = Self::create();
         all.insert(url.to_owned(), seed.clone());
         // Saved before the first request, so that an interrupted run can be repeated.
-        state_files::write(&path, &all).with_context(|| format!("write {}", path.display()))?;
+        state_files::write(&path, &all)
+            .with_context(|| format!("cannot write {}", path.display()))?;
         Ok(seed)
     }
 

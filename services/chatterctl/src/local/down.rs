@@ -27,7 +27,7 @@ pub(crate) async fn run(args: &DataArgs, output: &mut Output) -> anyhow::Result<
     let data = args
         .data
         .canonicalize()
-        .context("find the data directory")?;
+        .context("cannot find the data directory")?;
     if !Lock::is_held(&data)? {
         return stop_orphans(&data, &state, output).await;
     }
@@ -61,7 +61,7 @@ async fn supervisor(data: &Path) -> anyhow::Result<u32> {
             return Ok(pid);
         }
         if Instant::now() > deadline {
-            bail!("the supervisor does not write cluster.json; see logs/supervisor.log");
+            bail!("the supervisor has not written cluster.json; see logs/supervisor.log");
         }
         tokio::time::sleep(PAUSE).await;
     }

@@ -74,7 +74,7 @@ impl SharedState {
     /// Saves the state again if the file was lost or damaged.
     pub(crate) fn restore_file(&self) {
         if !State::is_saved(&self.data) {
-            tracing::warn!("cluster.json was lost or damaged; writing it again");
+            tracing::warn!("cluster.json is missing or corrupt; writing it again");
             self.change(|_| {});
         }
     }
@@ -227,8 +227,10 @@ fn start(spec: &Spec) -> anyhow::Result<Child> {
         .create(true)
         .append(true)
         .open(&spec.log)
-        .with_context(|| format!("open {}", spec.log.display()))?;
-    let errors = log.try_clone().context("share the log")?;
+        .with_context(|| format!("cannot open {}", spec.log.display()))?;
+    let errors = log
+        .try_clone()
+        .context("cannot redirect stderr to the log file")?;
     Command::new(&spec.program)
         .args(&spec.args)
         .envs(spec.env.iter().map(|(key, value)| (key, value)))
@@ -239,7 +241,7 @@ fn start(spec: &Spec) -> anyhow::Result<Child> {
         // stops the processes in the right order.
         .process_group(0)
         .spawn()
-        .with_context(|| format!("start {}", spec.program.display()))
+        .with_context(|| format!("cannot start {}", spec.program.display()))
 }
 
 /// Sends a signal. Returns whether the process exists.

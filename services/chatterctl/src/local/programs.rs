@@ -17,20 +17,21 @@ pub(crate) enum Programs {
 
 impl Programs {
     pub(crate) fn find(services: Services) -> anyhow::Result<Self> {
-        let this = std::env::current_exe().context("find this program")?;
+        let this = std::env::current_exe().context("cannot locate this binary")?;
         if services == Services::Included {
             return Ok(Self::Single(this));
         }
         let directory = this
             .parent()
-            .context("find the directory of this program")?
+            .context("cannot find this binary's directory")?
             .to_owned();
         for kind in [Kind::Membership, Kind::Replica, Kind::Gateway] {
             let path = directory.join(kind.program());
             if !path.exists() {
                 bail!(
-                    "{} is missing: it must be in the directory of chatterctl; use `chatterbox`, \
-                     which includes it, or build it with `cargo build -p chatterbox`",
+                    "{} is missing: it must be in the same directory as chatterctl. \
+                     Alternatively, use the `chatterbox` binary, which includes all services \
+                     (`cargo build -p chatterbox`)",
                     path.display()
                 );
             }

@@ -26,7 +26,8 @@ pub(crate) fn run(
         if directory.exists() {
             // A mistyped --data must not delete other files.
             bail!(
-                "{} contains no cluster.json, so it is not a data directory of chatterctl; nothing was deleted",
+                "{} contains no cluster.json, so it is not a Chatterbox data directory; nothing \
+                 was deleted",
                 directory.display()
             );
         }
@@ -35,7 +36,7 @@ pub(crate) fn run(
     };
     let data = directory
         .canonicalize()
-        .context("find the data directory")?;
+        .context("cannot find the data directory")?;
     if Lock::is_held(&data)? || !state.running(&data).is_empty() {
         bail!("the cluster is running: stop it first with `chatterbox down`");
     }
@@ -46,7 +47,9 @@ pub(crate) fn run(
         ))?;
         output.prompt(&format!("Type \"{WORD}\" to confirm: "))?;
         let mut answer = String::new();
-        input.read_line(&mut answer).context("read the answer")?;
+        input
+            .read_line(&mut answer)
+            .context("cannot read the answer")?;
         if answer.trim() != WORD {
             output.line("Nothing was deleted.")?;
             return Ok(ExitCode::FAILURE);
@@ -73,7 +76,7 @@ pub(crate) fn run(
 fn remove(directory: &std::path::Path) -> anyhow::Result<()> {
     match fs::remove_dir_all(directory) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
-            Err(error).with_context(|| format!("delete {}", directory.display()))
+            Err(error).with_context(|| format!("cannot delete {}", directory.display()))
         }
         _ => Ok(()),
     }

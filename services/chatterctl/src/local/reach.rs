@@ -17,8 +17,8 @@ pub(super) fn advice(plan: &Plan, restart: &str, own: &[IpAddr]) -> String {
     let host = plan.listens_on();
     if host.is_loopback() {
         return format!(
-            "Only this computer can open the chat. To let colleagues in your network join:\n  \
-             {restart} --host 0.0.0.0"
+            "Only this computer can open Chatterbox. To let colleagues on your network \
+             join:\n  {restart} --host 0.0.0.0"
         );
     }
     let addresses: Vec<IpAddr> = match host {
@@ -32,15 +32,16 @@ pub(super) fn advice(plan: &Plan, restart: &str, own: &[IpAddr]) -> String {
     let url = |address: &IpAddr| format!("{scheme}://{}", SocketAddr::new(*address, plan.port));
     let urls: Vec<String> = addresses.iter().map(url).collect();
     if urls.is_empty() {
-        return "Colleagues cannot reach the chat until this computer has a network address."
+        return "Colleagues cannot reach Chatterbox until this computer has a network address."
             .to_owned();
     }
     let mut text = format!(
-        "Colleagues open:  {}\nOpen it there yourself, so that your invitations have this address.",
+        "Colleagues open:  {}\nUse the same URL yourself, so that your invitation links point \
+         to it.",
         urls.join("  or  ")
     );
     if !plan.https {
-        text.push_str(" Without HTTPS, the network can read passwords and messages.");
+        text.push_str(" Without HTTPS, anyone on the network can read passwords and messages.");
     }
     text
 }

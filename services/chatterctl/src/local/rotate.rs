@@ -70,7 +70,7 @@ pub(crate) async fn watch(paths: Vec<PathBuf>, shutdown: Token) {
     while shutdown.run_until_cancelled(pause.tick()).await.is_some() {
         for path in &paths {
             if let Err(error) = rotate(path, BYTES_MAX, SPACE_MIN) {
-                tracing::warn!(file = %path.display(), %error, "cannot rotate");
+                tracing::warn!(file = %path.display(), %error, "cannot rotate the log file");
             }
         }
     }

@@ -25,14 +25,16 @@ pub(crate) fn run(
     let data = &args.data.data;
     let state = State::require(data)?;
     if !Lock::is_held(data)? {
-        let absolute = data.canonicalize().context("find the data directory")?;
+        let absolute = data
+            .canonicalize()
+            .context("cannot find the data directory")?;
         let shown = data.display();
         if state.running(&absolute).is_empty() {
             bail!("the local cluster in {shown} is not running: start it with `chatterbox up`");
         }
         bail!(
-            "the local cluster in {shown} has no supervisor, which would restart {}: start one with \
-             `chatterbox up`, while the chat goes on",
+            "the local cluster in {shown} has no supervisor to restart {}: run `chatterbox up` \
+             to start a supervisor without downtime",
             args.name
         );
     }
@@ -43,7 +45,10 @@ pub(crate) fn run(
         .with_context(|| format!("{name} is not running right now"))?;
     let (sent, message) = match action {
         Action::Kill => (Signal::KILL, "killed {}; the supervisor will restart it"),
-        Action::Pause => (Signal::STOP, "paused {}; `chatterbox resume` continues it"),
+        Action::Pause => (
+            Signal::STOP,
+            "paused {}; run `chatterbox resume` to continue",
+        ),
         Action::Resume => (Signal::CONT, "resumed {}"),
     };
     if !signal(pid, sent) {

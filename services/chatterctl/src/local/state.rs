@@ -86,7 +86,7 @@ impl State {
     pub(crate) fn require(data: &Path) -> anyhow::Result<Self> {
         Self::load(data)?.with_context(|| {
             let hint = match elsewhere() {
-                hint if hint.is_empty() => "; name its data directory with --data".to_owned(),
+                hint if hint.is_empty() => "; specify the data directory with --data".to_owned(),
                 hint => hint,
             };
             format!("there is no local cluster in {}{hint}", data.display())
@@ -107,28 +107,29 @@ impl State {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
                 return Err(Unusable::Other(anyhow::anyhow!(
-                    "{} belongs to another user: name the directory of your cluster with --data, and run \
-                     the command as its owner. For the Debian package: sudo -u chatterbox chatterbox … \
-                     --data /var/lib/chatterbox",
+                    "{} belongs to another user: specify your cluster's data directory with \
+                     --data, and run the command as the directory's owner. For the Debian \
+                     package: sudo -u chatterbox chatterbox … --data /var/lib/chatterbox",
                     data.display()
                 )));
             }
             Err(error) => {
-                let error = anyhow::Error::new(error).context(format!("read {}", path.display()));
+                let error =
+                    anyhow::Error::new(error).context(format!("cannot read {}", path.display()));
                 return Err(Unusable::Other(error));
             }
         };
         let state: Self = serde_json::from_slice(&bytes).map_err(|error| {
             let message = format!(
-                "{} is damaged, and there are no replicas beside it; delete it",
+                "{} is corrupt, and there is no replica data to rebuild it from; delete it",
                 path.display()
             );
             Unusable::Damaged(anyhow::Error::new(error).context(message))
         })?;
         if state.version != VERSION {
             return Err(Unusable::Other(anyhow::anyhow!(
-                "{} was written by a newer version: use that one, or delete the file; the next \
-                 `chatterbox up` rebuilds it",
+                "{} was written by a newer version: use that version, or delete the file; the \
+                 next `chatterbox up` rebuilds it",
                 path.display()
             )));
         }
@@ -168,7 +169,7 @@ impl State {
             fs::rename(&temporary, &path)?;
             File::open(data)?.sync_all()
         };
-        write().with_context(|| format!("write {}", path.display()))
+        write().with_context(|| format!("cannot write {}", path.display()))
     }
 
     pub(crate) fn processes_of(&self, kind: Kind) -> impl Iterator<Item = &Process> {
@@ -196,7 +197,10 @@ impl State {
         let found = self.processes.iter().find(|process| process.name == long);
         found.with_context(|| {
             let names: Vec<&str> = self.processes.iter().map(|p| p.name.as_str()).collect();
-            format!("unknown process `{name}`; known are {}", names.join(", "))
+            format!(
+                "unknown process `{name}`; choose one of {}",
+                names.join(", ")
+            )
         })
     }
 }
@@ -216,8 +220,11 @@ pub(crate) fn elsewhere() -> String {
         .map(|data| format!("--data {}", shell_word(data.display())));
     match options.collect::<Vec<_>>().as_slice() {
         [] => String::new(),
-        [one] => format!("; one runs elsewhere: use {one}"),
-        more => format!("; these run elsewhere: use {}", more.join(" or ")),
+        [one] => format!("; a cluster is running elsewhere: use {one}"),
+        more => format!(
+            "; clusters are running elsewhere: use {}",
+            more.join(" or ")
+        ),
     }
 }
 
@@ -267,12 +274,12 @@ impl Lock {
             .truncate(false)
             .write(true)
             .open(&path)
-            .with_context(|| format!("open {}", path.display()))?;
+            .with_context(|| format!("cannot open {}", path.display()))?;
         match file.try_lock() {
             Ok(()) => Ok(Some(Self { file })),
             Err(TryLockError::WouldBlock) => Ok(None),
             Err(TryLockError::Error(error)) => {
-                Err(error).with_context(|| format!("lock {}", path.display()))
+                Err(error).with_context(|| format!("cannot lock {}", path.display()))
             }
         }
     }

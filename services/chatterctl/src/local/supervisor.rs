@@ -29,7 +29,7 @@ pub(crate) async fn run_detached(
     // Fails only for a process group leader, which is detached already.
     let _ = rustix::process::setsid();
     let _telemetry = ops::telemetry::start("supervisor")?;
-    let shutdown = ops::shutdown::on_signals().context("listen to signals")?;
+    let shutdown = ops::shutdown::on_signals().context("cannot handle signals")?;
     run(&args.data, services, shutdown).await?;
     Ok(ExitCode::SUCCESS)
 }
@@ -42,7 +42,7 @@ const FILE_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 pub(crate) async fn run(data: &Path, services: Services, shutdown: Token) -> anyhow::Result<()> {
     let data = data
         .canonicalize()
-        .with_context(|| format!("find {}", data.display()))?;
+        .with_context(|| format!("cannot find {}", data.display()))?;
     let Some(_lock) = take_lock(&data).await? else {
         bail!("another supervisor is running on {}", data.display());
     };

@@ -38,10 +38,10 @@ pub(crate) async fn run(
         .recursive(true)
         .mode(0o700)
         .create(directory.join("logs"))
-        .with_context(|| format!("create the directory {}", directory.display()))?;
+        .with_context(|| format!("cannot create the directory {}", directory.display()))?;
     let data = directory
         .canonicalize()
-        .with_context(|| format!("find {}", directory.display()))?;
+        .with_context(|| format!("cannot find {}", directory.display()))?;
     // A symbolic link may lead to another name.
     require_utf8(&data)?;
     let starting = lock_start(&data).await?;
@@ -53,7 +53,7 @@ pub(crate) async fn run(
             "Already running: {url}  (chatterbox status, chatterbox down)"
         ))?;
         if args.host.is_some() && args.host != host {
-            output.line("--host takes effect only at a start: run `chatterbox down` first.")?;
+            output.line("--host takes effect only at startup: run `chatterbox down` first.")?;
         }
         return Ok(ExitCode::SUCCESS);
     }
@@ -69,7 +69,8 @@ pub(crate) async fn run(
     check_ports(&plan, &adopted)?;
     if before.is_some_and(|state| state.rebuilt) {
         output.line(&format!(
-            "cluster.json was lost or damaged. Going by the data, this is `chatterbox up {}`.",
+            "cluster.json was missing or corrupt. Options recovered from the data: `chatterbox \
+             up {}`.",
             plan.options()
         ))?;
     }
@@ -92,8 +93,8 @@ pub(crate) async fn run(
 fn require_utf8(data: &Path) -> anyhow::Result<()> {
     if data.to_str().is_none() {
         bail!(
-            "the name of the data directory {} is not valid UTF-8, and the services would use another \
-             one: rename it",
+            "the name of the data directory {} is not valid UTF-8, which the services require: \
+             rename the directory",
             data.display()
         );
     }
@@ -170,11 +171,11 @@ fn certify(data: &Path, output: &mut Output) -> anyhow::Result<()> {
     let directory = certificates(data);
     if let Err(error) = ca::ensure(&directory, LOCAL_CLUSTER, CERTIFICATE_LIFETIME) {
         let Ok(days) = ca::days_left(&directory) else {
-            return Err(error).context("create certificates");
+            return Err(error).context("cannot create certificates");
         };
         output.line(&format!(
-            "WARNING: the certificates of the services expire in {days} days and cannot be renewed: \
-             {error:#}"
+            "WARNING: the internal TLS certificates expire in {days} days and cannot be \
+             renewed: {error:#}"
         ))?;
     }
     remote::use_certificate(&ca::role_directory(&directory, Role::Operator))
@@ -199,9 +200,9 @@ fn require_same_plan(plan: &Plan, before: &State, running: &[Process]) -> anyhow
         .map(|process| process.name.as_str())
         .collect();
     bail!(
-        "{} run without a supervisor and with other options or settings. To keep them running, start \
-         the supervisor with `chatterbox up {}` and the environment of the last start. To use the new \
-         options, run `chatterbox down` first",
+        "{} are running without a supervisor and with different options or settings. To keep \
+         them running, run `chatterbox up {}` with the same environment variables as last time. \
+         To use the new options, run `chatterbox down` first",
         names.join(", "),
         before.plan.options()
     );
@@ -226,8 +227,9 @@ fn check_ports(plan: &Plan, adopted: &[Process]) -> anyhow::Result<()> {
             }
             if let Some(other) = ports.insert(port, name.clone()) {
                 bail!(
-                    "{other} and {name} would both use port {port}: every process has ports of its own, \
-                     counted up from --port, --base-port, --metrics and the settings `metrics`"
+                    "{other} and {name} would both use port {port}: each process needs its own \
+                     ports, which are numbered consecutively from --port, --base-port, \
+                     --metrics and the `metrics` settings"
                 );
             }
         }
@@ -250,7 +252,7 @@ fn check_port(port: u16, name: &str, plan: &Plan) -> anyhow::Result<()> {
         }
     };
     if !is_taken(&error) {
-        return Err(error).with_context(|| format!("listen on port {port} for {name}"));
+        return Err(error).with_context(|| format!("cannot listen on port {port} for {name}"));
     }
     let free_port = if plan.port == PORT {
         2050
@@ -265,11 +267,13 @@ fn check_port(port: u16, name: &str, plan: &Plan) -> anyhow::Result<()> {
 }
 
 fn spawn_supervisor(data: &Path) -> anyhow::Result<std::process::Child> {
-    let this = std::env::current_exe().context("find this program")?;
+    let this = std::env::current_exe().context("cannot locate this binary")?;
     let path = data.join("logs").join("supervisor.log");
     let log = File::options().create(true).append(true).open(&path);
-    let log = log.with_context(|| format!("open {}", path.display()))?;
-    let errors = log.try_clone().context("share the log")?;
+    let log = log.with_context(|| format!("cannot open {}", path.display()))?;
+    let errors = log
+        .try_clone()
+        .context("cannot redirect stderr to the log file")?;
     Command::new(this)
         .arg("supervise")
         .arg("--data")
@@ -278,7 +282,7 @@ fn spawn_supervisor(data: &Path) -> anyhow::Result<std::process::Child> {
         .stdout(log)
         .stderr(errors)
         .spawn()
-        .context("start the supervisor")
+        .context("cannot start the supervisor")
 }
 
 async fn foreground(
@@ -291,7 +295,7 @@ async fn foreground(
 ) -> anyhow::Result<ExitCode> {
     // The cluster runs on when the terminal is closed, which makes every write fail.
     output.ignore_errors();
-    let shutdown = ops::shutdown::on_signals().context("handle signals")?;
+    let shutdown = ops::shutdown::on_signals().context("cannot handle signals")?;
     let supervised = tokio::spawn({
         let (data, shutdown) = (data.to_owned(), shutdown.clone());
         async move { supervisor::run(&data, services, shutdown).await }
@@ -312,7 +316,7 @@ async fn foreground(
         }
         None => {}
     }
-    supervised.await.context("the supervisor")??;
+    supervised.await.context("the supervisor failed")??;
     output.line("Stopped. The data is kept.")?;
     Ok(ExitCode::SUCCESS)
 }

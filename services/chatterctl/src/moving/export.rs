@@ -20,7 +20,7 @@ pub(crate) fn run(args: &ExportArgs, output: &mut Output) -> anyhow::Result<Exit
     let name = args.file.display();
     ensure!(
         !args.file.exists(),
-        "{name} exists already: name a new file"
+        "{name} already exists: choose another file name"
     );
     // The file gets its name only when it is whole, and only its owner can read it.
     let folder = args
@@ -51,18 +51,18 @@ fn write(args: &ExportArgs, file: &NamedTempFile) -> anyhow::Result<String> {
         export::room_for_operator(&cluster, &outline, room, &args.language, &mut out)?;
         out.flush()
             .with_context(|| format!("cannot write {name}"))?;
-        return Ok(format!("{name} has the room {wanted}."));
+        return Ok(format!("Exported the room {wanted} to {name}."));
     }
     let exported = Team::begin(&cluster, args.private)?.write(&cluster, &mut out)?;
     let hint = if args.private {
         ""
     } else {
-        "\nPrivate and direct rooms are left out; --private includes them."
+        "\nPrivate rooms and direct messages were not exported; add --private to include them."
     };
     Ok(match args.json {
         true => serde_json::to_string(&exported)?,
         false => format!(
-            "{name} has {}.{hint}\nThe SHA-256 of its manifest is {}, as the audit log says.",
+            "{name} contains {}.{hint}\nManifest SHA-256 (also recorded in the audit log): {}",
             counts(exported.counts),
             exported.manifest_sha256
         ),
@@ -87,10 +87,14 @@ fn find_room<'o>(
     match found.with_context(|| format!("--room {wanted}"))? {
         Some(room) => Ok(room),
         None if with_private => bail!(
-            "there is no room {wanted:?}: write its name, or the id from its address in the browser"
+            "there is no room {wanted:?}: use the room's name, or the id from its URL in the \
+             web app"
         ),
         None => {
-            bail!("there is no public room {wanted:?}: for a private or direct one, add --private")
+            bail!(
+                "there is no public room {wanted:?}: for a private room or direct message, add \
+             --private"
+            )
         }
     }
 }

@@ -159,7 +159,7 @@ impl transfer::Cluster for Operator {
             self.at_leader(async |mut leader| leader.read_transfer(request.clone()).await)?;
         response
             .kind
-            .ok_or_else(|| Error::Cluster("the leader's answer is empty".to_owned()))
+            .ok_or_else(|| Error::Cluster("the leader returned an empty response".to_owned()))
     }
 
     fn store_chunk(&self, file: u64, data: Bytes) -> Result<FileChunk, Error> {
@@ -235,7 +235,7 @@ impl transfer::Cluster for Operator {
                     } else {
                         Code::Unavailable
                     },
-                    format!("no voter has a part of the file {file}"),
+                    format!("a chunk of the file {file} is not available from any voter"),
                 ))
             },
         )

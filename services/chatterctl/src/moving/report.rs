@@ -48,7 +48,7 @@ pub(super) fn text(
     })?;
     for one in &report.matched {
         output.line(&visible(&format!(
-            "{} has the account {}",
+            "{} is matched to the existing account {}",
             one.from, one.to
         )))?;
     }
@@ -59,7 +59,7 @@ pub(super) fn text(
             "room"
         };
         output.line(&visible(&format!(
-            "the {kind} {} is called {} here: its name is taken or not possible",
+            "the {kind} {} is renamed to {}: the original name is taken or invalid",
             one.from, one.to
         )))?;
     }
@@ -76,7 +76,7 @@ pub(super) fn text(
             &[1, 2, 3],
         ))?;
     }
-    output.line(&format!("The export has {}.", counts(report.contents)))?;
+    output.line(&format!("The export contains {}.", counts(report.contents)))?;
     Ok(summary(report, options)
         .iter()
         .try_for_each(|line| output.line(line))?)
@@ -92,7 +92,7 @@ fn summary(report: &ImportReport, options: &Options) -> Vec<String> {
     }
     if report.skipped > 0 {
         let hint = if options.mode == Mode::Import {
-            " --check names each."
+            " Run with --check to list them."
         } else {
             ""
         };
@@ -104,7 +104,7 @@ fn summary(report: &ImportReport, options: &Options) -> Vec<String> {
     if report.files_without_content > 0 {
         let can_fetch = options.fetcher.is_none() && options.format == transfer::Format::Slack;
         let hint = if can_fetch {
-            " --fetch-files downloads those that the export links to."
+            " Use --fetch-files to download the files that the export links to."
         } else {
             ""
         };
@@ -115,12 +115,24 @@ fn summary(report: &ImportReport, options: &Options) -> Vec<String> {
     }
     lines.push(match options.mode {
         Mode::Import => format!("Added: {}.", counts(report.added)),
-        Mode::DryRun => format!("Nothing was changed. An import would add {}.", counts(report.added)),
-        Mode::Check if report.missing == 0 => "The check has passed: nothing is missing.".to_owned(),
-        Mode::Check => format!("The check has failed. Entries that are missing or differ: {}. An import adds the missing ones; a skipped one needs a mended export.", report.missing),
+        Mode::DryRun => format!(
+            "Nothing was changed. An import would add {}.",
+            counts(report.added)
+        ),
+        Mode::Check if report.missing == 0 => {
+            "The check has passed: nothing is missing.".to_owned()
+        }
+        Mode::Check => format!(
+            "The check has failed. Entries that are missing or differ: {}. Import again to add \
+         missing entries. For skipped entries, fix the export first.",
+            report.missing
+        ),
     });
     if options.mode == Mode::Import && report.added.people > 0 {
-        lines.push("`chatterbox import links` prints the links with which the new people claim their accounts.".to_owned());
+        lines.push(
+            "Run `chatterbox import links` to print password reset links for the new users."
+                .to_owned(),
+        );
     }
     lines
 }
@@ -142,22 +154,22 @@ pub(super) fn counts(counts: TransferCounts) -> String {
 
 fn describe(finding: &ImportFinding) -> String {
     let what = match finding.reason {
-        FindingReason::Event => "skipped, an event",
+        FindingReason::Event => "skipped, system event",
         FindingReason::NotAMessage => "skipped, not a message",
-        FindingReason::UnknownRoom => "skipped, in no known room",
+        FindingReason::UnknownRoom => "skipped, unknown room",
         FindingReason::Malformed => "skipped, malformed",
-        FindingReason::Limit => "skipped, past a limit",
-        FindingReason::PictureUnusable => "skipped, an unusable picture",
-        FindingReason::FileNotIncluded => "the export lacks the content of a file",
-        FindingReason::FileDeleted => "a file was deleted",
-        FindingReason::FileWithheld => "a file is withheld",
-        FindingReason::FileTooLarge => "a file is larger than --file-mib",
-        FindingReason::FetchFailed => "cannot fetch a file",
+        FindingReason::Limit => "skipped, limit exceeded",
+        FindingReason::PictureUnusable => "skipped, unusable image",
+        FindingReason::FileNotIncluded => "file content is not in the export",
+        FindingReason::FileDeleted => "file was deleted in the source",
+        FindingReason::FileWithheld => "file was withheld by the source",
+        FindingReason::FileTooLarge => "file is larger than --file-mib",
+        FindingReason::FetchFailed => "file download failed",
         FindingReason::Missing => "missing",
         FindingReason::Differs => "differs",
         FindingReason::Shortened => "shortened",
         FindingReason::Access => "access has changed",
-        FindingReason::DeletedHere => "deleted or expired here",
+        FindingReason::DeletedHere => "deleted or expired in Chatterbox",
     };
     joined(&[&finding.room, &finding.entry, what, &finding.detail])
 }

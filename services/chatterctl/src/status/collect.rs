@@ -134,7 +134,9 @@ fn locate(data: &Path, membership: Option<&str>, replicas: &[String]) -> anyhow:
         return Ok(services);
     }
     if let Some(state) = State::load(data)? {
-        let absolute = data.canonicalize().context("find the data directory")?;
+        let absolute = data
+            .canonicalize()
+            .context("cannot find the data directory")?;
         let supervised = Lock::is_held(data)?;
         let stopped = !supervised && state.running(&absolute).is_empty();
         let of = |kind: Kind| state.processes_of(kind);

@@ -52,11 +52,10 @@ pub(super) fn bug(text: &str) -> Issue {
 pub(super) fn no_supervisor() -> Issue {
     Issue {
         message:
-            "no supervisor is running: a process that ends is not restarted, and certificates \
-                  are not renewed"
+            "no supervisor is running: a process that exits is not restarted, and certificates \
+             are not renewed"
                 .to_owned(),
-        remedy: "chatterbox up, which adopts the running processes while the chat goes on"
-            .to_owned(),
+        remedy: "chatterbox up, which adopts the running processes without downtime".to_owned(),
         severe: true,
     }
 }
@@ -64,7 +63,7 @@ pub(super) fn no_supervisor() -> Issue {
 /// The certificate that this command needs cannot be used.
 pub(super) fn unusable_certificate(error: &str) -> Issue {
     Issue {
-        message: format!("the replicas cannot be asked: {error}"),
+        message: format!("cannot query the replicas: {error}"),
         remedy: "docs/runbooks/certificate-ends.md".to_owned(),
         severe: true,
     }
@@ -76,7 +75,7 @@ pub(super) fn of_local_certificates(data: &Path) -> Vec<Issue> {
     let mut issues = Vec::new();
     if let Err(error) = Authority::check(&directory.join(ca::AUTHORITY)) {
         issues.push(Issue {
-            message: format!("the certificates between the services cannot be renewed: {error}"),
+            message: format!("the internal TLS certificates cannot be renewed: {error}"),
             remedy: "docs/operate/run.md, \"Certificates\"".to_owned(),
             severe: false,
         });
@@ -88,14 +87,13 @@ pub(super) fn of_local_certificates(data: &Path) -> Vec<Issue> {
         .min();
     let remedy = "the supervisor renews them within ten seconds, or logs why it cannot: \
                   chatterbox logs supervisor";
-    issues
-        .extend(days.and_then(|days| expiring("a certificate between the services", days, remedy)));
+    issues.extend(days.and_then(|days| expiring("an internal TLS certificate", days, remedy)));
     issues
 }
 
 /// The certificate for browsers.
 pub(super) fn of_public_certificate(gateway: &str, days: i64) -> Option<Issue> {
-    let remedy = "renew it at its issuer and write tls.crt and tls.key; no restart is needed";
+    let remedy = "get a new certificate from its issuer and replace tls.crt and tls.key; no restart is needed";
     expiring(
         &format!("the public certificate of {gateway}"),
         days,
@@ -106,8 +104,9 @@ pub(super) fn of_public_certificate(gateway: &str, days: i64) -> Option<Issue> {
 /// The certificate that this command uses.
 pub(super) fn of_own_certificate() -> Option<Issue> {
     let days = remote::certificate_days_left()?;
-    let remedy = "chatterbox ca ensure, then copy the directory of each role to its machines";
-    expiring("the certificate of this command", days, remedy)
+    let remedy =
+        "chatterbox ca ensure, then copy each role's directory to the machines with that role";
+    expiring("this command's certificate", days, remedy)
 }
 
 fn expiring(certificate: &str, days: i64, remedy: &str) -> Option<Issue> {
@@ -135,7 +134,7 @@ pub(super) fn wrong_place(data: &Path, address: &str) -> Issue {
     Issue {
         message: format!("there is no local cluster in {data}, and nothing responds at {address}"),
         remedy: format!(
-            "name the data directory with --data, or the address with --membership{}",
+            "specify the data directory with --data, or the address with --membership{}",
             elsewhere()
         ),
         severe: true,
@@ -152,15 +151,15 @@ pub(super) async fn wrong_encryption(address: &str, error: &str) -> Option<Issue
         (true, false) => (
             "uses TLS, and this command has no certificate",
             format!(
-                "name the directory of an operator's certificate with --tls, or the data directory of \
-                 the local cluster with --data{}",
+                "specify the operator certificate's directory with --tls, or the local \
+                 cluster's data directory with --data{}",
                 elsewhere()
             ),
         ),
         // One that is overloaded fails in other ways.
         (true, true) if error.contains("certificate") || error.contains("alert") => (
-            "does not accept the certificate of this command, or has one of another authority",
-            "name the operator's certificate of that cluster with --tls".to_owned(),
+            "rejects this command's certificate, or uses a certificate from another CA",
+            "specify that cluster's operator certificate with --tls".to_owned(),
         ),
         (false, true) => (
             "uses plain text, but this command has a certificate",

@@ -64,7 +64,7 @@ pub(super) fn text(view: &View) -> String {
     let membership = &view.membership;
     if !membership.address.is_empty() {
         let message = match (&membership.error, &membership.waiting_for) {
-            (Some(error), _) if view.quorum => format!("{error} (the chat works without it)"),
+            (Some(error), _) if view.quorum => format!("{error} (messaging works without it)"),
             (Some(error), _) => error.clone(),
             // The summary of a cluster that does not exist yet.
             (None, Some(message)) if view.summary.ends_with(message) => "waiting".to_owned(),
@@ -117,20 +117,21 @@ fn notes(replica: &Replica) -> Vec<String> {
     }
     if let Some(trouble) = &replica.trouble {
         notes.push(format!(
-            "{label}: {trouble}\n  to do: if this lasts, see docs/runbooks/bug.md"
+            "{label}: {trouble}\n  to do: if this persists, see docs/runbooks/bug.md"
         ));
     }
     if replica.no_space {
         notes.push(format!(
-            "{label}: its disk is nearly full, it accepts nothing new\n  to do: free some space \
-             (not log.db*), or enlarge the volume; the replica recovers automatically"
+            "{label}: its disk is nearly full, so it rejects new writes\n  to do: free some \
+             space (never delete log.db*), or enlarge the volume; the replica recovers \
+             automatically"
         ));
     }
     if replica.damaged_slots > 0 {
         let count = replica.damaged_slots;
         notes.push(format!(
-            "{label}: {count} undecided rows are damaged on its disk; it makes no promises until \
-             they are repaired from other replicas\n  to do: check the disk"
+            "{label}: {count} undecided log entries are corrupt on its disk; it cannot vote in \
+             elections until they are repaired from other replicas\n  to do: check the disk"
         ));
     }
     notes.extend(
@@ -146,19 +147,20 @@ fn file_notes(replica: &Replica) -> Vec<String> {
     let missing = replica.missing_chunks.unwrap_or(0);
     if missing > 0 {
         let remedy = if replica.no_space_for_files {
-            "its disk has no space for them: free some, or enlarge the volume"
+            "its disk has no space for them: free some space, or enlarge the volume"
         } else if replica.doubtful_chunks > 0 {
-            "start the unreachable voter, which alone may have some (docs/runbooks/node-dead.md)"
+            "start the unreachable voter, which may have the only copy of some chunks \
+             (docs/runbooks/node-dead.md)"
         } else {
-            "wait while it fetches them; if the number does not fall, its log says why"
+            "wait for the replica to fetch them; if the number does not fall, check its log"
         };
         notes.push(format!(
-            "{missing} chunks of files are missing\n  to do: {remedy}"
+            "{missing} file chunks are missing\n  to do: {remedy}"
         ));
     }
     if replica.lost_chunks > 0 {
         notes.push(format!(
-            "{} chunks of files are on no voter\n  to do: copy them from a backup \
+            "{} file chunks are missing from all voters\n  to do: copy them from a backup \
              (docs/runbooks/node-dead.md)",
             replica.lost_chunks
         ));

@@ -15,8 +15,8 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(6 * 60 * 60);
 const PING_INTERVAL: Duration = Duration::from_secs(20);
 
 const TOO_OLD: &str = "its version has no deep check; upgrade it";
-const SHARED_FINDING: &str = "Most replicas have the same finding, which points to a bug and not to \
-                              their disks: move no file, and see docs/runbooks/bug.md";
+const SHARED_FINDING: &str = "Most replicas report the same problem, which points to a bug rather than a disk failure. Do \
+ not move any files; see docs/runbooks/bug.md";
 
 /// The deep check of one replica.
 #[derive(Debug, Clone, PartialEq)]
@@ -35,7 +35,7 @@ impl Checked {
             match tokio::time::timeout(CHECK_TIMEOUT, answer).await {
                 Ok(Ok(found)) => anyhow::Ok(found.into_inner()),
                 Ok(Err(status)) => Err(refusal(status)),
-                Err(_) => Err(anyhow::anyhow!("returned no result in time")),
+                Err(_) => Err(anyhow::anyhow!("the check timed out")),
             }
         };
         Self {
@@ -80,7 +80,7 @@ fn refusal(status: Status) -> anyhow::Error {
         Code::Unimplemented => anyhow::anyhow!(TOO_OLD),
         // With TLS a replica refuses a method that it does not know, as it refuses a wrong role.
         Code::PermissionDenied => anyhow::anyhow!(
-            "{TOO_OLD}, unless this is not the certificate of an operator: {}",
+            "{TOO_OLD}. If it is up to date, check that you are using an operator certificate: {}",
             status.message()
         ),
         _ => remote::describe(status),

@@ -57,8 +57,8 @@ fn compare(digests: &[(String, Digest)]) -> Result<String, String> {
         compared += usize::from(is_compared);
     }
     Ok(match compared {
-        0 => "nothing to compare: no two states have stopped at the same slot".to_owned(),
-        _ => format!("{compared} states equal another one at their slot"),
+        0 => "nothing to compare: no two replicas stopped at the same slot".to_owned(),
+        _ => format!("{compared} states match another replica's state at the same slot"),
     })
 }
 

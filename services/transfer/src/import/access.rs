@@ -74,7 +74,8 @@ pub(super) fn review(
         review: Review::default(),
     };
     if plan.is_older {
-        let detail = "a newer export was imported before, so this one changes no role and no existing room's members; use --latest if it is the newest";
+        let detail = "a newer export was already imported, so this export does not change roles or the \
+         members of existing rooms; use --latest if this export is the newest";
         reviewer.list(Kind::OlderExport, "", None, detail);
     } else if let Some(local) = &plan.outline.local_changes {
         plan.outline
@@ -144,7 +145,7 @@ impl Reviewer<'_> {
                     Kind::NeedsReview,
                     name,
                     None,
-                    "is deactivated in the export, but was reactivated here",
+                    "is deactivated in the export, but was reactivated in Chatterbox",
                 );
             } else if follows_export {
                 self.list(
@@ -187,7 +188,7 @@ impl Reviewer<'_> {
                 .extend((role == Role::Guest).then_some(user));
         } else if role == Role::Guest && account.active {
             let detail = format!(
-                "{reason}, but keeps the role assigned here, and can read all public rooms"
+                "{reason}, but keeps the role assigned in Chatterbox and can read all public rooms"
             );
             self.list(Kind::NeedsReview, name, None, &detail);
         }
@@ -254,14 +255,16 @@ impl Reviewer<'_> {
             .count();
         if adds_readers && other_rooms > 0 {
             let detail = format!(
-                "public rooms that are not in the export and that its new members can read: {other_rooms}"
+                "existing public rooms that are not in the export, but that the imported \
+                 members can read: {other_rooms}"
             );
             self.list(Kind::OtherReaders, "", None, &detail);
         }
         let mut rooms = plan.rooms.iter().zip(&plan.access);
         if readers > 0 && rooms.any(|(room, access)| !room.is_known && *access == Access::Public) {
             let detail = format!(
-                "existing accounts that are not in the export and can read its public rooms: {readers}"
+                "existing accounts that are not in the export, but can read the imported public \
+                 rooms: {readers}"
             );
             self.list(Kind::OtherReaders, "", None, &detail);
         }

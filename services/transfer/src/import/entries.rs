@@ -214,7 +214,7 @@ impl<'a> Run<'a> {
                     Some(room),
                     place,
                     FindingReason::Limit,
-                    "a message has at most 500 reactions",
+                    "a message can have at most 500 reactions",
                 )?;
                 continue;
             }
@@ -239,7 +239,7 @@ impl<'a> Run<'a> {
                 Some(room),
                 place,
                 FindingReason::Limit,
-                "a room has at most 100 pins",
+                "a room can have at most 100 pins",
             )?;
         } else if message.is_pinned {
             items.push(Item::new(

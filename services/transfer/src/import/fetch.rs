@@ -105,13 +105,14 @@ impl Fetcher {
             || declared.starts_with("text/html") && !wanted.media_type.starts_with("text/html")
         {
             return Err(failed(
-                "the server answers with a web page; the export's token may have ended",
+                "the server returned a web page instead of the file; the export's token may \
+                 have expired",
             ));
         }
         if wanted.size > 0 && size != wanted.size {
             let amount = if size > wanted.size { "more" } else { "fewer" };
             return Err(failed(format!(
-                "the server sends {amount} than the {} bytes that the export names",
+                "the server sent {amount} than the {} bytes stated in the export",
                 wanted.size
             )));
         }
@@ -124,7 +125,7 @@ impl Fetcher {
         wanted: &Wanted<'_>,
         progress: &mut Progress<'_>,
     ) -> Result<Response, Failure> {
-        let url = Url::parse(wanted.url).map_err(|_| failed("its link is no address"))?;
+        let url = Url::parse(wanted.url).map_err(|_| failed("its link is not a valid URL"))?;
         let mut attempt = 1;
         loop {
             let request = self.guard.get(&url).map_err(failed)?;
@@ -147,10 +148,11 @@ impl Fetcher {
                 }
                 status if status.is_redirection() => {
                     return Err(failed(format!(
-                        "the server redirects ({status}); the export's token may have ended"
+                        "the server returned a redirect ({status}); the export's token may have \
+                         expired"
                     )));
                 }
-                status => return Err(failed(format!("the server answers {status}"))),
+                status => return Err(failed(format!("the server returned {status}"))),
             }
             attempt += 1;
         }
@@ -179,7 +181,7 @@ impl Fetcher {
                 });
             }
         }
-        Err(failed("the server does not answer"))
+        Err(failed("the server did not respond"))
     }
 }
 

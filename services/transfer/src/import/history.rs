@@ -169,7 +169,7 @@ impl Run<'_> {
                 Some(pending.room),
                 item.place,
                 FindingReason::Differs,
-                "an earlier export had another text or author",
+                "an earlier export had a different text or author",
             )?;
         }
         // If files share a name, the last ones lack their content: see `store`.
@@ -228,7 +228,7 @@ impl Run<'_> {
             Some(lack) => Err(lack),
             None if self.options.mode != Mode::Import => Ok(0),
             None if failed.contains(file.name.as_str()) => Err(Lack::FetchFailed(
-                "it waits for another file of this name".to_owned(),
+                "an earlier file with the same name must be downloaded first".to_owned(),
             )),
             None => self
                 .upload_attachment(author, file)?

@@ -148,7 +148,7 @@ impl Run<'_> {
         }
         if is_deleted {
             let detail = match found.is_known {
-                true => "an earlier import left a copy in this room: delete that too",
+                true => "an earlier import left a copy in this room: delete that copy too",
                 false => "it is not imported again",
             };
             self.contents.note(

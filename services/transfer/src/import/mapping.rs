@@ -44,30 +44,33 @@ pub(super) fn read<'a>(
                     .is_some_and(|earlier| earlier.user != accounts[*other].user)
                 {
                     return Err(refuse(format!(
-                        "{person:?} has another account in an earlier line: remove one of them"
+                        "{person:?} is mapped to another account in an earlier line: remove one \
+                         of the two lines"
                     )));
                 }
             }
             [[], _] => {
                 return Err(refuse(format!(
-                    "the export has no {person:?}: write an id, a name or an address of the export"
+                    "the export has no {person:?}: use a user id, name or email address from \
+                     the export"
                 )));
             }
             [_, []] => {
                 return Err(refuse(format!(
-                    "there is no account {account:?}: write its name, its confirmed email address, or its id as in id:7"
+                    "there is no account {account:?}: use an account name, a confirmed email \
+                     address, or an id such as id:7"
                 )));
             }
             [[_], _] => {
                 let ids = account_ids(accounts, &candidates);
                 return Err(refuse(format!(
-                    "{account:?} fits several accounts: write one of {ids}"
+                    "{account:?} matches several accounts: use one of {ids}"
                 )));
             }
             _ => {
                 let ids = person_ids(people, persons);
                 return Err(refuse(format!(
-                    "several people of the export are called {person:?}: write the id, one of {ids:?}"
+                    "several users in the export match {person:?}: use one of the ids {ids:?}"
                 )));
             }
         }
@@ -153,12 +156,14 @@ impl<'a> Emails<'a> {
             (_, []) => Ok(None),
             ([_], [only]) => Ok(Some(&self.accounts[*only])),
             (_, [_]) => Err(Error::Input(format!(
-                "several people of the export have the email address {address:?}: in a mapping file, give the account {} to one of {:?}",
+                "several users in the export have the email address {address:?}: in a mapping \
+                 file, assign the account {} to one of {:?}",
                 account_ids(self.accounts, &free),
                 person_ids(self.people, sharers)
             ))),
             _ => Err(Error::Input(format!(
-                "several accounts have the email address {address:?}: in a mapping file, give {id:?} one of {}",
+                "several accounts have the email address {address:?}: in a mapping file, map \
+                 {id:?} to one of {}",
                 account_ids(self.accounts, &free)
             ))),
         }
@@ -193,7 +198,9 @@ impl<'a> Emails<'a> {
         match renamed.filter(|_| !owners.contains(&person)) {
             None => Ok(()),
             Some(renamed) => Err(Error::Input(format!(
-                "in an earlier import, the username {:?} belonged to the user who is now {:?}: give its new owner an unused username and export again, or map it to id:{account} if both are one person",
+                "in an earlier import, the username {:?} belonged to the user who is now {:?}: \
+                 give its new owner an unused username and export again, or map the username to \
+                 id:{account} if both users are the same person",
                 self.people[person].id, self.people[*renamed].id
             ))),
         }
@@ -205,14 +212,14 @@ fn rows(bytes: &[u8]) -> Result<Vec<(usize, String, String)>, Error> {
     let refuse = |why: &str| Error::Input(format!("the mapping file {why}"));
     if bytes.len() > MAPPING_BYTES_MAX {
         return Err(refuse(
-            "has more than 8 MiB: list only the people who have an account",
+            "is larger than 8 MiB: list only the users who already have an account",
         ));
     }
     let text = content::body::text("", bytes)
         .replace("\r\n", "\n")
         .replace('\r', "\n");
     if bytes.starts_with(b"PK\x03\x04") || text.contains('\0') {
-        return Err(refuse("is no text: save the sheet as CSV"));
+        return Err(refuse("is not a text file: save the spreadsheet as CSV"));
     }
     let with = |separator| {
         let mut reader = csv::ReaderBuilder::new()
@@ -233,7 +240,8 @@ fn rows(bytes: &[u8]) -> Result<Vec<(usize, String, String)>, Error> {
         .unwrap_or_default();
     if records.iter().all(|row| row.len() < 2) && !records.is_empty() {
         return Err(refuse(
-            "has one column: write who it is in the export, then a comma, then the account",
+            "has only one column: each line needs the user in the export, a comma, and the \
+             Chatterbox account",
         ));
     }
     let row = |row: &csv::StringRecord| {
@@ -346,15 +354,15 @@ mod tests {
             ("U1,Müller\n\nU9,Müller", "line 3: the export has no \"U9\""),
             ("U1,Meier", "line 1: there is no account \"Meier\""),
             ("U9,Meier", "line 1: the export has no \"U9\""),
-            ("Lee, Ann;Müller", "write the id, one of [\"U2\", \"U3\"]"),
+            ("Lee, Ann;Müller", "use one of the ids [\"U2\", \"U3\"]"),
             (
                 "U1,jm@example.org",
-                "fits several accounts: write one of id:7",
+                "matches several accounts: use one of id:7",
             ),
             ("U1,boss@example.org", "there is no account"),
             ("U1,id:99", "there is no account"),
-            ("U1 Müller", "has one column"),
-            ("PK\x03\x04", "save the sheet as CSV"),
+            ("U1 Müller", "has only one column"),
+            ("PK\x03\x04", "save the spreadsheet as CSV"),
         ] {
             let error = mapped(text.as_bytes()).expect_err(text);
             assert!(error.contains(expected), "{error}");

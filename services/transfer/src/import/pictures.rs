@@ -61,7 +61,7 @@ impl<'a> Run<'a> {
                 key: keys::named(&self.plan.source, "picture", &person.id),
                 owner: target.id,
                 emoji: String::new(),
-                place: format!("the picture of {}", person.name),
+                place: format!("the profile photo of {}", person.name),
             })
         });
         pictures.collect()
@@ -95,14 +95,14 @@ impl<'a> Run<'a> {
                     None,
                     &place,
                     FindingReason::PictureUnusable,
-                    "a standard emoji has its name",
+                    "a standard emoji has the same name",
                 )?;
             } else if names.len() as u64 >= CUSTOM_EMOJI_MAX {
                 self.contents.note(
                     None,
                     &place,
                     FindingReason::Limit,
-                    "a team has at most 2,000 custom emoji",
+                    "a team can have at most 2,000 custom emoji",
                 )?;
             } else {
                 names.insert(name.clone());
@@ -168,9 +168,9 @@ impl<'a> Run<'a> {
             Ok(_) => return Ok(()),
             Err(Lack::FetchFailed(why)) => why,
             Err(Lack::Stated(Reason::TooLarge)) => {
-                format!("it has more than {} KiB", bytes_max >> 10)
+                format!("it is larger than {} KiB", bytes_max >> 10)
             }
-            Err(Lack::Stated(_)) => "the export lacks its file".to_owned(),
+            Err(Lack::Stated(_)) => "the image file is not in the export".to_owned(),
         };
         self.contents
             .note(None, &place, FindingReason::PictureUnusable, &why)

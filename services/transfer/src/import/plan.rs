@@ -165,7 +165,8 @@ impl Plan {
             let (id, name) = match (known, matched) {
                 (Some(known), _) if mapped.is_some_and(|account| account.user != known.id) => {
                     return Err(Error::Input(format!(
-                        "the mapping file names another account for {:?}, whom an earlier import has given the account {:?}: remove that line",
+                        "the mapping file assigns another account to {:?}, but an earlier \
+                         import already assigned the account {:?}: remove that line",
                         person.name, known.name
                     )));
                 }
@@ -182,7 +183,9 @@ impl Plan {
         }
         if !unconfirmed.is_empty() {
             return Err(Error::Input(format!(
-                "some usernames have another email address than their account here. If a username has a new owner, rename that user and export again. Confirm the others with these lines in a mapping file: {}",
+                "some usernames have different email addresses in the export and in Chatterbox. \
+                 If a username has a new owner, rename that user and export again. Confirm the \
+                 others with these lines in a mapping file: {}",
                 unconfirmed.join("; ")
             )));
         }

@@ -119,7 +119,7 @@ impl Run<'_> {
             let mut data = vec![0; FILE_CHUNK_BYTES_MAX.min((size - offset) as usize)];
             let read = content.read_exact(&mut data).map(|()| data);
             read.map_err(|error| {
-                Error::Input(format!("cannot read {name:?} of the export: {error}"))
+                Error::Input(format!("cannot read {name:?} from the export: {error}"))
             })
         };
         let mut first = chunk_at(0)?;

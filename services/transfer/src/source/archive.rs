@@ -17,7 +17,7 @@ use super::paths;
 use crate::Error;
 use crate::limits::{ARCHIVE_GROWTH_MAX, ENTRY_GROWTH_MAX, FOLDER_DEPTH_MAX, UNPACKED_BYTES_FREE};
 
-const AGAIN: &str = "download or pack the export again";
+const AGAIN: &str = "download or create the export again";
 
 pub(crate) struct Archive {
     /// Sorted by path.
@@ -100,13 +100,15 @@ impl Archive {
                 ))
             }
             _ => Err(Error::Input(format!(
-                "{name} is neither a ZIP nor a file of JSON lines; if it is another kind of archive, unpack it and name the folder"
+                "{name} is neither a ZIP file nor a JSON Lines file; if it is another kind of \
+                 archive, extract it and import the directory"
             ))),
         }
     }
 
     fn of_zip(file: Positioned, name: &str) -> Result<Self, Error> {
-        let damaged = |error| Error::Input(format!("{name} is cut or damaged ({error}): {AGAIN}"));
+        let damaged =
+            |error| Error::Input(format!("{name} is truncated or corrupt ({error}): {AGAIN}"));
         let packed = file.size;
         let mut zip = ZipArchive::new(file).map_err(damaged)?;
         let (mut entries, mut unpacked) = (Vec::new(), 0_u64);
@@ -120,13 +122,16 @@ impl Archive {
             let path = entry.path();
             let fault = match () {
                 () if paths::leaves_the_archive(path) => {
-                    "leaves the archive: use an export as the other chat wrote it"
+                    "points outside the archive: use the original, unmodified export"
                 }
                 () if file.is_dir() || paths::is_litter(path) => continue,
-                () if file.is_symlink() => "is a symbolic link: pack the file itself",
-                () if file.encrypted() => "is encrypted: unpack the ZIP and name the folder",
+                () if file.is_symlink() => "is a symbolic link: put the actual file in the archive",
+                () if file.encrypted() => {
+                    "is encrypted: extract the ZIP file and import the directory"
+                }
                 () if is_bomb(entry.size, file.compressed_size(), ENTRY_GROWTH_MAX) => {
-                    "unpacks to more than 1 GiB, and to more than 10 times its packed size; if that is right, unpack the ZIP and name the folder"
+                    "expands to more than 1 GiB and more than 10 times its compressed size; if \
+                     you expect this, extract the ZIP file and import the directory"
                 }
                 () => "",
             };
@@ -138,7 +143,8 @@ impl Archive {
         }
         if is_bomb(unpacked, packed, ARCHIVE_GROWTH_MAX) {
             return Err(Error::Input(format!(
-                "{name} unpacks to more than 1 GiB, and to more than 100 times its size; if that is right, unpack it and name the folder"
+                "{name} expands to more than 1 GiB and more than 100 times its size; if you \
+                 expect this, extract it and import the directory"
             )));
         }
         Ok(Self::new(entries, Some(zip)))
@@ -183,7 +189,7 @@ impl Archive {
                 use_it(&mut Exact { inner, left })
             }
             (Place::Open(file), _) => use_it(&mut file.clone()),
-            (Place::InZip(_), None) => Err(self.damaged(index, "it is in no archive")),
+            (Place::InZip(_), None) => Err(self.damaged(index, "it is not in an archive")),
         }
     }
 
@@ -199,7 +205,7 @@ impl Archive {
 
     pub(crate) fn damaged(&self, index: usize, why: impl std::fmt::Display) -> Error {
         Error::Input(format!(
-            "{} is cut or damaged ({why}): {AGAIN}",
+            "{} is truncated or corrupt ({why}): {AGAIN}",
             self.entries[index].path().escape_debug()
         ))
     }
@@ -212,14 +218,14 @@ impl Archive {
                 .any(|entry| entry.path().to_lowercase().ends_with(end))
         };
         let remedy = match () {
-            () if has(".jsonl") => "it has JSON lines, so import it as mattermost",
-            () if has("channels.json") => "it has channels.json, so import it as slack",
-            () if has(".zip") => "it contains a ZIP, so unpack it and import that one",
-            () if has(".txt") => "it has TXT files, so export again and choose JSON",
-            () => "name the file that the other chat has exported",
+            () if has(".jsonl") => "it contains a .jsonl file, so import it as mattermost",
+            () if has("channels.json") => "it contains channels.json, so import it as slack",
+            () if has(".zip") => "it contains a ZIP file, so extract and import the inner ZIP file",
+            () if has(".txt") => "it contains TXT files, so export again and choose JSON",
+            () => "use the file that Slack or Mattermost exported",
         };
         Error::Input(format!(
-            "this is no export of {format}, because it lacks {lacks}; {remedy}"
+            "this is not a {format} export, because it lacks {lacks}; {remedy}"
         ))
     }
 }
@@ -240,7 +246,8 @@ fn list_folder(
 ) -> Result<(), Error> {
     if depth > FOLDER_DEPTH_MAX {
         return Err(Error::Input(format!(
-            "{} lies more than {FOLDER_DEPTH_MAX} folders deep: name the folder of the export itself",
+            "{} is nested more than {FOLDER_DEPTH_MAX} directories deep: specify the export's \
+             own directory",
             folder.display()
         )));
     }
@@ -260,7 +267,8 @@ fn list_folder(
             && (path.is_dir() || !path.canonicalize().map_err(unreadable)?.starts_with(root))
         {
             return Err(Error::Input(format!(
-                "{} is a symbolic link that leaves the export, or leads to a folder: put the files themselves there",
+                "{} is a symbolic link that points outside the export or to a directory: \
+                 replace the link with the actual files",
                 path.display()
             )));
         }
@@ -317,7 +325,8 @@ impl<R: Read> Read for Exact<R> {
         let count = self.inner.read(buffer)?;
         let is_early = count == 0 && self.left > 0 && !buffer.is_empty();
         let left = self.left.checked_sub(count as u64).filter(|_| !is_early);
-        self.left = left.ok_or_else(|| io::Error::other("its size is not the declared one"))?;
+        self.left =
+            left.ok_or_else(|| io::Error::other("its size differs from the declared size"))?;
         Ok(count)
     }
 }

@@ -88,7 +88,9 @@ impl<'r> Values<'r> {
             serde_json::from_slice(&bytes).or_else(|_| body::lenient_json(&body::text("", &bytes)));
         let value = value.map_err(|error| {
             self.line = line;
-            Fault::Damage(format!("the entry that begins here is no JSON: {error}"))
+            Fault::Damage(format!(
+                "the entry that begins here is not valid JSON: {error}"
+            ))
         })?;
         Ok(Some(Found {
             value,
@@ -103,7 +105,7 @@ impl<'r> Values<'r> {
         loop {
             match filled(&mut self.content)?.first() {
                 None if is_array && !self.has_ended => {
-                    return Err(Fault::Damage("it ends early".to_owned()));
+                    return Err(Fault::Damage("unexpected end of file".to_owned()));
                 }
                 None => return Ok(false),
                 Some(b'\n') => self.line += 1,
@@ -114,7 +116,7 @@ impl<'r> Values<'r> {
                 }
                 Some(_) if self.is_in_array || !is_array => return Ok(true),
                 Some(b'[') if !self.has_ended => self.is_in_array = true,
-                Some(_) => return Err(Fault::Damage("it is not one JSON array".to_owned())),
+                Some(_) => return Err(Fault::Damage("expected a single JSON array".to_owned())),
             }
             self.content.consume(1);
         }
@@ -126,7 +128,7 @@ impl<'r> Values<'r> {
         loop {
             let buffer = filled(&mut self.content)?;
             if buffer.is_empty() {
-                return Err(Fault::Damage("it ends early".to_owned()));
+                return Err(Fault::Damage("unexpected end of file".to_owned()));
             }
             let mut end = None;
             for (at, byte) in buffer.iter().enumerate() {
@@ -154,7 +156,7 @@ impl<'r> Values<'r> {
             bytes.extend_from_slice(&buffer[..length]);
             self.content.consume(length);
             if bytes.len() > VALUE_BYTES_MAX {
-                return Err(Fault::Limit("has more than 16 MiB"));
+                return Err(Fault::Limit("is larger than 16 MiB"));
             }
             if end.is_some() {
                 return Ok(bytes);

@@ -28,7 +28,8 @@ pub(super) fn verify(archive: &Archive, folder: &str) -> Result<(), Error> {
         }
         if found.is_none() || hashing.listed(&listed.path) != listed {
             return Err(Error::Input(format!(
-                "{:?} is missing or differs from {MANIFEST}: copy the export again, or remove {MANIFEST} if the change is wanted",
+                "{:?} is missing or differs from {MANIFEST}: copy the export again, or remove \
+                 {MANIFEST} if the change is intentional",
                 listed.path
             )));
         }

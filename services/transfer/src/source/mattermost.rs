@@ -109,7 +109,7 @@ fn find_lines(archive: &Archive) -> Result<usize, Error> {
     match all.as_slice() {
         [] => Err(archive.foreign("Mattermost", "a .jsonl file")),
         [one, other, ..] if one.0 == other.0 => Err(Error::Input(format!(
-            "the export has both {:?} and {:?}: name one of them",
+            "the export has both {:?} and {:?}: specify one of them",
             one.1, other.1
         ))),
         [one, ..] => Ok(one.2),
@@ -137,10 +137,12 @@ impl Reader<'_> {
         match (string(line, "type"), &line["version"]) {
             ("version", version) if json::number(version) == Some(1) => Ok(()),
             ("version", version) => Err(Error::Input(format!(
-                "{name} has version {version} of Mattermost's bulk format, and only version 1 is known"
+                "{name} uses version {version} of Mattermost's bulk format, but only version 1 \
+                 is supported"
             ))),
             _ => Err(Error::Input(format!(
-                "{name} is no export of Mattermost, because its first line is not the version; name the file of `mmctl export`"
+                "{name} is not a Mattermost export, because it does not start with a version \
+                 line; use the file created by `mmctl export`"
             ))),
         }
     }
@@ -318,7 +320,10 @@ impl Reader<'_> {
                 None,
                 place,
                 FindingReason::UnknownRoom,
-                first([string(value, "channel"), "it names no room and no members"]),
+                first([
+                    string(value, "channel"),
+                    "it specifies neither a channel nor members",
+                ]),
             ),
             Some(_) if kind == "direct_channel" => Ok(()),
             Some(room) => self.thread(room, place, value),
@@ -345,7 +350,8 @@ impl Reader<'_> {
         let normal = paths::normal(path);
         if paths::leaves_the_archive(&normal) {
             return Err(Error::Input(format!(
-                "the path {path:?} leaves the export: put the file into its folder `data`, and name it from there"
+                "the path {path:?} points outside the export: move the file into the export's \
+                 `data` directory, and use a path relative to that directory"
             )));
         }
         let found = ["data/", ""]

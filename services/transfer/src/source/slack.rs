@@ -301,7 +301,8 @@ impl Reader<'_> {
         if is_day && channels.len() > 1 {
             let ids: Vec<&str> = channels.iter().map(|one| one.id.as_str()).collect();
             return Err(Error::Input(format!(
-                "the folder {folder:?} fits several channels: rename it to the id of its channel, one of {ids:?}"
+                "the directory {folder:?} matches several channels: rename it to its channel's \
+                 id, one of {ids:?}"
             )));
         }
         match channels.into_iter().next() {
@@ -321,7 +322,7 @@ impl Reader<'_> {
                     Some(channel.room),
                     entry.path(),
                     FindingReason::NotAMessage,
-                    "the file is not that of a day",
+                    "the file name is not a date",
                 )?;
             }
             // The comments on a canvas or a list.
@@ -335,7 +336,7 @@ impl Reader<'_> {
                 None,
                 entry.path(),
                 FindingReason::UnknownRoom,
-                "no list of rooms names its folder",
+                "its directory matches no channel in the export",
             )?,
             _ => {}
         }

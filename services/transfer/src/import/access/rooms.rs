@@ -49,7 +49,8 @@ impl Reviewer<'_> {
         );
         if let Some(public) = plan.room(route.public_room) {
             let detail = format!(
-                "gets a separate private room; the public room {} of an earlier import stays readable",
+                "gets a separate private room; the public room {} from an earlier import stays \
+                 readable",
                 public.name
             );
             self.list(Kind::PrivateRoom, "", Some(index), &detail);
@@ -66,7 +67,7 @@ impl Reviewer<'_> {
         let (kind, result) = match route.is_team_only {
             true => (
                 Kind::PrivateRoom,
-                "becomes a private room, unless --public-team names the team",
+                "becomes a private room, unless you select the team with --public-team",
             ),
             false => (Kind::PublicRoom, "becomes a public room, as requested"),
         };
@@ -231,7 +232,8 @@ impl Reviewer<'_> {
                 && !removed.contains(&user)
                 && !self.is_in_team(index, user)
             {
-                let detail = "is not in the channel's team, but joined or was invited here";
+                let detail =
+                    "is not in the channel's team, but joined or was invited in Chatterbox";
                 self.list(Kind::NeedsReview, &account.name, Some(index), detail);
             }
         }
@@ -300,7 +302,7 @@ impl Reviewer<'_> {
             let (kind, detail) = match () {
                 () if gone.contains(&user) => (
                     Kind::NotAdded,
-                    "left the room or was removed here, and is not added again",
+                    "left the room or was removed in Chatterbox, and is not added again",
                 ),
                 () if plan.is_older && is_known => (
                     Kind::NotAdded,

@@ -68,7 +68,7 @@ impl Reader<'_> {
                 return skip(
                     &entry,
                     FindingReason::Malformed,
-                    "another message of the room has this ts",
+                    "another message in the room has the same ts",
                 );
             }
             _ => return Ok(()),
