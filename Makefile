@@ -3,7 +3,7 @@
 # Long steps are scripts (docker/cluster.sh, tests/*.sh); this file holds dependencies and short
 # recipes. Settings are variables on the command line: `make up MODE=local PORT=8080`.
 
-# The port of the web page.
+# The port of the web app.
 PORT ?= 1050
 # compose: containers. local: processes on this machine. auto: containers if a Docker engine
 # answers. `make chaos` also has k8s, and its auto follows the cluster that is up.
@@ -15,7 +15,7 @@ BUILD := quick
 DATA ?= data
 # The Kubernetes overlay: dev or prod.
 OVERLAY ?= dev
-# What is simulated: clusters of the protocol (paxos), and teams on the state machine (life).
+# What `make sim` simulates: the consensus protocol (paxos) and the state machine (life).
 OF := paxos life
 # One seed with its trace, or many.
 SEED ?=
@@ -37,7 +37,7 @@ PARTS := replica gateway membership chatterctl
 WEB_SOURCES := $(shell find web docs/use -type f -not -path 'web/node_modules/*' \
 	-not -path 'web/dist/*' 2>/dev/null)
 
-##@ Use
+##@ Run
 
 .PHONY: help
 help: ## Show this list
@@ -73,7 +73,7 @@ k8s-up: ## Apply an overlay and wait until it is ready: OVERLAY=dev|prod
 	@OVERLAY='$(OVERLAY)' k8s/cluster.sh up
 
 .PHONY: k8s-down
-k8s-down: ## Delete the objects of the overlay and keep the disks
+k8s-down: ## Delete the overlay's Kubernetes objects, but keep the volumes
 	@OVERLAY='$(OVERLAY)' k8s/cluster.sh down
 
 .PHONY: k8s-status
@@ -85,25 +85,25 @@ k8s-scale: ## Change the number of voters: REPLICAS=3|5|7
 	@OVERLAY='$(OVERLAY)' REPLICAS='$(REPLICAS)' k8s/cluster.sh scale
 
 .PHONY: k8s-roll
-k8s-roll: ## Restart everything, the replicas one by one
+k8s-roll: ## Restart all pods, one replica at a time
 	@OVERLAY='$(OVERLAY)' k8s/cluster.sh roll
 
 ##@ Develop
 
 .PHONY: test
-test: ## Run the quick tests of the whole product; installs nothing
+test: ## Run the quick tests; installs nothing
 	@tests/run.sh quick
 
 .PHONY: lint
-lint: ## Check formats, lints and types
+lint: ## Check formatting, lints and types
 	@tests/run.sh lint
 
 .PHONY: setup
-setup: ## Install what the linters and the heavier tests need: FOR="lint browser" for some only
+setup: ## Install the tools for the linters and slower tests: FOR="lint browser" installs a subset
 	@tests/setup.sh $(FOR)
 
 .PHONY: test-browser
-test-browser: ## Test every feature of the page in Chromium, and the core walk in Firefox and WebKit
+test-browser: ## Test every web app feature in Chromium, and the core flows in Firefox and WebKit
 	@tests/run.sh browser
 
 .PHONY: test-sso
@@ -111,11 +111,11 @@ test-sso: ## Test sign-in and offboarding against Samba and LemonLDAP::NG; needs
 	@tests/run.sh sso
 
 .PHONY: test-cluster
-test-cluster: ## Test clusters under faults, the model, the HTTP API and bots
+test-cluster: ## Run the fault injection, model checker, HTTP API and bot tests
 	@tests/run.sh cluster
 
 .PHONY: test-install
-test-install: ## Test packages, image, proxies, chart and manifests
+test-install: ## Test the packages, container image, reverse proxies, Helm chart and manifests
 	@tests/run.sh install
 
 .PHONY: test-kubernetes
@@ -123,11 +123,11 @@ test-kubernetes: ## Test upgrades, drains, restores and chaos on three real node
 	@ONLY='$(ONLY)' tests/run.sh kubernetes
 
 .PHONY: test-all
-test-all: ## Run all tiers of tests and `verify`, as before a release
+test-all: ## Run every test tier and `verify`; use before a release
 	@tests/run.sh all
 
 .PHONY: sbom
-sbom: ## List the components of the image as CycloneDX in target/sbom; needs cargo-cyclonedx
+sbom: ## Write the image's CycloneDX SBOM to target/sbom; needs cargo-cyclonedx
 	@docker/sbom.sh
 
 .PHONY: test-containers
@@ -139,49 +139,49 @@ test-versions: ## Test a rolling upgrade from another revision: FROM=HEAD~1
 	@FROM='$(FROM)' tests/versions.sh
 
 .PHONY: sim
-sim: ## Simulate clusters and teams: SEED=42 replays one, SEEDS=100000 SEED_START=0 runs many, OF=paxos or OF=life selects
+sim: ## Simulate Paxos (OF=paxos) and the state machine (OF=life): SEED=42 replays one seed, SEEDS=100000 SEED_START=0 runs many
 	$(if $(filter-out paxos life,$(or $(OF),none)),$(error OF must be paxos, life or both, not '$(OF)'))
 	@$(if $(filter paxos,$(OF)),cargo run --quiet --locked --profile sim -p simulator --features tools --bin sim -- $(SIM))
 	@$(if $(filter life,$(OF)),cargo run --quiet --locked --profile sim -p life --features tools --bin lives -- $(SIM))
 
 .PHONY: model
-model: ## Check the protocol core exhaustively in small clusters: WORLD=seal checks one
+model: ## Model-check the Paxos core on small clusters: WORLD=seal checks one configuration
 	@cargo run --quiet --locked --profile model -p model -- check $(or $(WORLD),small)
 
 .PHONY: zoo
-zoo: ## Plant known bugs one at a time and check that a test finds each: ONLY=061 plants one
+zoo: ## Run the mutation tests, which check that tests catch planted bugs: ONLY=061 plants one bug
 	@ONLY='$(ONLY)' tests/bugs/run.sh
 
 .PHONY: fuzz
-fuzz: ## Fuzz each parser of foreign input: MINUTES=5 for each, ONLY=retry_after for one
+fuzz: ## Fuzz the parsers of untrusted input: MINUTES=5 per parser, ONLY=retry_after selects one
 	@MINUTES='$(MINUTES)' ONLY='$(ONLY)' tests/fuzz.sh
 
 .PHONY: chaos
-chaos: ## Break a cluster of its own under load and check it: MODE=local|compose|k8s MINUTES=10 SEED=7 FAULTS=kill,replace
+chaos: ## Inject faults into a separate test cluster under load: MODE=local|compose|k8s MINUTES=10 SEED=7 FAULTS=kill,replace
 	@MODE='$(MODE)' MINUTES='$(MINUTES)' SEED='$(SEED)' FAULTS='$(FAULTS)' \
 		REPLICAS='$(REPLICAS)' GATEWAYS='$(GATEWAYS)' STANDBYS='$(STANDBYS)' \
 		CLIENTS='$(CLIENTS)' RATE='$(RATE)' ROOMS='$(ROOMS)' UPLOADERS='$(UPLOADERS)' OUT='$(OUT)' \
 		PROFILE='$(PROFILE)' tests/chaos.sh
 
 .PHONY: bench
-bench: ## Compare with ejabberd, etcd and others: SERIES=goals|team, QUICK=1, PROGRAM=FILE, PUBLISH=1
+bench: ## Benchmark against ejabberd, etcd and others: SERIES=goals|team, QUICK=1, PROGRAM=FILE, PUBLISH=1
 	@QUICK='$(QUICK)' SERIES='$(SERIES)' SYSTEMS='$(SYSTEMS)' ROUNDS='$(ROUNDS)' OUT='$(OUT)' MESSAGES='$(MESSAGES)' \
 		BASELINE='$(BASELINE)' PEOPLE='$(PEOPLE)' CONNECTED='$(CONNECTED)' STEPS='$(STEPS)' PATIENCE='$(PATIENCE)' CACHE='$(CACHE)' \
 		LOADS='$(LOADS)' WINDOW='$(WINDOW)' PROGRAM='$(PROGRAM)' KEEP='$(KEEP)' PUBLISH='$(PUBLISH)' tests/bench.sh
 
 .PHONY: verify
-verify: ## Run every check that only reads: format, lints, docs, dependencies, types
+verify: ## Run all static checks: formatting, lints, docs, dependencies, types
 	@tests/run.sh verify
 
 .PHONY: fix
-fix: ## Apply the formatter and the automatic fixes of the lints
+fix: ## Format the Rust code and apply Clippy's automatic fixes
 	cargo clippy --fix --allow-dirty --allow-staged --workspace --all-targets --all-features --locked
 	cargo fmt --all
 
 ##@ Build
 
 .PHONY: page
-page: web/dist/index.html ## Build the page into web/dist
+page: web/dist/index.html ## Build the web app into web/dist
 
 .PHONY: programs
 programs: web/dist/index.html ## Build target/release/chatterbox
@@ -190,12 +190,12 @@ programs: web/dist/index.html ## Build target/release/chatterbox
 	@for part in $(PARTS); do ln -sf chatterbox target/release/$$part; done
 
 .PHONY: dist
-dist: web/dist/index.html ## Build target/dist/chatterbox, as packages have it: with link-time and profile-guided optimisation
+dist: web/dist/index.html ## Build target/dist/chatterbox for packaging, with link-time and profile-guided optimisation
 	@docker/cluster.sh need cargo cc
 	services/chatterbox/package/optimise.sh
 
 .PHONY: package
-package: dist ## Make a .tar.gz and a .deb in target/package
+package: dist ## Build a .tar.gz and a .deb in target/package
 	@services/chatterbox/package/build.sh target/dist/chatterbox
 
 .PHONY: images
@@ -205,12 +205,12 @@ images: ## Build the container image chatterbox:local
 ##@ Clean up
 
 .PHONY: clean
-clean: ## Remove build output and keep the data of the cluster
+clean: ## Remove build output, but keep the cluster's data
 	rm -rf target web/dist web/node_modules tests/browser/node_modules tests/browser/output \
 		tests/bots/node_modules tests/lint/node_modules
 
 .PHONY: wipe
-wipe: ## Stop the cluster and delete its data, after a confirmation
+wipe: ## Stop the cluster and delete its data; asks for confirmation
 	@$(CLUSTER) wipe
 
 # npm writes its hidden lock file last: when it is newer than ours, the packages are complete.

@@ -16,7 +16,7 @@ here=services/chatterbox/package
 print() { printf '%s\n' "$*"; }
 fail() { printf 'error: %s\n' "$*" >&2; exit 1; }
 
-[ -x "$program" ] || fail "$program is missing: make programs"
+[ -x "$program" ] || fail "$program is missing: run make programs"
 if [ -z "${VERSION:-}" ]; then
     VERSION=$(sed -n '/^\[workspace.package\]/,/^version/s/^version = "\(.*\)"/\1/p' Cargo.toml)
     commit=$(git log -1 --format=%cd.%h --date=format-local:%Y%m%d%H%M 2>/dev/null || true)
@@ -68,7 +68,7 @@ strip -o "$work/chatterbox" "$program" 2>/dev/null || cp "$program" "$work/chatt
 chmod 755 "$work/chatterbox"
 licences >"$work/licences"
 [ "$(grep -c '^========' "$work/licences")" -gt 100 ] ||
-    fail "the licences of the libraries were not found: cargo fetch"
+    fail "cannot find the third-party licences: run cargo fetch"
 
 tarball() {
     name=chatterbox-$VERSION-linux-$architecture
@@ -107,12 +107,12 @@ Depends: adduser, init-system-helpers, libc6 (>= ${glibc#GLIBC_}), libgcc-s1
 Recommends: ca-certificates
 Section: net
 Priority: optional
-Description: team chat that survives dying machines
- Chatterbox loses, duplicates and reorders no message while machines die. A
- message counts as sent once a majority of replicas has it on disk.
+Description: team chat that survives machine failures
+ Chatterbox does not lose, duplicate or reorder messages when machines fail.
+ A message counts as sent once a majority of replicas has it on disk.
  .
- The package starts a cluster on this machine and serves the page at
- http://localhost:1050. It also has units for the nodes of a larger cluster.
+ The package starts a cluster on this machine and serves the web app at
+ http://localhost:1050. It also includes systemd units for larger clusters.
 TEXT
     printf '/etc/default/chatterbox\n' >"$root/DEBIAN/conffiles"
     for script in preinst postinst prerm postrm; do
