@@ -14,7 +14,7 @@ export const de: BlockWords = {
   changed:
     "Diese Nachricht wurde geändert oder gelöscht, darum wurde nichts gesendet. Sieh sie dir noch einmal an.",
   expired: "Diese Nachricht ist zu alt, darum wurde nichts gesendet. Frag den Bot noch einmal.",
-  archived: "Dieser Raum ist archiviert, darum funktionieren seine Knöpfe nicht mehr.",
+  archived: "Dieser Raum ist archiviert, darum funktionieren die Schaltflächen nicht mehr.",
   unanswered: (bot) =>
-    `Der Server hat nicht geantwortet. Sieh nach, ob ${bot} etwas getan hat, bevor du es noch einmal versuchst.`,
+    `Der Server hat nicht geantwortet. Prüf, ob ${bot} die Aktion ausgeführt hat, bevor du es noch einmal versuchst.`,
 };

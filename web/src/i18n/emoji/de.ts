@@ -29,7 +29,7 @@ export const de: typeof en = {
     add: "Hinzufügen",
     limits: (kib, side) => `PNG, JPEG, GIF oder WebP, bis ${kib} kB und ${side} × ${side} Pixel.`,
     noPicture: "Wähle zuerst ein Bild aus.",
-    badName: (max) => `Ein Name hat bis zu ${max} Zeichen: a bis z, Ziffern, _, + und -.`,
+    badName: (max) => `Verwende bis zu ${max} Zeichen: a bis z, Ziffern, _, + und -.`,
     taken: "Ein Emoji mit diesem Namen gibt es schon. Wähle einen anderen.",
     unreadable: "Diese Datei eignet sich nicht als Emoji.",
     tooLarge: "Dieses Bild ist zu groß.",

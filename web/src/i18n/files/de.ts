@@ -15,7 +15,7 @@ export const de: typeof en = {
   missing: {
     not_included: "Nicht im Import enthalten",
     deleted: "Vor dem Import gelöscht",
-    withheld: "Vom alten Chat zurückgehalten",
+    withheld: "Vom vorherigen Chat-Dienst zurückgehalten",
     too_large: "Zu groß für den Import",
   },
 };

@@ -8,12 +8,12 @@ export const en = {
   stop: (name: string) => `Cancel upload of ${name}`,
   stopped: "Upload cancelled",
   stoppedWithRest: "Upload cancelled. The rest of your message is back in the message field.",
-  noField: "To send a file, open a room that you can write in.",
+  noField: "To send a file, open a room that you can post in.",
   addedToRoom: "Added to your message in the room",
   missing: {
     not_included: "Not included in the import",
     deleted: "Deleted before the import",
-    withheld: "Withheld by the previous chat",
+    withheld: "Withheld by the previous chat service",
     too_large: "Too large to import",
   },
 };

@@ -18,8 +18,8 @@ export const de: LaterWords = {
     hiddenFromOne: (name) => `${name} kann das Original nicht sehen.`,
     hiddenFromMany: (count) =>
       `${many(count, { one: "Person", other: "Personen" })} dort können das Original nicht sehen.`,
-    unchecked: "Das Original sehen nur die Mitglieder seines Raums.",
-    unlessJoined: (room) => `Wer ${room} beitritt, sieht es.`,
+    unchecked: "Nur Mitglieder des ursprünglichen Raums können die Nachricht sehen.",
+    unlessJoined: (room) => `Wer ${room} beitritt, kann die Nachricht sehen.`,
     include: "Text als Zitat mitsenden",
     includeHint:
       "Alle dort können das Zitat lesen, auch wenn das Original gelöscht wird. Dateien werden nicht kopiert.",
@@ -34,8 +34,8 @@ export const de: LaterWords = {
   remindAgain: "Erneut erinnern",
   otherTime: "Andere Zeit…",
   back: "Zurück",
-  setReminder: "Erinnerung stellen",
-  reminderSet: (when) => `Erinnerung für ${when} gestellt`,
+  setReminder: "Erinnerung erstellen",
+  reminderSet: (when) => `Erinnerung für ${when} erstellt`,
   reminderText: (author, room) =>
     room === undefined ? `Nachricht von ${author}` : `Nachricht von ${author} in ${room}`,
   waitingReminders: (count) =>
@@ -49,7 +49,8 @@ export const de: LaterWords = {
   sendLater: "Später senden",
   schedule: "Planen",
   writeFirst: "Schreib zuerst deine Nachricht und wähle dann, wann sie gesendet wird.",
-  isCommand: "Befehle lassen sich nicht planen. Als Nachricht würden alle hier diesen Text lesen.",
+  isCommand:
+    "Befehle lassen sich nicht planen. Wenn du den Text als Nachricht planst, können ihn alle hier lesen.",
   asMessage: "Als Nachricht planen",
   uploading: "Deine Dateien werden noch hochgeladen…",
   uploadFailed: "Eine Datei wurde nicht hochgeladen. Versuch es noch einmal oder entferne sie.",
@@ -66,7 +67,7 @@ export const de: LaterWords = {
 
   sections: { failed: "Nicht gesendet", scheduled: "Geplant", reminders: "Erinnerungen", saved: "Gemerkt" },
   empty:
-    "Nichts für später. Im Menü einer Nachricht kannst du sie dir merken oder dich erinnern lassen, neben „Senden“ eine Nachricht planen.",
+    "Nichts für später. Im Menü einer Nachricht kannst du sie dir merken oder eine Erinnerung erstellen. Mit der Uhr neben „Senden“ planst du eine Nachricht.",
   more: (count) => `Mehr anzeigen (${count})`,
   to: (room) => `An ${room}`,
   inThread: (room) => `An einen Thread in ${room}`,
@@ -78,7 +79,7 @@ export const de: LaterWords = {
   editTitle: "Geplante Nachricht bearbeiten",
   text: "Nachricht",
   removeFiles: (names) => `Dateien entfernen: ${names}`,
-  noText: "Schreib einen Text, oder lösche die Nachricht.",
+  noText: "Gib einen Text ein oder lösche die Nachricht.",
   edited: "Änderungen gespeichert",
   sendNow: "Jetzt senden",
   sent: "Nachricht gesendet",
@@ -98,17 +99,18 @@ export const de: LaterWords = {
     refused: "Der Server hat sie abgelehnt.",
   },
   problems: {
-    upgrade: "Die Server werden gerade aktualisiert. Das geht erst, wenn dein Admin damit fertig ist.",
-    tooFar: "Wähle eine Zeit in den nächsten 366 Tagen.",
-    past: "Diese Zeit ist schon vorbei.",
+    upgrade: "Die Server werden gerade aktualisiert. Versuch es danach noch einmal.",
+    tooFar: "Wähle einen Zeitpunkt in den nächsten 366 Tagen.",
+    past: "Dieser Zeitpunkt ist schon vorbei.",
     threadDeleted: "Die erste Nachricht des Threads wurde gelöscht.",
     fileMissing: "Eine der Dateien fehlt. Entferne die Dateien aus der Nachricht.",
     notScheduled: "Diese Nachricht wurde schon gesendet oder gelöscht.",
     notWaiting: "Diese Erinnerung wurde schon gesendet oder entfernt.",
   },
   limits: {
-    saved: "Du kannst dir 500 Nachrichten merken. Markiere zuerst einige unter „Später“ als erledigt.",
-    reminders: "Es können 100 Erinnerungen ausstehen. Markiere zuerst einige unter „Später“ als erledigt.",
-    scheduled: "Du kannst 100 Nachrichten planen. Sende oder lösche zuerst einige unter „Später“.",
+    saved: "Du kannst dir bis zu 500 Nachrichten merken. Markiere zuerst einige unter „Später“ als erledigt.",
+    reminders:
+      "Du kannst bis zu 100 offene Erinnerungen haben. Markiere zuerst einige unter „Später“ als erledigt.",
+    scheduled: "Du kannst bis zu 100 Nachrichten planen. Sende oder lösche zuerst einige unter „Später“.",
   },
 };

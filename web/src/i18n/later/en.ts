@@ -17,8 +17,8 @@ export const en = {
     hiddenFromOne: (name: string) => `${name} can't see the original.`,
     hiddenFromMany: (count: number) =>
       `${many(count, { one: "person", other: "people" })} there can't see the original.`,
-    unchecked: "Only members of the original's room can see it.",
-    unlessJoined: (room: string) => `They see it after joining ${room}.`,
+    unchecked: "Only members of the original room can see the message.",
+    unlessJoined: (room: string) => `They can see it after joining ${room}.`,
     include: "Include the text as a quote",
     includeHint:
       "Everyone there can read the quote, even after the original is deleted. Files are not copied.",
@@ -38,7 +38,7 @@ export const en = {
   reminderText: (author: string, room: string | undefined) =>
     room === undefined ? `Message from ${author}` : `Message from ${author} in ${room}`,
   waitingReminders: (count: number) =>
-    `${many(count, { one: "reminder is", other: "reminders are" })} waiting.`,
+    `${many(count, { one: "reminder is", other: "reminders are" })} pending.`,
   unavailable: "This message is not available. It was deleted, or you are no longer in its room.",
   notLoaded: "This message can't be loaded right now.",
   open: "Open Later",
@@ -47,7 +47,8 @@ export const en = {
   sendLater: "Send later",
   schedule: "Schedule",
   writeFirst: "Write your message first, then choose when to send it.",
-  isCommand: "Commands can't be scheduled. As a message, everyone here would read this text.",
+  isCommand:
+    "Commands can't be scheduled. If you schedule this as a message, everyone here will see the text.",
   asMessage: "Schedule as message",
   uploading: "Waiting for your files to upload…",
   uploadFailed: "A file wasn't uploaded. Try it again or remove it.",
@@ -64,7 +65,7 @@ export const en = {
 
   sections: { failed: "Not sent", scheduled: "Scheduled", reminders: "Reminders", saved: "Saved" },
   empty:
-    "Nothing for later. Save a message or set a reminder in its menu, or schedule one beside the send button.",
+    "Nothing for later. Use a message's menu to save it or set a reminder. To schedule a message, use the clock next to the send button.",
   more: (count: number) => `Show more (${count})`,
   to: (room: string) => `To ${room}`,
   inThread: (room: string) => `To a thread in ${room}`,
@@ -76,13 +77,13 @@ export const en = {
   editTitle: "Edit scheduled message",
   text: "Message",
   removeFiles: (names: string) => `Remove the files: ${names}`,
-  noText: "Write a text, or delete the message instead.",
+  noText: "Enter some text, or delete the message instead.",
   edited: "Changes saved",
   sendNow: "Send now",
   sent: "Message sent",
   delete: "Delete",
   deleteTitle: "Delete scheduled message?",
-  deleteWarning: "It won't be sent, and its text and files are deleted.",
+  deleteWarning: "It won't be sent, and its text and files will be deleted.",
   deleted: "Scheduled message deleted",
   reminderDone: "Reminder removed",
 
@@ -91,12 +92,12 @@ export const en = {
     room_archived: "The room is archived.",
     thread_deleted: "The first message of the thread was deleted.",
     file_missing: "One of the files is gone.",
-    token_ended: "The access token that scheduled it has ended.",
+    token_ended: "The access token that scheduled it has expired or was revoked.",
     deactivated: "Your account was deactivated.",
-    refused: "The server refused it.",
+    refused: "The server rejected it.",
   },
   problems: {
-    upgrade: "The servers are in the middle of an upgrade. This works once your admin has finished it.",
+    upgrade: "The servers are in the middle of an upgrade. Try again when it's finished.",
     tooFar: "Choose a time within the next 366 days.",
     past: "That time has already passed.",
     threadDeleted: "The first message of the thread was deleted.",
@@ -105,9 +106,9 @@ export const en = {
     notWaiting: "This reminder was already sent or removed.",
   },
   limits: {
-    saved: "You can save 500 messages. Mark some as done under Later first.",
-    reminders: "You can have 100 reminders waiting. Mark some as done under Later first.",
-    scheduled: "You can schedule 100 messages. Send or delete some under Later first.",
+    saved: "You can save up to 500 messages. Mark some as done under Later first.",
+    reminders: "You can have up to 100 pending reminders. Mark some as done under Later first.",
+    scheduled: "You can schedule up to 100 messages. Send or delete some under Later first.",
   },
 };
 

@@ -9,9 +9,9 @@ export const de: typeof en = {
   setting: {
     label: "Vorschau für Links zu anderen Websites anzeigen",
     reveals:
-      "Der Server des Chats ruft jeden Link einmal beim Senden ab. Die Website sieht dabei den ganzen Link und die IP-Adresse des Servers, auch wenn der Raum privat ist. Die Browser der Lesenden rufen sie nie auf.",
+      "Der Server ruft jeden Link einmal beim Senden ab. Die Website sieht dabei die vollständige URL und die IP-Adresse des Servers, auch wenn der Raum privat ist. Die Browser der Lesenden rufen die Website für die Vorschau nicht auf.",
     always:
-      "Links zu Nachrichten dieses Chats haben immer eine Vorschau, für alle, die die Nachricht lesen dürfen.",
+      "Links zu Nachrichten auf diesem Server zeigen immer eine Vorschau, sofern man die Nachricht lesen darf.",
     enabled: "Neue Nachrichten erhalten eine Linkvorschau.",
     disabled: "Neue Nachrichten erhalten keine Linkvorschau.",
     offHint: "Du kannst sie unter „Linkvorschau“ einschalten.",

@@ -7,10 +7,10 @@ export const en = {
   setting: {
     label: "Show previews of links to other sites",
     reveals:
-      "The chat's server opens each link once, when it is sent. The site then sees the whole link and the server's IP address, also if the room is private. Readers' browsers never contact it.",
-    always: "Links to messages of this chat always have a preview, for those who can read the message.",
-    enabled: "New messages get link previews.",
-    disabled: "New messages get no link previews.",
+      "The server fetches each link once, when the message is sent. The linked site sees the full URL and the server's IP address, even if the room is private. Readers' browsers don't contact the site to show a preview.",
+    always: "Links to messages on this server always show a preview to people who can read the message.",
+    enabled: "New messages will show link previews.",
+    disabled: "New messages won't show link previews.",
     offHint: "You can turn them on under Link previews.",
   },
 };

@@ -13,7 +13,7 @@ export const de: MentionWords = {
     here: "alle, die online sind",
     group: "Gruppe",
     notifies: (count) => (count === 0 ? "Benachrichtigt niemanden" : `Benachrichtigt ${people(count)}`),
-    online: "Benachrichtigt, wer online ist",
+    online: "Benachrichtigt alle, die online sind",
     notByEdit: "Bearbeiten benachrichtigt nicht",
     outside: "Nicht in diesem Raum",
   },
@@ -41,7 +41,8 @@ export const de: MentionWords = {
       `@${group} hat niemanden benachrichtigt: Die Gruppe hat keine anderen aktiven Mitglieder.`,
     alone: "Niemand wurde benachrichtigt: Du bist allein in diesem Raum.",
     nobodyOnline: "@here hat niemanden benachrichtigt: In diesem Raum ist sonst niemand online.",
-    unknownKeyword: (keyword) => `${keyword} hat niemanden benachrichtigt: Der Server kennt es noch nicht.`,
+    unknownKeyword: (keyword) =>
+      `${keyword} hat niemanden benachrichtigt: Der Server unterstützt diese Erwähnung noch nicht.`,
     edited: (mentions) => `Bearbeiten löst keine Benachrichtigung aus, auch nicht für ${mentions}.`,
     add: "Hinzufügen und benachrichtigen",
     notify: "Benachrichtigen",

@@ -16,7 +16,7 @@ export const de: PanelWords = {
   search: {
     noWord: "Gib mindestens ein Wort ein, oder suche nur mit Filtern wie from:anna.",
     noDate: (filter) => `${filter}: braucht ein Datum ab 1970, zum Beispiel ${filter}:2026-11-26.`,
-    unknownHas: "Mit has: gibt es nur den Filter has:file.",
+    unknownHas: "Der Filter has: unterstützt nur has:file.",
     excludedFilter: "Ein Minus schließt Wörter und Wortfolgen aus, aber keine Filter.",
     refused: (reason) => `Diese Suche ist nicht möglich. Der Server meldet: ${reason}`,
   },

@@ -14,15 +14,15 @@ export const en = {
   },
   search: {
     noWord: "Add at least one word, or search with filters alone, such as from:ann.",
-    noDate: (filter: string) => `${filter}: needs a date since 1970, such as ${filter}:2026-11-26.`,
-    unknownHas: "The only filter with has: is has:file.",
-    excludedFilter: "A minus excludes words and phrases, but not filters.",
+    noDate: (filter: string) => `${filter}: needs a date in 1970 or later, such as ${filter}:2026-11-26.`,
+    unknownHas: "The has: filter only supports has:file.",
+    excludedFilter: "A minus sign excludes words and phrases, but not filters.",
     refused: (reason: string) => `This search doesn't work: ${reason}`,
   },
   viewer: {
     position: (number: number, count: number) => `${number} of ${count}`,
-    previous: "Previous picture",
-    next: "Next picture",
+    previous: "Previous image",
+    next: "Next image",
   },
   lostRoom: {
     title: (room: string) => `You're no longer in ${room}`,

@@ -7,7 +7,7 @@ export const de: typeof en = {
   remove: "Entfernen",
   saved: "Foto gespeichert",
   removed: "Foto entfernt",
-  offer: "Mit einem Foto erkennt dich dein Team leichter.",
+  offer: "Mit einem Profilbild erkennt dich dein Team leichter.",
   decline: "Vorerst kein Foto",
   crop: "Foto zuschneiden",
   photo: "Sichtbarer Ausschnitt des Fotos",

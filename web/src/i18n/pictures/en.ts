@@ -12,7 +12,7 @@ export const en = {
   zoom: "Zoom",
   cropHint: "Drag the photo, or move it with the arrow keys.",
   save: "Save",
-  unreadable: "This file can't be read as a picture. Choose a JPEG, PNG, GIF or WebP.",
+  unreadable: "This file can't be read as an image. Choose a JPEG, PNG, GIF or WebP.",
   tooLarge: (mib: number) =>
     `This file is too large, or your storage is full. Choose a JPEG or PNG, or a file of up to ${mib} MB.`,
   noSpace: "There's no storage left for your photo. Delete some of your files, or ask an admin.",

@@ -7,7 +7,7 @@ const many = counter("de");
 
 export const de: ServerWords = {
   gateway: "Gateway",
-  membership: "Mitgliederverwaltung",
+  membership: "Membership-Dienst",
   answers: "läuft",
   absent: "antwortet nicht",
   replica: "Server",
@@ -36,11 +36,11 @@ export const de: ServerWords = {
     `Das Senden pausiert, bis wieder ${majority === 1 ? "ein Server läuft" : `${majority} Server laufen`}. Was du schreibst, bleibt auf diesem Gerät und wird später gesendet.`,
   uptime: (time) => `läuft seit ${time}`,
   log: (size) => `Log ${size}`,
-  disk: (time) => `Schreiben auf die Platte: ${time}`,
+  disk: (time) => `Schreibzugriff ${time}`,
   timeline: "Letzte Ereignisse",
   allEvents: (room) => `Alle in #${room} ansehen`,
   latency: {
-    title: "Wie schnell Nachrichten sicher sind",
+    title: "Zeit bis zum Speichern",
     none: "Schreib eine Nachricht, um zu sehen, wie schnell sie gespeichert ist.",
     figures: (p50, p99, count) =>
       count === 1

@@ -38,7 +38,7 @@ export const en = {
   timeline: "Recent events",
   allEvents: (room: string) => `See all in #${room}`,
   latency: {
-    title: "How fast messages are safe",
+    title: "Time to store a message",
     none: "Send a message to see how fast it is stored.",
     figures: (p50: string, p99: string, count: number) =>
       count === 1

@@ -24,7 +24,7 @@ export const en = {
   markReadOf: (title: string) => `Mark as read: ${title}`,
   showMore: (count: number) => `Show ${count} more`,
   moreMentions: (count: number) =>
-    `${many(count, { one: "more mention", other: "more mentions" })} among the later messages`,
+    `${many(count, { one: "more mention", other: "more mentions" })} in later messages`,
   moreConversations: (count: number) =>
     `Show ${many(count, { one: "more conversation", other: "more conversations" })}`,
 };

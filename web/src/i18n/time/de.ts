@@ -25,7 +25,7 @@ export const de: TimeWords = {
   reasons: {
     no_time:
       "Wann? Schreib zum Beispiel „in 10 Minuten“, „um 15:30“, „morgen um 9“, „Freitag“ oder „24.12.“.",
-    past: "Diese Zeit ist schon vorbei.",
+    past: "Dieser Zeitpunkt ist schon vorbei.",
     repeats: "Das lässt sich nicht wiederholen. Wähle einen einzelnen Tag.",
   },
 };

@@ -21,8 +21,7 @@ export const en = {
     nextWeek: "Next week",
   },
   reasons: {
-    no_time:
-      "When? Write for example “in 10 minutes”, “at 15:30”, “tomorrow at 9”, “Friday” or “24 December”.",
+    no_time: "When? Try “in 10 minutes”, “at 15:30”, “tomorrow at 9”, “Friday” or “24 December”.",
     past: "That time has already passed.",
     repeats: "This can't repeat. Choose a single day.",
   },
