@@ -63,7 +63,7 @@ function render(name) {
 <link rel="stylesheet" href="help.css">
 </head>
 <body>
-<nav><a href="index.html">${titleOf(INDEX)}</a> <a href="../">Open the chat</a></nav>
+<nav><a href="index.html">${titleOf(INDEX)}</a> <a href="../">Open Chatterbox</a></nav>
 <main>
 ${markdown.parser(pages.get(name))}</main>
 </body>
