@@ -9,7 +9,7 @@ const FINAL_CLOSE_CODE = 4500;
 
 const url = (process.env.CHATTERBOX_URL ?? "http://localhost:1050").replace(/\/$/, "");
 const token = process.env.CHATTERBOX_TOKEN;
-if (!token) throw new Error("Set CHATTERBOX_TOKEN to the token of the bot.");
+if (!token) throw new Error("Set CHATTERBOX_TOKEN to the bot's token.");
 const headers = { Authorization: `Bearer ${token}` };
 
 /** The `seq` of the last event that was handled, by room. A new connection resumes from there. */
@@ -76,7 +76,7 @@ function connect() {
 
 for (;;) {
   const { code, reason } = await connect();
-  if (code >= FINAL_CLOSE_CODE) throw new Error(`The chat closed the connection: ${code} ${reason}`);
+  if (code >= FINAL_CLOSE_CODE) throw new Error(`The server closed the connection: ${code} ${reason}`);
   console.error(`no connection to ${url}, will retry`);
   await sleep(RETRY_MS);
 }

@@ -1,11 +1,11 @@
-// Posts its arguments to an incoming webhook, and retries while the chat is busy: incoming-webhooks.md.
+// Posts its arguments to an incoming webhook, and retries while the server is busy: incoming-webhooks.md.
 
 import { setTimeout as sleep } from "node:timers/promises";
 
 const ATTEMPTS = 5;
 
 const url = process.env.WEBHOOK_URL;
-if (!url) throw new Error("Set WEBHOOK_URL to the address of the webhook.");
+if (!url) throw new Error("Set WEBHOOK_URL to the webhook URL.");
 
 // In Slack's markup these three characters form links and mentions.
 const text = process.argv

@@ -1,4 +1,4 @@
-// An HTTP server for the requests of the chat, which checks their signature: slash-commands.md.
+// An HTTP server that verifies the signature of each request from Chatterbox: slash-commands.md.
 
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { createServer } from "node:http";
@@ -8,7 +8,7 @@ const AGE_SECONDS_MAX = 300;
 const BODY_BYTES_MAX = 1024 * 1024;
 
 const secret = process.env.SIGNING_SECRET;
-if (!secret) throw new Error("Set SIGNING_SECRET to the secret that the administration has shown.");
+if (!secret) throw new Error("Set SIGNING_SECRET to the integration's signing secret.");
 
 function isSigned(headers, body) {
   const timestamp = headers["x-slack-request-timestamp"];
