@@ -49,7 +49,7 @@ need() {
         case $program in
             cargo) print "missing: cargo. Install Rust: https://rustup.rs" ;;
             node | npm) print "missing: $program. Install Node.js 20.19 or newer: https://nodejs.org" ;;
-            cc) print "missing: cc, to compile SQLite. Debian: apt-get install gcc libc6-dev" ;;
+            cc) print "missing: cc, which is needed to compile SQLite. On Debian: apt-get install gcc libc6-dev" ;;
             *) print "missing: $program" ;;
         esac
     done >&2
@@ -100,7 +100,7 @@ compose_obstacle() {
     if ! have docker; then
         print "docker is not installed"
     elif ! engine_answers; then
-        print "no Docker engine answers (docker version)"
+        print "the Docker engine is not responding (check with: docker version)"
     elif ! have_compose; then
         print "neither 'docker compose' nor docker-compose is installed"
     elif ! builder >/dev/null; then
@@ -153,7 +153,7 @@ wait_healthy() {
             print "Not ready after $READY_SECONDS s:" >&2
             print "$states" >&2
             compose logs --tail 20 >&2
-            fail "the cluster did not become healthy; it still runs: make logs, make down"
+            fail "the cluster did not become healthy. Inspect it with 'make logs', or stop it with 'make down'"
         fi
         [ $((waited % 5)) -ne 0 ] || print "  $healthy of $total healthy …"
         sleep 1
@@ -180,7 +180,7 @@ check_local() {
         *) fail "BUILD is '$BUILD'; it must be quick or release" ;;
     esac
     need cargo node npm cc ||
-        fail "cannot build here; with a Docker engine, 'make up' needs none of these"
+        fail "build tools are missing. Install them, or install Docker so that 'make up' can build in a container"
     # With data, the port may belong to this very cluster.
     [ -d "$DATA" ] || node -e 'require("node:net").createServer().on("error", () => process.exit(1))
         .listen(Number(process.argv[1]), "127.0.0.1", () => process.exit(0))' -- "$PORT" 2>/dev/null ||
@@ -198,11 +198,11 @@ link_program() {
 
 build_local() {
     check_local
-    print "[1/3] Building the page …"
+    print "[1/3] Building the web app …"
     # The list of the page's files would push everything else off the screen.
-    output=$(${MAKE:-make} --no-print-directory --silent page 2>&1) || fail "the page cannot be built:
+    output=$(${MAKE:-make} --no-print-directory --silent page 2>&1) || fail "cannot build the web app:
 $output"
-    print "[2/3] Compiling the $BUILD build of the program (minutes the first time) …"
+    print "[2/3] Compiling the server ($BUILD build; the first build takes a while) …"
     cargo build --locked --profile "$BUILD" -p chatterbox
     PROGRAM=target/bin/chatterbox
     link_program target/bin
@@ -220,7 +220,8 @@ up_local() {
     "$PROGRAM" up --data "$DATA" --port "$PORT"
     [ "$BUILD" = release ] || cat <<TEXT
 
-This is the quick build: a message costs it up to twice the CPU time. For a team, or to measure:
+This is the quick build, which uses up to twice as much CPU time per message.
+For production or benchmarks, use the release build:
   make down && make up MODE=local BUILD=release
 TEXT
 }
@@ -237,7 +238,7 @@ Sign up with any name; the first account is the owner.
 Try next:
   make status       show the leader and its followers
   $1
-                    kill a replica while you write: nothing is lost${2:-}
+                    kill a replica while you chat: nothing is lost${2:-}
   make logs         follow the logs
   make down         stop the cluster and keep the data
 TEXT
@@ -265,7 +266,7 @@ up() {
             else
                 # Behind a firewall, an engine often cannot pull the base images.
                 print "The image cannot be built (see above). Starting local processes instead;"
-                print "MODE=compose requires containers."
+                print "set MODE=compose to turn off this fallback."
             fi
             build_local
             up_local

@@ -8,20 +8,20 @@
 # (docker/cluster.sh waits instead).
 #
 # Settings, from the environment or an .env file:
-#   CHATTERBOX_PUBLISH          port, or address:port, of the page (1050)
+#   CHATTERBOX_PUBLISH          port, or address:port, of the web app (1050)
 #   CHATTERBOX_PUBLISH_SECOND   the same for the second gateway (1052)
-#   COMPOSE_PROFILES            a list with commas:
-#                               two-gateways: a second gateway on a port of its own
+#   COMPOSE_PROFILES            a comma-separated list:
+#                               two-gateways: a second gateway on its own port
 #                               standby: a fourth replica, which replaces a dead voter
 #                               observe: Prometheus with metrics and alerts at 127.0.0.1:9090,
-#                               Grafana with both and the traces at 127.0.0.1:3000
+#                               Grafana with metrics, alerts and traces at 127.0.0.1:3000
 #   CHATTERBOX_IMAGE            image to run (chatterbox:local, built here)
 #   CHATTERBOX_CERTIFICATES     empty: plain text between the services, for debugging
 #   CHATTERBOX_CERTIFICATE      directory with tls.crt and tls.key: HTTPS for users (https.yaml)
 #   CHATTERBOX_DEMO             true: owners and admins may inject faults from the cluster panel
 #   CHATTERBOX_GATEWAY_PUBLIC_URL, CHATTERBOX_GATEWAY_OUTGOING_NETWORKS,
 #   CHATTERBOX_GATEWAY_SMTP_URL, CHATTERBOX_GATEWAY_MAIL_FROM
-#                               for mails, passkeys and providers (docs/operate/sign-in.md)
+#                               for email, passkeys and single sign-on (docs/operate/sign-in.md)
 #   RUST_LOG, CHATTERBOX_LOG_FORMAT, OTEL_EXPORTER_OTLP_ENDPOINT, OTEL_TRACES_SAMPLER,
 #   OTEL_TRACES_SAMPLER_ARG     passed to every service. With the profile observe, the endpoint
 #                               for traces is http://traces:4317

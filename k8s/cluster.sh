@@ -13,7 +13,7 @@ USAGE='usage:
   BACKUP=DIR                k8s/cluster.sh upload
   BACKUP=NAME|./DIR|s3://…  k8s/cluster.sh restore
                             k8s/cluster.sh undo-restore
-SPACE=NAME selects another namespace than chatterbox.'
+SPACE=NAME selects the namespace (default: chatterbox).'
 
 K8S=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 OVERLAY=${OVERLAY:-dev}

@@ -75,4 +75,4 @@ for name in pod-monitor alerts; do
 done
 object components/traces/network.yaml traces.yaml --values base/values.yaml --values overlays/prod-traces/values.yaml
 
-[ -z "$stale" ] || { echo "error: these differ from the chart; change the chart and run k8s/render.sh:$stale" >&2; exit 1; }
+[ -z "$stale" ] || { echo "error: these files differ from the chart; change the chart and run k8s/render.sh:$stale" >&2; exit 1; }

@@ -48,14 +48,14 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket}
             exp_annotations:
-              summary: Something fails alike on a majority of the replicas, which is a bug; the chat goes on
+              summary: A bug caused the same error on a majority of the replicas; Chatterbox is still available
               runbook: docs/runbooks/bug.md
       - eval_time: 9m
         alertname: ChatterboxReplicaInTrouble
         exp_alerts:
           - exp_labels: {severity: page, instance: a}
             exp_annotations:
-              summary: a cannot apply an entry or has a damaged state, and has not resolved that
+              summary: a cannot apply a log entry or has a corrupt database, and has not recovered
               runbook: docs/runbooks/bug.md
   - name: no leader
     interval: 5s
@@ -68,7 +68,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: No leader, so nothing can be sent
+              summary: The cluster has no leader, so users cannot send messages
               runbook: docs/runbooks/quorum-lost.md
   - name: all alerts of the replicas
     interval: 5s
@@ -88,35 +88,35 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, job: replica, instance: a}
             exp_annotations:
-              summary: "a does not answer: the cluster tolerates one failure less"
+              summary: "a is not responding, so the cluster has less redundancy"
               runbook: docs/runbooks/node-dead.md
       - eval_time: 9m
         alertname: ChatterboxReplicaQuarantined
         exp_alerts:
           - exp_labels: {severity: page, instance: a}
             exp_annotations:
-              summary: a is in quarantine because its files must not be used
+              summary: a is quarantined because its data is not safe to use
               runbook: docs/runbooks/replica-quarantined.md
       - eval_time: 9m
         alertname: ChatterboxDiskFull
         exp_alerts:
           - exp_labels: {severity: page, instance: a}
             exp_annotations:
-              summary: "The disk of a is nearly full: it accepts no new messages"
+              summary: "The disk of a is nearly full, so this replica rejects new messages"
               runbook: docs/runbooks/disk-full.md
       - eval_time: 9m
         alertname: ChatterboxReplicaBehind
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
-              summary: a is more than 4096 slots behind
+              summary: a is more than 4096 log entries behind
               runbook: docs/runbooks/slow.md
       - eval_time: 9m
         alertname: ChatterboxSlow
         exp_alerts:
           - exp_labels: {severity: ticket}
             exp_annotations:
-              summary: One message in a hundred takes more than a second
+              summary: The p99 message latency is above one second
               runbook: docs/runbooks/slow.md
       - eval_time: 9m
         alertname: ChatterboxLeadChangesHands
@@ -139,14 +139,14 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a, certificate: service}
             exp_annotations:
-              summary: "The service certificate of a expires in 6 days: it was not renewed"
+              summary: "The service certificate of a expires in 6 days and has not been renewed"
               runbook: docs/runbooks/certificate-ends.md
       - eval_time: 1m
         alertname: ChatterboxCertificateEndsToday
         exp_alerts:
           - exp_labels: {severity: page, instance: g, certificate: public}
             exp_annotations:
-              summary: "The public certificate of g has expired or expires today: new connections fail"
+              summary: "The public certificate of g has expired or expires today; new connections fail after expiry"
               runbook: docs/runbooks/certificate-ends.md
   - name: gateways and membership
     interval: 5s
@@ -166,30 +166,30 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, instance: g2, queue: requests}
             exp_annotations:
-              summary: "g2 is overloaded: its queue of requests is full"
+              summary: "g2 is overloaded: its requests queue is full"
               runbook: docs/runbooks/cannot-connect.md
       - eval_time: 9m
         alertname: ChatterboxGatewayDown
         exp_alerts:
           - exp_labels: {severity: page, job: gateway, instance: g1}
             exp_annotations:
-              summary: g1 serves no users
+              summary: g1 is down or not ready to serve users
               runbook: docs/runbooks/cannot-connect.md
           - exp_labels: {severity: page, job: gateway, instance: g2}
             exp_annotations:
-              summary: g2 serves no users
+              summary: g2 is down or not ready to serve users
               runbook: docs/runbooks/cannot-connect.md
       - eval_time: 9m
         alertname: ChatterboxRefused
         exp_alerts:
           - exp_labels: {severity: ticket, instance: g2, why: address}
             exp_annotations:
-              summary: "g2 refuses users because of a limit: address"
+              summary: "g2 is rejecting clients because a limit was reached: address"
               runbook: docs/runbooks/cannot-connect.md
       - eval_time: 9m
         alertname: ChatterboxMembershipDown
         exp_alerts:
           - exp_labels: {severity: ticket, job: membership, instance: m}
             exp_annotations:
-              summary: The membership service does not answer, so a dead voter would not be replaced
+              summary: The membership service is not responding, so failed voters will not be replaced
               runbook: docs/runbooks/node-dead.md

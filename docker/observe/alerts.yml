@@ -7,66 +7,66 @@ groups:
         for: 15s
         labels: {severity: page}
         annotations:
-          summary: No leader, so nothing can be sent
+          summary: The cluster has no leader, so users cannot send messages
           runbook: docs/runbooks/quorum-lost.md
       - alert: ChatterboxReplicaDown
         expr: up{job="replica"} == 0
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} does not answer: the cluster tolerates one failure less"
+          summary: "{{ $labels.instance }} is not responding, so the cluster has less redundancy"
           runbook: docs/runbooks/node-dead.md
       - alert: ChatterboxReplicaQuarantined
         expr: chatterbox_replica_quarantined == 1
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} is in quarantine because its files must not be used"
+          summary: "{{ $labels.instance }} is quarantined because its data is not safe to use"
           runbook: docs/runbooks/replica-quarantined.md
       - alert: ChatterboxReplicaInTrouble
         expr: chatterbox_replica_in_trouble == 1
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} cannot apply an entry or has a damaged state, and has not resolved that"
+          summary: "{{ $labels.instance }} cannot apply a log entry or has a corrupt database, and has not recovered"
           runbook: docs/runbooks/bug.md
       - alert: ChatterboxBug
         expr: max(chatterbox_replica_bugs) > 0
         labels: {severity: ticket}
         annotations:
-          summary: Something fails alike on a majority of the replicas, which is a bug; the chat goes on
+          summary: A bug caused the same error on a majority of the replicas; Chatterbox is still available
           runbook: docs/runbooks/bug.md
       - alert: ChatterboxDiskFull
         expr: chatterbox_replica_no_space == 1
         labels: {severity: page}
         annotations:
-          summary: "The disk of {{ $labels.instance }} is nearly full: it accepts no new messages"
+          summary: "The disk of {{ $labels.instance }} is nearly full, so this replica rejects new messages"
           runbook: docs/runbooks/disk-full.md
       - alert: ChatterboxGatewayDown
         expr: up{job="gateway"} == 0 or chatterbox_gateway_ready == 0
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} serves no users"
+          summary: "{{ $labels.instance }} is down or not ready to serve users"
           runbook: docs/runbooks/cannot-connect.md
       - alert: ChatterboxRefused
         expr: sum by (instance, why) (increase(chatterbox_gateway_refused_total{why=~"full|address|requests"}[10m])) > 100
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} refuses users because of a limit: {{ $labels.why }}"
+          summary: "{{ $labels.instance }} is rejecting clients because a limit was reached: {{ $labels.why }}"
           runbook: docs/runbooks/cannot-connect.md
       - alert: ChatterboxOverloaded
         expr: sum by (instance, queue) (rate(chatterbox_gateway_overloaded_total[1m])) > 1
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} is overloaded: its queue of {{ $labels.queue }} is full"
+          summary: "{{ $labels.instance }} is overloaded: its {{ $labels.queue }} queue is full"
           runbook: docs/runbooks/cannot-connect.md
       - alert: ChatterboxMembershipDown
         expr: up{job="membership"} == 0
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: The membership service does not answer, so a dead voter would not be replaced
+          summary: The membership service is not responding, so failed voters will not be replaced
           runbook: docs/runbooks/node-dead.md
       - alert: ChatterboxCertificateEnds
         expr: >-
@@ -75,7 +75,7 @@ groups:
         for: 1h
         labels: {severity: ticket}
         annotations:
-          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value }} days: it was not renewed"
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value }} days and has not been renewed"
           runbook: docs/runbooks/certificate-ends.md
       - alert: ChatterboxCertificateEndsToday
         expr: >-
@@ -83,14 +83,14 @@ groups:
           or chatterbox_membership_certificate_days_left) < 1
         labels: {severity: page}
         annotations:
-          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or expires today: new connections fail"
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or expires today; new connections fail after expiry"
           runbook: docs/runbooks/certificate-ends.md
       - alert: ChatterboxReplicaBehind
         expr: scalar(max(chatterbox_replica_decided_slot)) - chatterbox_replica_applied_slot > 4096
         for: 1m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.instance }} is more than 4096 slots behind"
+          summary: "{{ $labels.instance }} is more than 4096 log entries behind"
           runbook: docs/runbooks/slow.md
       - alert: ChatterboxSlow
         expr: >-
@@ -99,7 +99,7 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: One message in a hundred takes more than a second
+          summary: The p99 message latency is above one second
           runbook: docs/runbooks/slow.md
       - alert: ChatterboxLeadChangesHands
         expr: sum(increase(chatterbox_replica_elections_total[10m])) > 5

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: chatterbox
-description: Team chat that loses, doubles or reorders no message while machines die.
+description: Highly available team chat that does not lose, duplicate or reorder messages when a machine fails.
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -1,24 +1,25 @@
-# The defaults make a production cluster on three machines. docs/operate/kubernetes.md explains the
-# choices, and values.schema.json refuses what the chart does not know.
+# The defaults create a production cluster on three nodes. See docs/operate/kubernetes.md.
+# Helm rejects any value that is not in values.schema.json.
 
 image:
   repository: chatterbox
-  # Empty: the version of the chart.
+  # Defaults to the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
-  # Names of existing Secrets.
+  # Names of existing image pull Secrets.
   pullSecrets: []
 
-# 3, 5 or 7. To lower it, first run `REPLICAS=3 k8s/cluster.sh scale`, which drains the others.
+# Number of voting replicas: 3, 5 or 7. Before you lower it, drain the extra voters with
+# `REPLICAS=3 k8s/cluster.sh scale`.
 voters: 3
-# 1 adds a replica that keeps up without voting, and takes the place of a voter that dies.
+# Set to 1 to add a standby: a non-voting replica that automatically replaces a failed voter.
 standbys: 0
-# An admission policy that refuses to stop voters by a smaller number, or by an upgrade while another
-# replica is not ready. It belongs to the whole Kubernetes cluster: turn it off if you may only
-# change your own namespace.
+# Installs an admission policy that protects the quorum. The policy rejects a lower replica count, and
+# rejects upgrades while a replica is not ready. It is cluster-scoped, so turn it off if your
+# permissions are limited to one namespace.
 keepVoters: true
-# The pods run as user and group 65532. false is only for a platform that assigns the user and the
-# group of the volumes itself, such as OpenShift.
+# Runs the pods as user and group 65532. Set to false only on a platform that assigns the user and
+# the volume group itself, such as OpenShift.
 fixedUser: true
 
 gateway:
@@ -31,19 +32,19 @@ gateway:
   service:
     type: ClusterIP
     annotations: {}
-  # Each of the three services has the values from here to `priorityClassName`.
+  # The values from here to `priorityClassName` also exist under `replica` and `membership`.
   #
-  # Settings with the names of docs/operate/settings.md, such as `sends_burst: 40`.
+  # Settings from docs/operate/settings.md, such as `sends_burst: 40`.
   settings: {}
-  # Further variables, such as a password from an existing Secret:
+  # Extra environment variables, such as a password from an existing Secret:
   #   - name: CHATTERBOX_GATEWAY_SMTP_URL
   #     valueFrom: {secretKeyRef: {name: mail, key: url}}
   env: []
-  # Existing Secrets, whose keys all become variables.
+  # Names of existing Secrets. Each key becomes an environment variable.
   existingSecrets: []
   volumes: []
   volumeMounts: []
-  # Further egress rules of the network policy, such as for a mail server in a private network.
+  # Extra egress rules for the network policy, for example to reach an SMTP server in a private network.
   egress: []
   resources:
     requests: {cpu: 100m, memory: 128Mi}
@@ -56,14 +57,14 @@ gateway:
   priorityClassName: ""
 
 replica:
-  # required: never two replicas on one machine. preferred: also runs on fewer machines, for a trial.
+  # required: each replica needs its own node. preferred: replicas may share a node (for trials).
   spread: required
-  # Block storage or local disks, never a network file system.
+  # Use block storage or local disks, never a network file system.
   storage:
     size: 10Gi
-    # Empty: the default class.
+    # Leave empty to use the default class.
     className: ""
-    # With a CSI driver better ReadWriteOncePod, so that no second pod can ever mount the disk.
+    # With a CSI driver, prefer ReadWriteOncePod, which stops a second pod from mounting the volume.
     accessMode: ReadWriteOnce
   settings: {}
   env: []
@@ -82,8 +83,8 @@ replica:
   priorityClassName: ""
 
 membership:
-  # Kubernetes never changes this after the installation. With OrderedReady, which the overlays have, a
-  # pod whose image does not start stays until it is deleted, also after the image was taken back.
+  # Cannot be changed after installation. With OrderedReady, which the overlays use, you must delete
+  # the pod by hand after rolling back an image that failed to start.
   podManagementPolicy: Parallel
   storage:
     size: 1Gi
@@ -105,16 +106,16 @@ membership:
   serviceAccountName: ""
   priorityClassName: ""
 
-# The log of all services.
+# Logging for all services.
 log:
   level: info
   format: json
 
 # TLS between the services.
 tls:
-  # chart: a Job makes an authority and the certificates, and a CronJob renews them.
-  # cert-manager: cert-manager does both; it must be installed.
-  # existing: the Secrets below exist, each with ca.crt, tls.crt and tls.key.
+  # chart: a Job creates a certificate authority (CA) and the certificates, and a CronJob renews them.
+  # cert-manager: cert-manager issues and renews the certificates. Install it first.
+  # existing: you provide the Secrets below, each with ca.crt, tls.crt and tls.key.
   # none: plain text.
   source: chart
   existingSecrets:
@@ -126,19 +127,19 @@ tls:
 ingress:
   enabled: false
   host: ""
-  # Empty: the default class.
+  # Leave empty to use the default class.
   className: ""
-  # The existing Secret with the certificate of the host. Empty: the controller's default certificate.
+  # An existing TLS Secret for the host. Leave empty to use the controller's default certificate.
   secretName: ""
-  # false serves plain HTTP, for a controller behind a load balancer that ends TLS.
+  # Set to false to serve plain HTTP if a load balancer in front of the controller terminates TLS.
   https: true
   annotations: {}
 
-# An HTTPRoute of the Gateway API, in the place of the Ingress.
+# A Gateway API HTTPRoute, as an alternative to the Ingress.
 httpRoute:
   enabled: false
   host: ""
-  # Such as [{name: public, namespace: gateways, sectionName: https}].
+  # Example: [{name: public, namespace: gateways, sectionName: https}].
   parentRefs: []
 
 backups:
@@ -146,29 +147,29 @@ backups:
   schedule: "0 3 * * *"
   timeZone: Etc/UTC
   keep: 7
-  # Holds one more backup than are kept.
+  # The volume needs room for `keep` + 1 backups.
   storage:
     size: 50Gi
     className: ""
     accessMode: ReadWriteOnce
-  # Mounts the claim once during the installation. Most classes make a disk only for a pod, and
-  # `helm install --wait` would wait for it until the first night.
+  # Mounts the volume once during installation. Most storage classes provision a volume only when a
+  # pod uses it, so `helm install --wait` would otherwise wait for the first nightly backup.
   bindAtOnce: true
   # Copies each backup to S3-compatible storage.
   s3:
-    # Such as s3://BUCKET/FOLDER. Empty: no copies.
+    # Example: s3://BUCKET/FOLDER. Leave empty to turn copying off.
     url: ""
-    # Such as https://s3.example.org. Empty: AWS.
+    # Example: https://s3.example.org. Leave empty for AWS.
     endpoint: ""
     region: ""
     # An existing Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
     existingSecret: ""
-  # An image with a shell and tar, for the pods of `k8s/cluster.sh`.
+  # An image with a shell and tar, for the temporary pods that `k8s/cluster.sh` starts.
   shellImage: busybox:1.37
   env: []
   volumes: []
   volumeMounts: []
-  # With S3 the job may reach the port of the endpoint at any address. Rules here replace that.
+  # With S3, the Job may connect to any IP address on the endpoint's port. Rules here replace that default.
   egress: []
   resources:
     requests: {cpu: 100m, memory: 64Mi}
@@ -182,21 +183,21 @@ backups:
 
 networkPolicy:
   enabled: true
-  # true, as in the overlays, also cuts off the other pods of the namespace, except from the name server.
+  # Set to true to also block all traffic except DNS for other pods in the namespace, as the overlays do.
   wholeNamespace: false
-  # Further name servers, such as [{ipBlock: {cidr: 169.254.20.10/32}}] for NodeLocal DNSCache.
+  # Extra DNS servers, such as [{ipBlock: {cidr: 169.254.20.10/32}}] for NodeLocal DNSCache.
   nameServers: []
 
 monitoring:
-  # The namespace that may scrape metrics, and in which the collector of traces runs.
+  # The namespace where Prometheus and the trace collector run. The network policies allow their traffic.
   namespace: monitoring
-  # Objects of the Prometheus Operator, and the labels by which your Prometheus selects them.
+  # Prometheus Operator resources. Set `labels` to match the selectors of your Prometheus.
   podMonitor: false
   prometheusRule: false
   labels: {}
 
 traces:
-  # A collector that accepts OTLP over gRPC, such as http://collector.monitoring:4317. Empty: no traces.
+  # An OTLP/gRPC collector, such as http://collector.monitoring:4317. Leave empty to turn tracing off.
   endpoint: ""
-  # The share of the messages that is traced.
+  # The fraction of messages to trace.
   ratio: 0.01

@@ -6,8 +6,8 @@ makes_backups() { [ -n "$(field cronjob/backup '{.metadata.name}')" ]; }
 
 require_backups() {
     require_installation
-    makes_backups || fail "this cluster makes no backups: its overlay lacks components/backup, or its Helm values \
-turn them off"
+    makes_backups || fail "backups are turned off. Add components/backup to your overlay, or set the Helm value \
+backups.enabled=true"
 }
 
 require_backup_name() {
@@ -21,8 +21,8 @@ open_backup() {
     require_backup_name "$1"
     require_backups
     open_disk backups
-    on_disk backups 'test -f "./$1/backup.json"' "$1" 2>/dev/null || fail "the claim backups has no backup $1. To \
-list them: $(call backups). A directory on this machine needs a slash, as in ./$1"
+    on_disk backups 'test -f "./$1/backup.json"' "$1" 2>/dev/null || fail "the backups volume has no backup $1. To \
+list the backups: $(call backups). For a local directory, include a slash, as in ./$1"
 }
 
 # Both write a backup as a tar archive. A pipe hides the failure of its first command, so they note
@@ -50,10 +50,10 @@ backup() {
     await_pod "$pod" "" || result=$?
     [ "$result" = 1 ] || kube_briefly logs "$pod" --all-containers || true
     [ "$result" != 0 ] || return 0
-    [ "$result" = 1 ] || note "$pod: $(why_not_running "$pod" | sed 's/^Kubernetes names no reason$/failed/')"
+    [ "$result" = 1 ] || note "$pod: $(why_not_running "$pod" | sed 's/^Kubernetes reports no reason$/failed/')"
     # The Job would otherwise try again unobserved.
     kube delete job "$job" --wait=false >/dev/null
-    fail "the backup has failed"
+    fail "the backup failed"
 }
 
 backups() {
@@ -75,12 +75,12 @@ remove_partial_download() { rm -rf "$partial"; }
 download() {
     name=${BACKUP:-}
     require_backup_name "$name"
-    [ ! -e "$PWD/$name" ] || fail "$PWD/$name exists"
+    [ ! -e "$PWD/$name" ] || fail "$PWD/$name already exists"
     open_backup "$name"
     partial=$(mktemp -d "$PWD/.download.XXXXXX")
     at_exit=remove_partial_download
     if ! send_from_claim "$name" | (umask 077 && tar -x -f - -C "$partial") || ! was_sent; then
-        fail "$name did not arrive whole"
+        fail "$name was not copied completely"
     fi
     chmod 700 "$partial"
     mv "$partial" "$PWD/$name"
@@ -89,7 +89,7 @@ download() {
 
 # Prints the absolute path of the backup in the directory $1.
 backup_directory() (
-    [ -f "${1:-/dev/null}/backup.json" ] || fail "BACKUP=$1: must be the directory of a backup, with a backup.json"
+    [ -f "${1:-/dev/null}/backup.json" ] || fail "BACKUP=$1: must be a backup directory that contains backup.json"
     CDPATH='' cd -- "$1" && pwd
 )
 
@@ -105,8 +105,8 @@ upload() {
     at_exit=remove_partial_upload
     if ! send_directory "$directory" | into_pod backups shell \
         'rm -rf upload.partial; mkdir upload.partial; tar -x -o -f - -C upload.partial' || ! was_sent; then
-        fail "$name did not arrive whole"
+        fail "$name was not copied completely"
     fi
     on_disk backups 'rm -rf "./$1"; mv upload.partial "./$1"' "$name"
-    print "To return to it: BACKUP=$name $(call restore)"
+    print "To restore this backup: BACKUP=$name $(call restore)"
 }

@@ -6,11 +6,11 @@
 absolute() { case $1 in /*) print "$1" ;; *) print "$PWD/$1" ;; esac; }
 
 certificates() {
-    [ -n "${AUTHORITY:-}" ] || fail "AUTHORITY names the directory of the authority, which is created if it is \
-missing: AUTHORITY=DIR $(call certificates)"
+    [ -n "${AUTHORITY:-}" ] || fail "set AUTHORITY to the directory for the certificate authority (created if \
+missing): AUTHORITY=DIR $(call certificates)"
     authority=$(absolute "$AUTHORITY")
     program=$(absolute "${CHATTERCTL:-$K8S/../target/release/chatterbox}")
-    [ -x "$program" ] || fail "$program is missing: make programs"
+    [ -x "$program" ] || fail "$program is missing; build it with: make programs"
     "$program" ca ensure --dir "$authority" --cluster chatterbox
     kubectl get namespace "$SPACE" >/dev/null 2>&1 || kubectl apply --filename="$K8S/base/namespace.yaml"
     for role in replica gateway membership operator; do

@@ -38,7 +38,7 @@ is_taken() {
 
 require_machine_of() (
     for machine in $(machine_using "$1") $(machine_of_claim "$1" 2>/dev/null || true); do
-        ! is_lost "$machine" || fail "the disk $1 is out of reach, because $(lost_machine_remedy "$machine")"
+        ! is_lost "$machine" || fail "the disk $1 is unreachable because $(lost_machine_remedy "$machine")"
     done
 )
 
@@ -93,13 +93,13 @@ await_pod() (
             Failed*) exit 2 ;;
         esac
         machine=$(print "$state" | cut -d'|' -f2)
-        ! is_lost "$machine" || fail "the pod $1 does not run, because $(lost_machine_remedy "$machine")"
+        ! is_lost "$machine" || fail "the pod $1 is not running because $(lost_machine_remedy "$machine")"
         case $state in
             *" $2="[0-9]*) exit 0 ;;
             *=[0-9]*) since=$(now) ;;
             *Unschedulable* | *Image* | *ConfigError*) limit=$STUCK_SECONDS ;;
         esac
-        [ "$(($(now) - since))" -le "$limit" ] || fail "the pod $1 does not start: $(why_not_running "$1")"
+        [ "$(($(now) - since))" -le "$limit" ] || fail "the pod $1 did not start: $(why_not_running "$1")"
         sleep 1
     done
 )
@@ -111,7 +111,7 @@ await_disk() {
     for step in $(field "pod/disk-$1" '{.spec.initContainers[*].name}'); do
         kube_briefly logs "disk-$1" --container="$step" >&2 2>/dev/null || true
     done
-    note "error: the pod disk-$1 has failed: $(why_not_running "disk-$1" | sed 's/^Kubernetes names no reason$/see above/')"
+    note "error: the pod disk-$1 has failed: $(why_not_running "disk-$1" | sed 's/^Kubernetes reports no reason$/see above/')"
     return 1
 }
 

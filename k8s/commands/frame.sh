@@ -31,7 +31,7 @@ yaml_word() { print "'$(print "$1" | sed -e "s/'/''/g" -e 's/\$/$$/g')'"; }
 confirm() {
     printf 'Type "%s" to continue: ' "$1"
     read -r answer || answer=
-    [ "$answer" = "$1" ] || fail "the answer was not \"$1\""
+    [ "$answer" = "$1" ] || fail "cancelled because you did not type \"$1\""
 }
 
 # Repeats the command $2 … until it succeeds, for at most $1 seconds.

@@ -50,7 +50,7 @@ delete_disk() (
     uid=$(field "persistentvolumeclaim/$1" '{.metadata.uid}')
     kube delete persistentvolumeclaim "$1" --ignore-not-found --wait=false
     retry "$STUCK_SECONDS" is_claim_gone "$1" "$uid" ||
-        fail "the claim $1 does not end; see: kubectl -n $SPACE describe persistentvolumeclaim $1"
+        fail "the claim $1 is still terminating; see: kubectl -n $SPACE describe persistentvolumeclaim $1"
     # A pod that was created while the old claim ended has no claim. Its successor gets a new one.
     if [ "$1" != backups ] && [ -z "$(field "persistentvolumeclaim/$1" '{.metadata.uid}')" ]; then
         kube delete pod "${1#data-}" --ignore-not-found --wait=false
@@ -65,7 +65,7 @@ create_backups_claim() (
         # `create` would rewrite the annotation of the last apply, and the next apply would then try to remove
         # the storage class, which cannot be changed.
         print "$manifest" | kube apply --server-side --field-manager="$manager" --filename=-
-        print "The claim backups is empty. Make a backup when all replicas vote: $(call backup)"
+        print "The new backups volume is empty. Make a backup once all voters are up: $(call backup)"
     fi
     # Helm would try the same with a default class, unless that field has a second manager.
     kube apply --server-side --field-manager=chatterbox-class --filename=- >/dev/null <<CLASS
@@ -92,7 +92,7 @@ is_replica_unplaced() {
 is_healed() {
     # A cluster autoscaler or a new volume may need a moment, also when there are enough machines.
     if lacks_spare_machine || { [ "$(($(now) - deleted))" -ge "$STUCK_SECONDS" ] && is_replica_unplaced; }; then
-        fail "each replica needs a machine of its own, and none is free. Add one, then run this again: $again"
+        fail "each replica needs its own machine, and none is free. Add one, then run this again: $again"
     fi
     [ -z "${WITHOUT_QUORUM:-}" ] || return 0
     is_ready statefulset/membership && is_ready statefulset/replica && do_all_vote && has_ready_gateway
@@ -103,7 +103,7 @@ check_machine() {
     state=$(machine_state "$machine")
     case $state in
         ready) fail "the machine $machine is ready. To take it out of service, use kubectl drain." ;;
-        unknown) fail "cannot read the node $machine: this command needs the right to read and taint nodes" ;;
+        unknown) fail "cannot read the node $machine: this command needs permission to read and taint nodes" ;;
     esac
     doomed=''
     claims=$(data_claims)
@@ -113,10 +113,10 @@ check_machine() {
     done
     [ "$state" = lost ] || [ -n "$doomed" ] || [ "$(field "$REPLACING" '{.data.machine}')" = "$machine" ] ||
         [ -n "$(kube get pods --field-selector="spec.nodeName=$machine" --output=name)" ] ||
-        fail "there is no machine $machine, and no pod or disk names it; see: kubectl get nodes"
+        fail "there is no machine $machine, and no pod or disk refers to it; see: kubectl get nodes"
     [ -z "$doomed" ] || [ -n "${WITHOUT_QUORUM:-}" ] || retry "$CALL_SECONDS" do_others_have_quorum ||
-        fail "the other voters have no quorum, so the disks of $machine may hold the only copy of messages, and \
-nothing was changed. Follow docs/runbooks/quorum-lost.md. To give up these disks and return to a backup:
+        fail "the other voters have no quorum, so the disks of $machine may have the only copy of some messages. \
+Nothing was changed. Follow docs/runbooks/quorum-lost.md. To discard these disks and restore a backup:
   WITHOUT_QUORUM=1 $again
   BACKUP=NAME $(call restore)"
 }
@@ -130,15 +130,15 @@ replace_machine() {
     again="MACHINE=$machine $(call replace-machine)"
     require_installation
     check_machine
-    print "The machine $machine must be switched off, and must not return with its disks."
-    [ "$state" = missing ] || print "It is marked as out of service, which ends its pods in all namespaces."
-    print "Claims that are deleted with their data, and start empty on another machine: ${doomed:-none}"
+    print "The machine $machine must be switched off, and must never rejoin with its old disks."
+    [ "$state" = missing ] || print "It will be marked out of service, which terminates its pods in all namespaces."
+    print "These claims will be deleted with their data and recreated empty on another machine: ${doomed:-none}"
     ! lacks_spare_machine || print "Its replica needs a spare machine, and there is none yet."
     confirm "$machine"
     # The question may have been open for long.
     announced=$doomed
     check_machine
-    [ "$doomed" = "$announced" ] || fail "the disks have changed meanwhile; run this again: $again"
+    [ "$doomed" = "$announced" ] || fail "the list of affected disks has changed; run this again: $again"
 
     case " $doomed " in
         *" backups "*) manifest=$(backups_manifest) ;;
@@ -151,13 +151,13 @@ replace_machine() {
     for claim in $doomed; do delete_disk "$claim"; done
     create_backups_claim
     deleted=$(now)
-    [ -n "${WITHOUT_QUORUM:-}" ] || print "waiting until all replicas vote"
+    [ -n "${WITHOUT_QUORUM:-}" ] || print "waiting until all voters are up"
     retry "$READY_SECONDS" is_healed ||
-        fail "not all replicas vote after $READY_SECONDS s; see: $(call status). To wait longer: $again"
+        fail "some voters are still not up after $READY_SECONDS s; see: $(call status). To wait longer: $again"
     kube delete "$REPLACING" >/dev/null
     if [ -n "${WITHOUT_QUORUM:-}" ]; then
-        print "When no other machine is missing: BACKUP=NAME $(call restore)"
+        print "After replacing every lost machine, run: BACKUP=NAME $(call restore)"
     else
-        print "All replicas vote. To forget the machine: kubectl delete node $machine --ignore-not-found"
+        print "All voters are up. To remove the old node: kubectl delete node $machine --ignore-not-found"
     fi
 }

@@ -7,8 +7,8 @@ SERVICES="$OURS,app.kubernetes.io/component in (membership, replica, gateway)"
 
 require_installation() (
     found=$(field statefulset/replica '{.metadata.name}') || exit 1
-    [ -n "$found" ] || fail "the namespace $SPACE has no StatefulSet replica: install Chatterbox first, or name \
-its namespace with SPACE=NAME"
+    [ -n "$found" ] || fail "the namespace $SPACE has no StatefulSet named replica: install Chatterbox first, or \
+select its namespace with SPACE=NAME"
 )
 
 helm_release() { field statefulset/replica '{.metadata.annotations.meta\.helm\.sh/release-name}'; }
@@ -58,7 +58,8 @@ machine_state() (
 is_lost() { [ -n "$1" ] && case $(machine_state "$1") in lost | missing) true ;; *) false ;; esac; }
 
 lost_machine_remedy() {
-    print "the machine $1 does not answer. Start it, or if it is lost for good: MACHINE=$1 $(call replace-machine)"
+    print "the machine $1 is not responding. Start it or, if it is permanently lost, run: \
+MACHINE=$1 $(call replace-machine)"
 }
 
 needs_own_machines() {
@@ -125,7 +126,7 @@ why_not_running() (
         reason=$(kube get events --sort-by=.metadata.creationTimestamp \
             --field-selector="type=Warning,involvedObject.uid=$(field "pod/$1" '{.metadata.uid}')" \
             --output=jsonpath='{range .items[*]}{.message}{"\n"}{end}' 2>/dev/null | sed '/^$/d' | tail -n 1)
-    print "${reason:-Kubernetes names no reason}"
+    print "${reason:-Kubernetes reports no reason}"
 )
 
 has_ready_gateway() (

@@ -6,7 +6,7 @@ require_overlay() {
     [ -d "$K8S/overlays/$OVERLAY" ] ||
         fail "OVERLAY=$OVERLAY does not exist; choose one of: $(cd "$K8S/overlays" && echo *)"
     release=$(helm_release)
-    [ -z "$release" ] || fail "Helm manages this installation: helm -n $SPACE $1 $release${2:+ $2}"
+    [ -z "$release" ] || fail "Helm manages this installation; use: helm -n $SPACE $1 $release${2:+ $2}"
     refuse_during_restore
 }
 
@@ -15,8 +15,8 @@ check_certificates() {
     print "$rendered" | grep -q 'secretName: replica-tls' || return 0
     ! print "$rendered" | grep -q '^apiVersion: cert-manager.io/' || return 0
     for role in replica gateway membership operator; do
-        kube get secret "$role-tls" >/dev/null 2>&1 || fail "the Secret $role-tls is missing: \
-AUTHORITY=DIR k8s/cluster.sh certificates, or OVERLAY=prod-cert-manager"
+        kube get secret "$role-tls" >/dev/null 2>&1 || fail "the Secret $role-tls is missing. Run \
+AUTHORITY=DIR k8s/cluster.sh certificates, or use OVERLAY=prod-cert-manager"
     done
 }
 
@@ -27,8 +27,8 @@ check_encryption() {
     [ -n "$1" ] || return 0
     running=$(print "$1" | grep -c '"CHATTERBOX_REPLICA_TLS"' || true)
     wanted=$(print "$rendered" | grep -c 'name: CHATTERBOX_REPLICA_TLS$' || true)
-    [ "$((running > 0))" = "$((wanted > 0))" ] || fail "OVERLAY=$OVERLAY differs from the running cluster in its \
-TLS, so all services have to stop first: make k8s-down. The messages stay."
+    [ "$((running > 0))" = "$((wanted > 0))" ] || fail "OVERLAY=$OVERLAY would turn TLS on or off in a running \
+cluster. Stop all services first with make k8s-down. Your data is kept."
 }
 
 # A stopped cluster is remembered at its namespace.
@@ -66,7 +66,7 @@ apply() {
         's/.*StatefulSet[a-z.]* "\([^"]*\)" is invalid: spec: Forbidden: updates to statefulset spec.*/\1/p')
     [ -n "$fixed" ] || case $errors in
         *'"backups" is forbidden: only dynamically'* | *'"backups" is invalid: spec.resources'*)
-            fail "the claim backups cannot get the size in the overlay: write its present size there"
+            fail "cannot resize the backups volume: set the size in your overlay to the volume's current size"
             ;;
         *) fail "$errors" ;;
     esac
@@ -87,7 +87,7 @@ enlarge_disks() (
             kept="${kept:+$kept, }$claim"
     done
     [ -z "$kept" ] || note "Kubernetes cannot resize the disks $kept to $size, so they keep their size until you \
-replace them one by one (docs/operate/kubernetes.md)."
+replace them one by one (docs/operate/kubernetes-maintenance.md)."
 )
 
 # Replicas that have all lost their disks form a new cluster, which looks healthy and has no messages.
@@ -95,10 +95,10 @@ check_identity() {
     known=$(remembered_cluster)
     found=$(viewed cluster_id)
     [ -z "$known" ] || [ "$known" = "$found" ] || [ "${ACCEPT_CLUSTER:-}" = "$found" ] ||
-        fail "this namespace had the cluster $known, and another one runs in its place: $found. Unless you \
-have restored or rescued it, it is new and empty.
-  To bring the messages back: BACKUP=NAME $(call restore)
-  To keep this cluster:       ACCEPT_CLUSTER=$found OVERLAY=$OVERLAY $(call up)"
+        fail "the cluster id in this namespace has changed from $known to $found. Unless you \
+ran a restore or a rescue, the running cluster is new and empty.
+  To restore a backup:  BACKUP=NAME $(call restore)
+  To keep this cluster: ACCEPT_CLUSTER=$found OVERLAY=$OVERLAY $(call up)"
     remember_cluster "$found"
 }
 
@@ -114,7 +114,7 @@ up() {
     for name in membership replica gateway; do await_rollout "$name"; done
     require_chat
     check_identity
-    print "The page: kubectl -n $SPACE port-forward service/gateway 1050:80, then http://localhost:1050"
+    print "Ready. Run kubectl -n $SPACE port-forward service/gateway 1050:80, then open http://localhost:1050"
 }
 
 # Deletes everything but the namespace and the claims, which hold all messages and backups.

@@ -24,8 +24,8 @@ s3://BUCKET/FOLDER/NAME. To list the names: $(call backups)" ;;
         *) if [ -d "$backup" ] && ! makes_backups; then source=directory; else source=claim; fi ;;
     esac
     case $source in
-        s3) makes_backups || fail "the keys of the bucket come from the CronJob backup, which is missing. Turn on \
-backups to S3, or run chatterbox backup fetch on this machine and restore its directory." ;;
+        s3) makes_backups || fail "the S3 credentials come from the backup CronJob, which is missing. Turn on \
+backups to S3, or download the backup with chatterbox backup fetch and restore that directory." ;;
         directory)
             backup=$(backup_directory "$backup")
             kib=$(du -sk "$backup" | awk '{ print $1; exit }')
@@ -53,10 +53,10 @@ check_first_disk() {
     is_taken "$FIRST" || return 0
     if has_quorum; then
         doomed=$FIRST
-        do_others_have_quorum || fail "the disk of replica-0 admits only one pod, and without replica-0 the chat \
-would stop before the backup is checked. Wait until the other replicas are ready: $(call status)"
+        do_others_have_quorum || fail "the disk of replica-0 allows only one pod, and stopping replica-0 to check \
+the backup would break the quorum. Wait until the other replicas are ready: $(call status)"
     fi
-    print "The disk of replica-0 admits only one pod, so replica-0 is stopped while the backup is prepared."
+    print "The disk of replica-0 allows only one pod, so replica-0 will be stopped while the backup is prepared."
 }
 
 # Starts the pod whose init containers receive or fetch the backup, and then restore it.
@@ -90,10 +90,10 @@ send_backup() {
     free=$(in_pod "$FIRST" receive 'df -Pk . | tail -n 1' </dev/null | awk '{ print $(NF - 2) }')
     needed=$((kib * 2 + RESERVE_KIB))
     [ "$free" -ge "$needed" ] || fail "the disk of replica-0 has $((free / 1024)) MiB free, and this restore needs \
-$((needed / 1024)) MiB. Enlarge the disk, or replace it if earlier restores fill it."
+$((needed / 1024)) MiB. Enlarge the disk, or replace it if it is full of data from earlier restores."
     if ! "$1" "$backup" | into_pod "$FIRST" receive 'mkdir "$1"; tar -x -o -f - -C "$1"' "$STAGING/backup" ||
         ! was_sent; then
-        fail "the backup did not arrive whole on the disk of replica-0"
+        fail "the backup was not copied completely to the disk of replica-0"
     fi
 }
 
@@ -114,7 +114,7 @@ stage() {
     await_disk "$FIRST"
     report=$(kube_briefly logs "disk-$FIRST" --container=restore)
     restored=$(print "$report" | sed -n 's/^New cluster .* (\([^)]*\)), restore generation.*/\1/p')
-    [ -n "$restored" ] || fail "chatterbox restore names no new cluster: $report"
+    [ -n "$restored" ] || fail "chatterbox restore did not report a new cluster: $report"
     # The rest of the report tells how to start a cluster by hand.
     print "$report" | sed -e '/^New cluster /,$d' -e 's/with --end-sessions/with END_SESSIONS=1/'
     on_disk "$FIRST" 'rm -rf "$1/backup"; sync' "$STAGING"
@@ -132,7 +132,7 @@ abandon_restore() {
     [ -z "$staged" ] || remove_staging ||
         note "The directory $STAGING stays on the disk of replica-0 until the next restore."
     note "Nothing was changed."
-    [ -z "$interrupted" ] || note "Before this, $(ways_on restore)"
+    [ -z "$interrupted" ] || note "From an earlier run: $(ways_on restore)"
 }
 
 report_unfinished_restore() { note "error: $(ways_on restore)"; }
@@ -154,7 +154,7 @@ is_restored_running() { has_quorum && [ "$(viewed cluster_id)" = "$restored" ] &
 
 require_restored() {
     retry "$READY_SECONDS" is_restored_running ||
-        fail "the restored cluster $restored does not run; see: kubectl -n $SPACE logs replica-0"
+        fail "the restored cluster $restored is not running; see: kubectl -n $SPACE logs replica-0"
 }
 
 restore() {
@@ -169,8 +169,8 @@ restore() {
     check_first_disk
     stage
     open_disks
-    print "The backup can be restored. This stops the chat and returns it to $backup: later messages are gone from it."
-    print "The present data stay on the disks, in $aside."
+    print "The backup is valid. This will stop Chatterbox and restore $backup. Newer messages will be missing."
+    print "The current data will be kept on the disks, in $aside."
     confirm restore
 
     mark restore
@@ -188,7 +188,7 @@ restore() {
     expect_running_cluster
     kube delete "$MARKER" >/dev/null
     at_exit=true
-    print "The chat is back, as the cluster $restored. It depends on the disk of replica-0 until the other replicas \
-vote, which takes some minutes: $(call status)"
-    print "To return to the data from before this restore: BACKUP=$aside $(call undo-restore)"
+    print "Chatterbox is running again as cluster $restored. It has no redundancy until the other replicas \
+become voters, which takes a few minutes. To check: $(call status)"
+    print "To undo this restore: BACKUP=$aside $(call undo-restore)"
 }

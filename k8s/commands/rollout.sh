@@ -26,7 +26,7 @@ rollout_state() (
             else if (stuck != "") print "delete" stuck
             else if (stateless && is[5] + 0 == is[3] && is[6] + 0 == is[3] && is[7] + 0 == is[3]) print "done"
             else if (starts != "") print wait starts " is not ready"
-            else if (ends != "") print wait ends " has not ended"
+            else if (ends != "") print wait ends " is still terminating"
             else if (old != "") print wait old " was not replaced"
             else if (stateless || finished < is[3] + 0) print wait "- pods of " service " are missing"
             else print "done"
@@ -38,7 +38,7 @@ await_rollout() (
     since=$(now) most=0
     while :; do
         state=$(rollout_state "$1") || exit 1
-        limit=$READY_SECONDS pod=- problem="the pods of $1 do not start"
+        limit=$READY_SECONDS pod=- problem="the $1 pods have not started"
         case $state in
             done) exit 0 ;;
             delete*)
@@ -57,7 +57,7 @@ await_rollout() (
         if [ "$waited" -ge "$limit" ]; then
             [ "$pod" = - ] || note "$pod: $(why_not_running "$pod")"
             fail "$problem after $waited s. See: $(call status), and kubectl -n $SPACE describe pods. If a new \
-image or setting is the cause, apply the earlier one again."
+image or setting is the cause, roll back that change."
         fi
         sleep "$POLL_SECONDS"
     done
@@ -68,8 +68,8 @@ roll() {
     require_installation
     refuse_during_restore
     for name in membership replica; do
-        [ "$(field "statefulset/$name" '{.spec.updateStrategy.type}')" != OnDelete ] || fail "Kubernetes does not \
-replace the pods of $name, whose manifest is of an earlier version. Run make k8s-up with your OVERLAY first."
+        [ "$(field "statefulset/$name" '{.spec.updateStrategy.type}')" != OnDelete ] || fail "the $name manifest is \
+from an earlier version and does not support rolling restarts. Run make k8s-up with your OVERLAY first."
     done
     require_all_ready
     kube rollout restart statefulset/membership statefulset/replica deployment/gateway

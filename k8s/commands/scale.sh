@@ -55,16 +55,16 @@ scale() {
     pods=$target
     if [ -n "$release" ]; then
         [ "$(setting membership CHATTERBOX_MEMBERSHIP_VOTERS_AUTO)" = true ] ||
-            fail "the values of this release fix the number of voters: $upgrade"
+            fail "this Helm release sets a fixed number of voters; change it with: $upgrade"
         # Membership makes the largest odd number of replicas vote, so an even number includes a standby.
         pods=$((target + 1 - present % 2))
     fi
     check_machines "$pods"
     require_all_ready
     if [ "$pods" -lt "$present" ]; then remove_replicas; else resize_replicas "$pods"; fi
-    [ -z "$release" ] || print "Set the value voters too, because every upgrade applies it: $upgrade"
-    print "waiting until $target replicas vote; membership pauses between two changes"
+    [ -z "$release" ] || print "Also update the Helm value voters, which every upgrade applies: $upgrade"
+    print "waiting for $target voters; the membership service pauses between changes"
     retry "$READY_SECONDS" do_wanted_vote ||
-        fail "there are not $target voters yet after $READY_SECONDS s; see: $(call status)"
-    print "$target replicas vote."
+        fail "the cluster still does not have $target voters after $READY_SECONDS s; see: $(call status)"
+    print "The cluster has $target voters."
 }

@@ -49,7 +49,7 @@ require_chat() {
 
 gateway_remedy() {
     if [ "$(size_of deployment/gateway)" = 0 ]; then
-        print "no gateway runs: kubectl -n $SPACE scale deployment/gateway --replicas=1"
+        print "no gateway is running; start one with: kubectl -n $SPACE scale deployment/gateway --replicas=1"
     else
         print "no gateway is ready; see: kubectl -n $SPACE describe pods -l app.kubernetes.io/component=gateway"
     fi
@@ -78,7 +78,7 @@ status() {
     fi
     for machine in $(lost_machines); do note "warning: $(lost_machine_remedy "$machine")"; done
     refuse_during_restore
-    [ -n "$viewer" ] || fail "no pod of a replica or of membership answers; see: kubectl -n $SPACE describe pods"
+    [ -n "$viewer" ] || fail "no replica or membership pod is responding; see: kubectl -n $SPACE describe pods"
     [ "$(viewed quorum)" = true ] || fail "the replicas have no quorum; see docs/runbooks/quorum-lost.md"
     has_ready_gateway || fail "$(gateway_remedy)"
 }

@@ -23,12 +23,12 @@ mark() {
 # Prints how to go on after the action $1, which did not end.
 ways_on() {
     if [ "$1" = restore ]; then
-        print "a restore has stopped the chat and has not ended. No data were deleted.
+        print "a restore stopped Chatterbox and has not finished. No data was deleted.
   To restore again:              BACKUP=NAME $(call restore)
   To return to the earlier data: $(call undo-restore)
-If an image or a setting keeps the pods from starting, return first, then mend it and restore again."
+If an image or a setting keeps the pods from starting, run undo-restore, fix the problem, then restore again."
     else
-        print "undo-restore has stopped the chat and has not ended. No data were deleted.
+        print "undo-restore stopped Chatterbox and has not finished. No data was deleted.
   To finish it: $(call undo-restore)"
     fi
 }
@@ -79,7 +79,7 @@ have_services_ended() { left=$(kube get pods --selector="$SERVICES" --output=nam
 # Afterwards no service runs, and every disk has a pod.
 stop_chat() {
     kube scale deployment/gateway statefulset/membership statefulset/replica --replicas=0
-    retry "$READY_SECONDS" have_services_ended || fail "these pods do not end: $left"
+    retry "$READY_SECONDS" have_services_ended || fail "these pods are still terminating: $left"
     open_disks
     [ -z "$taken" ] || fail "other pods use these disks:$taken"
 }

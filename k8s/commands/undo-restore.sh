@@ -21,8 +21,8 @@ choose_earlier_data() {
     # An even number of replicas includes a standby.
     needed=$(((size + 1) / 2))
     if [ "$disks" -lt "$needed" ]; then
-        note "error: $disks disks of replicas have ${wanted:-data from before a restore}, and a quorum needs $needed."
-        [ -z "$names" ] || note "The disks have: $(print "$names" | tr '\n' ' ')"
+        note "error: only $disks replica disks have ${wanted:-data from before a restore}, and a quorum needs $needed."
+        [ -z "$names" ] || note "Available on the disks: $(print "$names" | tr '\n' ' ')"
         return 1
     fi
     from=$wanted replicas=$((size > replicas ? size : replicas))
@@ -33,7 +33,7 @@ swap_in_earlier_data() {
     for claim in $claims; do
         move_aside "$claim" "$aside"
         on_disk "$claim" '[ -e "$2/$1" ] || exit 0
-            [ ! -e "$1" ] || { echo "$1 is in the way of $2/$1" >&2; exit 1; }
+            [ ! -e "$1" ] || { echo "cannot move $2/$1 back: $1 already exists" >&2; exit 1; }
             mv "$2/$1" "$1"
             rm -f "$2/replicas"
             rmdir "$2" || true
@@ -55,12 +55,12 @@ undo_restore() {
     # An interrupted run leaves the disks in different states, which only its own directory reconciles.
     [ "$interrupted" != restore ] || from=$aside
     [ -z "$from" ] || [ "${BACKUP:-$from}" = "$from" ] ||
-        fail "an interrupted $interrupted has to be settled first: BACKUP=$from $(call undo-restore)"
+        fail "recover from the interrupted $interrupted first: BACKUP=$from $(call undo-restore)"
     open_disks
     [ -n "$from$taken" ] || choose_earlier_data || fail "nothing was changed"
-    print "This stops the chat and returns it to ${from:-${BACKUP:-the data from before the last restore}}."
-    print "The present data stay on the disks."
-    [ -n "$from" ] || print "The disks admit only one pod each, so they can be checked only after the stop."
+    print "This will stop Chatterbox and switch back to ${from:-${BACKUP:-the data from before the last restore}}."
+    print "The current data will be kept on the disks."
+    [ -n "$from" ] || print "The disks allow only one pod each, so they will be checked after Chatterbox stops."
     confirm undo-restore
 
     at_exit=report_unfinished_undo
@@ -79,12 +79,12 @@ undo_restore() {
     start_chat
     # The disks are consistent from here on. Data that had no quorum must not prevent the next restore.
     kube delete "$MARKER" >/dev/null
-    [ -n "$from" ] || fail "no data were changed, and the chat starts again"
-    print "The data of $from are in place, and those that they replace are in $aside."
-    [ "${aside#before-restore-}" = "$aside" ] || print "To return to these: BACKUP=$aside $(call undo-restore)"
+    [ -n "$from" ] || fail "no data was changed, and Chatterbox is starting again"
+    print "Switched back to $from. The replaced data is in $aside."
+    [ "${aside#before-restore-}" = "$aside" ] || print "To reverse this: BACKUP=$aside $(call undo-restore)"
     retry "$READY_SECONDS" has_quorum ||
-        fail "the earlier data have no quorum; see: $(call status), and docs/runbooks/quorum-lost.md"
+        fail "the cluster has no quorum after switching back; see: $(call status), and docs/runbooks/quorum-lost.md"
     expect_running_cluster
     retry "$READY_SECONDS" has_ready_gateway || fail "$(gateway_remedy)"
-    print "The chat is back, as the cluster $(viewed cluster_id)."
+    print "Chatterbox is running again as cluster $(viewed cluster_id)."
 }

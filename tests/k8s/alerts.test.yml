@@ -16,7 +16,7 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: chatterbox, severity: page}
             exp_annotations:
-              summary: No leader, so nothing can be sent
+              summary: The cluster has no leader, so users cannot send messages
               runbook: docs/runbooks/quorum-lost.md
       - {eval_time: 8m, alertname: ChatterboxGatewayDown, exp_alerts: []}
       - {eval_time: 8m, alertname: ChatterboxNoMembership, exp_alerts: []}
@@ -25,7 +25,7 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: chatterbox, job: gateway, severity: page}
             exp_annotations:
-              summary: No gateway runs, so nobody can open the chat
+              summary: No gateway is running, so users cannot connect
               runbook: docs/runbooks/cannot-connect.md
   - name: a lost machine takes a replica and membership
     interval: 1m
@@ -39,14 +39,14 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: chatterbox, statefulset: replica, severity: page}
             exp_annotations:
-              summary: A replica has no machine or does not vote, so the cluster tolerates one failure less
+              summary: A replica pod is not scheduled or not ready, so the cluster has less redundancy
               runbook: docs/runbooks/node-dead.md
       - eval_time: 15m
         alertname: ChatterboxNoMembership
         exp_alerts:
           - exp_labels: {namespace: chatterbox, job: membership, severity: ticket}
             exp_annotations:
-              summary: The membership service has no machine, so a dead voter would not be replaced
+              summary: The membership service is not running, so failed voters will not be replaced
               runbook: docs/runbooks/node-dead.md
   - name: the first night succeeds and the second fails
     interval: 1m
@@ -60,5 +60,5 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: chatterbox, cronjob: backup, severity: ticket}
             exp_annotations:
-              summary: The last nightly backup has not succeeded
-              runbook: docs/operate/kubernetes.md
+              summary: The last nightly backup failed or has not finished
+              runbook: docs/operate/kubernetes-backup.md

@@ -10,21 +10,21 @@ groups:
         for: 10m
         labels: {severity: page}
         annotations:
-          summary: A replica has no machine or does not vote, so the cluster tolerates one failure less
+          summary: A replica pod is not scheduled or not ready, so the cluster has less redundancy
           runbook: docs/runbooks/node-dead.md
       - alert: ChatterboxNoGateway
         expr: absent(up{job="gateway"})
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: No gateway runs, so nobody can open the chat
+          summary: No gateway is running, so users cannot connect
           runbook: docs/runbooks/cannot-connect.md
       - alert: ChatterboxNoMembership
         expr: absent(up{job="membership"})
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: The membership service has no machine, so a dead voter would not be replaced
+          summary: The membership service is not running, so failed voters will not be replaced
           runbook: docs/runbooks/node-dead.md
       - alert: ChatterboxBackupFailed
         expr: >-
@@ -34,5 +34,5 @@ groups:
         for: 6h
         labels: {severity: ticket}
         annotations:
-          summary: The last nightly backup has not succeeded
-          runbook: docs/operate/kubernetes.md
+          summary: The last nightly backup failed or has not finished
+          runbook: docs/operate/kubernetes-backup.md

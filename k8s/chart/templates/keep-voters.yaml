@@ -23,8 +23,8 @@ spec:
     # With fewer replicas than run, their pods would stop at once and undrained.
     - expression: object.spec.replicas >= oldObject.spec.replicas
       messageExpression: >-
-        'this would stop voters: ' + string(oldObject.spec.replicas) + ' replicas run, and the manifest has ' +
-        string(object.spec.replicas) + '. Write the number into your overlay or values, or use k8s/cluster.sh scale'
+        'this would stop voters: ' + string(oldObject.spec.replicas) + ' replicas exist, but the manifest has ' +
+        string(object.spec.replicas) + '. Correct your overlay or values, or scale down with k8s/cluster.sh scale'
     # Disruption budgets bind only drains, and the rolling update of parallel pods looks only at those
     # above the next one: it would stop replica-2 while replica-0 is down. An update that has begun may
     # be taken back, and without a ready replica there is no quorum to keep.
@@ -38,7 +38,7 @@ spec:
         oldObject.status.?currentRevision != oldObject.status.?updateRevision ||
         object.metadata.?annotations[?'chatterbox/update-anyway'].hasValue()
       message: >-
-        a replica is not ready, so this update would take the quorum. Try again when k8s/cluster.sh status
+        a replica is not ready, so this update could break the quorum. Try again when k8s/cluster.sh status
         shows all voters, or annotate the StatefulSet with chatterbox/update-anyway=yes
 ---
 apiVersion: admissionregistration.k8s.io/v1

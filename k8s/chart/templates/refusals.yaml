@@ -14,6 +14,6 @@
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace "replica" }}
   {{- $hasTls := toJson .spec.template.spec.containers | contains "\"CHATTERBOX_REPLICA_TLS\"" }}
   {{- if and .spec.replicas (ne $hasTls (include "chatterbox.hasTls" $ | empty | not)) }}
-    {{- fail (printf "tls.source=%s turns TLS on or off in a running cluster, so all services have to stop first: helm uninstall %s --namespace %s --wait, then install again. The messages stay." $.Values.tls.source $.Release.Name $.Release.Namespace) }}
+    {{- fail (printf "tls.source=%s would turn TLS on or off in a running cluster. Stop all services first with helm uninstall %s --namespace %s --wait, then install again. Your data is kept." $.Values.tls.source $.Release.Name $.Release.Namespace) }}
   {{- end }}
 {{- end }}

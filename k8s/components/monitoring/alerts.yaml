@@ -13,7 +13,7 @@ spec:
       - alert: ChatterboxNoLeader
         annotations:
           runbook: docs/runbooks/quorum-lost.md
-          summary: No leader, so nothing can be sent
+          summary: The cluster has no leader, so users cannot send messages
         expr: sum(chatterbox_replica_leader{namespace="chatterbox"}) == 0 or absent(chatterbox_replica_leader{namespace="chatterbox"})
         for: 15s
         labels:
@@ -22,8 +22,8 @@ spec:
       - alert: ChatterboxReplicaDown
         annotations:
           runbook: docs/runbooks/node-dead.md
-          summary: '{{ $labels.instance }} does not answer: the cluster tolerates one
-            failure less'
+          summary: '{{ $labels.instance }} is not responding, so the cluster has less
+            redundancy'
         expr: up{namespace="chatterbox",job="replica"} == 0
         for: 1m
         labels:
@@ -32,8 +32,8 @@ spec:
       - alert: ChatterboxReplicaQuarantined
         annotations:
           runbook: docs/runbooks/replica-quarantined.md
-          summary: '{{ $labels.instance }} is in quarantine because its files must not
-            be used'
+          summary: '{{ $labels.instance }} is quarantined because its data is not safe
+            to use'
         expr: chatterbox_replica_quarantined{namespace="chatterbox"} == 1
         labels:
           namespace: chatterbox
@@ -41,8 +41,8 @@ spec:
       - alert: ChatterboxReplicaInTrouble
         annotations:
           runbook: docs/runbooks/bug.md
-          summary: '{{ $labels.instance }} cannot apply an entry or has a damaged state,
-            and has not resolved that'
+          summary: '{{ $labels.instance }} cannot apply a log entry or has a corrupt database,
+            and has not recovered'
         expr: chatterbox_replica_in_trouble{namespace="chatterbox"} == 1
         for: 5m
         labels:
@@ -51,8 +51,8 @@ spec:
       - alert: ChatterboxBug
         annotations:
           runbook: docs/runbooks/bug.md
-          summary: Something fails alike on a majority of the replicas, which is a bug;
-            the chat goes on
+          summary: A bug caused the same error on a majority of the replicas; Chatterbox
+            is still available
         expr: max(chatterbox_replica_bugs{namespace="chatterbox"}) > 0
         labels:
           namespace: chatterbox
@@ -60,8 +60,8 @@ spec:
       - alert: ChatterboxDiskFull
         annotations:
           runbook: docs/runbooks/disk-full.md
-          summary: 'The disk of {{ $labels.instance }} is nearly full: it accepts no new
-            messages'
+          summary: The disk of {{ $labels.instance }} is nearly full, so this replica
+            rejects new messages
         expr: chatterbox_replica_no_space{namespace="chatterbox"} == 1
         labels:
           namespace: chatterbox
@@ -69,7 +69,7 @@ spec:
       - alert: ChatterboxGatewayDown
         annotations:
           runbook: docs/runbooks/cannot-connect.md
-          summary: '{{ $labels.instance }} serves no users'
+          summary: '{{ $labels.instance }} is down or not ready to serve users'
         expr: up{namespace="chatterbox",job="gateway"} == 0 or chatterbox_gateway_ready{namespace="chatterbox"}
           == 0
         for: 1m
@@ -79,8 +79,8 @@ spec:
       - alert: ChatterboxRefused
         annotations:
           runbook: docs/runbooks/cannot-connect.md
-          summary: '{{ $labels.instance }} refuses users because of a limit: {{ $labels.why
-            }}'
+          summary: '{{ $labels.instance }} is rejecting clients because a limit was reached:
+            {{ $labels.why }}'
         expr: sum by (instance, why) (increase(chatterbox_gateway_refused_total{namespace="chatterbox",why=~"full|address|requests"}[10m]))
           > 100
         labels:
@@ -89,8 +89,8 @@ spec:
       - alert: ChatterboxOverloaded
         annotations:
           runbook: docs/runbooks/cannot-connect.md
-          summary: '{{ $labels.instance }} is overloaded: its queue of {{ $labels.queue
-            }} is full'
+          summary: '{{ $labels.instance }} is overloaded: its {{ $labels.queue }} queue
+            is full'
         expr: sum by (instance, queue) (rate(chatterbox_gateway_overloaded_total{namespace="chatterbox"}[1m]))
           > 1
         for: 5m
@@ -100,8 +100,8 @@ spec:
       - alert: ChatterboxMembershipDown
         annotations:
           runbook: docs/runbooks/node-dead.md
-          summary: The membership service does not answer, so a dead voter would not be
-            replaced
+          summary: The membership service is not responding, so failed voters will not
+            be replaced
         expr: up{namespace="chatterbox",job="membership"} == 0
         for: 5m
         labels:
@@ -110,8 +110,8 @@ spec:
       - alert: ChatterboxCertificateEnds
         annotations:
           runbook: docs/runbooks/certificate-ends.md
-          summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }}
-            expires in {{ $value }} days: it was not renewed'
+          summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }}
+            expires in {{ $value }} days and has not been renewed
         expr: (chatterbox_replica_certificate_days_left{namespace="chatterbox"} or chatterbox_gateway_certificate_days_left{namespace="chatterbox"}
           or chatterbox_membership_certificate_days_left{namespace="chatterbox"}) < 7
           >= 1
@@ -122,8 +122,8 @@ spec:
       - alert: ChatterboxCertificateEndsToday
         annotations:
           runbook: docs/runbooks/certificate-ends.md
-          summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }}
-            has expired or expires today: new connections fail'
+          summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }}
+            has expired or expires today; new connections fail after expiry
         expr: (chatterbox_replica_certificate_days_left{namespace="chatterbox"} or chatterbox_gateway_certificate_days_left{namespace="chatterbox"}
           or chatterbox_membership_certificate_days_left{namespace="chatterbox"}) < 1
         labels:
@@ -132,7 +132,7 @@ spec:
       - alert: ChatterboxReplicaBehind
         annotations:
           runbook: docs/runbooks/slow.md
-          summary: '{{ $labels.instance }} is more than 4096 slots behind'
+          summary: '{{ $labels.instance }} is more than 4096 log entries behind'
         expr: scalar(max(chatterbox_replica_decided_slot{namespace="chatterbox"})) - chatterbox_replica_applied_slot{namespace="chatterbox"}
           > 4096
         for: 1m
@@ -142,7 +142,7 @@ spec:
       - alert: ChatterboxSlow
         annotations:
           runbook: docs/runbooks/slow.md
-          summary: One message in a hundred takes more than a second
+          summary: The p99 message latency is above one second
         expr: histogram_quantile(0.99, sum by (le) (rate(chatterbox_gateway_request_seconds_bucket{namespace="chatterbox",outcome="committed"}[5m])))
           > 1
         for: 5m
@@ -163,8 +163,8 @@ spec:
       - alert: ChatterboxReplicaNotReady
         annotations:
           runbook: docs/runbooks/node-dead.md
-          summary: A replica has no machine or does not vote, so the cluster tolerates
-            one failure less
+          summary: A replica pod is not scheduled or not ready, so the cluster has less
+            redundancy
         expr: kube_statefulset_status_replicas_ready{namespace="chatterbox",statefulset="replica"}
           < kube_statefulset_replicas{namespace="chatterbox",statefulset="replica"}
         for: 10m
@@ -174,7 +174,7 @@ spec:
       - alert: ChatterboxNoGateway
         annotations:
           runbook: docs/runbooks/cannot-connect.md
-          summary: No gateway runs, so nobody can open the chat
+          summary: No gateway is running, so users cannot connect
         expr: absent(up{namespace="chatterbox",job="gateway"})
         for: 1m
         labels:
@@ -183,7 +183,7 @@ spec:
       - alert: ChatterboxNoMembership
         annotations:
           runbook: docs/runbooks/node-dead.md
-          summary: The membership service has no machine, so a dead voter would not be
+          summary: The membership service is not running, so failed voters will not be
             replaced
         expr: absent(up{namespace="chatterbox",job="membership"})
         for: 5m
@@ -192,8 +192,8 @@ spec:
           severity: ticket
       - alert: ChatterboxBackupFailed
         annotations:
-          runbook: docs/operate/kubernetes.md
-          summary: The last nightly backup has not succeeded
+          runbook: docs/operate/kubernetes-backup.md
+          summary: The last nightly backup failed or has not finished
         expr: kube_cronjob_status_last_schedule_time{namespace="chatterbox",cronjob="backup"}
           unless kube_cronjob_status_last_successful_time{namespace="chatterbox",cronjob="backup"}
           >= kube_cronjob_status_last_schedule_time{namespace="chatterbox",cronjob="backup"}

@@ -1,12 +1,12 @@
 # The production overlay. Before the first `make k8s-up OVERLAY=prod` set:
 #
-# - the image: `make images`, push it to your registry, write its name and tag below;
-# - the host name, the Secret of its certificate and the controller: ingress.yaml, or use the overlay
+# - the image: run `make images`, push the image to your registry, and enter its name and tag below;
+# - the host name, the TLS Secret and the Ingress class: edit ingress.yaml, or use the overlay
 #   `prod-gateway-api` and set components/gateway-api/route.yaml;
 # - the certificates of the services: `AUTHORITY=~/chatterbox-authority k8s/cluster.sh certificates`,
 #   or use the overlay `prod-cert-manager` instead of this one;
 # - the pod network, at the end of this file: without it all users behind the ingress controller
-#   share the limits of one address (docs/operate/kubernetes.md, "Client addresses");
+#   share the limits of one IP address (docs/operate/kubernetes-networking.md, "Client IP addresses");
 # - the storage class, in storage.yaml: block storage that survives its machine, or local disks.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
@@ -17,7 +17,7 @@ resources:
   - autoscaler.yaml
 components:
   - ../../components/backup
-  # Belongs to the whole Kubernetes cluster: remove it if you may only change your own namespace.
+  # This policy is cluster-scoped. Remove it if your permissions are limited to one namespace.
   - ../../components/keep-voters
   - ../../components/tls
 images:
