@@ -1,5 +1,5 @@
 #!/bin/sh
-# `make test-kubernetes`: follows docs/operate/kubernetes.md on three real nodes (tests/k8s/lab), with
+# `make test-kubernetes`: follows docs/operate/kubernetes*.md on three real nodes (tests/k8s/lab), with
 # network policies, names that are cached for 30 s, and people who chat meanwhile.
 #
 #   ONLY=trial,upgrade,chart,chaos,disasters   the stories to run; tests/k8s/stories has a file for each

@@ -345,12 +345,12 @@ test("bad input gets an error that names it", async () => {
     ["search", { q: "after:yesterday" }, /^q: /],
     ["search", { q: "x".repeat(300) }, /^q: .*256/],
     ["search", { q: "x", time_zone: "Berlin" }, /^time_zone: .*Europe\/Berlin/],
-    ["rooms", { limit: 0 }, /^limit: 1 to 500/],
-    ["history", { room: 1, limit: 101 }, /^limit: 1 to 100/],
+    ["rooms", { limit: 0 }, /^limit: must be 1 to 500/],
+    ["history", { room: 1, limit: 101 }, /^limit: must be 1 to 100/],
     ["history", { room: 1, limit: "ten" }, /^limit: invalid type/],
-    ["history", { room: -1 }, /^room: must be the id or the name/],
-    ["history", { room: "" }, /^room: .*the tool rooms/],
-    ["history", { room: "18446744073709551615" }, /^room: .*the tool rooms/],
+    ["history", { room: -1 }, /^room: must be a room id or name/],
+    ["history", { room: "" }, /^room: .*call `rooms`/],
+    ["history", { room: "18446744073709551615" }, /^room: .*call `rooms`/],
     ["history", { room: 1, since: "Monday" }, /^since: .*such as 2026/],
     ["history", { room: 1, cursor: "x" }, /^cursor: must be the `next`/],
     ["thread", { room: 1, seq: 0 }, /^seq: there is no such message/],
@@ -358,7 +358,7 @@ test("bad input gets an error that names it", async () => {
     ["unread", { room: 1 }, /unknown field `room`/],
     ["news", { after: 5 }, /^after: .*as a string/],
     ["news", { after: "18446744073709551615" }, /^after: must be the `next`/],
-    ["news", { after: "1-9000000000000000000" }, /^after: the chat has not reached/],
+    ["news", { after: "1-9000000000000000000" }, /^after: the server has not reached/],
     ["send", { room: 1, body: " " }, /^body: /],
     ["send", { room: 1, body: "x".repeat(16_385) }, /^body: .*16384/],
     ["send", { room: 1, body: "hi", reply_to: 0 }, /^reply_to: /],
@@ -371,7 +371,7 @@ test("bad input gets an error that names it", async () => {
   ]) {
     assert.match(await assistant.refusal(name, input), expected);
   }
-  await assert.rejects(assistant.call("delete"), { code: -32602, message: /one of the tools search, / });
+  await assert.rejects(assistant.call("delete"), { code: -32602, message: /the tools are search, / });
   assert.equal((await assistant.call("history", { room: 1 })).messages[0].seq, seq);
 });
 

@@ -61,5 +61,5 @@ test("an event_id, a response_url and a position of MCP from before a restore me
   assert.notEqual(payload.event_id, event.event_id);
   const replaced = await respond(click.payload.response_url, { text: "old", replace_original: true });
   assert.deepEqual(replaced, [400, "message_not_found"]);
-  assert.match((await news(bot.token, { after: next })).content[0].text, /^after: the chat was restored/);
+  assert.match((await news(bot.token, { after: next })).content[0].text, /^after: .*server was restored/);
 });

@@ -174,7 +174,7 @@ test("a personal token acts as its user, and cannot pose as a bot", async () => 
   assertHas(first, { author: { id: person.id, name: person.name }, body: "**shown**", blocks: undefined });
   assertHas(second, { body: "from the boss", shown_name: undefined });
 
-  const forBots = (await methods()).filter(({ token }) => token === "a bot's");
+  const forBots = (await methods()).filter(({ token }) => token === "bot token");
   assert.ok(column(forBots, "name").includes("apps.connections.open"));
   for (const { name } of forBots)
     await client.fails("not_allowed_token_type", name, { channel: room.channel });

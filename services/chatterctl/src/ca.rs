@@ -121,7 +121,7 @@ pub(crate) fn days_left(directory: &Path) -> anyhow::Result<u64> {
 mod tests {
     use super::*;
 
-    /// An authority can be replaced as docs/operate/run.md describes: all services trust the new
+    /// An authority can be replaced as docs/operate/tls.md describes: all services trust the new
     /// one before it issues certificates.
     #[test]
     fn replaces_the_authority() {

@@ -29,7 +29,7 @@ pub enum Error {
     #[error("cannot start threads: {0}")]
     Background(#[source] io::Error),
     /// The certificate for connections to the other services is invalid.
-    #[error("the setting tls: {0}")]
+    #[error("invalid `tls` setting: {0}")]
     Tls(#[from] tls::Error),
     /// The certificate of the public port is invalid.
     #[error("the setting public_tls: {0}")]

@@ -74,7 +74,7 @@ test("announces that a deactivation suspends webhooks, marks them, and lets an o
 
   const hook = olga.page.locator('[data-hook="Builds"]');
   for (const [name, warning] of [
-    ["Builds", "suspended until you reactivate it"],
+    ["Builds", "suspended until you reactivate the bot"],
     ["Ada", "they created will be suspended"],
   ]) {
     const button = account(name).getByTestId("account-active");

@@ -61,7 +61,7 @@ test("an admin sets commands and events by keyboard, and is shown each mistake i
   const { keyboard } = ann.page;
   const names = ann.id("bot-command-name");
   await ann.id("open-bots").click();
-  await activate(ann, "Settings of Deploy");
+  await activate(ann, "Settings for Deploy");
   for (const [name, description] of [
     ["/Ship", "Ships a service"],
     ["remind", ""],
@@ -76,7 +76,7 @@ test("an admin sets commands and events by keyboard, and is shown each mistake i
   await keyboard.press("Space");
   await activate(ann, 'button "Save"');
   await expect(names.last()).toBeFocused();
-  await expect(names.last()).toHaveAccessibleDescription(/needs this command itself/);
+  await expect(names.last()).toHaveAccessibleDescription(/is a built-in command/);
   await checkScreen(ann.page, "bots-settings");
   await activate(ann, "Remove the command remind");
   await activate(ann, 'button "Save"');
@@ -116,7 +116,7 @@ test("refuses a command that another bot has", async () => {
   await ann.id("bot-command-add").click();
   await ann.id("bot-command-name").fill("ship");
   await ann.id("bot-save").click();
-  await expect(row("Harbour")).toContainText("Another bot or program has one of these commands");
+  await expect(row("Harbour")).toContainText("Another bot or integration already uses one of these commands");
   await row("Harbour").getByRole("button", { name: "Cancel" }).click();
   await closeDialog();
 });
@@ -129,14 +129,14 @@ test("shows troubles and unknown methods with their remedy, until they are clear
   await expect(async () => {
     await ann.page.reload();
     await ann.id("open-bots").click();
-    await expect(reports).toContainText("have it ignore its own messages", { timeout: 2_000 });
-    await expect(reports).toContainText("that need them: views.open", { timeout: 2_000 });
+    await expect(reports).toContainText("make it ignore its own messages", { timeout: 2_000 });
+    await expect(reports).toContainText("that use them: views.open", { timeout: 2_000 });
   }).toPass({ timeout: 30_000 });
   await checkScreen(ann.page, "bots-reports");
   await closeDialog();
   await ann.chooseLanguage("de");
   await ann.id("open-bots").click();
-  await expect(reports).toContainText("eigene Nachrichten übergehen");
+  await expect(reports).toContainText("eigene Nachrichten ignorieren");
   await checkScreen(ann.page, "bots-reports-de", { phone: [360, 740] }, { dark: false });
   await ann.id("bot-clear").click();
   await expect(reports).toHaveCount(0);

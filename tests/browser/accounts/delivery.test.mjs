@@ -35,7 +35,7 @@ test("lists every kind of job", async () => {
 
 test("refuses an address that is none, at its field", async () => {
   await sendTestMail("nobody");
-  await expect(olga.id("test-mail")).toHaveAccessibleDescription("This is no email address.");
+  await expect(olga.id("test-mail")).toHaveAccessibleDescription("Enter a valid email address.");
   await expect(olga.id("test-mail")).toHaveAttribute("aria-invalid", "true");
 });
 

@@ -36,7 +36,7 @@ test("welcomes the owner with the first steps, and ticks each when it is done", 
   });
   users.push(nora);
   nora.name = "Nora";
-  await nora.id("sign-up-lead").filter({ hasText: "this will be your chat" }).waitFor();
+  await nora.id("sign-up-lead").filter({ hasText: "you'll be the team's owner" }).waitFor();
   await nora.id("sign-up-name").fill("Nora");
   // What is missing is said at its field, and the name stays.
   await nora.id("sign-up-submit").click();

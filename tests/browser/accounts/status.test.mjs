@@ -47,7 +47,7 @@ test("sets a preset with one click, asks for the end of a holiday, and clears th
   await ada.id("set-status").click();
   await ada.id("status-emoji").fill(":)");
   await ada.id("status-save").click();
-  await expect(ada.page.locator("dialog .hint-error")).toContainText("takes an emoji");
+  await expect(ada.page.locator("dialog .hint-error")).toContainText("Enter an emoji such as");
   assert.deepEqual(await findings(ada.page), []);
   await ada.id("status-lunch").click();
   await expect(beside_name(bob).first()).toHaveAttribute("title", /^Lunch, until/);

@@ -47,7 +47,7 @@ test("shows the camera on every open page once calls have an address", async () 
   await openTeamSettings();
   await olga.id("call-address").fill("meet.example.org");
   await olga.id("call-address-save").click();
-  await expect(olga.id("call-address-hint")).toContainText("Enter an address such as");
+  await expect(olga.id("call-address-hint")).toContainText("Enter a URL such as");
   await olga.id("call-address").fill(MEET);
   await olga.id("call-address-save").click();
   await ben.id("start-call").waitFor();

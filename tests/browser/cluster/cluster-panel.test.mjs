@@ -147,7 +147,7 @@ test("refuses fault injection without the setting, even to the owner", async () 
     data: { fault: "kill" },
   });
   assert.equal(answer.status(), 404);
-  assert.match(await answer.text(), /the setting demo is off/);
+  assert.match(await answer.text(), /the demo setting is off/);
   await summary.filter({ hasText: "3 of 3 servers" }).waitFor();
   await alice.page.keyboard.press("Escape");
 });

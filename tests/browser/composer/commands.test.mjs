@@ -39,9 +39,9 @@ test("sends a path at once, and what looks like a command only when told to", as
   await ben.sees("/etc/hosts is broken");
   for (const [typed, reason] of [
     ["/usr is full", "/usr isn't a command."],
-    ["/status is 200\n/health is 500", "takes a single line"],
-    [" /me indented", "needs to stand first"],
-    ["/help wanted", "takes no text"],
+    ["/status is 200\n/health is 500", "must be on a single line"],
+    [" /me indented", "put it at the very start"],
+    ["/help wanted", "without any other text"],
   ]) {
     await refuses(typed, reason);
     await choose("Send as message");
@@ -81,7 +81,7 @@ test("opens the help, and asks about other commands, without a connection", asyn
 
 test("sends `/msg` to the person alone, and keeps it if there is no such person", async () => {
   await refuses("/msg @Bem the password is tulip", "no one called “Bem”");
-  await refuses("/msg", "Write /msg @name text");
+  await refuses("/msg", "Use /msg @name text");
   await alice.send("/DM @Bén Baker the password is tulip");
   await expect(question()).toContainText("your conversation with Bén Baker");
   await expect(alice.page.locator("h1")).toContainText("general");
@@ -155,7 +155,7 @@ test("sets the topic, and keeps a refused one in the field", async () => {
   await alice.send("/topic Menu: https://example.org/menu");
   await expect(ben.id("room-about").getByRole("link")).toHaveAttribute("href", "https://example.org/menu");
   await refuses(`/topic ${"x".repeat(300)}`, "too long");
-  await refuses("/topic", "Write /topic text");
+  await refuses("/topic", "Use /topic text");
 });
 
 test("invites people, whose names are completed", async () => {
@@ -179,7 +179,7 @@ test("invites people, whose names are completed", async () => {
   await alice.send("/invite @Carla");
   await toast(alice, "Carla is already in this room").waitFor();
   await refuses("/invite @Dora", "no one called “Dora”");
-  await refuses("/invite", "Write /invite @name");
+  await refuses("/invite", "Use /invite @name");
   await alice.id("composer").fill("");
   await alice.enter("general");
 });
@@ -239,7 +239,7 @@ test("sets a reminder, and keeps one that fails in the field", async () => {
   await expect(alice.id("composer")).toHaveValue("");
   await alice.chooseLanguage("de");
   await alice.send("/remind Blumen gießen in 2 Tagen um 15:30");
-  await toast(alice, /^Erinnerung für .* um 15:30 gestellt/).waitFor();
+  await toast(alice, /^Erinnerung für .* um 15:30 erstellt/).waitFor();
   await alice.chooseLanguage("en");
   await alice.page.clock.setSystemTime(new Date());
 });

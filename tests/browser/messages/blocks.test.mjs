@@ -276,7 +276,7 @@ test("says why a click has failed", async () => {
   const { ts, row } = await post("Retry", [actions(button("Go"), select("Pace", ["slow"]))], ann, room);
   await control(row, "Go").click();
   await bot.take();
-  await toast("Deploy didn't answer within 3 seconds").waitFor();
+  await toast("Deploy didn't respond within 3 seconds").waitFor();
 
   await bot.disconnect();
   await row.getByRole("combobox").selectOption("slow");

@@ -172,7 +172,7 @@ test("attaches a file that is dropped on another panel to the room, and explains
     false,
     "the browser would open the file",
   );
-  await alice.id("toast").filter({ hasText: "open a room that you can write in" }).waitFor();
+  await alice.id("toast").filter({ hasText: "open a room that you can post in" }).waitFor();
   await alice.enter("general");
 });
 

@@ -156,7 +156,7 @@ test("reminds of a message, again on request, and keeps nothing of a deleted one
   await expect(alice.id("reminder-card")).toContainText("Send the invoice");
   await alice.id("remind-again").click();
   await alice.id("time-tomorrow").click();
-  await expect(alice.id("later-line")).toContainText("1 reminder is waiting");
+  await expect(alice.id("later-line")).toContainText("1 reminder is pending");
   await isAccessible();
   await request(bob, [{ t: "delete", room, seq }]);
   await expect(alice.id("reminder-card")).toContainText("not available");
@@ -188,7 +188,7 @@ test("sets a reminder of /remind again, and offers that for no user's message", 
   await alice.enter("Reminders");
   await alice.message("water the fern").getByTestId("remind-again").click();
   await alice.id("time-hour").click();
-  await expect(alice.id("later-line")).toContainText("1 reminder is waiting");
+  await expect(alice.id("later-line")).toContainText("1 reminder is pending");
   await isAccessible();
   assert.deepEqual(
     (await lists()).reminders.map(({ text }) => text),
@@ -321,7 +321,7 @@ test("shows 500 saved messages in parts, and names the limit at the next one", a
     );
   await expect(carla.id("later-count")).toHaveText("500");
   await carla.act("note", "save");
-  await carla.id("toast").filter({ hasText: "You can save 500 messages" }).waitFor();
+  await carla.id("toast").filter({ hasText: "You can save up to 500 messages" }).waitFor();
   await carla.id("list-later").click();
   await expect(carla.id("later-message")).toHaveCount(20);
   for (let part = 0; part < 5; part += 1) await carla.id("later-more").click();

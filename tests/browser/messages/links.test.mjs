@@ -53,7 +53,7 @@ test("lets an admin turn previews on, and says what that reveals", async () => {
   await expect(alice.id("job-link_preview")).toContainText(/^Link previews.*You can turn them on/);
   await alice.id("open-previews").click();
   await expect(alice.id("link-previews")).not.toBeChecked();
-  await expect(alice.id("link-previews")).toHaveAccessibleDescription(/sees the whole link/);
+  await expect(alice.id("link-previews")).toHaveAccessibleDescription(/sees the full URL/);
   await alice.id("link-previews").click();
   await expect(alice.id("link-previews")).toBeChecked();
   assert.deepEqual(await findings(alice.page), []);

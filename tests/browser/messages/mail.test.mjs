@@ -37,7 +37,7 @@ test("asks the owner of an address, sends what was missed, and ends on request",
   await ann.id("notifications").click();
   await ann.id("notification-email").fill("nobody");
   await ann.id("email-save").click();
-  await ann.page.getByText("This is no email address.").first().waitFor();
+  await ann.page.getByText("Enter a valid email address.").first().waitFor();
   await ann.id("notification-email").fill("ann@example.org");
   await ann.id("email-save").click();
   const question = await server.next();
@@ -50,8 +50,8 @@ test("asks the owner of an address, sends what was missed, and ends on request",
   await ann.page.goto("about:blank");
   await bob.send("@ann the **bücher** are here");
   const reminder = await server.next();
-  assert.match(reminder, /^Subject: An unread message for you$/m);
+  assert.match(reminder, /^Subject: You have an unread message$/m);
   assert.match(reminder, /^#general \(1\)\n {2}bob: @ann the \*\*bücher\*\* are here$/m);
   assert.match(reminder, /^List-Unsubscribe-Post: List-Unsubscribe=One-Click$/m);
-  await follow(/^No more of these mails: (\S+)$/m.exec(reminder)[1]);
+  await follow(/^Unsubscribe from these emails: (\S+)$/m.exec(reminder)[1]);
 });

@@ -50,7 +50,7 @@ test("creates a group, refuses a taken name, and adds and removes members", asyn
   await olga.id("open-groups").click();
   await olga.id("group-new").click();
   await olga.page.keyboard.type("ben\n");
-  await expect(olga.id("group-name-hint")).toContainText("has this name");
+  await expect(olga.id("group-name-hint")).toContainText("already used by a person or group");
   await olga.id("group-name").fill("design");
   await olga.id("group-description").fill("Product and brand");
   await olga.id("group-save").click();

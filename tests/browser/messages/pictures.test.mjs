@@ -120,7 +120,7 @@ test("lets an admin and the user remove a picture, takes a TIFF, and refuses oth
   await expect(alice.page.getByRole("button", { name: "Remove photo, bob" })).toHaveCount(0);
   assert.equal((await role.boundingBox()).x, withPhoto.x, "the role has one place in all rows");
   await alice.id("open-audit").click();
-  await expect(alice.id("audit-log")).toContainText("alice removed the photo of bob");
+  await expect(alice.id("audit-log")).toContainText("alice removed bob's profile photo");
   await alice.page.keyboard.press("Escape");
   await expect(faceIn(bob.id("open-account-menu"))).toHaveCount(0);
   await expect(bob.id("picture-offer")).toHaveCount(0);
@@ -128,7 +128,7 @@ test("lets an admin and the user remove a picture, takes a TIFF, and refuses oth
   await bob.id("account").click();
   const text = { name: "me.png", mimeType: "image/png", buffer: Buffer.from("no picture") };
   await bob.id("picture-upload-file").setInputFiles(text);
-  await expect(bob.page.locator(".settings-person")).toContainText("can't be read as a picture");
+  await expect(bob.page.locator(".settings-person")).toContainText("can't be read as an image");
   await bob.id("picture-upload-file").setInputFiles(redTiff("scan.tiff"));
   await expectColours(faceIn(alice.message("Hello from bob")), "red");
   await bob.id("picture-remove").click();

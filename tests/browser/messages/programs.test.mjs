@@ -103,11 +103,11 @@ test("tells the caller what is wrong with a program", async () => {
     await program.next();
     await toast(reason).waitFor();
   };
-  await refuse({ status: 502, body: "<html>" }, "Deploy bot answered with error 502");
-  await refuse({ status: 301, headers: { Location: "/x" } }, "Deploy bot answered with error 301");
-  await refuse({ body: "<!doctype html><h1>Sign in" }, "an answer that can't be shown");
-  await refuse({ body: "x".repeat(10_000_000) }, "an answer that can't be shown");
-  await refuse({ hangs: true }, "didn't answer within 3 seconds");
+  await refuse({ status: 502, body: "<html>" }, "Deploy bot responded with error 502");
+  await refuse({ status: 301, headers: { Location: "/x" } }, "Deploy bot responded with error 301");
+  await refuse({ body: "<!doctype html><h1>Sign in" }, "a response that can't be shown");
+  await refuse({ body: "x".repeat(10_000_000) }, "a response that can't be shown");
+  await refuse({ hangs: true }, "didn't respond within 3 seconds");
   program.answers = [{}];
   await ann.send("/deploy nothing");
   await program.next();
@@ -153,7 +153,7 @@ test("refuses commands of the page, and addresses inside of the network", async 
   const url = program.url;
   const [status, reason] = await create({ command: "/Topic", url });
   assert.equal(status, 409);
-  assert.match(reason, /the chat itself has a command \/topic/);
+  assert.match(reason, /\/topic is built in/);
   for (const url of ["https://10.0.0.1/", "http://127.0.0.2/", "ftp://a.example", "x"]) {
     const [status, reason] = await create({ command: "x", url });
     assert.equal(status, 400, url);

@@ -40,7 +40,7 @@ test("supports operators, and shows why the gateway refuses a search", async () 
 test("explains each kind of refusal in the language of the page", async () => {
   await bob.chooseLanguage("de");
   for (const [query, reason] of [
-    ["quorum has:wings", "Mit has: gibt es nur den Filter has:file."],
+    ["quorum has:wings", "Der Filter has: unterstützt nur has:file."],
     ["quorum -from:alice", "Ein Minus schließt"],
     ["quorum on:2026-13-01", "on: braucht ein Datum"],
     ["-quorum", "Gib mindestens ein Wort ein"],

@@ -413,7 +413,7 @@ test("a folder that fits two channels is an error until it has the id of one", a
     slack.group("twice", id === "GFIRST" ? [flo] : [], { id }),
   );
   slack.post(first, flo, "Mine");
-  assert.match(await (await team.begin(slack)).error(), /fits several channels.*GFIRST.*GSECOND/);
+  assert.match(await (await team.begin(slack)).error(), /matches several channels.*GFIRST.*GSECOND/);
   slack.extra.set(`GFIRST/${dayFile(ts(0))}`, JSON.stringify(slack.history(first).splice(0)));
   await team.move(slack);
   assert.deepEqual(await (await team.claim("Flo")).texts("twice"), ["Mine"]);
@@ -439,7 +439,7 @@ test("a shared email address or a reused username is an error", async () => {
 
   const slack = new SlackExport("sharing");
   const [day] = ["Day", "Night"].map((name) => slack.user(name, { email: "desk@example.org" }));
-  assert.match(await (await team.begin(slack)).error(), new RegExp(`several people.*${day.id}`));
+  assert.match(await (await team.begin(slack)).error(), new RegExp(`several users.*${day.id}`));
   const report = await team.move(slack, "--map", await team.write("people.csv", `${day.id},desk`));
   assert.deepEqual([report.matched, report.added.people], [[{ from: "Day", to: "desk" }], 1]);
 });

@@ -63,7 +63,7 @@ const CASES = {
     [
       "a cut ZIP",
       async () => team.write("export.zip", (await readFile(await slackWith())).subarray(0, 3_000)),
-      /cut|incomplete/,
+      /truncated|incomplete/,
     ],
     [
       "a ZIP of something else",
@@ -85,7 +85,7 @@ const CASES = {
       "a damaged day",
       () => slackWith({ name: LAST_DAY, content: "[]", crc: 1 }),
       /2026-03-10\.json/,
-      /damaged|checksum/i,
+      /corrupt|checksum/i,
     ],
     [
       "a cut day",

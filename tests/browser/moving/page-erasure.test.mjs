@@ -46,7 +46,7 @@ test("an admin must say what happens to the messages, which then stay without th
 
   await olga.id("open-audit").click();
   await olga.id("audit-action").selectOption("account_erased");
-  await expect(olga.id("audit-entry")).toHaveText([/Olga erased the account of Former member \d+/]);
+  await expect(olga.id("audit-entry")).toHaveText([/Olga erased Former member \d+'s account/]);
   await closeDialog(olga);
   await expect(olga.message("Words that stay")).toHaveAttribute("data-author", /^Former member \d+$/);
   await expect(olga.id("history")).not.toContainText("Ben");

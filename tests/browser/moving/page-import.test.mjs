@@ -59,7 +59,7 @@ async function run(mode, state = "finished") {
 test("asks for a file, and names what is wrong with a cut one or with a mapping", async () => {
   await olga.id("open-import").click();
   await olga.id("import-dry_run").click();
-  await olga.page.locator("dialog").getByText("Choose the export first.").first().waitFor();
+  await olga.page.locator("dialog").getByText("Choose an export file first.").first().waitFor();
   const cut = (await readFile(sample)).subarray(0, 700);
   await olga
     .id("import-export-file")
@@ -72,7 +72,7 @@ test("asks for a file, and names what is wrong with a cut one or with a mapping"
   await run("dry_run", "failed");
   await expect(result).toContainText(/line 2/);
   await checkScreen(olga.page, "import-refused", SIZES);
-  await expect(unclaimed).toContainText("No imported person is waiting");
+  await expect(unclaimed).toContainText("There are no unclaimed accounts");
 });
 
 test("a trial shows counts, taken names and findings, and a check finds that it has changed nothing", async () => {
@@ -85,7 +85,7 @@ test("a trial shows counts, taken names and findings, and a check finds that it 
   await expect(olga.id("import-access").getByText(/pilots · Olga · is added to the room/)).toBeVisible();
   for (const part of ["matched", "rooms", "findings"])
     await olga.id(`import-${part}`).locator("summary").press("Enter");
-  await expect(olga.id("import-matched")).toContainText("Ann is Olga");
+  await expect(olga.id("import-matched")).toContainText("Ann matches Olga");
   await expect(olga.id("import-findings")).toContainText("The export doesn't include the file");
   await checkScreen(olga.page, "import-report", SIZES);
 
@@ -111,7 +111,7 @@ test("keeps the report while the window is closed, and shows it in German", asyn
   await closeDialog(olga);
   await olga.chooseLanguage("de");
   await olga.id("open-import").click();
-  await expect(olga.id("import-verdict")).toHaveText("Alles, was sich importieren lässt, ist hier.");
+  await expect(olga.id("import-verdict")).toHaveText("Alle importierbaren Daten sind vorhanden.");
   await olga.id("import-verdict").scrollIntoViewIfNeeded();
   await checkScreen(olga.page, "import-german", SIZES, { dark: false });
   await closeDialog(olga);

@@ -45,14 +45,14 @@ before(async () => {
 
 test("puts a room on hold", async () => {
   await olga.id("open-retention").click();
-  await expect(rule(olga, "Whole team")).toContainText("Keep for ever");
+  await expect(rule(olga, "Whole team")).toContainText("Keep forever");
   await olga.id("retention-room").selectOption({ label: "#contracts" });
   await olga.id("retention-add").click();
   await olga.id("retention-hold").check();
   await olga.id("retention-preview").press("Enter");
-  await expect(olga.id("retention-due")).toHaveText("No message is old enough to be deleted now.");
+  await expect(olga.id("retention-due")).toHaveText("No messages are old enough to be deleted yet.");
   await olga.id("retention-save").press("Enter");
-  await expect(rule(olga, "#contracts")).toContainText("On hold");
+  await expect(rule(olga, "#contracts")).toContainText("Legal hold");
   await expect(olga.id("retention-rules")).toBeFocused();
   await checkScreen(olga.page, "retention", SIZES);
 });
@@ -71,7 +71,7 @@ test("offers to save only the rule whose preview is shown", async () => {
   await days.fill("30");
   await expect(olga.id("retention-save")).toHaveCount(0);
   await days.press("Enter");
-  await expect(olga.id("retention-due")).toContainText("3,006 messages will be deleted for good");
+  await expect(olga.id("retention-due")).toContainText("3,006 messages will be permanently deleted");
   await expect(olga.id("retention-due").getByRole("row")).toHaveText([
     "#log3,000",
     "#talk5",
@@ -113,7 +113,7 @@ test("the audit log and the list of jobs tell of it, and an admin only reads the
   await olga.id("audit-action").selectOption("retention_changed");
   await expect(olga.id("audit-entry")).toHaveText([
     /Olga set messages to be deleted after 30 days/,
-    /Olga put #contracts on hold/,
+    /Olga put #contracts on legal hold/,
   ]);
   await olga.id("open-delivery").click();
   await expect(olga.id("job-retention")).toContainText("Retention");
@@ -132,7 +132,7 @@ test("a room without its own rule follows the team again", async () => {
   await rule(olga, "#contracts").getByTestId("retention-change").click();
   await olga.id("retention-none").check();
   await olga.id("retention-preview").click();
-  await expect(olga.id("retention-due")).toContainText("1 message will be deleted");
+  await expect(olga.id("retention-due")).toContainText("1 message will be permanently deleted");
   await olga.id("retention-save").click();
   await expect(rule(olga, "#contracts")).toHaveCount(0);
   await ben.enter("contracts");

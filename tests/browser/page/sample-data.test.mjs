@@ -12,7 +12,7 @@ const { browser, cluster, users } = await setUp();
 
 test("creates the sample data once", async () => {
   const first = await cluster.demo();
-  assert.match(first, /\d+ messages of 5 people in #launch, #incidents, #tea-kitchen/);
+  assert.match(first, /\d+ messages from 5 people in #launch, #incidents, #tea-kitchen/);
   assert.match(first, /Mira is the owner/);
   const second = await cluster.demo();
   assert.match(second, /nothing was changed/);

@@ -53,7 +53,7 @@ test("has presets for OpenLDAP and Active Directory, and says what trusting addr
   );
   await expect(form.field("id_attribute")).toHaveValue("objectGUID");
   await expect(form.field("trusts_addresses")).toBeChecked();
-  await expect(form.field("trusts_addresses")).toHaveAccessibleDescription(/count as verified/);
+  await expect(form.field("trusts_addresses")).toHaveAccessibleDescription(/Verified addresses are used/);
 });
 
 test("says that the certificate is not trusted", async () => {
@@ -69,24 +69,24 @@ test("says that the certificate is not trusted", async () => {
 });
 
 test("says that the service account or the search base is wrong", async () => {
-  await expect(await form.finds("bind_refused")).toContainText("service account or its password");
+  await expect(await form.finds("bind_refused")).toContainText("rejected the bind DN or password");
   await form.fill({ secret: directory.bindPassword });
-  await expect(await form.finds("base_missing")).toContainText("doesn't have this search base");
+  await expect(await form.finds("base_missing")).toContainText("base DN wasn't found");
   await form.fill({ base_dn: directory.baseDn });
 });
 
 test("says that a filter finds no one, or is not written correctly", async () => {
   // The filter of Active Directory is valid, but OpenLDAP has no such entries.
-  await expect(await form.finds("no_people")).toContainText("The filter finds no one.");
+  await expect(await form.finds("no_people")).toContainText("The filter doesn't match anyone.");
   await form.field("preset").selectOption("openldap");
   await form.fill({ filter: "(&(objectClass=inetOrgPerson)" });
-  await expect(await form.finds("filter_invalid")).toContainText("needs its own brackets");
+  await expect(await form.finds("filter_invalid")).toContainText("needs its own parentheses");
   await checkOnPhone("provider-directory");
   await form.field("show-field").tap();
   await expect(form.field("filter")).toBeFocused();
   await form.fill({ filter: "(objectClass=inetOrgPerson)" });
   await form.passes();
-  await expect(olga.page.locator('[data-step="people"]')).toHaveText("The filter finds 3 people.");
+  await expect(olga.page.locator('[data-step="people"]')).toHaveText("The filter matches 3 people.");
 });
 
 test("names a group that no one is in, and looks up a person", async () => {
@@ -95,10 +95,10 @@ test("names a group that no one is in, and looks up a person", async () => {
   await form.fill({ allowed_groups: directory.groupDn("staff"), person: "*" });
   await expect(await form.finds("person_not_found")).toContainText("No one with this name");
   await form.fill({ person: "cy" });
-  await expect(await form.finds("person_not_allowed")).toContainText("isn't in an allowed domain or group");
+  await expect(await form.finds("person_not_allowed")).toContainText("not in an allowed domain or group");
   await form.fill({ person: "ann" });
   await form.field("person").press("Enter");
-  await expect(olga.page.locator('[data-step="person"]')).toContainText("may sign in");
+  await expect(olga.page.locator('[data-step="person"]')).toContainText("is allowed to sign in");
   assert.deepEqual((await api(olga, "GET", "/sign-in/settings")).providers, [], "Enter only tests");
 });
 
@@ -133,7 +133,9 @@ test("shows that a comparison has failed, and that a later one has deactivated w
   await expect(form.field("comparison")).toContainText("Last sync:");
   await expect(olga.id("comparison-error")).toHaveCount(0);
   await olga.id("administration-section").selectOption("audit");
-  await expect(olga.id("audit-entry").first()).toContainText("The provider OpenLDAP deactivated Ben Roy");
+  await expect(olga.id("audit-entry").first()).toContainText(
+    "The identity provider OpenLDAP deactivated Ben Roy",
+  );
 });
 
 test("holds a sync that would deactivate everyone until the owner approves it", async () => {
@@ -172,7 +174,7 @@ test("fits on a phone in German, too", async () => {
   await olga.chooseLanguage("de");
   await olga.id("open-providers").click();
   const phone = { phone: PHONE_AND_DESKTOP.phone };
-  await expect(form.field("comparison")).toContainText("Letzter Abgleich:");
+  await expect(form.field("comparison")).toContainText("Letzte Synchronisierung:");
   await checkScreen(olga.page, "sign-in-settings-de", phone, { dark: false });
   await form.field("edit").click();
   await form.fill({ filter: "(uid=nobody)" });

@@ -77,7 +77,7 @@ test("says that the certificate is not trusted, and leads to its field", async (
 });
 
 test("offers the provider's own issuer, and then names the redirect address to allow", async () => {
-  await expect(await form.finds("issuer_differs")).toContainText(`calls itself ${provider.issuer},`);
+  await expect(await form.finds("issuer_differs")).toContainText(`reports its issuer as ${provider.issuer},`);
   await checkScreen(olga.page, "provider-openid", PHONE_AND_DESKTOP);
   await form.field("take-issuer").click();
   await expect(form.field("issuer")).toHaveValue(provider.issuer);
@@ -90,7 +90,7 @@ test("offers the provider's own issuer, and then names the redirect address to a
 
 test("says by how much the provider's clock is wrong", async () => {
   provider.clockSeconds = 3600;
-  await expect(await form.finds("clock")).toContainText(/about 60 minutes ahead of the chat's.*NTP/);
+  await expect(await form.finds("clock")).toContainText(/about 60 minutes ahead of this server's.*NTP/);
 });
 
 test("says that the secret is wrong", async () => {
@@ -101,7 +101,7 @@ test("says that the secret is wrong", async () => {
 
 test("says that the provider hangs, and shows its own words as text", async () => {
   provider.hang("discovery");
-  await expect(await form.finds("timeout")).toContainText("didn't answer in time");
+  await expect(await form.finds("timeout")).toContainText("didn't respond in time");
   provider.behave();
   provider.alterAnswer.discovery = ({ body }) => {
     body.issuer = `${provider.issuer}/<b>${"x".repeat(80)}</b>`;
@@ -114,7 +114,7 @@ test("saves domains, groups and mappings, by which people then get in or not", a
   await form.fill({ allowed_groups: "staff\n" });
   await form.addMapping("roles", "mistake", "guest");
   await form.addMapping("roles", "leads", "admin");
-  await form.field("roles").getByRole("button", { name: "Remove the row mistake" }).click();
+  await form.field("roles").getByRole("button", { name: "Remove mapping mistake" }).click();
   await form.addMapping("groups", "staff", "@crew");
   await form.save();
   await expect(form.row("Company")).toContainText(provider.issuer);
@@ -146,7 +146,7 @@ test("tests and changes a stored provider by keyboard, without its secret", asyn
   await activate(olga, "Edit, Company", "Shift+Tab");
   await expect.poll(() => focused(olga)).toContain('heading "Company"');
   await activate(olga, 'button "Test"');
-  await hears(olga, "The test found no problem.");
+  await hears(olga, "The test found no problems.");
   await moveTo(olga, "Link existing accounts", "Shift+Tab");
   await olga.page.keyboard.press("Space");
   await activate(olga, 'button "Save"');
@@ -159,7 +159,7 @@ test("asks for the secret and for a promise before linked accounts follow anothe
   await form.field("edit").click();
   await form.fill({ issuer: `${provider.issuer}/moved` });
   await form.field("test").click();
-  await expect(form.field("secret")).toHaveAccessibleDescription(/Enter it again/);
+  await expect(form.field("secret")).toHaveAccessibleDescription(/Enter the secret again/);
   await form.fill({ secret: provider.clientSecret });
   await form.field("save").click();
   await form.field("same-people").check();
@@ -177,19 +177,22 @@ test("warns that the new issuer has issued no refresh token, and offers a sessio
 
 test("turns passwords off, and then keeps the last provider", async () => {
   await olga.id("policy-passwords").uncheck();
-  await expect(olga.id("policy-passwords-warning")).toContainText("invitations stop working");
+  await expect(olga.id("policy-passwords-warning")).toContainText("invitations will stop working");
   await olga.id("policy-save").click();
   await expect(olga.id("policy-passwords-warning")).toHaveCount(0);
   assert.equal((await api(olga, "GET", "/sign-in/settings")).policy.session_minutes, 24 * 60);
   await form.field("delete").click();
   await olga.id("confirm").click();
-  await olga.page.getByRole("region", { name: "Sign-in" }).getByText("one provider must stay on").waitFor();
+  await olga.page
+    .getByRole("region", { name: "Sign-in" })
+    .getByText("one provider must stay enabled")
+    .waitFor();
   await checkScreen(olga.page, "sign-in-settings", PHONE_AND_DESKTOP);
   await olga.id("open-invitations").click();
   await expect(olga.page.getByRole("dialog").getByTestId("link-passwords-off")).toBeVisible();
   await olga.id("open-people").click();
   await olga.page.getByRole("button", { name: "Sign-in, Ann Lee" }).click();
-  await olga.page.getByText("this person signs in through a provider").waitFor();
+  await olga.page.getByText("this person must sign in with SSO or LDAP").waitFor();
   await expect(olga.id("person-make-link")).toHaveCount(0);
 });
 
@@ -202,19 +205,19 @@ test("unlinks a person and deletes the provider, and the audit log has the whole
   await olga.id("open-providers").click();
   await olga.id("policy-passwords").check();
   await olga.id("policy-save").click();
-  await olga.id("toast").filter({ hasText: "Rules saved" }).waitFor();
+  await olga.id("toast").filter({ hasText: "Sign-in policy saved" }).waitFor();
   await form.field("delete").click();
   await olga.id("confirm").click();
-  await olga.page.getByText("No providers yet.").waitFor();
+  await olga.page.getByText("No identity providers yet.").waitFor();
   await olga.id("open-audit").click();
   for (const sentence of [
-    "Olga saved the provider Company",
+    "Olga saved the identity provider Company",
     "Ann Lee created an account through Company",
-    "The provider Company changed the groups of Ann Lee",
+    "The identity provider Company changed Ann Lee's groups",
     "Ann Lee signed in through Company",
-    "Olga changed the rules for signing in",
+    "Olga changed the sign-in policy",
     "Olga unlinked Ann Lee from Company",
-    "Olga deleted the provider Company",
+    "Olga deleted the identity provider Company",
   ])
     await expect(olga.id("audit-log")).toContainText(sentence);
   await olga.id("audit-action").selectOption("sign_in_failed");

@@ -75,7 +75,7 @@ test("makes a link by keyboard, until whose use the old password works", async (
   await olga.id("accounts").getByText("Dan").waitFor();
   await activate(olga, "Sign-in, Dan");
   await olga.id("person-ways").waitFor();
-  await activate(olga, 'button "Make a link"');
+  await activate(olga, 'button "Create reset link"');
   const link = await olga.id("person-link").inputValue();
   assert.match(link, /#\/password\/[\w-]{32,}$/);
   await checkScreen(olga.page, "person-sign-in", PHONE_AND_DESKTOP);
@@ -108,10 +108,10 @@ test("removes a lost second factor, after which the password suffices", async ()
     code: await new TotpApp(key).next(),
   });
   await openSignInOf("Dan");
-  await expect(olga.id("person-ways")).toContainText("Second factor Set up");
+  await expect(olga.id("person-ways")).toContainText("Two-factor authentication Set up");
   await olga.id("person-remove-factor").click();
   await olga.id("confirm").click();
-  await expect(olga.id("person-ways")).toContainText("Second factor None");
+  await expect(olga.id("person-ways")).toContainText("Two-factor authentication None");
   await expect(olga.id("person-ways")).toBeFocused();
   await dan.id("sign-in-name").waitFor();
   await api(dan, "POST", "/sign-in", { name: "Dan", password: PASSWORD });
@@ -123,12 +123,12 @@ test("names admins, visitors and operators in the audit log", async () => {
   await promisify(execFile)(CHATTERBOX, ["user", "reset-password", "--data", cluster.data, "Dan"]);
   await olga.id("open-audit").click();
   for (const sentence of [
-    "Olga made a link for a new password for Dan",
-    "Dan set a new password with a link",
+    "Olga created a password reset link for Dan",
+    "Dan set a new password with a reset link",
     "A visitor failed to sign in as Dan with a password",
     "Dan added an authenticator app",
-    "Olga removed the second factor of Dan",
-    "An operator made a link for a new password for Dan",
+    "Olga reset two-factor authentication for Dan",
+    "An operator created a password reset link for Dan",
   ])
     await expect(olga.id("audit-log")).toContainText(sentence);
 });
@@ -148,15 +148,15 @@ test("says whom to ask if the operator has not allowed the provider's network", 
 test("keeps passwords on without a provider, and saves the other rules", async () => {
   await olga.id("policy-passwords").uncheck();
   await olga.id("policy-save").click();
-  await olga.page.locator(".hint-error", { hasText: "Add a provider and turn it on" }).waitFor();
+  await olga.page.locator(".hint-error", { hasText: "Add and enable an identity provider" }).waitFor();
   await olga.id("policy-passwords").check();
   await olga.id("policy-lifetime").selectOption({ label: "30 days after signing in" });
-  await olga.id("policy-idle").selectOption({ label: "After 8 hours without activity" });
+  await olga.id("policy-idle").selectOption({ label: "After 8 hours of inactivity" });
   await olga.id("policy-help").fill(" Call 123 ");
   await olga.id("open-people").click();
   await olga.id("unsaved-keep").click();
   await olga.id("policy-help").press("Enter");
-  await olga.id("toast").filter({ hasText: "Rules saved" }).waitFor();
+  await olga.id("toast").filter({ hasText: "Sign-in policy saved" }).waitFor();
   const { policy } = await api(olga, "GET", "/sign-in/settings");
   const saved = { session_minutes: 43_200, idle_minutes: 480, help: "Call 123" };
   assert.deepEqual(policy, { passwords: true, second_factor: "optional", ...saved });

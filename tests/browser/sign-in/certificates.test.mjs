@@ -34,7 +34,7 @@ const CASES = {
   },
   "says to replace a certificate without a subjectAltName": {
     served: await selfSignedCertificate({ names: "" }),
-    error: /no subjectAltName: issue a new one/,
+    error: /no subjectAltName: issue a new certificate/,
   },
 };
 

@@ -147,7 +147,7 @@ test("changes nothing by an answer that is not plausible", async (t) => {
   const { directory, provider, fails, compare, active } = await company(t, ["rae", "sam"], {
     people: { stranger: {} },
   });
-  await fails(/finds no one/, { directory: { filter: "(objectClass=device)" } });
+  await fails(/matches no user/, { directory: { filter: "(objectClass=device)" } });
   await provider.save({ directory: { compare_minutes: 60, filter: "(uid=stranger)" } });
   await expect.poll(async () => (await team.settings()).providers[0].held_sync?.affected).toBe(2);
   assert.deepEqual(await active(), ["rae", "sam"]);
@@ -156,7 +156,7 @@ test("changes nothing by an answer that is not plausible", async (t) => {
   await fails(/no entry has memberOf/, { roles: [{ group: "it", role: "admin" }] });
   await compare();
   await directory.remove("rae", "sam", "stranger");
-  await fails(/finds no one/);
+  await fails(/matches no user/);
   assert.deepEqual(await active(), ["rae", "sam"]);
 });
 

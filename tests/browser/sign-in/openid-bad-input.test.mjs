@@ -41,12 +41,12 @@ const BAD_TOKENS = [
   ["for another audience", claims({ aud: "wiki" }), /another audience/],
   ["with a further audience but no azp", claims({ aud: ["chat", "wiki"] }), /another audience/],
   ["with an empty list of audiences", claims({ aud: [] }), /another audience/],
-  ["with a further issuer", claims({ iss: [server.issuer, "other"] }), /another issuer/],
+  ["with a further issuer", claims({ iss: [server.issuer, "other"] }), /wrong issuer/],
   ["without an issuer", claims({ iss: undefined }), /lacks iss/],
   ["whose expiry is not a number", claims({ exp: "never" }), /invalid exp/],
   ["without an audience", claims({ aud: undefined }), /aud/],
   ["that was issued to another client", claims({ aud: ["chat", "wiki"], azp: "wiki" }), /another client/],
-  ["of another issuer", claims({ iss: `${server.issuer}/` }), /another issuer/],
+  ["of another issuer", claims({ iss: `${server.issuer}/` }), /wrong issuer/],
   ["with another nonce", claims({ nonce: "of another flow" }), /nonce/],
   ["without a nonce", claims({ nonce: undefined }), /nonce/],
   ["that has expired", claims({ exp: now - 120 }), /expired/],
@@ -56,14 +56,14 @@ const BAD_TOKENS = [
   ["that is not valid yet", claims({ nbf: now + 3600 }), /not valid yet/],
   ["with an empty subject", claims({ sub: "" }), /sub/],
   ["that belongs to another access token", claims({ at_hash: "A".repeat(22) }), /another access token/],
-  ["of a foreign key", (token) => Object.assign(token, { key: foreignKey }), /no key of the provider/],
+  ["of a foreign key", (token) => Object.assign(token, { key: foreignKey }), /not signed with any of/],
   [
     "that brings its own key",
     (token) => {
       const { kty, n, e } = foreignKey.export({ format: "jwk" });
       Object.assign(token, { key: foreignKey, header: { alg: "RS256", jwk: { kty, n, e } } });
     },
-    /no key of the provider/,
+    /not signed with any of/,
   ],
   ["with the algorithm none", (token) => Object.assign(token.header, { alg: "none" }), /algorithm/],
   ["signed with the client secret", (token) => Object.assign(token.header, { alg: "HS256" }), /algorithm/],
@@ -88,11 +88,16 @@ test("accepts an ID token with a further audience, or that has expired within th
 const answer = (status, body) => (original) => Object.assign(original, { status, body });
 
 const BAD_ANSWERS = [
-  ["userinfo is about someone else", { userinfo: answer(200, { sub: "ann" }) }, "invalid", /another person/],
-  ["userinfo fails", { userinfo: answer(503, "busy") }, "unreachable", /userinfo answers 503/],
-  ["userinfo limits the rate", { userinfo: answer(429, {}) }, "unreachable", /userinfo answers 429/],
+  ["userinfo is about someone else", { userinfo: answer(200, { sub: "ann" }) }, "invalid", /different user/],
+  ["userinfo fails", { userinfo: answer(503, "busy") }, "unreachable", /userinfo returned 503/],
+  ["userinfo limits the rate", { userinfo: answer(429, {}) }, "unreachable", /userinfo returned 429/],
   ["userinfo is a web page", { userinfo: answer(200, "<h1>Hi</h1>") }, "invalid", /userinfo is malformed/],
-  ["userinfo withholds the only claims", { userinfo: answer(403, {}) }, "invalid", /userinfo rejects/],
+  [
+    "userinfo withholds the only claims",
+    { userinfo: answer(403, {}) },
+    "invalid",
+    /userinfo endpoint rejected/,
+  ],
   ["no ID token comes", { token: answer(200, { access_token: "a" }) }, "invalid", /no ID token/],
   ["the ID token is none", { token: answer(200, { id_token: "a.b.c" }) }, "invalid", /ID token/],
   ["the answer is a web page", { token: answer(200, "<h1>Welcome</h1>") }, "invalid", /no ID token/],
@@ -199,7 +204,7 @@ test("follows a rotation of keys, but does not fetch them for every unknown one"
   server.rotateKey();
   assert.equal(await team.visitor().visit(provider, "ann"), "signed_in");
   server.alterToken = (token) => Object.assign(token, withdrawn);
-  await checkRefused(provider, "invalid", /no key of the provider/);
+  await checkRefused(provider, "invalid", /not signed with any of/);
   assert.equal(keyRequests(), fetched + 1);
 });
 

@@ -135,15 +135,15 @@ const failure = (status, error) => ({
 
 for (const [what, fault, error] of [
   ["is down", { down: true }, /unreachable/],
-  ["has an internal error", failure(500, "invalid_grant"), /answers 500/],
-  ["limits the rate", failure(429, "invalid_request"), /answers 429/],
+  ["has an internal error", failure(500, "invalid_grant"), /returned 500/],
+  ["limits the rate", failure(429, "invalid_request"), /returned 429/],
   ["rejects the client secret", failure(401, "invalid_client"), /client refused/],
-  ["is behind a firewall that blocks the request", failure(403), /answers 403/],
-  ["rotates the token and then fails", { alterAnswer: { userinfo: answer(503, {}) } }, /answers 503/],
+  ["is behind a firewall that blocks the request", failure(403), /returned 403/],
+  ["rotates the token and then fails", { alterAnswer: { userinfo: answer(503, {}) } }, /returned 503/],
   [
     "answers about someone else",
     { alterToken: ({ claims }) => Object.assign(claims, { sub: "Bob" }) },
-    /another person/,
+    /different user/,
   ],
 ]) {
   test(`signs nobody out if the provider ${what}`, async (t) => {

@@ -28,7 +28,7 @@ testWith(
     const ann = await team.signUp(t, "ann", { permissions: ["clipboard-read", "clipboard-write"] });
     const clipboard = () => ann.page.evaluate(() => navigator.clipboard.readText());
     await ann.id("open-sign-in").click();
-    await expect(ann.page.getByText("This chat sends no mails")).toBeVisible();
+    await expect(ann.page.getByText("Email isn't set up on this server")).toBeVisible();
     await ann.id("app-set-up").click();
     const key = new URL(await ann.id("app-link").getAttribute("href")).searchParams.get("secret");
     await ann.id("app-key-copy").click();
@@ -57,7 +57,7 @@ testWith(
     ]);
     const file = await text(await download.createReadStream());
     const codes = await takeRecoveryCodes(ann);
-    assert.equal(file, `Recovery codes of ann for ${team.url}\n\n${codes.join("\n")}\n`);
+    assert.equal(file, `Recovery codes for ann at ${team.url}\n\n${codes.join("\n")}\n`);
     assert.equal(await clipboard(), codes.join("\n"));
 
     await signOut(ann);
@@ -81,7 +81,7 @@ testWith(
     await team.killFirstGateway(t);
     await phone.page.reload();
     await enterCode(phone, "12");
-    await expect(phone.id("proof-code-hint")).toHaveText("Enter the six digits.");
+    await expect(phone.id("proof-code-hint")).toHaveText("Enter the 6-digit code.");
     await enterCode(phone, await app.wrong());
     await expect(phone.id("proof-code-hint")).toContainText("wrong or already used");
     await checkScreen(phone.page, "second-step");
@@ -171,7 +171,7 @@ testWith("oathtool", "the second step leads back, and ends with the removal of t
   await expect(other.id("sign-in-failure")).toHaveText("That took too long. Sign in again.");
 
   await fay.id("app-remove").click();
-  await expect(fay.page.getByText("Your account then has no second factor")).toBeVisible();
+  await expect(fay.page.getByText("This turns off two-factor authentication")).toBeVisible();
   await fay.id("confirm").click();
   await expect(fay.id("app-set-up")).toBeVisible();
   await expect(fay.id("recovery-left")).toBeHidden();
@@ -185,7 +185,7 @@ testWith("oathtool", "a required factor takes the place of the chat, and the dra
   await gus.id("composer").fill("half a thought");
   await team.setPolicy({ second_factor: "all" });
   t.after(() => team.setPolicy());
-  await expect(gus.id("required-factor")).toContainText("requires one");
+  await expect(gus.id("required-factor")).toContainText("requires two-factor authentication");
   await checkScreen(gus.page, "required-factor");
   await gus.id("required-sign-out").click();
   await enterPassword(gus, "gus");
@@ -204,7 +204,7 @@ testWith("oathtool", "a required factor takes the place of the chat, and the dra
   await gus.id("open-sign-in").click();
   await gus.id("app-remove").click();
   await expect(gus.page.locator(".hint-error:visible")).toContainText(
-    "Add another one before you remove this one",
+    "Add another method before you remove this one",
   );
 
   const newcomer = await team.signUp(t, "hal", PHONE);

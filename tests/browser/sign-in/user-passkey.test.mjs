@@ -74,7 +74,7 @@ test("a passkey that the device refuses leaves the recovery codes", async (t) =>
   await authenticator.clear();
   await enterPassword(dan, "dan");
   await dan.id("proof-passkey").click();
-  await expect(refusal(dan)).toHaveText("No passkey was used. Try again, or choose another way.");
+  await expect(refusal(dan)).toHaveText("No passkey was used. Try again, or use another method.");
   await dan.id("proof-by-recovery").click();
   await enterCode(dan, codes[0]);
   await expectSignedIn(dan, "dan");

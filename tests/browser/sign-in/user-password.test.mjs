@@ -28,7 +28,7 @@ async function addAddress(person, address) {
   await person.id("open-sign-in").click();
   await person.id("address-new").fill(address);
   await person.id("address-save").click();
-  await expect(person.id("address-new-hint")).toHaveText(`Open the link in the mail to ${address}.`);
+  await expect(person.id("address-new-hint")).toHaveText(`Open the link we emailed to ${address}.`);
   await confirmAddress(person, await team.mailedLink(address));
   await expect(person.id("address")).toHaveText(address);
 }
@@ -52,7 +52,7 @@ test("a confirmed address signs in until it is removed", async (t) => {
   await ann.id("open-sign-in").click();
   await ann.id("address-new").fill("nobody");
   await ann.id("address-save").click();
-  await expect(ann.id("address-new-hint")).toHaveText("This is no email address.");
+  await expect(ann.id("address-new-hint")).toHaveText("Enter a valid email address.");
   const address = "ann.with.an.address.longer.than.a.name@example.org";
   await addAddress(ann, address);
   await checkScreen(ann.page, "sign-in-settings");

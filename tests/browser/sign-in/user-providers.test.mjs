@@ -59,7 +59,7 @@ test("explains each failed return once, and shows nothing of the address", async
   await visitor.id("sign-in-provider").tap();
   await visitor.id("provider-deny").click();
   await expect(visitor.id("sign-in-failure")).toHaveText(
-    "The sign-in was cancelled or refused at the provider.",
+    "The sign-in was cancelled, or the identity provider rejected it.",
   );
   await expect(visitor.page).toHaveURL(`${team.url}#/`);
   await checkScreen(visitor.page, "sign-in-failure");
@@ -69,7 +69,7 @@ test("explains each failed return once, and shows nothing of the address", async
   for (const [result, text] of Object.entries({
     expired: "took too long",
     not_admitted: "has no access",
-    link_needed: "already has your address",
+    link_needed: "your email address already exists",
     taken: "already linked",
     unreachable: "isn't responding",
     invalid: "couldn't be verified",
@@ -117,7 +117,7 @@ test("links an account to the provider, and unlinks it if the provider governs n
   await rival.id("open-sign-in").click();
   await row(rival, "Company").getByTestId("provider-link").click();
   await provider.signIn(rival.page, "cat");
-  await expect(rival.id("toast")).toContainText("already linked to another one");
+  await expect(rival.id("toast")).toContainText("already linked to a different account");
 
   await row(cat, "Company").getByTestId("provider-unlink").click();
   await cat.id("confirm").click();
@@ -163,7 +163,7 @@ test("a directory puts sign-in first, can be linked, and keeps the form with pas
   await expect(row(eve, "Office")).toHaveAttribute("data-linked", "true");
   await signOut(eve);
   await expect(eve.id("sign-in-name")).toBeFocused();
-  await expect(eve.id("sign-up-hint")).toHaveText("Your name and password of Office work here.");
+  await expect(eve.id("sign-up-hint")).toHaveText("You can sign in with your Office username and password.");
 
   await team.setPolicy({ passwords: false });
   await eve.page.reload();

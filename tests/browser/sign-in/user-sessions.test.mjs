@@ -156,7 +156,7 @@ test("a provider confirms in another window while the change waits, or else in t
     await Promise.all([other.waitForEvent("close"), act(other)]);
   };
   await inWindow((other) => other.getByTestId("provider-deny").click());
-  await expect(eve.id("confirm-session")).toContainText("cancelled or refused");
+  await expect(eve.id("confirm-session")).toContainText("cancelled, or the identity provider rejected");
   await inWindow((other) => provider.signIn(other, "eve"));
   await team.mailedLink("eve@example.org");
   await expect(eve.id("confirm-session")).toBeHidden();

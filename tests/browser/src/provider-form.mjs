@@ -45,7 +45,7 @@ export class ProviderForm {
 
   async passes() {
     await this.field("test").click();
-    await expect(this.field("verdict")).toHaveText("The test found no problem.");
+    await expect(this.field("verdict")).toHaveText("The test found no problems.");
   }
 
   async save() {

@@ -56,7 +56,7 @@ test("does not guess between one user's UPN and another's email address", async 
   await samba.addPeople({ bea: {}, bob: { mail: "bea@corp.test" } });
   await team.add(t, samba);
   assert.equal(await signIn("bea@corp.test"), "wrong_credentials");
-  assert.match((await team.lastAudit("sign_in_failed")).reason, /also matches another entry/);
+  assert.match((await team.lastAudit("sign_in_failed")).reason, /matches more than one LDAP entry/);
   assert.equal(await signIn("CORP\\bea"), "bea: member");
 });
 
@@ -134,7 +134,7 @@ test("says to replace the certificate that Samba generates", async (t) => {
       samba.settings({ certificate: await samba.generated(pasted) }),
     );
     assert.equal(steps.connection, "certificate");
-    assert.match(details.connection, /no subjectAltName: issue a new one/, pasted);
+    assert.match(details.connection, /no subjectAltName: issue a new certificate/, pasted);
   }
 });
 

@@ -47,7 +47,7 @@ test("imports from Slack, exports what has arrived, and has the old part deleted
   await olga.id("retention-days").check();
   await olga.id("retention-day-count").fill("30");
   await olga.id("retention-preview").click();
-  await expect(olga.id("retention-due")).toContainText("1 message will be deleted");
+  await expect(olga.id("retention-due")).toContainText("1 message will be permanently deleted");
   await olga.id("retention-save").click();
   await expect(olga.id("message")).toHaveText([/A new remark/], DONE);
 });

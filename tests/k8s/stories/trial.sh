@@ -43,10 +43,10 @@ go_to_production() {
 report_no_false_success() {
     kube scale deployment/gateway --replicas=0
     within 60 no_pod_ends
-    refuses 'no gateway runs' cluster status
+    refuses 'no gateway is running' cluster status
     production down
     kube delete persistentvolumeclaims --selector='app.kubernetes.io/component in (membership, replica)'
-    refuses 'another one runs in its place' production up
+    refuses 'the cluster id in this namespace has changed' production up
 }
 
 story_trial() {

@@ -33,7 +33,7 @@ upgrade_to() {
 
 survive_a_missing_image() {
     use_tag missing
-    refuses 'apply the earlier one again' env READY_SECONDS=60 OVERLAY=prod "$work/k8s/cluster.sh" up
+    refuses 'roll back that change' env READY_SECONDS=60 OVERLAY=prod "$work/k8s/cluster.sh" up
     use_tag 0.1.2
     production up
     rolled_out

@@ -16,7 +16,7 @@ test("says in which direction a clock is wrong", () => {
   language.value = "en";
   assert.match(of("clock", "-600").finding, /about 10 minutes behind/);
   assert.match(of("clock", "70").finding, /about 1 minute ahead/);
-  assert.match(of("clock", "").finding, /differ by more than a minute/);
+  assert.match(of("clock", "").finding, /differs from this server's by more than a minute/);
 });
 
 test("offers the provider's own issuer, unless that is a pattern", () => {

@@ -31,8 +31,8 @@ const cases: [ClusterEvent, string, string][] = [
   ],
   [
     { what: "skipped", slot: 2048 },
-    "The servers left out a step in slot 2048 because of a bug. The chat goes on; tell an administrator.",
-    "Die Server haben wegen eines Programmfehlers einen Schritt in Slot 2048 ausgelassen. Der Chat läuft weiter; sag einem Admin Bescheid.",
+    "The servers skipped a step in log slot 2048 because of a bug. Chatterbox is still running. Tell your admin.",
+    "Die Server haben wegen eines Programmfehlers einen Schritt in Slot 2048 übersprungen. Chatterbox läuft weiter. Sag deinem Admin Bescheid.",
   ],
   [{ what: "heard", node: 2 }, "r2 is back", "r2 ist wieder da"],
   [

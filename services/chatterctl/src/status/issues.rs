@@ -76,7 +76,7 @@ pub(super) fn of_local_certificates(data: &Path) -> Vec<Issue> {
     if let Err(error) = Authority::check(&directory.join(ca::AUTHORITY)) {
         issues.push(Issue {
             message: format!("the internal TLS certificates cannot be renewed: {error}"),
-            remedy: "docs/operate/run.md, \"Certificates\"".to_owned(),
+            remedy: "docs/operate/tls.md, \"Rotate the CA\"".to_owned(),
             severe: false,
         });
     }

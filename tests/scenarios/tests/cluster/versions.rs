@@ -1,5 +1,5 @@
 //! Two versions in one cluster: replaces the programs of an older version by those of the
-//! workspace, one process at a time and under load, as docs/operate/run.md describes an upgrade.
+//! workspace, one process at a time and under load, as docs/operate/upgrade.md describes an upgrade.
 //! `make test-versions` builds the older programs.
 
 use std::path::PathBuf;

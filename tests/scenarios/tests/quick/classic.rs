@@ -1,6 +1,6 @@
 //! The protocol with three to five real replicas: normal operation, and the failure of single nodes
 //! at every step. The names begin with those of the original Chatterbox's tests, `TestGetServers` and
-//! `TestBasic1` to `TestBasic9`, so `cargo test basic6` runs one. docs/testing.md has the table.
+//! `TestBasic1` to `TestBasic9`, so `cargo test basic6` runs one. docs/test-suites.md lists them.
 
 mod replacement;
 

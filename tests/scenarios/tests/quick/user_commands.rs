@@ -46,20 +46,20 @@ async fn lets_the_only_owner_in_again_although_the_leader_dies() -> Result<()> {
     refused(
         &cluster,
         &["reset-password", "Mallory"],
-        "no person has the name",
+        "there is no user named",
     )
     .await?;
     refused(&cluster, &["reset-password", "Eve"], "deactivated").await?;
     refused(
         &cluster,
         &["reset-password", "Bob", "--url", "chat"],
-        "address of the page",
+        "URL of the web app",
     )
     .await?;
     refused(
         &cluster,
         &["clear-second-factor", "Bob"],
-        "no second factor",
+        "two-factor authentication is not set up",
     )
     .await?;
     let listed: Value = serde_json::from_str(&user(&cluster, &["list", "--json"]).await?)?;

@@ -67,7 +67,7 @@ async fn a_leader_with_a_wrong_clock_dates_messages_right() -> Result<()> {
     ensure!(cluster.leader(TIMEOUT).await? == wrong, "it still leads");
     check_times(&alice).await?;
     let log = cluster.replicas[wrong].process.output();
-    ensure!(log.contains("the clock of this machine differs"), "{log}");
+    ensure!(log.contains("this machine's clock differs"), "{log}");
     Ok(())
 }
 

@@ -78,7 +78,7 @@ async fn a_leader_with_a_full_disk_transfers_leadership() -> Result<()> {
     cluster.equal_chains(&cluster.all(), TIMEOUT).await?;
     ensure!(cluster.replicas[victim].process.is_running());
     let output = cluster.replicas[victim].process.output();
-    ensure!(output.contains("there is space again"), "{output}");
+    ensure!(output.contains("disk space is available again"), "{output}");
     Ok(())
 }
 

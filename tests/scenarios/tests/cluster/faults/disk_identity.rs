@@ -54,7 +54,7 @@ async fn refuses_a_copied_disk_while_the_original_runs() -> Result<()> {
         let output = cluster.replicas[index].process.output();
         output.contains(text)
     };
-    while !logged(copied, "another live process") || !logged(original, "copy of this replica") {
+    while !logged(copied, "another running process") || !logged(original, "copy of this replica") {
         ensure!(std::time::Instant::now() < deadline, "{}", cluster.tails());
         tokio::time::sleep(Duration::from_millis(50)).await;
     }

@@ -163,7 +163,7 @@ async fn keeps_the_reserve_of_a_smaller_disk() -> Result<()> {
         "{status:?}"
     );
     let (shown, _) = cluster.ctl(&["status"]).await?;
-    ensure!(shown.contains("chunks of files are missing"), "{shown}");
+    ensure!(shown.contains("file chunks are missing\n"), "{shown}");
     Ok(())
 }
 
@@ -184,7 +184,7 @@ async fn gives_up_a_chunk_only_if_no_voter_has_it_or_by_force() -> Result<()> {
     let (old, new) = (format!("r{}", dead + 1), format!("r{node}"));
     let (output, done) = cluster.ctl(&["node", "replace", &old, &new]).await?;
     ensure!(
-        !done && output.contains("only an unreachable voter"),
+        !done && output.contains("only on an unreachable voter"),
         "{output}"
     );
     let (output, done) = cluster
@@ -196,7 +196,7 @@ async fn gives_up_a_chunk_only_if_no_voter_has_it_or_by_force() -> Result<()> {
     let status = cluster.until(next, TIMEOUT, |status| status.lost_chunks == 1);
     ensure!(status.await?.missing_chunks == 0);
     let (shown, _) = cluster.ctl(&["status"]).await?;
-    ensure!(shown.contains("are on no voter"), "{shown}");
+    ensure!(shown.contains("are missing from all voters"), "{shown}");
     let next = format!("r{node}");
     let (output, done) = cluster.ctl(&["node", "replace", &new, &next]).await?;
     ensure!(done, "{output}");

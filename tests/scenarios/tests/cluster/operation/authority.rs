@@ -1,4 +1,4 @@
-//! Another authority for a running cluster, as docs/operate/run.md describes it.
+//! Another authority for a running cluster, as docs/operate/tls.md describes it.
 
 use std::fs;
 use std::path::Path;

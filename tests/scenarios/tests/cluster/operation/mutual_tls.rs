@@ -101,7 +101,7 @@ async fn check_permissions_of_a_gateway(local: &Local) -> Result<()> {
     refused("a replica's heartbeat", membership.heartbeat(beat).await)?;
     let log = local.log("r1")?;
     ensure!(
-        log.contains("a call was refused: not of its role"),
+        log.contains("rejected a call that the client's role does not allow"),
         "the log of r1 does not report it"
     );
 
@@ -149,7 +149,7 @@ async fn refuses_clients_without_a_suitable_certificate() -> Result<()> {
     for name in ["r1", "membership"] {
         let log = local.log(name)?;
         ensure!(
-            log.contains("a connection was refused"),
+            log.contains("rejected a connection"),
             "the log of {name} does not report it"
         );
     }

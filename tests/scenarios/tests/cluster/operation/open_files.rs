@@ -42,7 +42,7 @@ fn start_with(ulimit: &str) -> Result<(String, String)> {
 #[test]
 fn raises_the_limit_on_open_files_or_warns() -> Result<()> {
     let (log, limits) = start_with("-Sn 256")?;
-    ensure!(!log.contains("may open"), "{log}");
+    ensure!(!log.contains("the open file limit is"), "{log}");
     let files = limits
         .lines()
         .find(|line| line.starts_with("Max open files"));
@@ -50,7 +50,7 @@ fn raises_the_limit_on_open_files_or_warns() -> Result<()> {
     ensure!(files.len() > 4 && files[3] == files[4], "{limits}");
 
     let (log, _) = start_with("-n 256")?;
-    let warning = "may open 256 files, but the setting connections=900 needs 1100";
+    let warning = "the open file limit is 256, but connections=900 needs 1100";
     ensure!(log.matches(warning).count() == 1, "{log}");
     Ok(())
 }

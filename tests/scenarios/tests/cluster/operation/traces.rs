@@ -104,7 +104,9 @@ async fn log_lines_contain_the_trace_id() -> Result<()> {
     let refused = send(&mut alice, &format!("00-{TRACE}-{PAGE_SPAN}-01")).await;
     ensure!(refused.is_err(), "committed without a majority");
     let log = cluster.gateways[0].output();
-    let line = log.lines().find(|line| line.contains("no outcome in time"));
+    let line = log
+        .lines()
+        .find(|line| line.contains("a command timed out"));
     let line: serde_json::Value = serde_json::from_str(line.context("no such line in the log")?)?;
     ensure!(line["span"]["trace_id"] == TRACE, "{line}");
     Ok(())

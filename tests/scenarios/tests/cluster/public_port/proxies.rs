@@ -604,7 +604,7 @@ async fn keeps_secrets_out_of_the_log(cluster: &Cluster) -> Result<()> {
         .header("cookie", format!("chatterbox_session={token}"));
     ensure!(request.send().await?.status() == 401);
     let log = cluster.gateways[0].output();
-    ensure!(log.contains("names no client"), "{log}");
+    ensure!(log.contains("sent no client IP address"), "{log}");
     ensure!(!log.contains(&token), "a token is in the log");
     Ok(())
 }

@@ -85,7 +85,7 @@ async fn check_chat_in_a_terminal(cluster: &Cluster, port: u16, directory: &Path
     let output = String::from_utf8_lossy(&ended.stdout);
     ensure!(ended.status.success(), "{output}");
     ensure!(
-        output.contains("bob stays signed in only until this ends"),
+        output.contains("bob stays signed in only until this command exits"),
         "{output}"
     );
     // The program ends after the acknowledgement and may not have printed the message, so another

@@ -152,7 +152,7 @@ async fn a_lost_state_is_rebuilt_from_a_snapshot() -> Result<()> {
         ensure!(after.node == before.node && after.disk_id == before.disk_id);
         ensure!(after.voter, "the replica lost its vote");
         let output = cluster.replicas[index].process.output();
-        ensure!(output.contains("fetches its state"), "{output}");
+        ensure!(output.contains("is fetching its state"), "{output}");
         if damage {
             ensure!(output.contains("moved aside"), "{output}");
             let aside = cluster.replicas[index].data.join("state.db.damaged");

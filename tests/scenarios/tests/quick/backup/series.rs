@@ -167,7 +167,7 @@ async fn keeps_good_copies_beside_failed_and_foreign_ones() -> Result<()> {
     ensure!(series.names()?.len() == 2, "the disk fills up: {output}");
     // After the loss of its machines, an operator knows the folder but no name in it.
     let (output, fetched) = series.run(&["backup", "fetch", url, "none"], "").await?;
-    let advice = format!("the newest one in it is {url}/{third}");
+    let advice = format!("the newest backup in that folder is {url}/{third}");
     ensure!(!fetched && output.contains(&advice), "{output}");
 
     let (output, made) = series.back_up(&keep, url).await?;
@@ -199,7 +199,7 @@ async fn fetches_through_failures(series: &Series, name: &str) -> Result<()> {
     let key = s3.keys().into_iter().find(|key| key.contains(&folder));
     s3.set_object(&key.context("a chunk")?, None);
     let (output, fetched) = series.run(&["backup", "fetch", &url, "rest"], "").await?;
-    let report = format!("the first of them files/{}", series.file);
+    let report = format!("(first: files/{})", series.file);
     ensure!(!fetched && output.contains(&report), "{output}");
     ensure!(series.directory.path().join("rest/state.db").exists());
     Ok(())
@@ -230,7 +230,7 @@ async fn fetches_damaged_chunks_again_and_waits_for_silent_voters() -> Result<()
     ensure!(made, "{output}");
     std::fs::write(series.newest_chunk()?, "the plot")?;
     let (output, made) = series.back_up(&[], "").await?;
-    ensure!(made && output.contains("1 files are damaged"), "{output}");
+    ensure!(made && output.contains("1 files are corrupt"), "{output}");
     ensure!(std::fs::read(series.newest_chunk()?)? == CONTENT);
 
     finishes_without_a_reader(&series).await?;
@@ -248,7 +248,7 @@ async fn fetches_damaged_chunks_again_and_waits_for_silent_voters() -> Result<()
     ensure!(!made && output.contains("may have it"), "{output}");
     ensure!(series.names()? == before, "{output}");
     let (output, made) = series.back_up(&["--allow-missing-files"], "").await?;
-    ensure!(made && output.contains("1 files are left out"), "{output}");
+    ensure!(made && output.contains("1 files were skipped"), "{output}");
     ensure!(!output.contains("deleted"), "{output}");
     Ok(())
 }
@@ -326,7 +326,7 @@ async fn counts_a_backup_as_complete_if_a_file_is_deleted_while_it_runs() -> Res
     );
     let (output, made) = backup?;
     deleted.context("the file was not deleted during the backup")??;
-    ensure!(made && output.contains("deleted while"), "{output}");
+    ensure!(made && output.contains("deleted during"), "{output}");
     ensure!(series.names()?.len() == 1, "{output}");
     Ok(())
 }

@@ -33,10 +33,10 @@ async fn promotes_a_standby_only_when_it_has_stored_every_chunk() -> Result<()> 
     let forced = ["node", "replace", &old, &new, "--force"];
     for command in [&forced[..4], &forced[..]] {
         let (output, done) = cluster.ctl(command).await?;
-        ensure!(!done && output.contains("lacks 40 chunks"), "{output}");
+        ensure!(!done && output.contains("lacks 40 file chunks"), "{output}");
     }
     let (shown, _) = cluster.ctl(&["status"]).await?;
-    ensure!(shown.contains("40 chunks of files are missing"), "{shown}");
+    ensure!(shown.contains("40 file chunks are missing\n"), "{shown}");
     let (listed, _) = cluster.ctl(&["node", "list", "--json"]).await?;
     let listed: Value = serde_json::from_str(&listed)?;
     let nodes = listed["nodes"].as_array().context("nodes")?;
@@ -45,7 +45,7 @@ async fn promotes_a_standby_only_when_it_has_stored_every_chunk() -> Result<()> 
     let (output, done) = cluster.ctl(&["node", "drain", &old]).await?;
     ensure!(done, "{output}");
     cluster
-        .until_planned(TIMEOUT, "cannot get 40 chunks")
+        .until_planned(TIMEOUT, "cannot get 40 file chunks")
         .await?;
 
     std::fs::remove_file(data.join("files"))?;

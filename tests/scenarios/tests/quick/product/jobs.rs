@@ -142,7 +142,7 @@ async fn shows_admins_the_last_error_without_addresses_or_messages() -> Result<(
     call.request.respond(503, &[], "secret")?;
     program.expect(&chat, "@Cy secret").await?;
 
-    let expected = "The webhook “CI” answered 503 Service Unavailable.";
+    let expected = "The webhook “CI” returned 503 Service Unavailable.";
     let webhook = entry_with(&chat, "webhook", "succeeded_ms").await?;
     assert_eq!(webhook["error"], expected);
     let push = entry_with(&chat, "push", "failed_ms").await?;

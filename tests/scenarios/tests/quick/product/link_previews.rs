@@ -186,8 +186,7 @@ async fn leaves_the_networks_of_webhooks_alone() -> Result<()> {
     // `outgoing_networks` has this address.
     let (chat, site) = (start_enabled(&[]).await?, Site::start("127.0.0.1").await?);
     chat.owner.post(GENERAL, &site.url).await?;
-    let error =
-        "A link leads neither to the public internet by HTTPS nor to link_preview_networks.";
+    let error = "A link was blocked. It must be a public HTTPS URL or point to a host in link_preview_networks.";
     assert_fields(
         &wait_for_failure(&chat).await?,
         &json!({"enabled": true, "error": error}),

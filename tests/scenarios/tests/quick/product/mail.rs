@@ -62,7 +62,7 @@ async fn accepts_an_address_only_through_a_valid_link_that_was_sent_to_it() -> R
         page.starts_with("200 ") && page.contains("<button>"),
         "{page}"
     );
-    assert!(page.contains("Mails über ungelesene Nachrichten"), "{page}");
+    assert!(page.contains("Mails zu ungelesenen Nachrichten"), "{page}");
     let content = link.rsplit_once('.').unwrap_or_default().0;
     let other_signature = link_of_bob.rsplit_once('.').unwrap_or_default().1;
     let mixed = format!("{content}.{other_signature}");
@@ -156,12 +156,12 @@ async fn expect_first_round(server: &mut MailServer) -> Result<Mail> {
         .await?;
     let stop = mail.link()?;
     let expected = format!(
-        "An unread message for you\n\n\
-         Open the chat: {PUBLIC_URL}/\n\n--\nNo more of these mails: {stop}"
+        "You have an unread message\n\n\
+         Open Chatterbox: {PUBLIC_URL}/\n\n--\nUnsubscribe from these emails: {stop}"
     );
     assert_eq!(mail.body.trim_end(), expected);
     // A second mention has not postponed this mail.
-    assert_eq!(busy.header("Subject"), "2 unread messages for you");
+    assert_eq!(busy.header("Subject"), "You have 2 unread messages");
     Ok(ann)
 }
 
@@ -201,11 +201,11 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     let mut page = online.connect().await?;
     chat.clock.advance(7 * MINUTE_MS)?;
     let mail = expect_first_round(&mut server).await?;
-    assert_eq!(mail.header("Subject"), "An unread message for you");
+    assert_eq!(mail.header("Subject"), "You have an unread message");
     let stop = mail.link()?;
     let expected = format!(
         "#general (1)\n  Olga: @ann the **bücher** are here\n\n\
-         Open the chat: {PUBLIC_URL}/\n\n--\nNo more of these mails: {stop}"
+         Open Chatterbox: {PUBLIC_URL}/\n\n--\nUnsubscribe from these emails: {stop}"
     );
     assert_eq!(mail.body.trim_end(), expected);
     assert_eq!(mail.header("List-Unsubscribe"), format!("<{stop}>"));
@@ -224,7 +224,7 @@ async fn mails_messages_that_stay_unread_for_ten_minutes() -> Result<()> {
     for mail in postponed {
         assert!(mail.body.contains("the secret plan"), "{mail:?}");
     }
-    assert_eq!(mail.header("Subject"), "2 unread messages for you");
+    assert_eq!(mail.header("Subject"), "You have 2 unread messages");
     let quoted = "Direct messages (2)\n  Olga: one\n  Olga: two\n";
     assert!(mail.body.starts_with(quoted), "{mail:?}");
 

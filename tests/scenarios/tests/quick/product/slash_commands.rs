@@ -243,7 +243,7 @@ async fn refuses_taken_names_and_callers_who_cannot_write_in_the_room() -> Resul
     };
     let create = "POST outgoing-hooks";
     let built_in = owner.expect(409, create, new(Some("/Topic"), None)).await?;
-    let message = "command: the chat itself has a command /topic";
+    let message = "command: /topic is built in; choose another name";
     assert_eq!(built_in["error"]["message"], message);
     owner.expect(409, create, new(Some("deploy"), None)).await?;
     owner.expect(400, create, new(None, None)).await?;
