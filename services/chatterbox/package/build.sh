@@ -57,8 +57,8 @@ licences() {
 # documents DIRECTORY: the manual, with its links between pages intact.
 documents() {
     mkdir -p "$1"
-    cp -R docs/use docs/admin docs/integrate docs/operate docs/runbooks "$1/"
-    cp docs/security.md docs/protocol.md "$1/"
+    cp -R docs/use docs/admin docs/integrate docs/operate docs/runbooks docs/adr docs/images "$1/"
+    cp docs/*.md "$1/"
     cp -R "$here/examples" "$1/"
     cp "$work/licences" "$1/third-party-licences"
 }

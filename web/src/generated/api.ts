@@ -7,15 +7,15 @@ export interface components {
             /** @description An explanation in English. */
             detail: string;
             kind: components["schemas"]["AccessChangeKind"];
-            /** @description Empty if the change concerns no single person. */
+            /** @description Empty if the change is not about a specific user. */
             person: string;
-            /** @description Empty if the change concerns no single room. */
+            /** @description Empty if the change is not about a specific room. */
             room: string;
         };
         /** @enum {string} */
         AccessChangeKind: "older_export" | "needs_review" | "private_room" | "public_room" | "deactivated" | "role_lowered" | "removed" | "not_added" | "new_admin" | "matched" | "added" | "other_readers";
         /**
-         * @description The role of an account: docs/protocol.md, section 1.2, has the permissions. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
+         * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
          * @enum {string}
          */
         AccountRole: "owner" | "admin" | "moderator" | "member" | "guest" | "bot";
@@ -27,12 +27,12 @@ export interface components {
         /** @description A message is committed and applied. */
         AckServerFrame: {
             cid: components["schemas"]["Cid"];
-            /** @description The message had been committed before; these are its first numbers. */
+            /** @description The message was already committed. This frame repeats the original numbers. */
             dup: boolean;
-            /** @description Its number among the room's messages. */
+            /** @description The message's number in the room, counting only messages. */
             msg_no: components["schemas"]["MsgNo"];
             room: components["schemas"]["RoomId"];
-            /** @description The number of its event in the room. */
+            /** @description The sequence number of the message's event in the room. */
             seq: components["schemas"]["Seq"];
             slot: components["schemas"]["Slot"];
             /**
@@ -40,10 +40,10 @@ export interface components {
              * @enum {string}
              */
             t: "ack";
-            /** @description The leader's clock in milliseconds since 1970. */
+            /** @description Unix time in milliseconds, from the leader's clock. */
             ts: number;
         };
-        /** @description Buttons and selects. */
+        /** @description Buttons and select menus. */
         ActionsBlock: {
             elements: components["schemas"]["BlockElement"][];
             /**
@@ -52,40 +52,40 @@ export interface components {
              */
             type: "actions";
         };
-        /** @description `POST /api/v1/me/passkeys`, with the result of `navigator.credentials.create`. */
+        /** @description Request body for `POST /api/v1/me/passkeys`, with the result of `navigator.credentials.create`. */
         AddPasskey: {
             attestation: string;
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             client_data: string;
             name: string;
-            /** @description 32 to 128 random characters. A repeated request gets the same recovery codes. */
+            /** @description 32 to 128 random characters. Retrying the request returns the same recovery codes. */
             secret: string;
-            /** @description As in `PasskeyChallenge`. */
+            /** @description See the same field in `PasskeyChallenge`. */
             state: string;
         };
-        /** @description `POST /api/v1/reminders`. */
+        /** @description Request body for `POST /api/v1/reminders`. */
         AddReminder: {
-            /** @description Milliseconds since 1970. */
+            /** @description Unix time in milliseconds. */
             at_ms: number;
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             text: string;
         };
-        /** @description `PUT /api/v1/me/totp`. */
+        /** @description Request body for `PUT /api/v1/me/totp`. */
         AddTotp: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description A password in clear text. `Debug` does not print it, so that it cannot get into a log. */
+            /** @description A plaintext password. It is redacted from debug output to keep it out of logs. */
             code: string;
-            /** @description As in `AddPasskey`. */
+            /** @description See the same field in `AddPasskey`. */
             secret: string;
-            /** @description As in `TotpOffer`. */
+            /** @description See the same field in `TotpOffer`. */
             state: string;
         };
         /** @description Another member added `author` to the room. */
         AddedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             by: components["schemas"]["UserId"];
             /**
@@ -93,17 +93,17 @@ export interface components {
              * @enum {string}
              */
             kind: "added";
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
         /** @description Makes a room read-only, or restores it. */
         ArchiveClientFrame: {
             archived: boolean;
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
@@ -115,65 +115,65 @@ export interface components {
         };
         /** @description The room is read-only. */
         ArchivedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
              */
             kind: "archived";
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
         /**
-         * @description What an entry of the audit log is about. `other`: A later version of the replicas has recorded it.
+         * @description The action that an audit log entry records. `other`: An action recorded by a newer replica version.
          * @enum {string}
          */
         AuditAction: "signed_up" | "signed_in" | "password_changed" | "password_reset" | "role_changed" | "deactivated" | "reactivated" | "settings_changed" | "invitation_created" | "invitation_revoked" | "hook_created" | "hook_deleted" | "bot_created" | "token_created" | "token_revoked" | "test_mail_sent" | "room_archived" | "room_made_private" | "room_restored" | "member_removed" | "message_removed" | "group_created" | "group_changed" | "group_deleted" | "picture_removed" | "emoji_deleted" | "link_previews_enabled" | "link_previews_disabled" | "sign_in_failed" | "password_link_created" | "password_link_used" | "second_factor_added" | "second_factor_removed" | "second_factor_cleared" | "recovery_codes_replaced" | "provider_saved" | "provider_deleted" | "provider_linked" | "provider_unlinked" | "sign_in_policy_changed" | "address_changed" | "groups_mapped" | "access_revoked" | "sync_held" | "sync_approved" | "name_synced" | "import_started" | "export_started" | "exported_public" | "exported_all" | "exported_own" | "retention_changed" | "account_erased" | "bot_configured" | "other";
-        /** @description Answers `GET /api/v1/audit`. */
+        /** @description Response to `GET /api/v1/audit`. */
         AuditAnswer: {
-            /** @description The newest first. Can be empty although there are older ones. */
+            /** @description Newest first. A page can be empty even if older entries exist. */
             entries: components["schemas"]["AuditEntry"][];
-            /** @description The `before` of the next page. Left out at the end of the log. */
+            /** @description Pass this value as `before` to get the next page. Omitted at the end of the log. */
             next?: string;
         };
         AuditEntry: {
             action: components["schemas"]["AuditAction"];
-            /** @description The IP address of the client. Left out if it is unknown. */
+            /** @description The IP address of the client. Omitted if it is unknown. */
             address?: string;
-            /** @description The account that did it, with its name of today. The id 0 and no name: a visitor, a provider or an operator. */
+            /** @description The user who performed the action, with their current name. Visitors, identity providers and  operators have id 0 and no name. */
             author: components["schemas"]["Person"];
-            /** @description An operator did it, with the command line. */
+            /** @description Whether an operator performed the action from the command line. */
             by_operator?: boolean;
-            /** @description The source of an import, the SHA-256 of an export's manifest, or the days of retention or `hold`. */
+            /** @description Depends on the action: the import source, the SHA-256 of the export manifest, the retention  period in days, or `hold` for a legal hold. */
             detail?: string;
-            /** @description The name of the custom emoji that it concerned. */
+            /** @description The name of the affected custom emoji. */
             emoji?: string;
-            /** @description The name of the group that it concerned, at that time. */
+            /** @description The affected group's name at the time. */
             group?: string;
             id: string;
-            /** @description How the account signed in or failed to, or which second factor has changed. */
+            /** @description The sign-in method that was attempted, or the second factor that changed. */
             method?: components["schemas"]["SignInMethod"];
-            /** @description The name of the provider that it concerned, at that time. */
+            /** @description The identity provider's name at the time. */
             provider?: string;
-            /** @description Why a provider's sign-in has failed, in English. */
+            /** @description Why the sign-in through an identity provider failed, in English. */
             reason?: string;
             /** @description The role that was granted. */
             role?: components["schemas"]["AccountRole"];
-            /** @description Left out for a private room that the caller is not in. */
+            /** @description Omitted for a private room that the caller is not in. */
             room?: components["schemas"]["RoomId"];
-            /** @description Empty for a private room that the caller is not in, and left out without a room. */
+            /** @description Empty for a private room that the caller is not in. Omitted if no room was involved. */
             room_name?: string;
-            /** @description Milliseconds since 1970. */
+            /** @description Unix time in milliseconds. */
             ts: number;
-            /** @description The account that it concerned. */
+            /** @description The affected user. */
             user?: components["schemas"]["Person"];
         };
-        /** @description The user went idle on this device, or is active again. There is no answer. */
+        /** @description The user went idle on this device, or is active again. There is no response. */
         AwayClientFrame: {
             /** @description `true` when idle. */
             away: boolean;
@@ -183,45 +183,45 @@ export interface components {
              */
             t: "away";
         };
-        /** @description A part of a bot's message. A client that shows the blocks does not show the `body`. */
+        /** @description A layout block in a bot's message. Clients that render blocks show them instead of `body`. */
         Block: components["schemas"]["HeaderBlock"] | components["schemas"]["SectionBlock"] | components["schemas"]["ContextBlock"] | components["schemas"]["ImageBlock"] | components["schemas"]["ActionsBlock"] | components["schemas"]["DividerBlock"];
-        /** @description `POST /api/v1/rooms/{room}/actions`: a click on a button, or the choice of an option. */
+        /** @description Request body for `POST /api/v1/rooms/{room}/actions`: a button click or menu selection. */
         BlockAction: {
-            /** @description The options that the message's selects show, by the ids of these. */
+            /** @description The currently selected option in each of the message's select menus, keyed by menu id. */
             chosen?: {
                 [key: string]: number;
             };
-            /** @description Of the button or select. */
+            /** @description The id of the button or select menu. */
             id: string;
             /** @description The index of the option. */
             option?: number | null;
-            /** @description Of an `Ephemeral`. */
+            /** @description The `proof` from an `Ephemeral` message. */
             proof?: string | null;
-            /** @description The message. Either this or `proof`. */
+            /** @description The `seq` of the message. Send either `seq` or `proof`. */
             seq?: number | null;
         };
-        /** @description Answers `POST /api/v1/rooms/{room}/actions`. */
+        /** @description Response to `POST /api/v1/rooms/{room}/actions`. */
         BlockActionAnswer: {
-            /** @description Why the bot has not acknowledged the action. Left out if it has. */
+            /** @description Why the bot did not acknowledge the action. Omitted on success. */
             failure?: components["schemas"]["ProgramFailure"];
         };
-        /** @description All texts are plain, except that of `text`. */
+        /** @description An element in a block. Only `text` elements use Markdown; all other strings are plain text. */
         BlockElement: components["schemas"]["TextBlockElement"] | components["schemas"]["ImageBlockElement"] | components["schemas"]["ButtonBlockElement"] | components["schemas"]["SelectBlockElement"];
-        /** @description A picture on another server. The gateway fetches it, so that this server does not learn who reads along. */
+        /** @description An externally hosted image. The gateway proxies it, so the host cannot track readers. */
         BlockImage: {
             /** @description Plain text. */
             alt: string;
-            /** @description The picture of a stored message is at `rooms/{room}/messages/{seq}/images/{id}`. */
+            /** @description For a stored message, fetch the image from `rooms/{room}/messages/{seq}/images/{id}`. */
             id: string;
-            /** @description With `http` or `https`. For a link, if the picture cannot be shown. */
+            /** @description The original `http` or `https` URL. Show it as a link if the image cannot be displayed. */
             url: string;
         };
         BlockOption: {
-            /** @description The heading of the neighbouring options that have the same. */
+            /** @description The group heading. Adjacent options with the same heading form a group. */
             group?: string;
             label: string;
         };
-        /** @description What a client asks before it sends an action. An empty text leaves the wording to the client. */
+        /** @description A confirmation dialog to show before sending an action. The client supplies its own wording for  empty strings. */
         BlockQuestion: {
             confirm: string;
             deny: string;
@@ -231,43 +231,43 @@ export interface components {
         };
         /** @description An active bot with an access token. */
         BotEntry: {
-            /** @description As in `ConfigureBot`. */
+            /** @description See the same field in `ConfigureBot`. */
             commands?: components["schemas"]["CommandEntry"][];
             created_ms: number;
             id: components["schemas"]["UserId"];
             name: string;
-            /** @description When it last opened a socket of Slack's Socket Mode. */
+            /** @description When the bot last opened a Socket Mode connection. */
             socket_opened_ms?: number;
             troubles?: components["schemas"]["BotTrouble"][];
-            /** @description The methods of Slack's API that it has called and that do not exist here: the last 20. */
+            /** @description The last 20 unsupported Slack API methods that the bot called. */
             unknown_methods?: string[];
-            /** @description As in `SessionEntry`. */
+            /** @description See the same field in `SessionEntry`. */
             used_ms?: number;
             without_events?: components["schemas"]["BotEventKind"][];
         };
         /**
-         * @description `message`: `message`, also for edits and deletions. `mention`: `app_mention`. `reaction`: `reaction_added` and `reaction_removed`. `member`: `member_joined_channel` and `member_left_channel`.
+         * @description `message`: `message` events, including edits and deletions. `mention`: `app_mention`. `reaction`: `reaction_added` and `reaction_removed`. `member`: `member_joined_channel` and `member_left_channel`.
          * @enum {string}
          */
         BotEventKind: "message" | "mention" | "reaction" | "member";
-        /** @description Something that went wrong with a bot. */
+        /** @description A problem detected with a bot. */
         BotTrouble: {
-            /** @description When it was last seen, to within ten minutes. */
+            /** @description When the problem last occurred, to within ten minutes. */
             at_ms: number;
             kind: components["schemas"]["BotTroubleKind"];
         };
         /**
-         * @description `floods`: It writes faster than its limit allows, and calls were refused. `unacknowledged`: It has acknowledged none of 100 events in a row, or has stopped reading its socket. `answers_itself`: It has posted 50 messages in a row into a room, and does not get its own ones back until that ends. `missed_events`: It was away for more than 7 days, and has missed the older events. `ambiguous_name`: It used a name that matches several rooms or people, and the call was rejected.
+         * @description `floods`: The bot exceeded its write rate limit, and calls were rejected. `unacknowledged`: The bot left 100 consecutive events unacknowledged, or stopped reading its socket. `answers_itself`: The bot posted 50 consecutive messages in a room. It does not receive its own messages until  that streak ends. `missed_events`: The bot was offline for more than 7 days and missed the older events. `ambiguous_name`: A call was rejected because the bot used a name that matches several rooms or users.
          * @enum {string}
          */
         BotTroubleKind: "floods" | "unacknowledged" | "answers_itself" | "missed_events" | "ambiguous_name";
-        /** @description Answers `GET /api/v1/bots`. */
+        /** @description Response to `GET /api/v1/bots`. */
         BotsAnswer: {
             bots: components["schemas"]["BotEntry"][];
         };
         ButtonBlockElement: {
             confirm?: components["schemas"]["BlockQuestion"];
-            /** @description For `BlockAction`. It changes when the bot changes what the button means. */
+            /** @description The id to send in `BlockAction`. It changes when the bot changes the button's action. */
             id: string;
             label: string;
             style?: components["schemas"]["ButtonStyle"];
@@ -276,19 +276,19 @@ export interface components {
              * @enum {string}
              */
             type: "button";
-            /** @description An address with `http` or `https` that the button opens, too. */
+            /** @description An `http` or `https` URL that also opens when the button is clicked. */
             url?: string;
         };
         /** @enum {string} */
         ButtonStyle: "primary" | "danger";
         /**
-         * @description Why the gateway says good-bye. `drain`: It is shutting down.
+         * @description Why the gateway is closing the connection. `drain`: The gateway is shutting down.
          * @enum {string}
          */
         ByeReason: "drain";
         /** @description The gateway is shutting down. */
         ByeServerFrame: {
-            /** @description When to reconnect, to any gateway. */
+            /** @description How long to wait before reconnecting to any gateway. */
             after_ms: number;
             reason: components["schemas"]["ByeReason"];
             /**
@@ -297,112 +297,112 @@ export interface components {
              */
             t: "bye";
         };
-        /** @description `PATCH /api/v1/groups/{id}`. Absent fields stay. */
+        /** @description Request body for `PATCH /api/v1/groups/{id}`. Omitted fields are unchanged. */
         ChangeGroup: {
             /** @description New members. */
             add?: number[];
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             description?: string | null;
             name?: string | null;
             /** @description Members to remove, even if they are in `add`. */
             remove?: number[];
         };
-        /** @description `PATCH /api/v1/me`. Missing fields stay unchanged. */
+        /** @description Request body for `PATCH /api/v1/me`. Missing fields stay unchanged. */
         ChangeMe: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description 0 to 12, as in `Me`. */
             colour?: number | null;
             name?: string | null;
-            /** @description Such as `they/them`. An empty text removes it. */
+            /** @description Pronouns, such as `they/them`. An empty string clears them. */
             pronouns?: string | null;
-            /** @description An empty one removes the status. */
+            /** @description An empty status clears the current status. */
             status?: {
                 /** @description One emoji, or empty. */
                 emoji?: string;
                 /** @description At most 100 characters. */
                 text?: string;
-                /** @description When it ends, in milliseconds since 1970; 0 if it has no end. */
+                /** @description When the status expires, in Unix milliseconds. 0 means never. */
                 until_ms?: number;
             } | null;
-            /** @description Such as `Europe/Berlin`. An empty text removes it. */
+            /** @description A time zone, such as `Europe/Berlin`. An empty string clears it. */
             time_zone?: string | null;
-            /** @description What the user does. An empty text removes it. */
+            /** @description The user's job title. An empty string clears it. */
             title?: string | null;
         };
-        /** @description `PUT /api/v1/me/notifications`. */
+        /** @description Request body for `PUT /api/v1/me/notifications`. */
         ChangeNotifications: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description A user's preferences for all notifications. */
             preferences: {
-                /** @description Notifications do not show who wrote what. */
+                /** @description Hides the author and message text in notifications. */
                 hide_text?: boolean;
-                /** @description Messages with one of these words notify like mentions. */
+                /** @description A message that contains one of these words notifies the user like a mention. */
                 keywords?: string[];
-                /** @description No notifications before this time, in milliseconds since 1970. */
+                /** @description Notifications are paused until this time, in Unix milliseconds. */
                 paused_until_ms?: number;
-                /** @description No notifications from this minute of each day … */
+                /** @description The start of quiet hours, in minutes after midnight. */
                 quiet_from?: number;
-                /** @description … until this one. The same for both: there is no such time. */
+                /** @description The end of quiet hours, in minutes after midnight. Quiet hours are off if start and end are  equal. */
                 quiet_until?: number;
-                /** @description Of these minutes, such as `Europe/Berlin`. */
+                /** @description The time zone for quiet hours, such as `Europe/Berlin`. */
                 time_zone?: string;
             };
         };
-        /** @description `POST /api/v1/me/password`. */
+        /** @description Request body for `POST /api/v1/me/password`. */
         ChangePassword: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The current password, if the account has one. */
             current?: string | null;
             /** @description The new password. */
             password: string;
         };
-        /** @description `PATCH /api/v1/people/{id}`, with either `role` or `active`. */
+        /** @description Request body for `PATCH /api/v1/people/{id}`, with either `role` or `active`. */
         ChangePerson: {
             /** @description `false` deactivates the account, `true` reactivates it. */
             active?: boolean | null;
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The caller's password, needed to deactivate the caller's own account. */
             current?: string | null;
             role?: ("owner" | "admin" | "moderator" | "member" | "guest" | "bot") | null;
         };
-        /** @description `PATCH /api/v1/later/scheduled/{id}`. What is absent stays. */
+        /** @description Request body for `PATCH /api/v1/later/scheduled/{id}`. Omitted fields are unchanged. */
         ChangeScheduled: {
-            /** @description With a new time, a message that has failed waits again. */
+            /** @description The new send time. Setting it also reschedules a failed message. */
             at_ms?: number | null;
             body?: string | null;
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description Deletes all its files. */
+            /** @description Deletes all of the message's attachments. */
             remove_files?: boolean;
         };
-        /** @description `PATCH /api/v1/settings`. At least one setting; absent ones stay. */
+        /** @description Request body for `PATCH /api/v1/settings`. Send at least one setting. Omitted settings are  unchanged. */
         ChangeSettings: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             sign_up?: ("closed" | "open" | "invitation") | null;
-            /** @description The name of the team: 1 to 64 characters, or empty for none. */
+            /** @description The team name: 1 to 64 characters, or empty for none. */
             team?: string | null;
         };
-        /** @description `PATCH /api/v1/team`. At least one setting; absent ones stay. */
+        /** @description Request body for `PATCH /api/v1/team`. Send at least one setting. Omitted settings are  unchanged. */
         ChangeTeam: {
-            /** @description An https address, or empty for none. */
+            /** @description An HTTPS URL. An empty string clears it. */
             call_url?: string | null;
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description Replaces the list. The rooms must be public, and not archived. */
             default_rooms?: number[] | null;
         };
-        /** @description Something has changed for the whole team. Only for clients whose `start` asks for it. */
+        /** @description Team-wide data changed. Sent only to clients that set `changes` in `start`. */
         ChangedServerFrame: {
             /** @description New and changed entries of `GET /people`. */
             people?: components["schemas"]["PersonEntry"][];
             reload?: components["schemas"]["Reload"][];
-            /** @description A read with this `min_slot` contains the changes. */
+            /** @description Pass this value as `min_slot` to make sure that a read includes the changes. */
             slot: components["schemas"]["Slot"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -410,30 +410,30 @@ export interface components {
              */
             t: "changed";
         };
-        /** @description `POST /api/v1/check-invitation`. */
+        /** @description Request body for `POST /api/v1/check-invitation`. */
         CheckInvitation: {
             /** @description The secret in the link. */
             invitation: string;
         };
-        /** @description `POST /api/v1/sign-in/check-link`. */
+        /** @description Request body for `POST /api/v1/sign-in/check-link`. */
         CheckPasswordLink: {
             /** @description The secret at the end of `#/password/SECRET`. */
             link: string;
         };
-        /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+        /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
         Cid: string;
-        /** @description An imported, active account that has no way to sign in yet. */
+        /** @description An active imported account that has no sign-in method yet. */
         ClaimLink: {
             email?: string;
-            /** @description Why there is no link, or why it was not mailed. */
+            /** @description Why the link could not be created or emailed. */
             error?: string;
             id: components["schemas"]["UserId"];
             mailed: boolean;
             name: string;
-            /** @description The link is the page's address with `#/password/SECRET`. Left out if it was mailed. */
+            /** @description To build the link, append `#/password/SECRET` to the web app's URL. Omitted if the link was  emailed. */
             secret?: string;
         };
-        /** @description Answers `POST /api/v1/unclaimed/links`. */
+        /** @description Response to `POST /api/v1/unclaimed/links`. */
         ClaimLinksAnswer: {
             links: components["schemas"]["ClaimLink"][];
         };
@@ -444,19 +444,19 @@ export interface components {
             cluster: string;
             /** @description Fault injection is enabled: owners and admins can break replicas on purpose. */
             demo: boolean;
-            /** @description The number of the current set of voters. */
+            /** @description The version number of the current voter set. */
             epoch: number;
             gateway: string;
             leader?: components["schemas"]["NodeId"];
-            /** @description The membership service answers this gateway. */
+            /** @description Whether this gateway can reach the membership service. */
             membership: boolean;
-            /** @description Messages can be committed: a leader reaches a majority. */
+            /** @description Whether a leader can reach a majority, so that messages can be committed. */
             quorum: boolean;
             /** @description Sorted by node. */
             replicas: components["schemas"]["Replica"][];
             /** @description The number of the Paxos group. */
             shard: number;
-            /** @description The number of voters that answer this gateway. */
+            /** @description The number of voters that respond to this gateway. */
             up: number;
             /** @description The number of voters. */
             voters: number;
@@ -468,13 +468,13 @@ export interface components {
             cluster: string;
             /** @description Fault injection is enabled: owners and admins can break replicas on purpose. */
             demo: boolean;
-            /** @description The number of the current set of voters. */
+            /** @description The version number of the current voter set. */
             epoch: number;
             gateway: string;
             leader?: components["schemas"]["NodeId"];
-            /** @description The membership service answers this gateway. */
+            /** @description Whether this gateway can reach the membership service. */
             membership: boolean;
-            /** @description Messages can be committed: a leader reaches a majority. */
+            /** @description Whether a leader can reach a majority, so that messages can be committed. */
             quorum: boolean;
             /** @description Sorted by node. */
             replicas: components["schemas"]["Replica"][];
@@ -485,47 +485,47 @@ export interface components {
              * @enum {string}
              */
             t: "cluster";
-            /** @description The number of voters that answer this gateway. */
+            /** @description The number of voters that respond to this gateway. */
             up: number;
             /** @description The number of voters. */
             voters: number;
         };
-        /** @description Answers `POST /api/v1/rooms/{room}/commands` with what the caller alone sees. */
+        /** @description Response to `POST /api/v1/rooms/{room}/commands`. Only the caller sees it. */
         CommandAnswer: {
-            /** @description The emoji that it shows as its picture. */
+            /** @description The emoji that the integration uses as its avatar. */
             emoji?: string;
-            /** @description The same as `text`, with its blocks, if a bot has answered through Socket Mode. */
+            /** @description The response text with its blocks, if a bot responded through Socket Mode. */
             ephemeral?: components["schemas"]["Ephemeral"];
-            /** @description Why there is no answer. */
+            /** @description Why there is no response. */
             failure?: components["schemas"]["ProgramFailure"];
-            /** @description Of the program. */
+            /** @description The integration's name. */
             name: string;
-            /** @description Why `text` was not posted, although it is for everyone in the room. */
+            /** @description Why `text` could not be posted, if it was meant for the whole room. */
             not_posted?: components["schemas"]["ErrorCode"];
             /**
              * Format: uint16
-             * @description The HTTP status of a refusal.
+             * @description The HTTP status with which the integration rejected the command.
              */
             status?: number;
-            /** @description Left out if there is nothing to show: the program posted its answer, or has none. */
+            /** @description The text to show. Omitted if the response was posted to the room or was empty. */
             text?: string;
         };
-        /** @description A slash command of another program. */
+        /** @description A slash command provided by an integration. */
         CommandEntry: {
             description: string;
-            /** @description Without the slash. */
+            /** @description The command name, without the slash. */
             name: string;
         };
-        /** @description Answers `GET /api/v1/commands`. */
+        /** @description Response to `GET /api/v1/commands`. */
         CommandsAnswer: {
-            /** @description In the order of their names. */
+            /** @description Sorted by name. */
             commands: components["schemas"]["CommandEntry"][];
         };
-        /** @description `POST /api/v1/sign-in/second-factor`, with either `code` or `passkey`. */
+        /** @description Request body for `POST /api/v1/sign-in/second-factor`, with either `code` or `passkey`. */
         CompleteSignIn: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description Six digits of the authenticator app, or a recovery code. */
+            /** @description A 6-digit authenticator app code or a recovery code. */
             code?: string | null;
             /** @description The result of `navigator.credentials.get`. */
             passkey?: {
@@ -533,31 +533,31 @@ export interface components {
                 client_data: string;
                 id: string;
                 signature: string;
-                /** @description As in `PasskeyChallenge`. */
+                /** @description See the same field in `PasskeyChallenge`. */
                 state: string;
                 user_handle?: string | null;
             } | null;
-            /** @description As in `SignUp`. */
+            /** @description See the same field in `SignUp`. */
             secret?: string | null;
         };
-        /** @description `PUT /api/v1/bots/{id}`: replaces what a bot gets through Socket Mode. */
+        /** @description Request body for `PUT /api/v1/bots/{id}`. Replaces the commands and events that the bot receives  through Socket Mode. */
         ConfigureBot: {
-            /** @description Forgets its `unknown_methods` and `troubles`. */
+            /** @description Clears the bot's `unknown_methods` and `troubles`. */
             clear_reports?: boolean;
-            /** @description Its slash commands. A name may begin with a slash. */
+            /** @description The bot's slash commands. The leading slash is optional. */
             commands?: {
                 description: string;
-                /** @description Without the slash. */
+                /** @description The command name, without the slash. */
                 name: string;
             }[];
-            /** @description The kinds of events that it does not get. */
+            /** @description The event types that the bot does not receive. */
             without_events?: ("message" | "mention" | "reaction" | "member")[];
         };
-        /** @description `POST /api/v1/me/confirm`, with one of `password`, `code` and `passkey`. */
+        /** @description Request body for `POST /api/v1/me/confirm`, with one of `password`, `code` and `passkey`. */
         ConfirmSession: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description As in `CompleteSignIn`. */
+            /** @description See the same field in `CompleteSignIn`. */
             code?: string | null;
             /** @description The result of `navigator.credentials.get`. */
             passkey?: {
@@ -565,14 +565,14 @@ export interface components {
                 client_data: string;
                 id: string;
                 signature: string;
-                /** @description As in `PasskeyChallenge`. */
+                /** @description See the same field in `PasskeyChallenge`. */
                 state: string;
                 user_handle?: string | null;
             } | null;
-            /** @description That of the chat, or that of a linked directory. */
+            /** @description The Chatterbox password, or the password of a linked LDAP account. */
             password?: string | null;
         };
-        /** @description Small texts and icons in a line. */
+        /** @description A line of small text and icons. */
         ContextBlock: {
             elements: components["schemas"]["BlockElement"][];
             /**
@@ -582,24 +582,24 @@ export interface components {
             type: "context";
         };
         /**
-         * @description Whether a replica holds an entry of the log. `here`: The entry is in its log on disk. `compacted`: The entry was removed from its log after it had been applied. `missing`: The replica has not received the entry. `silent`: The replica does not answer.
+         * @description Whether a replica stores a log entry. `here`: The entry is in the replica's log on disk. `compacted`: The replica applied the entry and later removed it from the log. `missing`: The replica has not received the entry. `silent`: The replica does not respond.
          * @enum {string}
          */
         CopyState: "here" | "compacted" | "missing" | "silent";
-        /** @description `POST /api/v1/bots`. */
+        /** @description Request body for `POST /api/v1/bots`. */
         CreateBot: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             name: string;
-            /** @description As in `CreateToken`. */
+            /** @description See the same field in `CreateToken`. */
             secret: string;
         };
         /** @description Creates a room and joins it. */
         CreateClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             name: string;
-            /** @description Only members can see the room, and they add the others. */
+            /** @description Only members can see a private room and add people to it. */
             private?: boolean;
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -607,112 +607,112 @@ export interface components {
              */
             t: "create";
         };
-        /** @description `POST /api/v1/groups`. */
+        /** @description Request body for `POST /api/v1/groups`. */
         CreateGroup: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             description?: string;
             members?: number[];
-            /** @description Without the `@`. No person and no other group may have it. */
+            /** @description The group name, without the `@`. It must differ from all user names and other group names. */
             name: string;
         };
-        /** @description `POST /api/v1/hooks`. */
+        /** @description Request body for `POST /api/v1/hooks`. */
         CreateHook: {
-            /** @description Whether its messages may notify everyone in the room. */
+            /** @description Whether the webhook's messages may notify everyone in the room. */
             calls_room?: boolean;
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description Of the bot that posts the messages. */
+            /** @description The name of the bot that posts the messages. */
             name: string;
             /** @description The id of a room. */
             room: number;
-            /** @description 32 to 128 random characters, the end of the webhook's address. Only its hash is stored. */
+            /** @description 32 to 128 random characters that form the end of the webhook URL. The server stores only a  hash. */
             secret: string;
         };
-        /** @description `POST /api/v1/invitations`. */
+        /** @description Request body for `POST /api/v1/invitations`. */
         CreateInvitation: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description As `uses`, but 0 stands for any number. */
+            /** @description Like `uses`, but 0 means unlimited. */
             max_uses?: number | null;
             /**
-             * @description The role of these accounts: member or guest. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
+             * @description The role for invited users: member or guest. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
              * @enum {string}
              */
             role: "member" | "guest";
-            /** @description A room that they join. The caller must be a member. */
+            /** @description A room that invited users join. The caller must be a member. */
             room?: number | null;
             /** @description 32 to 128 random characters, created by the client. The link is `#/invitation/SECRET`. */
             secret: string;
-            /** @description When it expires, in milliseconds since 1970; absent or 0: never. Only with `max_uses`, so that  a gateway that would ignore the end refuses the request. */
+            /** @description When the invitation expires, in Unix milliseconds. If omitted or 0, it never expires.  Requires `max_uses`, so that an older gateway rejects the request instead of ignoring the  expiry. */
             until_ms?: number;
-            /** @description How many accounts can be created with it: 1 to 1000. Send either this or `max_uses`. */
+            /** @description How many accounts the invitation can create: 1 to 1000. Send either `uses` or `max_uses`. */
             uses?: number | null;
         };
-        /** @description `POST /api/v1/outgoing-hooks`: a slash command, or a webhook for the messages of a room. */
+        /** @description Request body for `POST /api/v1/outgoing-hooks`. Creates a slash command, or an outgoing webhook  for a room. */
         CreateOutgoingHook: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description The slash command. Either this or `room`. */
+            /** @description The slash command. Send either `command` or `room`. */
             command?: string | null;
             /** @description What the command does. */
             description?: string;
-            /** @description Of the bot that posts the answers. */
+            /** @description The name of the bot that posts the responses. */
             name: string;
-            /** @description Whose messages are sent. */
+            /** @description The room whose messages are sent to the webhook. */
             room?: number | null;
-            /** @description 16 to 128 characters that sign the requests: new ones, or those that the program knows already. */
+            /** @description The signing secret, 16 to 128 characters. Generate a new secret or reuse the integration's  existing one. */
             secret: string;
-            /** @description Where the program receives requests. */
+            /** @description The URL at which the integration receives requests. */
             url: string;
-            /** @description Only messages that begin with one of these words; empty: all. */
+            /** @description Trigger words. A message is sent only if it begins with one of them. If the list is empty,  all messages are sent. */
             words?: string[];
         };
-        /** @description `POST /api/v1/me/tokens`. */
+        /** @description Request body for `POST /api/v1/me/tokens`. */
         CreateToken: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description What it is for. */
+            /** @description A name that describes the token's purpose. */
             name: string;
             /**
-             * @description What an access token allows. `read`: Reading rooms, messages and files. `write`: Also messages, files and reminders. `all`: All that the account may do.
+             * @description What an access token allows. `read`: Read rooms, messages and files. `write`: Read access, plus writing messages, files and reminders. `all`: Everything that the account is allowed to do.
              * @enum {string}
              */
             scope: "read" | "write" | "all";
-            /** @description 32 to 128 random characters. A repeated request gets the same token. */
+            /** @description 32 to 128 random characters. Retrying the request returns the same token. */
             secret: string;
-            /** @description Milliseconds since 1970; without it, the token never ends. */
+            /** @description When the token expires, in Unix milliseconds. If omitted, the token never expires. */
             until_ms?: number;
         };
         CreatedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
              */
             kind: "created";
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
-        /** @description `POST /api/v1/me/deactivate`. */
+        /** @description Request body for `POST /api/v1/me/deactivate`. */
         Deactivate: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The current password, if the account has one. */
             current?: string | null;
         };
-        /** @description Deletes an own message. */
+        /** @description Deletes one of the user's own messages. */
         DeleteClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
-            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            /** @description The sequence number of an event in a room: 1, 2, 3 … without gaps. */
             seq: number;
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -722,9 +722,9 @@ export interface components {
         };
         /** @description A message was deleted by its author, or removed by a moderator. */
         DeletedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
-            /** @description All these messages have expired; `of` is the first of them. */
+            /** @description The messages that expired. `of` is the first of them. */
             expired?: components["schemas"]["Seq"][];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -732,18 +732,18 @@ export interface components {
              */
             kind: "deleted";
             of: components["schemas"]["Seq"];
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
-        /** @description Opens the direct room of the user and these people; creates it if necessary. */
+        /** @description Opens a direct message conversation with these users, creating it if necessary. */
         DirectClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description 1 to 7 users, without the caller. */
+            /** @description 1 to 7 users, not including the caller. */
             people: number[];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -751,24 +751,24 @@ export interface components {
              */
             t: "direct";
         };
-        /** @description Empty texts stand for the values of OpenLDAP, which are in brackets. */
+        /** @description LDAP server settings. An empty filter or attribute uses the default, which suits OpenLDAP. */
         DirectorySettings: {
             base_dn: string;
-            /** @description The service account. Empty: searches are anonymous. */
+            /** @description The service account's DN. If empty, searches are anonymous. */
             bind_dn: string;
-            /** @description Between comparisons: 0 for none, or at least 5. */
+            /** @description Minutes between LDAP syncs. Use at least 5, or 0 to turn syncing off. */
             compare_minutes: number;
-            /** @description (`mail`) */
+            /** @description The email address attribute. Defaults to `mail`. */
             email_attribute: string;
-            /** @description Selects the people (`(objectClass=inetOrgPerson)`). */
+            /** @description The filter that selects users. Defaults to `(objectClass=inetOrgPerson)`. */
             filter: string;
-            /** @description (`memberOf`) */
+            /** @description The group membership attribute. Defaults to `memberOf`. */
             groups_attribute: string;
-            /** @description Never changes (`entryUUID`). */
+            /** @description An attribute that identifies a user and never changes. Defaults to `entryUUID`. */
             id_attribute: string;
-            /** @description What people type (`uid`). */
+            /** @description The username attribute. Defaults to `uid`. */
             login_attribute: string;
-            /** @description (`cn`) */
+            /** @description The display name attribute. Defaults to `cn`. */
             name_attribute: string;
             /** @description `ldaps://HOST`, or `ldap://HOST` for StartTLS. */
             url: string;
@@ -780,10 +780,10 @@ export interface components {
              */
             type: "divider";
         };
-        /** @description Any other request is committed and applied. */
+        /** @description A request other than `send` is committed and applied. */
         DoneServerFrame: {
             cid: components["schemas"]["Cid"];
-            /** @description The request had been committed before. */
+            /** @description The request was already committed. */
             dup: boolean;
             room: components["schemas"]["RoomId"];
             slot: components["schemas"]["Slot"];
@@ -793,22 +793,22 @@ export interface components {
              */
             t: "done";
         };
-        /** @description The edit that gave a message its text. */
+        /** @description The edit that produced a message's current text. */
         Edit: {
-            /** @description The number of its event. */
+            /** @description The `seq` of the edit event. */
             seq: components["schemas"]["Seq"];
-            /** @description The leader's clock in milliseconds since 1970. */
+            /** @description Unix time in milliseconds, from the leader's clock. */
             ts: number;
         };
-        /** @description Replaces the text of an own message. */
+        /** @description Edits one of the user's own messages. */
         EditClientFrame: {
             /** @description The new text. */
             body: string;
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
-            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            /** @description The sequence number of an event in a room: 1, 2, 3 … without gaps. */
             seq: number;
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -818,9 +818,9 @@ export interface components {
         };
         /** @description A message was edited. */
         EditedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
-            /** @description They replace the former ones, also if there are none. */
+            /** @description Replaces the previous blocks, even if the list is empty. */
             blocks?: components["schemas"]["Block"][];
             /** @description The new text; empty if the message was deleted later. */
             body: string;
@@ -831,25 +831,25 @@ export interface components {
             kind: "edited";
             /** @description The mentioned users, unless a later edit replaced them. */
             mentions?: components["schemas"]["UserId"][];
-            /** @description The `seq` of the message, here and in the variants below. */
+            /** @description The `seq` of the affected message. `of` has the same meaning in other events. */
             of: components["schemas"]["Seq"];
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
         /** @description A new leader was elected. */
         ElectedClusterEvent: {
-            /** @description Its ballot, as `round.node`. */
+            /** @description The new leader's ballot, as `round.node`. */
             ballot: string;
-            /** @description The number of the set of voters. */
+            /** @description The version number of the voter set. */
             epoch: number;
-            /** @description Milliseconds from the last sign of the previous leader until this one accepted commands. */
+            /** @description Milliseconds from the previous leader's last activity until the new leader accepted  commands. */
             gap_ms?: number;
             node: components["schemas"]["NodeId"];
-            /** @description The leader before it, if known. */
+            /** @description The previous leader, if known. */
             previous?: components["schemas"]["NodeId"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -857,43 +857,43 @@ export interface components {
              */
             what: "elected";
         };
-        /** @description Answers `GET /api/v1/emoji`. */
+        /** @description Response to `GET /api/v1/emoji`. */
         EmojiAnswer: {
             /** @description Ordered by name. */
             emoji: components["schemas"]["EmojiEntry"][];
         };
-        /** @description A custom emoji, which texts and reactions name as `:name:`. */
+        /** @description A custom emoji, written as `:name:` in messages and reactions. */
         EmojiEntry: {
-            /** @description Left out for guests and bots, unless they have created it. */
+            /** @description The user who added the emoji. Guests and bots see this field only for their own emoji. */
             created_by?: components["schemas"]["UserId"];
-            /** @description Milliseconds since 1970. */
+            /** @description Unix time in milliseconds. */
             created_ms: number;
-            /** @description Without colons. */
+            /** @description The emoji name, without colons. */
             name: string;
-            /** @description Its content is at `files/{id}`. */
+            /** @description Download the image from `files/{id}`. */
             picture: components["schemas"]["FileId"];
         };
-        /** @description `PUT /api/v1/link-previews`. */
+        /** @description Request body for `PUT /api/v1/link-previews`. */
         EnableLinkPreviews: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             enabled: boolean;
         };
-        /** @description A message of a bot that one user alone sees. It is stored nowhere. */
+        /** @description A bot message that only one user sees. It is not stored. */
         Ephemeral: {
             author: components["schemas"]["Person"];
             blocks?: components["schemas"]["Block"][];
-            /** @description Markdown. Empty: the message with this id is removed. */
+            /** @description Markdown. An empty body removes the message with this id. */
             body: string;
-            /** @description A later one with the same id replaces this one. */
+            /** @description A later ephemeral message with the same id replaces this message. */
             id: string;
-            /** @description For `BlockAction`, if there are buttons or selects. It is valid for a day. */
+            /** @description A token to send in `BlockAction`, valid for a day. Present if the message has buttons or  select menus. */
             proof?: string;
-            /** @description The message in whose thread it is shown. */
+            /** @description The thread in which to show the message. */
             reply_to?: components["schemas"]["Seq"];
             room: components["schemas"]["RoomId"];
         };
-        /** @description A bot's message for this user alone. Sockets that are not open at that moment never get it. */
+        /** @description A bot message that only this user sees. It is delivered only to sockets that are open at the  time. */
         EphemeralServerFrame: {
             message: components["schemas"]["Ephemeral"];
             /**
@@ -902,17 +902,17 @@ export interface components {
              */
             t: "ephemeral";
         };
-        /** @description `POST /api/v1/people/{id}/erase`. */
+        /** @description Request body for `POST /api/v1/people/{id}/erase`. */
         EraseAccount: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description Also deletes the account's messages and files, except in rooms on hold. */
+            /** @description Also deletes the account's messages and files, except in rooms under legal hold. */
             messages?: boolean;
         };
         /** @description A request failed. */
         ErrServerFrame: {
             code: components["schemas"]["ErrorCode"];
-            /** @description Text for people. Programs use the code. */
+            /** @description A human-readable explanation. Clients should check `code` instead of parsing this text. */
             message: string;
             /** @description The `cid` of the request, if the frame had one. */
             ref?: components["schemas"]["Cid"];
@@ -930,10 +930,10 @@ export interface components {
         ErrorAnswer: {
             error: components["schemas"]["ErrorBody"];
         };
-        /** @description An error over HTTP. The fields are those of an `err` frame. */
+        /** @description An HTTP error. It has the same fields as an `err` frame. */
         ErrorBody: {
             code: components["schemas"]["ErrorCode"];
-            /** @description Text for people. Programs use the code. */
+            /** @description A human-readable explanation. Clients should check `code` instead of parsing this text. */
             message: string;
             /** @description How long to wait before trying again. */
             retry_ms?: number;
@@ -941,11 +941,11 @@ export interface components {
             temporary: boolean;
         };
         /**
-         * @description Why a request failed. docs/protocol.md, section 5, has the HTTP status of each code. `bad_request`: The message names the field and what is allowed. `unauthenticated`: No session, or one that has ended. `forbidden_origin`: The request comes from another website. `forbidden`: The user's role, or the kind of room, does not allow it. `not_found`: It does not exist, or the user may not know of it. `second_factor_needed`: The password was right, but the account has a second factor. `second_factor_missing`: The team requires a second factor, and the account must set one up first. `confirmation_needed`: A sensitive change needs `POST /api/v1/me/confirm` first. `locked`: After too many wrong codes of the app, none counts for a while. `passwords_off`: The account must sign in through a provider. `link_needed`: An account has the person's address; its owner has to link the provider. `not_admitted`: The provider knows the person, but the chat does not let them in. `provider_failed`: The provider or directory does not answer, or not as it should. `sign_up_closed`: Sign-up is closed, or needs a valid invitation. `room_archived`: The room is read-only. `too_large`: Above a size limit. `rate_limited`: Above a limit on rate or number. `no_quorum`: A majority of the replicas is unreachable. `overloaded`: The gateway or the leader has too much to do. `behind`: No replica has applied the slot that the client has seen. `no_space`: The disks of the replicas are full. `internal`: A bug, or an outage between gateway and replicas.
+         * @description Why a request failed. See "Errors" in docs/protocol.md for the HTTP status of each code. `bad_request`: The input is invalid. The message names the field and the allowed values. `unauthenticated`: The session is missing, expired or revoked. `forbidden_origin`: The request comes from another website. `forbidden`: The user's role or the room type does not allow the action. `not_found`: The resource does not exist or is hidden from the user. `second_factor_needed`: The password is correct, but the account also requires a second factor. `second_factor_missing`: The team requires two-factor authentication, and the user must set it up first. `confirmation_needed`: A sensitive change needs `POST /api/v1/me/confirm` first. `locked`: Authenticator app codes are temporarily blocked after too many wrong attempts. `passwords_off`: The user must sign in through an identity provider. `link_needed`: An existing account has the same email address. Its user must link the identity provider  first. `not_admitted`: The identity provider authenticated the user, but the user is not allowed on this server. `provider_failed`: The identity provider or LDAP server is unreachable or sent an invalid response. `sign_up_closed`: Sign-up is closed, or needs a valid invitation. `room_archived`: The room is read-only. `too_large`: A size limit was exceeded. `rate_limited`: A rate or count limit was exceeded. `no_quorum`: A majority of the replicas is unreachable. `overloaded`: The gateway or the leader is overloaded. `behind`: No replica has applied the slot that the client has seen. `no_space`: The disks of the replicas are full. `internal`: A bug, or an outage between gateway and replicas.
          * @enum {string}
          */
         ErrorCode: "not_member" | "name_taken" | "wrong_credentials" | "bad_request" | "unauthenticated" | "forbidden_origin" | "forbidden" | "not_found" | "second_factor_needed" | "second_factor_missing" | "confirmation_needed" | "locked" | "passwords_off" | "link_needed" | "not_admitted" | "provider_failed" | "sign_up_closed" | "room_archived" | "too_large" | "rate_limited" | "no_quorum" | "overloaded" | "behind" | "no_space" | "internal";
-        /** @description An event of a room, in the order of `seq`. */
+        /** @description A room event. Events arrive in `seq` order. */
         EvServerFrame: {
             ev: components["schemas"]["Event"];
             room: components["schemas"]["RoomId"];
@@ -955,39 +955,39 @@ export interface components {
              */
             t: "ev";
         };
-        /** @description An event of a room. Replicas keep all of them. */
+        /** @description A room event. Replicas store every event. */
         Event: components["schemas"]["MessageEvent"] | components["schemas"]["EditedEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["ReactionAddedEvent"] | components["schemas"]["ReactionRemovedEvent"] | components["schemas"]["PinnedEvent"] | components["schemas"]["UnpinnedEvent"] | components["schemas"]["CreatedEvent"] | components["schemas"]["JoinedEvent"] | components["schemas"]["LeftEvent"] | components["schemas"]["AddedEvent"] | components["schemas"]["RemovedEvent"] | components["schemas"]["RenamedEvent"] | components["schemas"]["TopicEvent"] | components["schemas"]["ArchivedEvent"] | components["schemas"]["RestoredEvent"] | components["schemas"]["NoticeEvent"];
-        /** @description Answers `GET /api/v1/rooms/{room}/events`. */
+        /** @description Response to `GET /api/v1/rooms/{room}/events`. */
         EventsAnswer: {
-            /** @description Ascending, without gaps. */
+            /** @description Sorted by ascending `seq`, without gaps. */
             events: components["schemas"]["Event"][];
             /** @description The highest `seq` of the room. */
             head: components["schemas"]["Seq"];
-            /** @description The slot at which the replica read this. A client that sends it as `min_slot` from then on  gets no older state from any gateway. */
+            /** @description The slot at which the replica read this data. Send it as `min_slot` in later requests, so  that no gateway returns older data. */
             slot: components["schemas"]["Slot"];
         };
-        /** @description A file in a message. Its content is at `files/{id}`. */
+        /** @description A file attached to a message. Download it from `files/{id}`. */
         File: {
-            /** @description Shown until the picture is there: <https://blurha.sh>. */
+            /** @description A placeholder to show while the image loads. See <https://blurha.sh>. */
             blurhash?: string;
             height?: number;
             id: components["schemas"]["FileId"];
             name: string;
             /** @description In bytes. */
             size: number;
-            /** @description Its MIME type, from a short list; `application/octet-stream` for all others. */
+            /** @description The file's MIME type. Only a few types are recognised; all others are  `application/octet-stream`. */
             type: string;
-            /** @description Of a picture or video, in pixels, if its author's client reported it. */
+            /** @description The image or video width in pixels, if the author's client reported it. */
             width?: number;
         };
-        /** @description Answers `PUT /api/v1/files/{name}`. */
+        /** @description Response to `PUT /api/v1/files/{name}`. */
         FileAnswer: {
-            /** @description Its `id` belongs into `send`. */
+            /** @description The uploaded file. To attach it, pass its `id` in `files` when you send a message. */
             file: components["schemas"]["File"];
         };
-        /** @description The id of a file. A text in JSON, because it can exceed what JavaScript can represent as a number. */
+        /** @description A file id. It is a JSON string, because it can exceed JavaScript's safe integer range. */
         FileId: string;
-        /** @description A check reports damage in data that a majority has alike. */
+        /** @description An integrity check reports corruption in data that is identical on a majority of the  replicas. */
         FindingClusterEvent: {
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -997,7 +997,7 @@ export interface components {
         };
         /** @enum {string} */
         FindingReason: "event" | "not_a_message" | "unknown_room" | "malformed" | "limit" | "picture_unusable" | "file_not_included" | "file_deleted" | "file_withheld" | "file_too_large" | "fetch_failed" | "missing" | "differs" | "shortened" | "access" | "deleted_here";
-        /** @description Limits typing notifications to the room on the screen, or turns them off. There is no answer. */
+        /** @description Limits typing notifications to the room on the screen, or turns them off. There is no  response. */
         FocusClientFrame: {
             /** @description The id of a room. */
             room?: number | null;
@@ -1007,11 +1007,11 @@ export interface components {
              */
             t: "focus";
         };
-        /** @description Follows or leaves a thread. */
+        /** @description Follows or unfollows a thread. */
         FollowClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description `false` leaves the thread. */
+            /** @description `false` unfollows the thread. */
             on: boolean;
             /** @description The id of a room. */
             room: number;
@@ -1020,22 +1020,22 @@ export interface components {
              * @enum {string}
              */
             t: "follow";
-            /** @description The message that began the thread. */
+            /** @description The thread's first message. */
             thread: number;
         };
-        /** @description `POST /api/v1/rooms/{room}/messages/{seq}/follow`. */
+        /** @description Request body for `POST /api/v1/rooms/{room}/messages/{seq}/follow`. */
         FollowThread: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description `false` leaves the thread. */
+            /** @description `false` unfollows the thread. */
             on: boolean;
         };
-        /** @description `POST /api/v1/sign-in/forgot`. */
+        /** @description Request body for `POST /api/v1/sign-in/forgot`. */
         ForgotPassword: {
-            /** @description The name or the confirmed address. */
+            /** @description The account name or confirmed email address. */
             name: string;
         };
-        /** @description These events are not replayed. The client loads them by HTTP when it needs them. */
+        /** @description A range of events that the gateway does not replay. The client loads them over HTTP when  needed. */
         GapServerFrame: {
             /** @description The first missing event. */
             from: components["schemas"]["Seq"];
@@ -1048,27 +1048,27 @@ export interface components {
             /** @description The last missing event. */
             to: components["schemas"]["Seq"];
         };
-        /** @description Answers `POST /api/v1/groups`. */
+        /** @description Response to `POST /api/v1/groups`. */
         GroupAnswer: {
             id: number;
         };
-        /** @description A group to mention. */
+        /** @description A user group that can be mentioned. */
         GroupEntry: {
             /** @description May be empty. */
             description: string;
             id: number;
-            /** @description The members whom the caller can see, deactivated ones included. Ascending. */
+            /** @description The members that the caller can see, including deactivated users. Sorted by id. */
             members: components["schemas"]["UserId"][];
-            /** @description Without the `@`. */
+            /** @description The group name, without the `@`. */
             name: string;
         };
         GroupMapping: {
-            /** @description A group of the provider. */
+            /** @description A group at the identity provider. */
             group: string;
-            /** @description A group of the chat. */
+            /** @description The id of a Chatterbox group. */
             id: number;
         };
-        /** @description Answers `GET /api/v1/groups`. */
+        /** @description Response to `GET /api/v1/groups`. */
         GroupsAnswer: {
             /** @description Sorted by name. */
             groups: components["schemas"]["GroupEntry"][];
@@ -1082,7 +1082,7 @@ export interface components {
              */
             type: "header";
         };
-        /** @description The leader hears from a voter again. */
+        /** @description The leader regained contact with a voter. */
         HeardClusterEvent: {
             /** @description How long the voter was unreachable, in milliseconds. */
             after_ms?: number;
@@ -1096,44 +1096,44 @@ export interface components {
         /** @description A sync that changed nothing, because it would have removed access from too many people. */
         HeldSync: {
             affected: number;
-            /** @description The accounts that the sync checked. */
+            /** @description The number of accounts that the sync checked. */
             total: number;
             /** @description At most 20 of the affected accounts. */
             users: components["schemas"]["UserId"][];
         };
         /** @description The first frame: names the gateway and its limits. */
         HelloServerFrame: {
-            /** @description The id of the cluster. Clients drop what they have cached from another one. */
+            /** @description The cluster id. Clients must discard data cached from a different cluster. */
             cluster: string;
-            /** @description The restore generation: it grows when the cluster is restored from a backup, and clients  drop their cache. */
+            /** @description Increases when the cluster is restored from a backup. Clients must then discard their  cache. */
             epoch: number;
             /** @description The gateway's name. */
             gateway: string;
-            /** @description The slot up to which this gateway has followed the log. */
+            /** @description The last log slot that this gateway has received. */
             head_slot: components["schemas"]["Slot"];
             /** @description Clients send a frame at least this often. */
             heartbeat_ms: number;
-            /** @description Maximum bytes of a file; 0: this gateway accepts none. */
+            /** @description The maximum file size in bytes. 0 means that uploads are disabled. */
             max_file?: number;
-            /** @description Maximum bytes of a frame. */
+            /** @description The maximum frame size in bytes. */
             max_frame: number;
-            /** @description Maximum number of unanswered requests. */
+            /** @description The maximum number of requests in flight. */
             max_inflight: number;
-            /** @description Maximum bytes of a message. */
+            /** @description The maximum message size in bytes. */
             max_message: number;
-            /** @description Grows when the gateway accepts new frames. Absent: 0. */
+            /** @description The minor protocol version. It increases when the gateway accepts new frame types.  Defaults to 0. */
             minor?: number;
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
              */
             t: "hello";
-            /** @description How many messages per million the client should trace, with a sampled `traceparent`.  Absent: none. */
+            /** @description How many messages per million the client should trace with a sampled `traceparent`. If  omitted, trace no messages. */
             trace_ppm?: number;
             /** @description Version of the protocol. */
             v: number;
         };
-        /** @description Answers `POST /api/v1/hooks`. */
+        /** @description Response to `POST /api/v1/hooks`. */
         HookAnswer: {
             id: components["schemas"]["UserId"];
         };
@@ -1141,18 +1141,18 @@ export interface components {
             calls_room: boolean;
             created_by: string;
             created_ms: number;
-            /** @description The account of its bot. */
+            /** @description The user id of the integration's bot. */
             id: components["schemas"]["UserId"];
             name: string;
-            /** @description Left out for a private room that the caller is not in. */
+            /** @description Omitted for a private room that the caller is not in. */
             room?: components["schemas"]["RoomId"];
             room_name: string;
-            /** @description It does not work, because its creator or its bot has lost a right that it needs. */
+            /** @description The integration is suspended because its creator or its bot lost a required permission. */
             suspended?: boolean;
         };
-        /** @description Answers `GET /api/v1/hooks`. */
+        /** @description Response to `GET /api/v1/hooks`. */
         HooksAnswer: {
-            /** @description The newest first. */
+            /** @description Newest first. */
             hooks: components["schemas"]["HookEntry"][];
         };
         ImageBlock: {
@@ -1177,11 +1177,11 @@ export interface components {
             code: components["schemas"]["ErrorCode"];
             message: string;
         };
-        /** @description An entry of an export that is not in the chat as it is there. */
+        /** @description An entry in the export that is missing or different in Chatterbox. */
         ImportFinding: {
             /** @description An explanation in English; may be empty. */
             detail: string;
-            /** @description The place of the entry in the export. */
+            /** @description The entry's location in the export. */
             entry: string;
             reason: components["schemas"]["FindingReason"];
             /** @description Empty if the entry belongs to no room. */
@@ -1194,9 +1194,9 @@ export interface components {
             to: string;
         };
         ImportProgress: {
-            /** @description The finished part of `total`, in a unit that depends on the step. */
+            /** @description How much of `total` is complete. The unit depends on the step. */
             done: number;
-            /** @description The estimated rest of this step. */
+            /** @description The estimated time remaining for this step. */
             seconds_left?: number;
             step: components["schemas"]["ImportStep"];
             total: number;
@@ -1206,31 +1206,31 @@ export interface components {
             kind: components["schemas"]["RenamedKind"];
             to: string;
         };
-        /** @description The counts at its top level are those of the whole export, whether new or not. */
+        /** @description The result of an import. The top-level counts cover the whole export, including entries that  already existed. */
         ImportReport: {
-            /** @description Every access change that this run has made, or that an import would make. */
+            /** @description The access changes that this import made, or would make in the case of a dry run. */
             access: components["schemas"]["AccessChange"][];
-            /** @description What this run has added, or what an import would add. */
+            /** @description What this import added, or would add in the case of a dry run. */
             added: components["schemas"]["TransferCounts"];
             by_room: components["schemas"]["ImportRoomReport"][];
             files: number;
-            /** @description The files of which the chat has only the name. */
+            /** @description The number of files imported with a name but no content. */
             files_without_content: number;
-            /** @description The first 1,000. */
+            /** @description The first 1,000 findings. */
             findings: components["schemas"]["ImportFinding"][];
             findings_total: number;
-            /** @description The people who had an account already. */
+            /** @description The users who already had an account. */
             matched: components["schemas"]["ImportMatched"][];
-            /** @description Replies are included. */
+            /** @description The number of messages, including replies. */
             messages: number;
-            /** @description The entries that a check has not found, or that differ. */
+            /** @description The number of entries that verification found to be missing or different. */
             missing: number;
             people: number;
             reactions: number;
             renamed: components["schemas"]["ImportRenamed"][];
             replies: number;
             rooms: number;
-            /** @description The entries that are left out. */
+            /** @description The number of skipped entries. */
             skipped: number;
         };
         ImportRoomReport: {
@@ -1241,66 +1241,66 @@ export interface components {
         };
         /** @enum {string} */
         ImportStep: "reading" | "people" | "rooms" | "history" | "checking";
-        /** @description A line of the answer to `POST /api/v1/import`. The last one has `report` or `error`. */
+        /** @description One line of the response to `POST /api/v1/import`. The last line contains `report` or `error`. */
         ImportUpdate: {
             error?: components["schemas"]["ImportFailure"];
             progress?: components["schemas"]["ImportProgress"];
             report?: components["schemas"]["ImportReport"];
         };
-        /** @description `POST /api/v1/demo/{node}`: breaks a replica on purpose. */
+        /** @description Request body for `POST /api/v1/demo/{node}`: breaks a replica on purpose. */
         InjectFault: {
             /**
-             * @description A fault to inject into a replica. `kill`: The process is killed as by `kill -9`, and started again. `pause`: The replica pauses. `cut_off`: The replica is cut off from the others.
+             * @description A fault to inject into a replica. `kill`: The process is killed, as with `kill -9`, and then restarted. `pause`: The replica pauses. `cut_off`: The replica is cut off from the others.
              * @enum {string}
              */
             fault: "kill" | "pause" | "cut_off";
         };
-        /** @description Answers `POST /api/v1/invitations`. */
+        /** @description Response to `POST /api/v1/invitations`. */
         InvitationAnswer: {
             /** @description The id for `DELETE /api/v1/invitations/{id}`. */
             id: number;
         };
-        /** @description Answers `POST /api/v1/check-invitation`. */
+        /** @description Response to `POST /api/v1/check-invitation`. */
         InvitationCheck: {
             /** @description The role of the new account. Only for a valid invitation. */
             role?: components["schemas"]["AccountRole"];
             state: components["schemas"]["InvitationState"];
-            /** @description The name of the team. Only for a valid invitation. */
+            /** @description The team name. Only for a valid invitation. */
             team?: string;
         };
         /** @description An invitation that is still valid. */
         InvitationEntry: {
-            /** @description The name of the user who created it. */
+            /** @description The name of the user who created the invitation. */
             created_by: string;
-            /** @description The leader's clock in milliseconds since 1970. */
+            /** @description Unix time in milliseconds, from the leader's clock. */
             created_ms: number;
-            /** @description The address to which it was mailed. */
+            /** @description The email address that the invitation was sent to. */
             email?: string;
             id: number;
-            /** @description The role of these accounts. */
+            /** @description The role for invited users. */
             role: components["schemas"]["AccountRole"];
-            /** @description The room that they join. */
+            /** @description The room that invited users join. */
             room?: components["schemas"]["RoomId"];
-            /** @description Any number of accounts can be created with it. `uses_left` then stays 1000. */
+            /** @description The invitation can be used any number of times. `uses_left` then stays at 1000. */
             unlimited?: boolean;
-            /** @description When it expires, in milliseconds since 1970. Absent: never. */
+            /** @description When the invitation expires, in Unix milliseconds. Omitted if it never expires. */
             until_ms?: number;
-            /** @description How many accounts can still be created with it. */
+            /** @description How many more accounts the invitation can create. */
             uses_left: number;
         };
         /**
-         * @description Whether an account can be created with an invitation. `revoked`: Also if its creator could not create it any more. `closed`: It would be valid, but sign-up is closed. `unknown`: No invitation has this secret.
+         * @description Whether an account can be created with an invitation. `revoked`: The invitation was revoked, or its creator lost the permission to create it. `closed`: The invitation is otherwise valid, but sign-up is closed. `unknown`: No invitation has this secret.
          * @enum {string}
          */
         InvitationState: "valid" | "used_up" | "expired" | "revoked" | "closed" | "unknown";
-        /** @description Answers `GET /api/v1/invitations`. */
+        /** @description Response to `GET /api/v1/invitations`. */
         InvitationsAnswer: {
             /** @description Newest first. */
             invitations: components["schemas"]["InvitationEntry"][];
         };
         /** @description Adds a member to a room. */
         InviteClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
@@ -1312,28 +1312,28 @@ export interface components {
             /** @description The id of an account. */
             user: number;
         };
-        /** @description How the latest attempts of a job have ended. Times are milliseconds since 1970. */
+        /** @description The results of a job's latest attempts. Times are in Unix milliseconds. */
         JobEntry: {
-            /** @description `false` if the gateway lacks a mail server or certificates for this job, or if admins have  not switched it on. */
+            /** @description `false` if the gateway lacks the mail server or certificates that this job needs, or if  admins have not enabled the job. */
             enabled: boolean;
-            /** @description The reason for the last failure. A later success keeps it. */
+            /** @description The reason for the last failure. A later success does not clear it. */
             error?: string;
             failed_ms?: number;
             kind: components["schemas"]["JobKind"];
             succeeded_ms?: number;
         };
         /**
-         * @description Work that one gateway does for all.
+         * @description A background job that one gateway runs for the whole cluster.
          * @enum {string}
          */
         JobKind: "push" | "mail" | "webhook" | "reminder" | "link_preview" | "retention";
-        /** @description Answers `GET /api/v1/jobs`. */
+        /** @description Response to `GET /api/v1/jobs`. */
         JobsAnswer: {
             jobs: components["schemas"]["JobEntry"][];
         };
         /** @description Joins a public room. */
         JoinClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
@@ -1348,56 +1348,56 @@ export interface components {
             /** @description The room is read-only. */
             archived?: boolean;
             favourite?: boolean;
-            /** @description The highest `seq` of its events. */
+            /** @description The `seq` of the room's latest event. */
             head: components["schemas"]["Seq"];
             id: components["schemas"]["RoomId"];
-            /** @description `public` if it is missing. */
+            /** @description Defaults to `public`. */
             kind: components["schemas"]["RoomKind"];
-            /** @description The time of its latest event, only in the `ready` of a lazy start. */
+            /** @description The time of the room's latest event. Present only in the `ready` frame after a `lazy` start. */
             last_ms?: number;
             /** @description Which messages notify the user. */
             level?: components["schemas"]["NotificationLevel"];
             members: number;
-            /** @description Unread messages that mention the user or the whole room: at most 100. */
+            /** @description The number of unread messages that mention the user or the whole room. Capped at 100. */
             mentions?: number;
-            /** @description No notifications from the room before this time, in milliseconds since 1970. */
+            /** @description The room is muted until this time, in Unix milliseconds. */
             muted_until_ms?: number;
             name: string;
-            /** @description The members of a direct room, ascending. */
+            /** @description The participants in a direct message conversation, sorted by id. */
             people?: components["schemas"]["UserId"][];
             /** @description The user's read marker. */
             read?: components["schemas"]["Seq"];
-            /** @description The cluster room: all users read it, and none can write into it or leave it. */
+            /** @description Whether this is the cluster room. All users can read it, but nobody can post in it or leave  it. */
             system?: boolean;
-            /** @description Followed threads with unread replies, the one that began last first: at most 50. */
+            /** @description Up to 50 followed threads with unread replies, most recently started first. */
             threads?: components["schemas"]["ThreadState"][];
-            /** @description More threads than these have unread replies. */
+            /** @description Whether more threads have unread replies than `threads` lists. */
             threads_more?: boolean;
             topic?: string;
-            /** @description Messages of others after the read marker that are not deleted: at most 100. */
+            /** @description The number of unread messages from other users, excluding deleted messages. Capped at 100. */
             unread?: number;
-            /** @description There may be more than `unread`. */
+            /** @description The actual count may be higher than `unread`. */
             unread_more?: boolean;
-            /** @description The three counts above without replies with `thread_only`. Absent: they are the same. */
+            /** @description `unread`, `unread_more` and `mentions`, excluding `thread_only` replies. Omitted if the  values are the same. */
             without_threads?: components["schemas"]["UnreadCounts"];
         };
         /** @description `author` joined the room. */
         JoinedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
              */
             kind: "joined";
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
-        /** @description The client reads too slowly and missed events: see `resume`. */
+        /** @description The client read too slowly and missed events. Send `resume` to catch up. */
         LagServerFrame: {
             /** @description The highest `seq` of each room. */
             rooms: components["schemas"]["RoomSeqs"];
@@ -1410,30 +1410,30 @@ export interface components {
         LastReply: {
             author: components["schemas"]["Person"];
             seq: components["schemas"]["Seq"];
-            /** @description The leader's clock in milliseconds since 1970. */
+            /** @description Unix time in milliseconds, from the leader's clock. */
             ts: number;
         };
-        /** @description Answers `GET /api/v1/later`. */
+        /** @description Response to `GET /api/v1/later`. */
         LaterAnswer: {
-            /** @description The next one first. */
+            /** @description Sorted by due time, earliest first. */
             reminders: components["schemas"]["WaitingReminder"][];
-            /** @description All that the caller can read, the latest addition first. */
+            /** @description The saved messages that the caller can read, most recently saved first. */
             saved: components["schemas"]["MessageReference"][];
-            /** @description In the order of their times. */
+            /** @description Sorted by send time. */
             scheduled: components["schemas"]["ScheduledMessage"][];
             /** @description The slot that the lists reflect. */
             slot: components["schemas"]["Slot"];
         };
-        /** @description What a message of the bot for reminders refers to. */
+        /** @description The subject of a message from the reminder bot. */
         LaterNote: {
             /** @description Why a message that was scheduled for the room was not posted. */
             failed?: components["schemas"]["SendFailure"];
             room: components["schemas"]["RoomId"];
-            /** @description The message that a reminder is about. History has it, for a user who may read it. */
+            /** @description The message that the reminder is about. Users with access can load it from the room's  history. */
             seq?: components["schemas"]["Seq"];
         };
         LeaveClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
@@ -1445,55 +1445,55 @@ export interface components {
         };
         /** @description `author` left the room. */
         LeftEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
              */
             kind: "left";
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
-        /** @description `POST /api/v1/me/providers/{id}`: links the caller to an entry of a directory. */
+        /** @description Request body for `POST /api/v1/me/providers/{id}`. Links the caller's account to an LDAP entry. */
         LinkDirectory: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             name: string;
-            /** @description A password in clear text. `Debug` does not print it, so that it cannot get into a log. */
+            /** @description A plaintext password. It is redacted from debug output to keep it out of logs. */
             password: string;
         };
-        /** @description The chat's own copy of a page's picture. */
+        /** @description The server's copy of a link preview image. */
         LinkPicture: {
             height: number;
-            /** @description Its content is at `files/{id}`. */
+            /** @description Download the image from `files/{id}`. */
             id: components["schemas"]["FileId"];
             /** @description In pixels. */
             width: number;
         };
-        /** @description What a foreign page says about itself. All texts are plain, and must never be shown as markup. */
+        /** @description Metadata from an external web page. All strings are plain text and must never be rendered as  markup. */
         LinkPreview: {
             description?: string;
             picture?: components["schemas"]["LinkPicture"];
-            /** @description The name that the site gives itself, or else its host. */
+            /** @description The site's name, or its host name if it declares none. */
             site: string;
-            /** @description Left out for a link to a picture. */
+            /** @description Omitted if the link points to an image. */
             title?: string;
-            /** @description The link as it stands in the message. */
+            /** @description The URL as written in the message. */
             url: string;
         };
-        /** @description Answers `GET /api/v1/link-previews`. */
+        /** @description Response to `GET /api/v1/link-previews`. */
         LinkPreviewSettingsAnswer: {
-            /** @description Whether new messages get previews of their links. */
+            /** @description Whether new messages get link previews. */
             enabled: boolean;
         };
-        /** @description Answers `GET /api/v1/rooms/{room}/messages/{seq}/previews`. */
+        /** @description Response to `GET /api/v1/rooms/{room}/messages/{seq}/previews`. */
         LinkPreviewsAnswer: {
-            /** @description In the order of their links. */
+            /** @description In the order in which the links appear. */
             previews: components["schemas"]["LinkPreview"][];
         };
         /** @description The replay of a room is complete; new events follow. */
@@ -1507,41 +1507,41 @@ export interface components {
              */
             t: "live";
         };
-        /** @description `POST /api/v1/invitations/mail`: an invitation for one account, whose link only the mailbox gets. */
+        /** @description Request body for `POST /api/v1/invitations/mail`. Creates a single-use invitation. Only the  email's recipient gets the link. */
         MailInvitation: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             email: string;
-            /** @description The language of the mail, such as `de`. */
+            /** @description The language of the email, such as `de`. */
             language?: string;
             /**
-             * @description The role of an account: docs/protocol.md, section 1.2, has the permissions. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
+             * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
              * @enum {string}
              */
             role: "member" | "guest";
-            /** @description As in `CreateInvitation`. */
+            /** @description See the same field in `CreateInvitation`. */
             room?: number | null;
-            /** @description As in `CreateInvitation`. */
+            /** @description See the same field in `CreateInvitation`. */
             until_ms?: number;
         };
         MailInvitationAnswer: {
-            /** @description The cause and a remedy. */
+            /** @description Why sending failed and how to fix it. */
             error?: string;
             id: number;
-            /** @description Whether the mail server has taken the mail. If not, the invitation is revoked. */
+            /** @description Whether the mail server accepted the email. If not, the invitation is revoked. */
             sent: boolean;
         };
-        /** @description `POST /api/v1/unclaimed/links`. */
+        /** @description Request body for `POST /api/v1/unclaimed/links`. */
         MakeClaimLinks: {
-            /** @description The language of the mails, such as `de`. */
+            /** @description The language of the emails, such as `de`. */
             language?: string;
-            /** @description People with an address get their link by mail. */
+            /** @description Emails the link to each user who has an email address. */
             mail?: boolean;
             people: number[];
         };
-        /** @description `POST /api/v1/rooms/{room}/messages/{seq}/read`. */
+        /** @description Request body for `POST /api/v1/rooms/{room}/messages/{seq}/read`. */
         MarkThreadRead: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The last reply that the user has read. */
             seq: number;
@@ -1550,127 +1550,127 @@ export interface components {
         };
         /** @description The signed-in user. */
         Me: {
-            /** @description 1 to 12, or 0 for the colour that follows from the id. */
+            /** @description 1 to 12, or 0 to derive the colour from the user id. */
             colour: number;
-            /** @description An account without a password is lost with its last session. */
+            /** @description Whether the account has a password. Without one, the user loses access when their last  session ends. */
             has_password: boolean;
             id: components["schemas"]["UserId"];
             name: string;
-            /** @description The profile picture: a square at `files/{id}`, whose content never changes. */
+            /** @description The square profile photo at `files/{id}`. The content at that URL never changes. */
             picture?: components["schemas"]["FileId"];
             pronouns?: string;
             role: components["schemas"]["AccountRole"];
-            /** @description Of the access token that made the request. Left out for the session of a device. */
+            /** @description The scope of the access token used for this request. Omitted for a signed-in session. */
             scope?: components["schemas"]["TokenScope"];
-            /** @description The team requires a second factor. Until the account has one, it can do nothing else. */
+            /** @description The team requires two-factor authentication, and the user must set it up before doing  anything else. */
             second_factor_missing?: boolean;
             status?: components["schemas"]["UserStatus"];
-            /** @description A name such as `Europe/Berlin`. */
+            /** @description A time zone name, such as `Europe/Berlin`. */
             time_zone?: string;
-            /** @description What the user does, such as `Release manager`. */
+            /** @description The user's job title, such as `Release manager`. */
             title?: string;
-            /** @description When this access token ends, in milliseconds since 1970. Left out if it never does. */
+            /** @description When this access token expires, in Unix milliseconds. Omitted if it never expires. */
             until_ms?: number;
         };
-        /** @description Answers `sign-up`, `sign-in` and `me`. */
+        /** @description Response to `sign-up`, `sign-in` and `me`. */
         MeAnswer: {
             user: components["schemas"]["Me"];
         };
-        /** @description Answers `GET /api/v1/rooms/{room}/members`. */
+        /** @description Response to `GET /api/v1/rooms/{room}/members`. */
         MembersAnswer: {
-            /** @description More entries match than this page has. */
+            /** @description Whether more entries match after this page. */
             has_more?: boolean;
             members: components["schemas"]["Person"][];
         };
-        /** @description Answers `GET /api/v1/mentions`. */
+        /** @description Response to `GET /api/v1/mentions`. */
         MentionsAnswer: {
             /** @description Newest first. The mention is the match in the snippet. */
             hits: components["schemas"]["SearchHit"][];
-            /** @description The `cursor` of the next page, if there may be one. */
+            /** @description Pass this value as `cursor` to get the next page. Present if there may be more results. */
             next?: number;
         };
         /** @description A message was posted. */
         MessageEvent: {
-            /** @description The reply is shown in the room, too, and read by the room's marker. */
+            /** @description The reply also appears in the room, and the room's read marker applies to it. */
             also_in_room?: boolean;
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
-            /** @description How a bot has laid the message out. From history they are the latest version. */
+            /** @description The layout of a bot's message. History returns the latest version. */
             blocks?: components["schemas"]["Block"][];
-            /** @description The text. From history it is the latest version; empty if the message was deleted. */
+            /** @description The message text. History returns the latest version. Empty if the message was deleted. */
             body: string;
-            /** @description The id that its author's client gave it. */
+            /** @description The id assigned by the author's client. */
             cid: components["schemas"]["Cid"];
             deleted?: boolean;
             /** @description The edit that `body` comes from. */
             edited?: components["schemas"]["Edit"];
-            /** @description Retention, or the erasure of its author, has deleted the message. */
+            /** @description The message was deleted by a retention policy or because its author was erased. */
             expired?: boolean;
-            /** @description In the order in which its author attached them. */
+            /** @description Attachments, in the order in which they were added. */
             files?: components["schemas"]["File"][];
-            /** @description The receiving user follows the thread of this reply, and has not read it up to here. */
+            /** @description The recipient follows this thread and has not read this reply yet. */
             following?: boolean;
-            /** @description The message is history from another chat, with its original `ts`. It is never unread. */
+            /** @description The message was imported and keeps its original `ts`. It never counts as unread. */
             imported?: boolean;
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
              */
             kind: "message";
-            /** @description What a message of the bot for reminders refers to. */
+            /** @description The subject of a message from the reminder bot. */
             later?: components["schemas"]["LaterNote"];
-            /** @description The mentioned users; 0 stands for the whole room. */
+            /** @description The mentioned users. 0 means the whole room. */
             mentions?: components["schemas"]["UserId"][];
-            /** @description The files whose content the import did not have. */
+            /** @description Attachments whose content was missing from the import. */
             missing_files?: components["schemas"]["MissingFile"][];
-            /** @description Its number among the room's messages. */
+            /** @description The message's number in the room, counting only messages. */
             msg_no: components["schemas"]["MsgNo"];
-            /** @description With `expired`: all earlier messages of the room are deleted, too. */
+            /** @description Set with `expired` if all earlier messages in the room are also deleted. */
             none_before?: boolean;
-            /** @description The event that pinned it. */
+            /** @description The event that pinned the message. */
             pinned?: components["schemas"]["Seq"];
-            /** @description The previews of its links as of `rev`, in their order. */
+            /** @description Link previews as of `rev`, in link order. */
             previews?: components["schemas"]["LinkPreview"][];
             /** @description In the order in which each emoji was first used. */
             reactions?: components["schemas"]["Reaction"][];
             /** @description The number of replies. */
             replies?: number;
-            /** @description The message that it replies to. */
+            /** @description The `seq` of the parent message, for a reply. */
             reply_to?: components["schemas"]["Seq"];
-            /** @description The latest event that this version of the message includes. Only later ones change it. */
+            /** @description The latest event reflected in this version of the message. Apply only later events to  it. */
             rev?: components["schemas"]["Seq"];
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description The emoji that it shows as its picture; `:name:` for a custom one. */
+            /** @description An emoji that the integration uses as its avatar. Custom emoji are written as `:name:`. */
             shown_emoji?: string;
-            /** @description The name that a program gave itself, to be shown instead of the author's. */
+            /** @description A display name set by an integration. Show it instead of the author's name. */
             shown_name?: string;
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The moderator who removed the message, if one did. */
+            /** @description The moderator who removed the message, if any. */
             taken_away_by?: components["schemas"]["UserId"];
-            /** @description The reply is read by the marker of its thread instead of the room's. */
+            /** @description The thread's read marker applies to this reply, instead of the room's read marker. */
             thread_only?: boolean;
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
         MessageReference: {
             /** @description The message is deleted, or the caller cannot read its room. */
             gone?: boolean;
-            /** @description As in history. Absent if it is gone, was not requested, or does not fit the response. */
+            /** @description The message, in the same format as in history. Omitted if it is gone, was not requested, or  does not fit in the response. */
             message?: components["schemas"]["Event"];
             room: components["schemas"]["RoomId"];
             seq: components["schemas"]["Seq"];
         };
-        /** @description Answers `GET /api/v1/rooms/{room}/pins`, `…/messages/{seq}/replies` and  `…/messages/{seq}/versions`. */
+        /** @description Response to `GET /api/v1/rooms/{room}/pins`, `…/messages/{seq}/replies` and  `…/messages/{seq}/versions`. */
         MessagesAnswer: {
-            /** @description Pins: latest first. Replies and versions: ascending. */
+            /** @description Pins are sorted newest first. Replies and versions are sorted oldest first. */
             events: components["schemas"]["Event"][];
             more: boolean;
-            /** @description With replies: the caller's view of the thread. Absent until all replicas are upgraded. */
+            /** @description The caller's thread state, returned with replies. Omitted until all replicas are upgraded. */
             thread?: components["schemas"]["ThreadState"];
         };
-        /** @description A file that an imported message names. */
+        /** @description An attachment of an imported message whose content is missing. */
         MissingFile: {
             name: string;
             reason: components["schemas"]["MissingFileReason"];
@@ -1680,20 +1680,20 @@ export interface components {
          * @enum {string}
          */
         MissingFileReason: "not_included" | "deleted" | "withheld" | "too_large";
-        /** @description `PATCH /api/v1/later/reminders/{id}`. */
+        /** @description Request body for `PATCH /api/v1/later/reminders/{id}`. */
         MoveReminder: {
-            /** @description Milliseconds since 1970, in the future. */
+            /** @description A future time, in Unix milliseconds. */
             at_ms: number;
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
         };
-        /** @description Numbers the messages of a room: 1, 2, 3 … */
+        /** @description The sequence number of a message in a room: 1, 2, 3 … */
         MsgNo: number;
-        /** @description Answers `GET /api/v1/me/sign-in`. */
+        /** @description Response to `GET /api/v1/me/sign-in`. */
         MySignIn: {
-            /** @description Whether this session may make sensitive changes at present. */
+            /** @description Whether this session is currently allowed to make sensitive changes. */
             confirmed: boolean;
-            /** @description The confirmed address by which the caller signs in and gets a new password. */
+            /** @description The confirmed email address, used for sign-in and password resets. */
             email?: string;
             has_password: boolean;
             /** @description The ids of the providers that only an admin can unlink. */
@@ -1701,29 +1701,29 @@ export interface components {
             passkeys: components["schemas"]["PasskeyEntry"][];
             /** @description The providers that the account is linked to. */
             providers: components["schemas"]["ProviderName"][];
-            /** @description The number of unused ones. */
+            /** @description The number of unused recovery codes. */
             recovery_codes: number;
-            /** @description Whether the last second factor must stay. */
+            /** @description Whether two-factor authentication is required. If so, the last second factor cannot be  removed. */
             second_factor_required: boolean;
             totp: boolean;
         };
-        /** @description `POST /api/v1/rooms/{room}/messages`. */
+        /** @description Request body for `POST /api/v1/rooms/{room}/messages`. */
         NewMessage: {
-            /** @description Shows the reply in the room, too. */
+            /** @description Also shows the reply in the room. */
             also_in_room?: boolean;
             body?: string;
-            /** @description A retry with the same one posts nothing new. */
+            /** @description The idempotency key. A retry with the same `cid` does not post a duplicate. */
             cid: string;
-            /** @description Complete uploads. */
+            /** @description The ids of completed uploads. */
             files?: string[];
-            /** @description The message that it replies to. */
+            /** @description The `seq` of the parent message, for a reply. */
             reply_to?: number | null;
         };
         /** @description The id of a replica. */
         NodeId: number;
         /** @description Something happened in the cluster. Only the cluster room has these events. */
         NoticeEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -1731,64 +1731,64 @@ export interface components {
              */
             kind: "notice";
             notice: components["schemas"]["ClusterEvent"];
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
         /**
-         * @description Which messages of a room notify a user. `mentions`: Those that mention the user or the whole room; in a direct room all.
+         * @description Which messages in a room notify the user. `mentions`: Direct messages, and messages that mention the user or the whole room.
          * @enum {string}
          */
         NotificationLevel: "all" | "nothing" | "mentions";
         /** @description A user's preferences for all notifications. */
         NotificationPreferences: {
-            /** @description Notifications do not show who wrote what. */
+            /** @description Hides the author and message text in notifications. */
             hide_text: boolean;
-            /** @description Messages with one of these words notify like mentions. */
+            /** @description A message that contains one of these words notifies the user like a mention. */
             keywords: string[];
-            /** @description No notifications before this time, in milliseconds since 1970. */
+            /** @description Notifications are paused until this time, in Unix milliseconds. */
             paused_until_ms: number;
-            /** @description No notifications from this minute of each day … */
+            /** @description The start of quiet hours, in minutes after midnight. */
             quiet_from: number;
-            /** @description … until this one. The same for both: there is no such time. */
+            /** @description The end of quiet hours, in minutes after midnight. Quiet hours are off if start and end are  equal. */
             quiet_until: number;
-            /** @description Of these minutes, such as `Europe/Berlin`. */
+            /** @description The time zone for quiet hours, such as `Europe/Berlin`. */
             time_zone: string;
         };
         /** @description A user's settings for a room. */
         NotificationSettings: {
             favourite: boolean;
             level: components["schemas"]["NotificationLevel"];
-            /** @description No notifications from the room before this time, in milliseconds since 1970. */
+            /** @description The room is muted until this time, in Unix milliseconds. */
             muted_until_ms?: number;
             room: components["schemas"]["RoomId"];
         };
-        /** @description Answers `GET /api/v1/me/notifications`. */
+        /** @description Response to `GET /api/v1/me/notifications`. */
         NotificationsAnswer: {
-            /** @description Whether this chat sends mails. */
+            /** @description Whether email is set up on this server. */
             can_mail: boolean;
-            /** @description Gets mails about unread messages. */
+            /** @description The address that receives emails about unread messages. */
             email?: string;
             preferences: components["schemas"]["NotificationPreferences"];
-            /** @description For `PushManager.subscribe`; left out if this gateway cannot reach push services. */
+            /** @description The key for `PushManager.subscribe`. Omitted if this gateway cannot reach push services. */
             push_key?: string;
             /** @description Whether this session's browser receives notifications. */
             subscribed: boolean;
         };
         OpenIdSettings: {
-            /** @description Its sign-ins satisfy the rule for second factors. */
+            /** @description Signing in through this provider satisfies the two-factor authentication requirement. */
             checks_second_factor: boolean;
             client_id: string;
-            /** @description The name of a claim, or a path such as `/realm_access/roles`. Empty: `groups`. */
+            /** @description A claim name, or a path such as `/realm_access/roles`. Defaults to `groups` if empty. */
             groups_claim: string;
-            /** @description Exactly as the provider writes it, to the last slash. */
+            /** @description The issuer URL exactly as the provider reports it, including any trailing slash. */
             issuer: string;
-            /** @description How often the provider is asked whether people still have access: 0 for never, or at least 5.  Left out: the stored value, or 60. */
+            /** @description Minutes between checks that users still have access at the provider. Use at least 5, or 0 to  turn the checks off. If omitted, the stored value is kept; the default is 60. */
             recheck_minutes?: number;
-            /** @description Separated by spaces. Empty: `openid email profile`. */
+            /** @description Space-separated scopes. Defaults to `openid email profile` if empty. */
             scopes: string;
         };
         /** @description A slash command or an outgoing webhook. */
@@ -1797,52 +1797,52 @@ export interface components {
             created_by: string;
             created_ms: number;
             description: string;
-            /** @description The account of its bot. */
+            /** @description The user id of the integration's bot. */
             id: components["schemas"]["UserId"];
             name: string;
-            /** @description Left out for a command, and for a private room that the caller is not in. */
+            /** @description Omitted for a command, and for a private room that the caller is not in. */
             room?: components["schemas"]["RoomId"];
             room_name: string;
-            /** @description It does not work, because its creator or its bot has lost a right that it needs. */
+            /** @description The integration is suspended because its creator or its bot lost a required permission. */
             suspended?: boolean;
             url: string;
             words: string[];
         };
-        /** @description Answers `GET /api/v1/outgoing-hooks`. */
+        /** @description Response to `GET /api/v1/outgoing-hooks`. */
         OutgoingHooksAnswer: {
-            /** @description The newest first. */
+            /** @description Newest first. */
             hooks: components["schemas"]["OutgoingHookEntry"][];
         };
-        /** @description A challenge for the browser. It counts once, for five minutes. */
+        /** @description A single-use challenge for the browser. It expires after five minutes. */
         PasskeyChallenge: {
-            /** @description The JSON of WebAuthn's options for `navigator.credentials.get` or `create`, as a text. */
+            /** @description The WebAuthn options for `navigator.credentials.get` or `create`, as a JSON string. */
             options: string;
-            /** @description To be sent back with the answer. */
+            /** @description Send this value back with the browser's response. */
             state: string;
         };
         PasskeyEntry: {
-            /** @description Milliseconds since 1970. */
+            /** @description Unix time in milliseconds. */
             created_ms: number;
             id: string;
             name: string;
-            /** @description Left out if it was never used. */
+            /** @description When the passkey was last used. Omitted if it was never used. */
             used_ms?: number;
         };
-        /** @description A password in clear text. `Debug` does not print it, so that it cannot get into a log. */
+        /** @description A plaintext password. It is redacted from debug output to keep it out of logs. */
         Password: string;
-        /** @description The account that a link sets the password of. */
+        /** @description The account that a password reset link belongs to. */
         PasswordLinkAnswer: {
             name: string;
         };
-        /** @description Answers `GET /api/v1/sign-in/pending`: what can complete a sign-in. A recovery code always can. */
+        /** @description Response to `GET /api/v1/sign-in/pending`. Lists the second factors that can complete the  sign-in. A recovery code is always an option. */
         PendingSignIn: {
             name: string;
             passkey: boolean;
             totp: boolean;
         };
-        /** @description Answers `GET /api/v1/people`. */
+        /** @description Response to `GET /api/v1/people`. */
         PeopleAnswer: {
-            /** @description More entries match than this page has. */
+            /** @description Whether more entries match after this page. */
             has_more?: boolean;
             /** @description Sorted by id. */
             people: components["schemas"]["PersonEntry"][];
@@ -1852,25 +1852,25 @@ export interface components {
             id: components["schemas"]["UserId"];
             name: string;
         };
-        /** @description A user in the directory. */
+        /** @description An entry in the user list. */
         PersonEntry: {
             /** @description `false` if the account is deactivated. */
             active: boolean;
-            /** @description As in `Me`. */
+            /** @description See the same field in `Me`. */
             colour: number;
             /** @description The account is erased, and cannot be activated again. */
             erased?: boolean;
             id: components["schemas"]["UserId"];
             /** @description The current name. */
             name: string;
-            /** @description The profile picture: a square at `files/{id}`, whose content never changes. */
+            /** @description The square profile photo at `files/{id}`. The content at that URL never changes. */
             picture?: components["schemas"]["FileId"];
             pronouns?: string;
             role: components["schemas"]["AccountRole"];
             status?: components["schemas"]["UserStatus"];
-            /** @description A name such as `Europe/Berlin`. */
+            /** @description A time zone name, such as `Europe/Berlin`. */
             time_zone?: string;
-            /** @description What the user does, such as `Release manager`. */
+            /** @description The user's job title, such as `Release manager`. */
             title?: string;
         };
         PersonPresence: {
@@ -1879,25 +1879,25 @@ export interface components {
             /** @description The new profile, if the user has changed it. */
             profile?: components["schemas"]["PersonEntry"];
         };
-        /** @description Answers `GET /api/v1/people/{id}/sign-in`. */
+        /** @description Response to `GET /api/v1/people/{id}/sign-in`. */
         PersonSignIn: {
             email?: string;
             has_password: boolean;
             has_second_factor: boolean;
             id: components["schemas"]["UserId"];
             providers: components["schemas"]["ProviderName"][];
-            /** @description An identity provider has rejected the person, who must sign in through it again. */
+            /** @description An identity provider rejected the user. The user must sign in through that provider again. */
             rejected?: boolean;
         };
         /** @description Pins or unpins a message. */
         PinClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description `false` unpins the message. */
             on: boolean;
             /** @description The id of a room. */
             room: number;
-            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            /** @description The sequence number of an event in a room: 1, 2, 3 … without gaps. */
             seq: number;
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -1916,7 +1916,7 @@ export interface components {
             t: "ping";
         };
         PinnedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -1924,15 +1924,15 @@ export interface components {
              */
             kind: "pinned";
             of: components["schemas"]["Seq"];
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
         PongServerFrame: {
-            /** @description The slot up to which this gateway has followed the log. */
+            /** @description The last log slot that this gateway has received. */
             head_slot: components["schemas"]["Slot"];
             /** @description Copied from the `ping`. */
             n: number;
@@ -1942,21 +1942,21 @@ export interface components {
              */
             t: "pong";
         };
-        /** @description Answers `POST /api/v1/rooms/{room}/messages`, as the frame `ack` does. */
+        /** @description Response to `POST /api/v1/rooms/{room}/messages`. Equivalent to the `ack` frame. */
         Posted: {
             dup: boolean;
             msg_no: components["schemas"]["MsgNo"];
             seq: components["schemas"]["Seq"];
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970. */
+            /** @description Unix time in milliseconds, from the leader's clock. */
             ts: number;
         };
         /**
-         * @description The presence of a user, on the most active of all devices. `online`: At least one device is active. `away`: All connected devices are idle. `offline`: No device is connected.
+         * @description A user's presence, based on their most active device. `online`: At least one device is active. `away`: All connected devices are idle. `offline`: No device is connected.
          * @enum {string}
          */
         Presence: "online" | "away" | "offline";
-        /** @description The presence of the users that the client watches: of all of them at first, then of those  who changed. */
+        /** @description The presence of watched users. The first frame lists all of them, and later frames list only  changes. */
         PresenceServerFrame: {
             people: components["schemas"]["PersonPresence"][];
             /**
@@ -1966,33 +1966,33 @@ export interface components {
             t: "presence";
         };
         /**
-         * @description How a program failed to answer. `unreachable`: It did not receive the command. `timed_out`: It received the command, and may be working on it. `refused`: It answered with a status other than success. `unreadable`: Its answer is too long, or is no text. `not_in_room`: It is a bot that is not in the room.
+         * @description Why a request to an integration failed. `unreachable`: The integration did not receive the command. `timed_out`: The integration received the command and may still be working on it. `refused`: The integration returned a non-success status. `unreadable`: The response is too long or is not text. `not_in_room`: The bot is not in the room.
          * @enum {string}
          */
         ProgramFailure: "unreachable" | "timed_out" | "refused" | "unreadable" | "not_in_room";
         ProviderCheck: {
-            /** @description What was found, such as the provider's own issuer or error; may be empty. For `people` that has  passed it is their number, for `clock` the seconds by which the provider is ahead. */
+            /** @description What the check found, such as the issuer or error that the provider reported. May be empty.  A successful `people` check gives the number of users. For `clock`, the value is how many  seconds the provider's clock is ahead. */
             detail: string;
-            /** @description Left out if the step has passed. */
+            /** @description Omitted if the check passed. */
             problem?: components["schemas"]["ProviderProblem"];
             step: components["schemas"]["ProviderStep"];
         };
         ProviderEntry: {
-            /** @description The last sync, in milliseconds since 1970. Left out if there was none  since the last change. */
+            /** @description When the last sync ran, in Unix milliseconds. Omitted if no sync has run since the settings  changed. */
             compared_ms?: number;
             has_secret: boolean;
             /** @description Present while a sync waits for an owner's approval. */
             held_sync?: components["schemas"]["HeldSync"];
             id: number;
-            /** @description The URL to register for back-channel logout. Left out for LDAP, and without `public_url`. */
+            /** @description The URL to register for back-channel logout. Omitted for LDAP, or if `public_url` is not  set. */
             logout_url?: string;
-            /** @description Without its secret. */
+            /** @description The provider's settings, without the secret. */
             provider: components["schemas"]["ProviderSettings"];
-            /** @description The linked accounts that cannot be rechecked, because the OpenID Connect provider issued no  refresh token for them. */
+            /** @description The number of linked accounts that cannot be rechecked, because the OpenID Connect provider  issued no refresh token for them. */
             unchecked_accounts: number;
         };
         /**
-         * @description `openid`: The browser is sent to it. `directory`: Its names and passwords work in `POST /api/v1/sign-in`.
+         * @description `openid`: OpenID Connect. The browser is redirected to the provider. `directory`: LDAP. Send the username and password to `POST /api/v1/sign-in`.
          * @enum {string}
          */
         ProviderKind: "openid" | "directory";
@@ -2002,56 +2002,56 @@ export interface components {
             name: string;
         };
         /**
-         * @description `address_refused`: The address is neither public nor in `outgoing_networks`, or it lacks TLS. `certificate`: It is expired, for another name, or from an unknown authority. `no_tls`: The directory offers no TLS at this port in this way. `bad_answer`: The answer is not that of a provider or directory. `clock`: The clocks differ by more than a minute. `no_keys`: The provider has no key of a supported kind. `client_refused`: The client id or the secret is wrong. `redirect_refused`: The provider does not allow `redirect_url`, or does not know the client. `request_refused`: The provider does not allow the scopes or the code flow. `no_public_url`: The operator has not set `public_url`. `bind_refused`: The service account or its password is wrong. `no_people`: The filter finds no one. `incomplete`: The directory stops before the last person. `attribute_missing`: People lack the attribute in `detail`. `groups_missing`: No one is in the groups in `detail`. `person_not_allowed`: The person is disabled, expired, or not in an allowed domain or group. `not_checked`: The provider's answer neither confirms nor rules out a problem. `no_refresh_token`: The provider does not offer refresh tokens, so people cannot be rechecked.
+         * @description `address_refused`: The host is neither public nor in `outgoing_networks`, or the URL does not use TLS. `certificate`: The certificate is expired, is for another host name, or was issued by an unknown CA. `no_tls`: The LDAP server does not support the chosen TLS mode on this port. `bad_answer`: The response is not valid OpenID Connect or LDAP. `clock`: The clocks differ by more than a minute. `no_keys`: The provider has no signing key of a supported type. `client_refused`: The client id or the secret is wrong. `redirect_refused`: The provider does not allow `redirect_url`, or does not know the client. `request_refused`: The provider does not allow the scopes or the code flow. `no_public_url`: The operator has not set `public_url`. `bind_refused`: The service account or its password is wrong. `no_people`: The filter matches no users. `incomplete`: The LDAP server returned an incomplete user list. `attribute_missing`: Users lack the attribute named in `detail`. `groups_missing`: The groups named in `detail` have no members. `person_not_allowed`: The user's account is disabled, expired, or not in an allowed domain or group. `not_checked`: The provider's response neither confirms nor rules out a problem. `no_refresh_token`: The provider does not offer refresh tokens, so people cannot be rechecked.
          * @enum {string}
          */
         ProviderProblem: "unreachable" | "timeout" | "issuer_differs" | "base_missing" | "filter_invalid" | "person_not_found" | "person_ambiguous" | "address_refused" | "certificate" | "no_tls" | "bad_answer" | "clock" | "no_keys" | "client_refused" | "redirect_refused" | "request_refused" | "no_public_url" | "bind_refused" | "no_people" | "incomplete" | "attribute_missing" | "groups_missing" | "person_not_allowed" | "not_checked" | "no_refresh_token";
-        /** @description A service that vouches for people. It has either `openid` or `directory`. */
+        /** @description An identity provider. Set either `openid` for OpenID Connect or `directory` for LDAP. */
         ProviderSettings: {
-            /** @description Only people with a verified address in one of these domains; empty: all. */
+            /** @description Allows only users with a verified email address in one of these domains. An empty list  allows everyone. */
             allowed_domains: string[];
-            /** @description Only members of one of these groups of the provider; empty: all. */
+            /** @description Allows only members of these provider groups. An empty list allows everyone. */
             allowed_groups: string[];
-            /** @description Certificates in PEM that are trusted beside those of the system. */
+            /** @description PEM certificates to trust in addition to the system's CA certificates. */
             certificate: string;
-            /** @description The first sign-in of an unknown person creates an account. */
+            /** @description Creates an account when a new user first signs in. */
             creates_accounts: boolean;
             /**
-             * @description The role of people to whom `roles` gives none.
+             * @description The role for users who match no entry in `roles`.
              * @enum {unknown}
              */
             default_role: components["schemas"]["AccountRole"];
             directory?: components["schemas"]["DirectorySettings"];
             enabled: boolean;
             groups: components["schemas"]["GroupMapping"][];
-            /** @description A verified address links the account that has confirmed it, unless that is an owner's. */
+            /** @description Links a user to an existing account if their verified email address matches the account's  confirmed address. Owner accounts are never linked this way. */
             links_by_address: boolean;
-            /** @description On its button. */
+            /** @description The name shown on the sign-in button. */
             name: string;
             openid?: components["schemas"]["OpenIdSettings"];
-            /** @description The highest one that matches counts. Owners keep their role. */
+            /** @description Maps provider groups to roles. The highest matching role applies. Owners keep their role. */
             roles: components["schemas"]["RoleMapping"][];
-            /** @description The client secret, or the password of the directory's service account. Answers never have it.  Left out: the stored one stays, unless the address has changed. */
+            /** @description The client secret, or the password of the LDAP service account. Never included in responses.  Omit it to keep the stored secret. If the URL changes, you must send it again. */
             secret?: components["schemas"]["Password"];
-            /** @description Addresses count as verified although the provider does not say so. */
+            /** @description Treats email addresses as verified even if the provider does not mark them as verified. */
             trusts_addresses: boolean;
         };
         /** @enum {string} */
         ProviderStep: "discovery" | "clock" | "keys" | "client" | "redirect" | "userinfo" | "refresh_token" | "connection" | "service_account" | "people" | "groups" | "person";
         ProviderTest: {
-            /** @description In the order in which they ran. The test ends where it cannot go on. */
+            /** @description The checks in the order in which they ran. The test stops when a failure prevents further  checks. */
             checks: components["schemas"]["ProviderCheck"][];
         };
-        /** @description Adds or removes an own reaction. */
+        /** @description Adds or removes the user's reaction. */
         ReactClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             emoji: string;
             /** @description `false` removes the reaction. */
             on: boolean;
             /** @description The id of a room. */
             room: number;
-            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            /** @description The sequence number of an event in a room: 1, 2, 3 … without gaps. */
             seq: number;
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2062,12 +2062,12 @@ export interface components {
         /** @description All reactions to a message with the same emoji. */
         Reaction: {
             emoji: string;
-            /** @description In the order in which they reacted. */
+            /** @description The users who reacted, earliest first. */
             people: components["schemas"]["Person"][];
         };
         /** @description `author` reacted to a message. */
         ReactionAddedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             emoji: string;
             /**
@@ -2076,16 +2076,16 @@ export interface components {
              */
             kind: "reaction_added";
             of: components["schemas"]["Seq"];
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
-        /** @description `author` removed a reaction. With an empty `emoji`: the previews or files of the message have changed. */
+        /** @description `author` removed a reaction. If `emoji` is empty, the event instead means that the message's  link previews or files changed. */
         ReactionRemovedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             emoji: string;
             /**
@@ -2094,16 +2094,16 @@ export interface components {
              */
             kind: "reaction_removed";
             of: components["schemas"]["Seq"];
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
         /** @description Moves the user's read marker. */
         ReadClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
@@ -2125,9 +2125,9 @@ export interface components {
             /** @description The user marked later events as unread: the marker moved back. */
             unread?: boolean;
         };
-        /** @description Moves the user's read marker of a thread. */
+        /** @description Moves the user's read marker in a thread. */
         ReadThreadClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
@@ -2138,12 +2138,12 @@ export interface components {
              * @enum {string}
              */
             t: "read_thread";
-            /** @description The message that began the thread. */
+            /** @description The thread's first message. */
             thread: number;
             /** @description Marks the replies after `seq` as unread, and follows the thread. */
             unread?: boolean;
         };
-        /** @description Answers `start`. */
+        /** @description Response to `start`. */
         ReadyServerFrame: {
             rooms: components["schemas"]["Joined"][];
             /**
@@ -2151,39 +2151,39 @@ export interface components {
              * @enum {string}
              */
             t: "ready";
-            /** @description The name of the team. */
+            /** @description The team name. */
             team?: string;
-            /** @description Only after a `lazy` start: the user's other rooms, in which the client has missed nothing. */
+            /** @description The user's remaining rooms, in which the client missed nothing. Present only after a  `lazy` start. */
             unchanged?: components["schemas"]["RoomId"][];
             /** @description The last user event that `rooms` includes. */
             useq: components["schemas"]["UserSeq"];
             user: components["schemas"]["Me"];
         };
-        /** @description They are not shown again. */
+        /** @description New recovery codes. They are shown only once. */
         RecoveryCodes: {
-            /** @description Empty if the account had a second factor before, whose codes stay valid. */
+            /** @description Empty if the account already had a second factor. The existing codes then stay valid. */
             recovery_codes: components["schemas"]["Password"][];
         };
         RedirectAnswer: {
-            /** @description Where the browser goes. It returns to the page with `?sign_in=RESULT`. */
+            /** @description The URL to send the browser to. The browser returns to the web app with `?sign_in=RESULT`. */
             url: string;
         };
         /**
-         * @description What a client should load again. Clients ignore kinds that they do not know. `people`: `GET /people`. `groups`: `GET /groups`. `emoji`: The custom emoji. `settings`: `GET /settings` and `GET /team`.
+         * @description The data that a client should reload. Clients ignore unknown values. `people`: `GET /people`. `groups`: `GET /groups`. `emoji`: The custom emoji. `settings`: `GET /settings` and `GET /team`.
          * @enum {string}
          */
         Reload: "people" | "groups" | "emoji" | "settings";
-        /** @description `POST /api/v1/later/reminders`. */
+        /** @description Request body for `POST /api/v1/later/reminders`. */
         RemindOfMessage: {
-            /** @description Milliseconds since 1970, in the future. */
+            /** @description A future time, in Unix milliseconds. */
             at_ms: number;
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
-            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            /** @description The sequence number of an event in a room: 1, 2, 3 … without gaps. */
             seq: number;
-            /** @description A note of the caller. */
+            /** @description The caller's note. */
             text?: string;
         };
         ReminderEntry: {
@@ -2191,14 +2191,14 @@ export interface components {
             id: string;
             text: string;
         };
-        /** @description Answers `GET /api/v1/reminders`. */
+        /** @description Response to `GET /api/v1/reminders`. */
         RemindersAnswer: {
-            /** @description The next one first. */
+            /** @description Sorted by due time, earliest first. */
             reminders: components["schemas"]["ReminderEntry"][];
         };
         /** @description Removes a member from a room. */
         RemoveClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
@@ -2210,16 +2210,16 @@ export interface components {
             /** @description The id of an account. */
             user: number;
         };
-        /** @description `POST /api/v1/rooms/{room}/messages/{seq}/previews/remove`. */
+        /** @description Request body for `POST /api/v1/rooms/{room}/messages/{seq}/previews/remove`. */
         RemoveLinkPreview: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description As in the preview. */
+            /** @description The `url` of the preview to remove. */
             url: string;
         };
         /** @description Another member removed `author` from the room. */
         RemovedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             by: components["schemas"]["UserId"];
             /**
@@ -2227,16 +2227,16 @@ export interface components {
              * @enum {string}
              */
             kind: "removed";
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
         /** @description Renames a room. */
         RenameClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             name: string;
             /** @description The id of a room. */
@@ -2249,7 +2249,7 @@ export interface components {
         };
         /** @description The room was renamed. */
         RenamedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2257,66 +2257,66 @@ export interface components {
              */
             kind: "renamed";
             name: string;
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
         /** @enum {string} */
         RenamedKind: "person" | "room";
         Replica: {
-            /** @description The last slot that its state machine has applied. */
+            /** @description The last slot that the replica has applied. */
             applied?: components["schemas"]["Slot"];
-            /** @description The ballot that it has promised, as `round.node`. */
+            /** @description The ballot that the replica has promised, as `round.node`. */
             ballot?: string;
-            /** @description The highest slot that it knows to be decided. */
+            /** @description The highest slot that the replica knows to be decided. */
             decided?: components["schemas"]["Slot"];
-            /** @description Microseconds that its disk takes for a write to the log, smoothed. */
+            /** @description The smoothed disk latency of log writes, in microseconds. */
             disk_us?: number;
-            /** @description How many slots it is behind the highest decided slot that any replica knows. */
+            /** @description How many slots the replica is behind the cluster's highest decided slot. */
             lag?: number;
-            /** @description Size of its log on disk. */
+            /** @description The size of the replica's log on disk. */
             log_bytes?: number;
-            /** @description Its display name, such as `r1`. */
+            /** @description The replica's display name, such as `r1`. */
             name: string;
             node: components["schemas"]["NodeId"];
             role: components["schemas"]["Role"];
-            /** @description The membership service has not heard from it. */
+            /** @description The membership service has not heard from the replica. */
             suspected: boolean;
-            /** @description Milliseconds since its process started. */
+            /** @description The replica's uptime in milliseconds. */
             uptime_ms?: number;
         };
-        /** @description `POST /api/v1/sign-in/passkey-challenge`. */
+        /** @description Request body for `POST /api/v1/sign-in/passkey-challenge`. */
         RequestPasskeyChallenge: {
             /**
-             * @description What a passkey is asked for. `second_factor`: It needs a pending sign-in. `confirm`: It needs a session.
+             * @description The purpose of a passkey challenge. `second_factor`: Requires a pending sign-in. `confirm`: Requires a session.
              * @enum {string}
              */
             purpose: "sign_in" | "second_factor" | "confirm";
         };
-        /** @description `POST /api/v1/people/{id}/password`: replaces a forgotten password. */
+        /** @description Request body for `POST /api/v1/people/{id}/password`: replaces a forgotten password. */
         ResetPassword: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The new password, which the caller passes on to the user. */
             password: string;
         };
         /** @description The room is writable again. */
         RestoredEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
              */
             kind: "restored";
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
         /** @description Replays the rooms again after `lag`. */
@@ -2331,24 +2331,24 @@ export interface components {
              */
             t: "resume";
         };
-        /** @description Answers `GET /api/v1/retention`. */
+        /** @description Response to `GET /api/v1/retention`. */
         RetentionAnswer: {
-            /** @description The days for which the team keeps messages; 0: for ever. */
+            /** @description The team's retention period in days. 0 keeps messages forever. */
             days: number;
-            /** @description The messages that are due in the other rooms. */
+            /** @description The number of messages due for deletion in all other rooms. */
             due_elsewhere: number;
-            /** @description Counting has stopped at its limit, so more messages are due. */
+            /** @description More messages are due than reported, because counting stopped at its limit. */
             has_more: boolean;
-            /** @description The rooms that the caller can see, if they have a rule or messages that are due. */
+            /** @description Rooms that have their own policy or messages due for deletion. Includes only rooms that the  caller can see. */
             rooms: components["schemas"]["RoomRetention"][];
         };
         /**
-         * @description The role of a replica, as far as this gateway knows. `leader`: It orders all commands. `follower`: It follows a leader, or waits for one. `candidate`: It is trying to become the leader. `unreachable`: It does not answer this gateway.
+         * @description The role of a replica, as far as this gateway knows. `leader`: The replica orders all commands. `follower`: The replica follows a leader or is waiting for one. `candidate`: The replica is trying to become the leader. `unreachable`: The replica does not respond to this gateway.
          * @enum {string}
          */
         Role: "leader" | "follower" | "candidate" | "unreachable";
         RoleMapping: {
-            /** @description A group of the provider. */
+            /** @description A group at the identity provider. */
             group: string;
             /** @enum {unknown} */
             role: components["schemas"]["AccountRole"];
@@ -2356,22 +2356,22 @@ export interface components {
         /** @description The id of a room. */
         RoomId: number;
         /**
-         * @description Who can see and join a room. It never changes. `public`: Everyone except guests and bots can join. `private`: Members add others. For everyone else the room does not exist. `direct`: Between 2 and 8 people, who never change.
+         * @description The room type, which controls who can see and join the room. The type never changes. `public`: Everyone except guests and bots can join. `private`: Only members can see the room and add people to it. `direct`: Direct messages among a fixed set of 2 to 8 people.
          * @enum {string}
          */
         RoomKind: "public" | "private" | "direct";
         RoomRetention: {
-            /** @description 0: as the team. */
+            /** @description The retention period in days. 0 uses the team's policy. */
             days: number;
-            /** @description The messages that are past their time. */
+            /** @description The number of messages older than the retention period. */
             due: number;
-            /** @description Nothing in the room expires. */
+            /** @description Whether the room is under legal hold, so that nothing in it expires. */
             hold: boolean;
             id: components["schemas"]["RoomId"];
-            /** @description A direct room has the names of its members here. */
+            /** @description The room name. For direct messages, the members' names. */
             name: string;
         };
-        /** @description A `seq` per room. JSON has only strings as keys. */
+        /** @description Maps room ids to a `seq`. The ids are strings, because they are JSON keys. */
         RoomSeqs: {
             [key: string]: components["schemas"]["Seq"];
         };
@@ -2379,126 +2379,126 @@ export interface components {
         RoomSummary: {
             /** @description The room is read-only. */
             archived?: boolean;
-            /** @description The highest `seq` of its events. */
+            /** @description The `seq` of the room's latest event. */
             head: components["schemas"]["Seq"];
             id: components["schemas"]["RoomId"];
             /** @description Whether the user is a member. */
             joined: boolean;
-            /** @description `public` if it is missing. */
+            /** @description Defaults to `public`. */
             kind: components["schemas"]["RoomKind"];
             members: number;
             name: string;
-            /** @description The members of a direct room, ascending. */
+            /** @description The participants in a direct message conversation, sorted by id. */
             people?: components["schemas"]["UserId"][];
             topic?: string;
         };
-        /** @description Answers `GET /api/v1/rooms`. */
+        /** @description Response to `GET /api/v1/rooms`. */
         RoomsAnswer: {
-            /** @description More entries match than this page has. */
+            /** @description Whether more entries match after this page. */
             has_more?: boolean;
             /** @description Sorted by name. */
             rooms: components["schemas"]["RoomSummary"][];
         };
-        /** @description `POST /api/v1/rooms/{room}/commands`. */
+        /** @description Request body for `POST /api/v1/rooms/{room}/commands`. */
         RunCommand: {
-            /** @description As typed: `/deploy web`. */
+            /** @description The command as typed, such as `/deploy web`. */
             text: string;
         };
-        /** @description `POST /api/v1/providers` and `PUT /api/v1/providers/{id}`. */
+        /** @description Request body for `POST /api/v1/providers` and `PUT /api/v1/providers/{id}`. */
         SaveProvider: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description A service that vouches for people. It has either `openid` or `directory`. */
+            /** @description An identity provider. Set either `openid` for OpenID Connect or `directory` for LDAP. */
             provider: {
-                /** @description Only people with a verified address in one of these domains; empty: all. */
+                /** @description Allows only users with a verified email address in one of these domains. An empty list  allows everyone. */
                 allowed_domains?: string[];
-                /** @description Only members of one of these groups of the provider; empty: all. */
+                /** @description Allows only members of these provider groups. An empty list allows everyone. */
                 allowed_groups?: string[];
-                /** @description Certificates in PEM that are trusted beside those of the system. */
+                /** @description PEM certificates to trust in addition to the system's CA certificates. */
                 certificate?: string;
-                /** @description The first sign-in of an unknown person creates an account. */
+                /** @description Creates an account when a new user first signs in. */
                 creates_accounts: boolean;
                 /**
-                 * @description The role of people to whom `roles` gives none. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
+                 * @description The role for users who match no entry in `roles`. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
                  * @enum {string}
                  */
                 default_role: "member" | "guest";
-                /** @description Empty texts stand for the values of OpenLDAP, which are in brackets. */
+                /** @description LDAP server settings. An empty filter or attribute uses the default, which suits OpenLDAP. */
                 directory?: {
                     base_dn: string;
-                    /** @description The service account. Empty: searches are anonymous. */
+                    /** @description The service account's DN. If empty, searches are anonymous. */
                     bind_dn?: string;
-                    /** @description Between comparisons: 0 for none, or at least 5. */
+                    /** @description Minutes between LDAP syncs. Use at least 5, or 0 to turn syncing off. */
                     compare_minutes: number;
-                    /** @description (`mail`) */
+                    /** @description The email address attribute. Defaults to `mail`. */
                     email_attribute?: string;
-                    /** @description Selects the people (`(objectClass=inetOrgPerson)`). */
+                    /** @description The filter that selects users. Defaults to `(objectClass=inetOrgPerson)`. */
                     filter?: string;
-                    /** @description (`memberOf`) */
+                    /** @description The group membership attribute. Defaults to `memberOf`. */
                     groups_attribute?: string;
-                    /** @description Never changes (`entryUUID`). */
+                    /** @description An attribute that identifies a user and never changes. Defaults to `entryUUID`. */
                     id_attribute?: string;
-                    /** @description What people type (`uid`). */
+                    /** @description The username attribute. Defaults to `uid`. */
                     login_attribute?: string;
-                    /** @description (`cn`) */
+                    /** @description The display name attribute. Defaults to `cn`. */
                     name_attribute?: string;
                     /** @description `ldaps://HOST`, or `ldap://HOST` for StartTLS. */
                     url: string;
                 } | null;
                 enabled: boolean;
                 groups?: {
-                    /** @description A group of the provider. */
+                    /** @description A group at the identity provider. */
                     group: string;
-                    /** @description A group of the chat. */
+                    /** @description The id of a Chatterbox group. */
                     id: number;
                 }[];
-                /** @description A verified address links the account that has confirmed it, unless that is an owner's. */
+                /** @description Links a user to an existing account if their verified email address matches the account's  confirmed address. Owner accounts are never linked this way. */
                 links_by_address?: boolean;
-                /** @description On its button. */
+                /** @description The name shown on the sign-in button. */
                 name: string;
                 openid?: {
-                    /** @description Its sign-ins satisfy the rule for second factors. */
+                    /** @description Signing in through this provider satisfies the two-factor authentication requirement. */
                     checks_second_factor?: boolean;
                     client_id: string;
-                    /** @description The name of a claim, or a path such as `/realm_access/roles`. Empty: `groups`. */
+                    /** @description A claim name, or a path such as `/realm_access/roles`. Defaults to `groups` if empty. */
                     groups_claim?: string;
-                    /** @description Exactly as the provider writes it, to the last slash. */
+                    /** @description The issuer URL exactly as the provider reports it, including any trailing slash. */
                     issuer: string;
-                    /** @description How often the provider is asked whether people still have access: 0 for never, or at least 5.  Left out: the stored value, or 60. */
+                    /** @description Minutes between checks that users still have access at the provider. Use at least 5, or 0 to  turn the checks off. If omitted, the stored value is kept; the default is 60. */
                     recheck_minutes?: number | null;
-                    /** @description Separated by spaces. Empty: `openid email profile`. */
+                    /** @description Space-separated scopes. Defaults to `openid email profile` if empty. */
                     scopes?: string;
                 } | null;
-                /** @description The highest one that matches counts. Owners keep their role. */
+                /** @description Maps provider groups to roles. The highest matching role applies. Owners keep their role. */
                 roles?: {
-                    /** @description A group of the provider. */
+                    /** @description A group at the identity provider. */
                     group: string;
                     /**
-                     * @description The role of an account: docs/protocol.md, section 1.2, has the permissions. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
+                     * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
                      * @enum {string}
                      */
                     role: "admin" | "moderator" | "member" | "guest";
                 }[];
-                /** @description The client secret, or the password of the directory's service account. Answers never have it.  Left out: the stored one stays, unless the address has changed. */
+                /** @description The client secret, or the password of the LDAP service account. Never included in responses.  Omit it to keep the stored secret. If the URL changes, you must send it again. */
                 secret?: string | null;
-                /** @description Addresses count as verified although the provider does not say so. */
+                /** @description Treats email addresses as verified even if the provider does not mark them as verified. */
                 trusts_addresses?: boolean;
             };
-            /** @description Allows another `issuer` or `id_attribute` although accounts are linked: the same ids still  mean the same people. */
+            /** @description Confirms that existing ids still identify the same users. Required to change `issuer` or  `id_attribute` while accounts are linked. */
             same_people?: boolean;
         };
-        /** @description `POST /api/v1/later/scheduled`. */
+        /** @description Request body for `POST /api/v1/later/scheduled`. */
         ScheduleMessage: {
-            /** @description Shows the reply in the room, too. */
+            /** @description Also shows the reply in the room. */
             also_in_room?: boolean;
-            /** @description Milliseconds since 1970, in the future by at most 366 days. */
+            /** @description When to send the message, in Unix milliseconds. Must be within the next 366 days. */
             at_ms: number;
             body?: string;
-            /** @description Becomes the id of the scheduled message. A retry with the same one schedules nothing new. */
+            /** @description Becomes the id of the scheduled message. A retry with the same `cid` does not schedule a  duplicate. */
             cid: string;
-            /** @description Complete uploads. */
+            /** @description The ids of completed uploads. */
             files?: string[];
-            /** @description The message that it replies to. */
+            /** @description The `seq` of the parent message, for a reply. */
             reply_to?: number | null;
             /** @description The id of a room. */
             room: number;
@@ -2506,50 +2506,50 @@ export interface components {
         ScheduledMessage: {
             /** @description The reply will be shown in the room, too. */
             also_in_room?: boolean;
-            /** @description Milliseconds since 1970. */
+            /** @description Unix time in milliseconds. */
             at_ms: number;
             body: string;
-            /** @description Why it was not posted. Absent while it waits. */
+            /** @description Why the message was not posted. Omitted while it is pending. */
             failed?: components["schemas"]["SendFailure"];
             files?: components["schemas"]["File"][];
-            /** @description The `cid` of the request that scheduled it. */
+            /** @description The `cid` of the request that scheduled the message. */
             id: components["schemas"]["Cid"];
             reply_to?: components["schemas"]["Seq"];
             room: components["schemas"]["RoomId"];
         };
-        /** @description Answers `GET /api/v1/search`. */
+        /** @description Response to `GET /api/v1/search`. */
         SearchAnswer: {
             /** @description Newest first. */
             hits: components["schemas"]["SearchHit"][];
-            /** @description The index is behind: the latest messages may be missing. */
+            /** @description The search index is catching up, so the latest messages may be missing. */
             lags: boolean;
-            /** @description The `cursor` of the next page, if there is one. */
+            /** @description Pass this value as `cursor` to get the next page. Omitted on the last page. */
             next?: number;
         };
         /** @description A message that matches a search. */
         SearchHit: {
             author: components["schemas"]["Person"];
-            /** @description The message that it replies to. */
+            /** @description The `seq` of the parent message, for a reply. */
             reply_to?: components["schemas"]["Seq"];
             room: components["schemas"]["RoomId"];
             room_name: string;
             seq: components["schemas"]["Seq"];
-            /** @description The parts of its text around the matches, in order. */
+            /** @description The message text around the matches, in order. */
             snippet: components["schemas"]["SnippetPiece"][];
-            /** @description The reply is read by the marker of its thread instead of the room's. */
+            /** @description The thread's read marker applies to this reply, instead of the room's read marker. */
             thread_only?: boolean;
-            /** @description The leader's clock in milliseconds since 1970. */
+            /** @description Unix time in milliseconds, from the leader's clock. */
             ts: number;
-            /** @description Only in the list of mentions: the caller has not read the message. */
+            /** @description The caller has not read the message. Set only in the list of mentions. */
             unread?: boolean;
         };
         /**
-         * @description The people who must have a second factor. `admins`: Owners and admins.
+         * @description Who must use two-factor authentication. `admins`: Owners and admins.
          * @enum {string}
          */
         SecondFactorRule: "optional" | "all" | "admins";
         SectionBlock: {
-            /** @description Stands beside the text. */
+            /** @description An element shown next to the text. */
             accessory?: components["schemas"]["BlockElement"];
             /** @description Markdown, to be shown in two columns. */
             fields?: string[];
@@ -2563,12 +2563,12 @@ export interface components {
         };
         SelectBlockElement: {
             confirm?: components["schemas"]["BlockQuestion"];
-            /** @description As that of a button. */
+            /** @description The id to send in `BlockAction`, as for a button. */
             id: string;
-            /** @description What is shown while nothing is chosen; may be empty. */
+            /** @description The placeholder shown while nothing is selected. May be empty. */
             label: string;
             options: components["schemas"]["BlockOption"][];
-            /** @description The index of the option that is chosen at first. */
+            /** @description The index of the initially selected option. */
             selected?: number;
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2578,14 +2578,14 @@ export interface components {
         };
         /** @description Posts a message. */
         SendClientFrame: {
-            /** @description Shows the reply in the room, too. */
+            /** @description Also shows the reply in the room. */
             also_in_room?: boolean;
             body: string;
-            /** @description The id of the request, and of the message. */
+            /** @description Identifies both the request and the message. */
             cid: string;
-            /** @description Complete uploads, at most 10. With files, `body` may be empty. */
+            /** @description The ids of up to 10 completed uploads. `body` may be empty if files are attached. */
             files?: string[];
-            /** @description The message that it replies to. */
+            /** @description The `seq` of the parent message, for a reply. */
             reply_to?: number | null;
             /** @description The id of a room. */
             room: number;
@@ -2594,7 +2594,7 @@ export interface components {
              * @enum {string}
              */
             t: "send";
-            /** @description The trace that the message belongs to, as a W3C `traceparent`. The gateway ignores  invalid ones. */
+            /** @description The message's W3C `traceparent`. The gateway ignores invalid values. */
             traceparent?: string | null;
         };
         /**
@@ -2602,154 +2602,154 @@ export interface components {
          * @enum {string}
          */
         SendFailure: "not_member" | "room_archived" | "thread_deleted" | "file_missing" | "token_ended" | "deactivated" | "refused";
-        /** @description `POST /api/v1/later/scheduled/{id}/send`. */
+        /** @description Request body for `POST /api/v1/later/scheduled/{id}/send`. */
         SendScheduledNow: {
-            /** @description A new one, which the posted message gets. */
+            /** @description A new `cid` for the posted message. */
             cid: string;
         };
         /**
-         * @description The progress of a message that the client sent. `proposed`: The leader has assigned a slot. `chosen`: A majority of the replicas has it on disk.
+         * @description The progress of a message that the client sent. `proposed`: The leader has assigned a slot. `chosen`: A majority of the replicas have the message on disk.
          * @enum {string}
          */
         SendState: "proposed" | "chosen";
-        /** @description `POST /api/v1/jobs/test-mail`. */
+        /** @description Request body for `POST /api/v1/jobs/test-mail`. */
         SendTestMail: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             email: string;
-            /** @description The language of the mail, such as `de`. */
+            /** @description The language of the email, such as `de`. */
             language?: string;
         };
-        /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+        /** @description The sequence number of an event in a room: 1, 2, 3 … without gaps. */
         Seq: number;
         /** @description A frame to the client. */
         ServerFrame: components["schemas"]["HelloServerFrame"] | components["schemas"]["ReadyServerFrame"] | components["schemas"]["EvServerFrame"] | components["schemas"]["GapServerFrame"] | components["schemas"]["LiveServerFrame"] | components["schemas"]["UevServerFrame"] | components["schemas"]["StateServerFrame"] | components["schemas"]["AckServerFrame"] | components["schemas"]["DoneServerFrame"] | components["schemas"]["ErrServerFrame"] | components["schemas"]["LagServerFrame"] | components["schemas"]["ClusterServerFrame"] | components["schemas"]["TypingServerFrame"] | components["schemas"]["EphemeralServerFrame"] | components["schemas"]["PresenceServerFrame"] | components["schemas"]["ChangedServerFrame"] | components["schemas"]["PongServerFrame"] | components["schemas"]["ByeServerFrame"];
         /** @description An entry in the user's list of sessions. */
         SessionEntry: {
-            /** @description The leader's clock in milliseconds since 1970. */
+            /** @description Unix time in milliseconds, from the leader's clock. */
             created_ms: number;
-            /** @description It is the session of this request. */
+            /** @description Whether this session made the request. */
             current: boolean;
-            /** @description Browser and system, such as `Firefox, Linux`; may be empty. */
+            /** @description The browser and operating system, such as `Firefox, Linux`. May be empty. */
             device: string;
             /** @description The id for `DELETE /api/v1/me/sessions/{id}`. It cannot be used to sign in. */
             id: string;
             /** @description Only for access tokens. */
             scope?: components["schemas"]["TokenScope"];
-            /** @description When an access token ends, in milliseconds since 1970; 0: never. */
+            /** @description When the access token expires, in Unix milliseconds. 0 means never. */
             until_ms?: number;
-            /** @description When an access token was last used, with a delay of some minutes; left out if it never was. */
+            /** @description When the access token was last used. The value can lag by a few minutes. Omitted if the  token was never used. */
             used_ms?: number;
         };
-        /** @description Answers `GET /api/v1/me/sessions`. */
+        /** @description Response to `GET /api/v1/me/sessions`. */
         SessionsAnswer: {
             /** @description Newest first. */
             sessions: components["schemas"]["SessionEntry"][];
         };
-        /** @description `PUT /api/v1/me/email`. */
+        /** @description Request body for `PUT /api/v1/me/email`. */
         SetEmail: {
             email: string;
-            /** @description Of the mails: `en` or `de`. */
+            /** @description The language for emails: `en` or `de`. */
             language?: string;
         };
-        /** @description `PUT /api/v1/retention`. */
+        /** @description Request body for `PUT /api/v1/retention`. */
         SetRetention: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description 0: for ever. */
+            /** @description The retention period in days. 0 keeps messages forever. */
             days: number;
         };
-        /** @description `PUT /api/v1/rooms/{id}/retention`. */
+        /** @description Request body for `PUT /api/v1/rooms/{id}/retention`. */
         SetRoomRetention: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description 0: as the team. */
+            /** @description The retention period in days. 0 uses the team's policy. */
             days?: number;
-            /** @description Nothing in the room expires. */
+            /** @description Whether the room is under legal hold, so that nothing in it expires. */
             hold?: boolean;
         };
-        /** @description `PUT /api/v1/sign-in/policy`. */
+        /** @description Request body for `PUT /api/v1/sign-in/policy`. */
         SetSignInPolicy: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             policy: {
-                /** @description The contact for help. Every visitor can read it. */
+                /** @description Who to contact for help with signing in. Visible to all visitors. */
                 help: string;
-                /** @description It also ends after this long without activity: 0 for never, or at least 5. */
+                /** @description Sessions expire after this many minutes of inactivity. Use at least 5, or 0 for no limit. */
                 idle_minutes: number;
-                /** @description `false`: only owners sign in with a password of the chat, and no one signs up. */
+                /** @description Allows sign-in with a Chatterbox password. If `false`, only owners can use such a password,  and sign-up is disabled. */
                 passwords: boolean;
                 /**
-                 * @description The people who must have a second factor. `admins`: Owners and admins.
+                 * @description Who must use two-factor authentication. `admins`: Owners and admins.
                  * @enum {string}
                  */
                 second_factor: "optional" | "all" | "admins";
-                /** @description The session of a device ends this long after the sign-in: 0 for never, or at least 5. */
+                /** @description Sessions expire this many minutes after sign-in. Use at least 5, or 0 for no limit. */
                 session_minutes: number;
             };
         };
-        /** @description Answers `GET /api/v1/settings`. */
+        /** @description Response to `GET /api/v1/settings`. */
         SettingsAnswer: {
-            /** @description There are accounts. The first one becomes the owner. */
+            /** @description Whether any account exists. The first account becomes the owner. */
             has_accounts: boolean;
             sign_up: components["schemas"]["SignUpMode"];
-            /** @description The name of the team. */
+            /** @description The team name. */
             team?: string;
         };
-        /** @description `POST /api/v1/sign-in`. */
+        /** @description Request body for `POST /api/v1/sign-in`. */
         SignIn: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description For an account with a second factor: six digits of the authenticator app, or a recovery code. */
+            /** @description A 6-digit authenticator app code or a recovery code, if the account uses two-factor  authentication. */
             code?: string | null;
-            /** @description The name, the confirmed address, or the name in a directory. */
+            /** @description The account name, confirmed email address or LDAP username. */
             name: string;
-            /** @description A password in clear text. `Debug` does not print it, so that it cannot get into a log. */
+            /** @description A plaintext password. It is redacted from debug output to keep it out of logs. */
             password: string;
-            /** @description As in `SignUp`. */
+            /** @description See the same field in `SignUp`. */
             secret?: string | null;
         };
         /**
-         * @description How an account signed in, or failed to.
+         * @description The method used in a sign-in attempt.
          * @enum {string}
          */
         SignInMethod: "password" | "totp" | "recovery_code" | "passkey" | "provider";
-        /** @description Answers `GET /api/v1/sign-in/methods`. */
+        /** @description Response to `GET /api/v1/sign-in/methods`. */
         SignInMethods: {
-            /** @description The contact for help; may be empty. */
+            /** @description Who to contact for help with signing in. May be empty. */
             help: string;
-            /** @description Whether this chat sends mails. */
+            /** @description Whether email is set up on this server. */
             mail: boolean;
-            /** @description Whether the page has an address to which passkeys can be bound. */
+            /** @description Whether the web app's URL supports passkeys. */
             passkeys: boolean;
-            /** @description Whether accounts other than owners can use a password of the chat. */
+            /** @description Whether users other than owners can sign in with a Chatterbox password. */
             passwords: boolean;
-            /** @description The providers that are enabled. */
+            /** @description The enabled identity providers. */
             providers: components["schemas"]["ProviderName"][];
         };
         SignInPolicy: {
-            /** @description The contact for help. Every visitor can read it. */
+            /** @description Who to contact for help with signing in. Visible to all visitors. */
             help: string;
-            /** @description It also ends after this long without activity: 0 for never, or at least 5. */
+            /** @description Sessions expire after this many minutes of inactivity. Use at least 5, or 0 for no limit. */
             idle_minutes: number;
-            /** @description `false`: only owners sign in with a password of the chat, and no one signs up. */
+            /** @description Allows sign-in with a Chatterbox password. If `false`, only owners can use such a password,  and sign-up is disabled. */
             passwords: boolean;
             second_factor: components["schemas"]["SecondFactorRule"];
-            /** @description The session of a device ends this long after the sign-in: 0 for never, or at least 5. */
+            /** @description Sessions expire this many minutes after sign-in. Use at least 5, or 0 for no limit. */
             session_minutes: number;
         };
-        /** @description Answers `GET /api/v1/sign-in/settings`. */
+        /** @description Response to `GET /api/v1/sign-in/settings`. */
         SignInSettings: {
-            /** @description Why the last sync has failed. Left out if it has not. */
+            /** @description The error from the last sync, if it failed. */
             comparison_error?: string;
             policy: components["schemas"]["SignInPolicy"];
             providers: components["schemas"]["ProviderEntry"][];
-            /** @description What a provider of OpenID Connect must allow. Left out while `public_url` is not set. */
+            /** @description The redirect URL to register with an OpenID Connect provider. Omitted if `public_url` is not  set. */
             redirect_url?: string;
         };
-        /** @description `POST /api/v1/sign-in/passkey`. */
+        /** @description Request body for `POST /api/v1/sign-in/passkey`. */
         SignInWithPasskey: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The result of `navigator.credentials.get`. */
             passkey: {
@@ -2757,33 +2757,33 @@ export interface components {
                 client_data: string;
                 id: string;
                 signature: string;
-                /** @description As in `PasskeyChallenge`. */
+                /** @description See the same field in `PasskeyChallenge`. */
                 state: string;
                 user_handle?: string | null;
             };
-            /** @description As in `SignUp`. */
+            /** @description See the same field in `SignUp`. */
             secret?: string | null;
         };
-        /** @description `POST /api/v1/sign-up`. */
+        /** @description Request body for `POST /api/v1/sign-up`. */
         SignUp: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description The secret from the link of an invitation. */
+            /** @description The secret from an invitation link. */
             invitation?: string | null;
             name: string;
-            /** @description At least 8 characters. An account without a password is lost with its last session. */
+            /** @description At least 8 characters. Without a password, the user loses access when their last session  ends. */
             password?: string | null;
-            /** @description 32 to 128 random characters. The client creates them with the `cid` and keeps both until the  answer arrives: a retry with the same two gets the same session. */
+            /** @description 32 to 128 random characters, generated by the client. Keep `secret` and `cid` until the  response arrives. A retry with the same values returns the same session. */
             secret?: string | null;
         };
         /**
-         * @description Who can sign up. `open`: Everyone who reaches the page. `invitation`: Only people with an invitation.
+         * @description Who can sign up. `open`: Anyone who can reach the web app. `invitation`: Only people with an invitation.
          * @enum {string}
          */
         SignUpMode: "closed" | "open" | "invitation";
-        /** @description The leader does not hear from a voter. */
+        /** @description The leader lost contact with a voter. */
         SilentClusterEvent: {
-            /** @description How long already, in milliseconds. */
+            /** @description How long the voter has been unreachable, in milliseconds. */
             for_ms: number;
             node: components["schemas"]["NodeId"];
             /**
@@ -2792,7 +2792,7 @@ export interface components {
              */
             what: "silent";
         };
-        /** @description A request, or other work for a slot, failed alike on a majority and was left out. */
+        /** @description A request or other work in a slot was skipped, because it failed in the same way on a  majority of the replicas. */
         SkippedClusterEvent: {
             slot: number;
             /**
@@ -2803,24 +2803,24 @@ export interface components {
         };
         /** @description A position in the replicated log. */
         Slot: number;
-        /** @description Answers `GET /api/v1/slots/{slot}`: which replicas hold this entry of the log. */
+        /** @description Response to `GET /api/v1/slots/{slot}`. Shows which replicas store this log entry. */
         SlotAnswer: {
             /** @description One per replica, sorted by node. */
             copies: components["schemas"]["SlotCopy"][];
             slot: components["schemas"]["Slot"];
         };
-        /** @description What one replica has of a slot. */
+        /** @description The state of a slot on one replica. */
         SlotCopy: {
-            /** @description Its state machine has applied the slot. */
+            /** @description Whether the replica has applied the slot. */
             applied: boolean;
-            /** @description The ballot at which it accepted the entry, as `round.node`. */
+            /** @description The ballot at which the replica accepted the entry, as `round.node`. */
             ballot?: string;
-            /** @description Its display name, such as `r1`. */
+            /** @description The replica's display name, such as `r1`. */
             name: string;
             node: components["schemas"]["NodeId"];
             state: components["schemas"]["CopyState"];
         };
-        /** @description Starts or ends the `cluster` frames with slot numbers. A change is answered by a `cluster` frame. */
+        /** @description Turns `cluster` frames with slot numbers on or off. The gateway confirms a change with a  `cluster` frame. */
         SlotsClientFrame: {
             on: boolean;
             /**
@@ -2836,11 +2836,11 @@ export interface components {
         };
         /** @description The first frame: tells the gateway where to resume. */
         StartClientFrame: {
-            /** @description The client wants `changed` frames. */
+            /** @description Subscribes to `changed` frames. */
             changes?: boolean;
-            /** @description With `changes`: the `slot` of the last `changed` frame. A `changed` frame with all later changes follows `ready`. */
+            /** @description The `slot` of the last `changed` frame received. Requires `changes`. After `ready`, the  gateway sends one `changed` frame with all later changes. */
             changes_since?: number | null;
-            /** @description The room on the screen, which is replayed first. */
+            /** @description The room that the user is viewing. It is replayed first. */
             focus?: number | null;
             /** @description Replays only `rooms` and `focus`, shortens `ready` to the changed rooms, and limits typing notifications to `focus`. */
             lazy?: boolean;
@@ -2858,10 +2858,10 @@ export interface components {
             /** @description The last user event that the client has seen. */
             useq: number;
         };
-        /** @description `POST /api/v1/sign-in/providers/{id}`. */
+        /** @description Request body for `POST /api/v1/sign-in/providers/{id}`. */
         StartRedirect: {
             /**
-             * @description Why the browser goes to a provider. `link`: Links the caller's account. It needs a confirmed session. `confirm`: Confirms the caller's session.
+             * @description Why the browser is redirected to an identity provider. `link`: Links the caller's account. Requires a confirmed session. `confirm`: Confirms the caller's session.
              * @enum {string}
              */
             purpose: "sign_in" | "link" | "confirm";
@@ -2877,44 +2877,44 @@ export interface components {
              */
             t: "state";
         };
-        /** @description Answers `GET /api/v1/storage`. Sizes are in bytes; a limit that is left out does not exist. */
+        /** @description Response to `GET /api/v1/storage`. Sizes are in bytes. An omitted limit means unlimited. */
         StorageAnswer: {
-            /** @description The limit for the files of an account. */
+            /** @description The storage limit per account. */
             account_limit?: number;
-            /** @description The accounts that use most, at most 100. */
+            /** @description The accounts that use the most storage, up to 100. */
             accounts: components["schemas"]["AccountStorage"][];
-            /** @description The limit for a file; 0: no files can be sent. */
+            /** @description The maximum file size. 0 means that uploads are disabled. */
             file_limit: number;
-            /** @description The limit for all files. */
+            /** @description The total storage limit. */
             limit?: number;
-            /** @description Of all files, uploads included. */
+            /** @description The total size of all files, including uploads in progress. */
             used: number;
         };
-        /** @description `PUT /api/v1/me/push`: a `PushSubscription` as browsers write it. */
+        /** @description Request body for `PUT /api/v1/me/push`: the browser's serialised `PushSubscription`. */
         SubscribePush: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             endpoint: string;
-            /** @description In base64url. */
+            /** @description The subscription's keys, encoded as base64url. */
             keys: {
                 auth: string;
                 p256dh: string;
             };
         };
-        /** @description `POST /api/v1/providers/{id}/sync`. */
+        /** @description Request body for `POST /api/v1/providers/{id}/sync`. */
         SyncProvider: {
-            /** @description The `affected` of the held sync, to approve it. */
+            /** @description To approve a sync that is on hold, pass its `affected` count. */
             approve?: number;
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
         };
         /** @description Removes another user's message, as a moderator. */
         TakeAwayClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
-            /** @description Numbers the events of a room: 1, 2, 3 … without gaps. */
+            /** @description The sequence number of an event in a room: 1, 2, 3 … without gaps. */
             seq: number;
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -2922,100 +2922,100 @@ export interface components {
              */
             t: "take_away";
         };
-        /** @description Answers `GET /api/v1/team`. */
+        /** @description Response to `GET /api/v1/team`. */
         TeamAnswer: {
-            /** @description The address for calls. A client replaces `{room}` in it by a random name, or appends one to  its path. */
+            /** @description The video call URL. Clients replace `{room}` with a random name. If there is no placeholder,  they append the name to the path. */
             call_url?: string;
-            /** @description The rooms that new members join beside the first room, without archived ones. Empty for  guests and bots. */
+            /** @description The rooms that new members join in addition to the team's first room. Archived rooms are  excluded. Empty for guests and bots. */
             default_rooms: components["schemas"]["RoomId"][];
         };
-        /** @description Answers `POST /api/v1/jobs/test-mail`. */
+        /** @description Response to `POST /api/v1/jobs/test-mail`. */
         TestMailAnswer: {
-            /** @description Why the mail was not sent. */
+            /** @description Why the email was not sent. */
             error?: string;
-            /** @description The mail server has accepted the mail. */
+            /** @description The mail server has accepted the email. */
             sent: boolean;
         };
-        /** @description `POST /api/v1/providers/test`. Nothing is stored. */
+        /** @description Request body for `POST /api/v1/providers/test`. Nothing is stored. */
         TestProvider: {
             /** @description The stored provider whose secret is used if `provider` has none. */
             id?: number | null;
-            /** @description A name to look up in a directory. */
+            /** @description A username to look up on the LDAP server. */
             person?: string | null;
-            /** @description A service that vouches for people. It has either `openid` or `directory`. */
+            /** @description An identity provider. Set either `openid` for OpenID Connect or `directory` for LDAP. */
             provider: {
-                /** @description Only people with a verified address in one of these domains; empty: all. */
+                /** @description Allows only users with a verified email address in one of these domains. An empty list  allows everyone. */
                 allowed_domains?: string[];
-                /** @description Only members of one of these groups of the provider; empty: all. */
+                /** @description Allows only members of these provider groups. An empty list allows everyone. */
                 allowed_groups?: string[];
-                /** @description Certificates in PEM that are trusted beside those of the system. */
+                /** @description PEM certificates to trust in addition to the system's CA certificates. */
                 certificate?: string;
-                /** @description The first sign-in of an unknown person creates an account. */
+                /** @description Creates an account when a new user first signs in. */
                 creates_accounts: boolean;
                 /**
-                 * @description The role of people to whom `roles` gives none. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
+                 * @description The role for users who match no entry in `roles`. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
                  * @enum {string}
                  */
                 default_role: "member" | "guest";
-                /** @description Empty texts stand for the values of OpenLDAP, which are in brackets. */
+                /** @description LDAP server settings. An empty filter or attribute uses the default, which suits OpenLDAP. */
                 directory?: {
                     base_dn: string;
-                    /** @description The service account. Empty: searches are anonymous. */
+                    /** @description The service account's DN. If empty, searches are anonymous. */
                     bind_dn?: string;
-                    /** @description Between comparisons: 0 for none, or at least 5. */
+                    /** @description Minutes between LDAP syncs. Use at least 5, or 0 to turn syncing off. */
                     compare_minutes: number;
-                    /** @description (`mail`) */
+                    /** @description The email address attribute. Defaults to `mail`. */
                     email_attribute?: string;
-                    /** @description Selects the people (`(objectClass=inetOrgPerson)`). */
+                    /** @description The filter that selects users. Defaults to `(objectClass=inetOrgPerson)`. */
                     filter?: string;
-                    /** @description (`memberOf`) */
+                    /** @description The group membership attribute. Defaults to `memberOf`. */
                     groups_attribute?: string;
-                    /** @description Never changes (`entryUUID`). */
+                    /** @description An attribute that identifies a user and never changes. Defaults to `entryUUID`. */
                     id_attribute?: string;
-                    /** @description What people type (`uid`). */
+                    /** @description The username attribute. Defaults to `uid`. */
                     login_attribute?: string;
-                    /** @description (`cn`) */
+                    /** @description The display name attribute. Defaults to `cn`. */
                     name_attribute?: string;
                     /** @description `ldaps://HOST`, or `ldap://HOST` for StartTLS. */
                     url: string;
                 } | null;
                 enabled: boolean;
                 groups?: {
-                    /** @description A group of the provider. */
+                    /** @description A group at the identity provider. */
                     group: string;
-                    /** @description A group of the chat. */
+                    /** @description The id of a Chatterbox group. */
                     id: number;
                 }[];
-                /** @description A verified address links the account that has confirmed it, unless that is an owner's. */
+                /** @description Links a user to an existing account if their verified email address matches the account's  confirmed address. Owner accounts are never linked this way. */
                 links_by_address?: boolean;
-                /** @description On its button. */
+                /** @description The name shown on the sign-in button. */
                 name: string;
                 openid?: {
-                    /** @description Its sign-ins satisfy the rule for second factors. */
+                    /** @description Signing in through this provider satisfies the two-factor authentication requirement. */
                     checks_second_factor?: boolean;
                     client_id: string;
-                    /** @description The name of a claim, or a path such as `/realm_access/roles`. Empty: `groups`. */
+                    /** @description A claim name, or a path such as `/realm_access/roles`. Defaults to `groups` if empty. */
                     groups_claim?: string;
-                    /** @description Exactly as the provider writes it, to the last slash. */
+                    /** @description The issuer URL exactly as the provider reports it, including any trailing slash. */
                     issuer: string;
-                    /** @description How often the provider is asked whether people still have access: 0 for never, or at least 5.  Left out: the stored value, or 60. */
+                    /** @description Minutes between checks that users still have access at the provider. Use at least 5, or 0 to  turn the checks off. If omitted, the stored value is kept; the default is 60. */
                     recheck_minutes?: number | null;
-                    /** @description Separated by spaces. Empty: `openid email profile`. */
+                    /** @description Space-separated scopes. Defaults to `openid email profile` if empty. */
                     scopes?: string;
                 } | null;
-                /** @description The highest one that matches counts. Owners keep their role. */
+                /** @description Maps provider groups to roles. The highest matching role applies. Owners keep their role. */
                 roles?: {
-                    /** @description A group of the provider. */
+                    /** @description A group at the identity provider. */
                     group: string;
                     /**
-                     * @description The role of an account: docs/protocol.md, section 1.2, has the permissions. `owner`: Has all permissions. `admin`: Manages accounts below admin, and invitations. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms that it was added to, and the people in them. `bot`: A program, with the permissions of a guest.
+                     * @description An account's role. See "Roles and permissions" in docs/protocol.md. `owner`: Has all permissions. `admin`: Manages invitations and accounts with a lower role. `moderator`: Manages rooms. `member`: Creates rooms, joins public ones and adds members. `guest`: Sees only the rooms they were added to and the people in those rooms. `bot`: An integration's account, with the same permissions as a guest.
                      * @enum {string}
                      */
                     role: "admin" | "moderator" | "member" | "guest";
                 }[];
-                /** @description The client secret, or the password of the directory's service account. Answers never have it.  Left out: the stored one stays, unless the address has changed. */
+                /** @description The client secret, or the password of the LDAP service account. Never included in responses.  Omit it to keep the stored secret. If the URL changes, you must send it again. */
                 secret?: string | null;
-                /** @description Addresses count as verified although the provider does not say so. */
+                /** @description Treats email addresses as verified even if the provider does not mark them as verified. */
                 trusts_addresses?: boolean;
             };
         };
@@ -3032,49 +3032,49 @@ export interface components {
         Thread: {
             /** @description The latest reply. */
             last: components["schemas"]["LastReply"];
-            /** @description The message that began the thread. */
+            /** @description The thread's first message. */
             message: components["schemas"]["Event"];
             /** @description The number of replies. */
             replies: number;
             room: components["schemas"]["RoomId"];
             room_name: string;
-            /** @description What the caller has read of it. Absent until all replicas are upgraded. */
+            /** @description The caller's read state in the thread. Omitted until all replicas are upgraded. */
             state?: components["schemas"]["ThreadState"];
         };
         /** @description A thread as the user sees it. */
         ThreadState: {
             following: boolean;
-            /** @description The counts include the events of the room up to this one. */
+            /** @description The last room event included in the counts. */
             head: components["schemas"]["Seq"];
-            /** @description The unread replies that mention the user by name, in a direct room all; at most 100. */
+            /** @description The number of unread replies that mention the user by name. In direct messages, every unread  reply counts. Capped at 100. */
             mentions: number;
             /** @description The user's read marker in the thread. */
             read: components["schemas"]["Seq"];
             room: components["schemas"]["RoomId"];
-            /** @description The `seq` of the message that began it. */
+            /** @description The `seq` of the thread's first message. */
             thread: components["schemas"]["Seq"];
-            /** @description Replies of others with `thread_only` after the marker that are not deleted: at most 100, and  0 unless the user follows. */
+            /** @description The number of unread `thread_only` replies from other users, excluding deleted replies.  Capped at 100. Always 0 if the user does not follow the thread. */
             unread: number;
         };
-        /** @description Answers `GET /api/v1/threads`. */
+        /** @description Response to `GET /api/v1/threads`. */
         ThreadsAnswer: {
-            /** @description The `cursor` of the next page, if there may be one. */
+            /** @description Pass this value as `cursor` to get the next page. Present if there may be more results. */
             next?: number;
-            /** @description The one with the latest reply first. */
+            /** @description Sorted by latest reply, newest first. */
             threads: components["schemas"]["Thread"][];
         };
-        /** @description Answers `POST /api/v1/me/tokens` and `POST /api/v1/bots`. The token is not shown again. */
+        /** @description Response to `POST /api/v1/me/tokens` and `POST /api/v1/bots`. The token is not shown again. */
         TokenAnswer: {
             token: string;
         };
         /**
-         * @description What an access token allows. `read`: Reading rooms, messages and files. `write`: Also messages, files and reminders. `all`: All that the account may do.
+         * @description What an access token allows. `read`: Read rooms, messages and files. `write`: Read access, plus writing messages, files and reminders. `all`: Everything that the account is allowed to do.
          * @enum {string}
          */
         TokenScope: "read" | "write" | "all";
         /** @description Sets the topic of a room. */
         TopicClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description The id of a room. */
             room: number;
@@ -3083,49 +3083,49 @@ export interface components {
              * @enum {string}
              */
             t: "topic";
-            /** @description Empty for none. */
+            /** @description An empty string removes the topic. */
             topic: string;
         };
         /** @description The topic changed. */
         TopicEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
              * @enum {string}
              */
             kind: "topic";
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description Empty if it was removed. */
+            /** @description Empty if the topic was removed. */
             topic: string;
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
-        /** @description Answers `POST /api/v1/me/totp-secret`. Nothing is stored before `PUT /api/v1/me/totp`. */
+        /** @description Response to `POST /api/v1/me/totp-secret`. Nothing is stored before `PUT /api/v1/me/totp`. */
         TotpOffer: {
-            /** @description The secret in base32, for typing. */
+            /** @description The secret in base32, for manual entry. */
             key: components["schemas"]["Password"];
-            /** @description That address as a QR code: the `d` of an SVG path in a square of `qr_size`, without a border. */
+            /** @description The URL as a QR code, given as the `d` attribute of an SVG path. The code is `qr_size` units  square and has no border. */
             qr_path: components["schemas"]["Password"];
             qr_size: number;
-            /** @description To be sent back with the first code. */
+            /** @description Send this value back with the first code. */
             state: string;
-            /** @description The `otpauth:` address. */
+            /** @description The `otpauth:` URL. */
             url: components["schemas"]["Password"];
         };
         TransferCounts: {
             files: number;
-            /** @description Replies are included. */
+            /** @description The number of messages, including replies. */
             messages: number;
             people: number;
             reactions: number;
             replies: number;
             rooms: number;
         };
-        /** @description The user is typing. There is no answer. */
+        /** @description The user is typing. There is no response. */
         TypingClientFrame: {
             /** @description The id of a room. */
             room: number;
@@ -3149,13 +3149,13 @@ export interface components {
         UevServerFrame: {
             /** @description The user joined this room. */
             joined?: components["schemas"]["Joined"];
-            /** @description The user's saved messages, reminders or scheduled messages changed: `GET /later` has them. */
+            /** @description The user's saved messages, reminders or scheduled messages changed. Reload them with  `GET /later`. */
             later?: boolean;
             /** @description The user left this room. */
             left?: components["schemas"]["RoomId"];
-            /** @description The user's notification preferences changed: `GET /me/notifications` has them. */
+            /** @description The user's notification preferences changed. Reload them with `GET /me/notifications`. */
             preferences?: boolean;
-            /** @description The user's name, colour, role or password changed: `GET /me` has the new profile. */
+            /** @description The user's name, colour, role or password changed. Reload the profile with `GET /me`. */
             profile?: boolean;
             /** @description The user's read marker moved. */
             read?: components["schemas"]["ReadMarker"];
@@ -3164,24 +3164,24 @@ export interface components {
              * @enum {string}
              */
             t: "uev";
-            /** @description The user marked, followed or left a thread. */
+            /** @description The user followed or unfollowed a thread, or moved its read marker. */
             thread?: components["schemas"]["ThreadState"];
             useq: components["schemas"]["UserSeq"];
             /** @description The user's notification settings for a room changed. */
             wishes?: components["schemas"]["NotificationSettings"];
         };
-        /** @description Answers `GET /api/v1/unclaimed`. */
+        /** @description Response to `GET /api/v1/unclaimed`. */
         UnclaimedAnswer: {
             people: components["schemas"]["UnclaimedPerson"][];
         };
-        /** @description An imported, active account that has no way to sign in yet. */
+        /** @description An active imported account that has no sign-in method yet. */
         UnclaimedPerson: {
             email?: string;
             id: components["schemas"]["UserId"];
             name: string;
         };
         UnpinnedEvent: {
-            /** @description The user who caused it. Cluster events have the id 0 and no name. */
+            /** @description The user who caused the event. Cluster events have id 0 and no name. */
             author: components["schemas"]["Person"];
             /**
              * @description discriminator enum property added by openapi-typescript
@@ -3189,39 +3189,39 @@ export interface components {
              */
             kind: "unpinned";
             of: components["schemas"]["Seq"];
-            /** @description Its number in the room, without gaps. */
+            /** @description The event's sequence number in the room. The numbers have no gaps. */
             seq: components["schemas"]["Seq"];
-            /** @description Its position in the replicated log. */
+            /** @description The event's position in the replicated log. */
             slot: components["schemas"]["Slot"];
-            /** @description The leader's clock in milliseconds since 1970, or the original time of imported history. For display  only. */
+            /** @description Unix time in milliseconds, from the leader's clock. Imported events keep their original  time. For display only. */
             ts: number;
         };
-        /** @description Answers `GET /api/v1/unread`. */
+        /** @description Response to `GET /api/v1/unread`. */
         UnreadAnswer: {
-            /** @description The same as in `ready`, with fresh counts. */
+            /** @description The same rooms as in the `ready` frame, with current counts. */
             rooms: components["schemas"]["Joined"][];
         };
-        /** @description The unread messages of a room, without replies that are only in their threads. */
+        /** @description A room's unread counts, excluding replies that appear only in threads. */
         UnreadCounts: {
-            /** @description At most 100. */
+            /** @description Capped at 100. */
             mentions: number;
-            /** @description At most 100. */
+            /** @description Capped at 100. */
             unread: number;
-            /** @description There may be more than `unread`. */
+            /** @description The actual count may be higher than `unread`. */
             unread_more?: boolean;
         };
-        /** @description `POST /api/v1/sign-in/password`. */
+        /** @description Request body for `POST /api/v1/sign-in/password`. */
         UsePasswordLink: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
-            /** @description As in `CheckPasswordLink`. */
+            /** @description See the same field in `CheckPasswordLink`. */
             link: string;
-            /** @description A password in clear text. `Debug` does not print it, so that it cannot get into a log. */
+            /** @description A plaintext password. It is redacted from debug output to keep it out of logs. */
             password: string;
         };
         /** @description The id of an account. */
         UserId: number;
-        /** @description Numbers the events of a user, such as joining a room: 1, 2, 3 … */
+        /** @description The sequence number of a user event, such as joining a room: 1, 2, 3 … */
         UserSeq: number;
         /** @description What a user is doing, such as "🌴 On holiday until Monday". */
         UserStatus: {
@@ -3229,13 +3229,13 @@ export interface components {
             emoji: string;
             /** @description At most 100 characters. */
             text: string;
-            /** @description When it ends, in milliseconds since 1970; 0 if it has no end. */
+            /** @description When the status expires, in Unix milliseconds. 0 means never. */
             until_ms: number;
         };
         /** @description The set of voters changed. */
         VotersClusterEvent: {
             added: components["schemas"]["NodeId"][];
-            /** @description The number of the new set. */
+            /** @description The version number of the new voter set. */
             epoch: number;
             removed: components["schemas"]["NodeId"][];
             /** @description All voters of the new set. */
@@ -3248,13 +3248,13 @@ export interface components {
         };
         WaitingReminder: {
             about?: components["schemas"]["MessageReference"];
-            /** @description Milliseconds since 1970. */
+            /** @description Unix time in milliseconds. */
             at_ms: number;
             id: string;
             /** @description May be empty if the reminder is about a message. */
             text: string;
         };
-        /** @description Changes the list of `watch`. The gateway sends the presence of the added users. */
+        /** @description Adds users to or removes users from the `watch` list. The gateway sends the presence of the  added users. */
         WatchChangesClientFrame: {
             add: number[];
             remove: number[];
@@ -3264,7 +3264,7 @@ export interface components {
              */
             t: "watch_changes";
         };
-        /** @description Replaces the list of users whose presence the client receives. There is no answer. */
+        /** @description Replaces the list of users whose presence the client receives. There is no response. */
         WatchClientFrame: {
             /** @description At most 500. */
             people: number[];
@@ -3276,15 +3276,15 @@ export interface components {
         };
         /** @description Changes the user's notification settings for a room. */
         WishClientFrame: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             favourite: boolean;
             /**
-             * @description Which messages of a room notify a user. `mentions`: Those that mention the user or the whole room; in a direct room all.
+             * @description Which messages in a room notify the user. `mentions`: Direct messages, and messages that mention the user or the whole room.
              * @enum {string}
              */
             level: "all" | "nothing" | "mentions";
-            /** @description No notifications from the room before this time, in milliseconds since 1970. */
+            /** @description The room is muted until this time, in Unix milliseconds. */
             muted_until_ms?: number;
             /** @description The id of a room. */
             room: number;
@@ -3294,9 +3294,9 @@ export interface components {
              */
             t: "wish";
         };
-        /** @description A request whose result follows from a random secret, so that it can be repeated. */
+        /** @description A request that is safe to retry, because its result is derived from a random secret. */
         WithSecret: {
-            /** @description The client's id for a request: a UUIDv7 that stays the same over all retries. */
+            /** @description A client-generated request id: a UUIDv7 that stays the same across retries. */
             cid: string;
             /** @description 32 to 128 random characters. */
             secret: string;
