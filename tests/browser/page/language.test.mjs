@@ -28,7 +28,7 @@ async function visitWithout(languages, locale) {
 test("starts in the language of the browser, and loads no other one", async () => {
   const { person, loads } = await visitWithout([], "de-AT");
   await person.id("sign-up-name").waitFor();
-  assert.equal(await heading(person), "Konto anlegen");
+  assert.equal(await heading(person), "Konto erstellen");
   await expect(person.page.locator("html")).toHaveAttribute("lang", "de");
   assert.deepEqual([loads("de"), loads("en")], [true, false]);
   await person.page.locator('button[lang="en"]').click();

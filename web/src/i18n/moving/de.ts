@@ -182,7 +182,7 @@ export const de: MovingWords = {
     asTeam: "Team-Richtlinie verwenden",
     after: (count) => `Nach ${many(count, { one: "Tag", other: "Tagen" })} löschen`,
     afterDays: "Nach einer Frist löschen",
-    hold: "Löschsperre: nichts löschen",
+    hold: "Löschsperre: nicht automatisch löschen",
     waiting: (count) => `${willBe(count)} demnächst gelöscht`,
     change: "Ändern",
     room: "Richtlinie für einen Raum",

@@ -185,7 +185,7 @@ export const en = {
     asTeam: "Use the team policy",
     after: (count: number): string => `Delete after ${days(count)}`,
     afterDays: "Delete after a number of days",
-    hold: "Legal hold: delete nothing",
+    hold: "Legal hold: no automatic deletion",
     waiting: (count: number): string => `${messages(count)} about to be deleted`,
     change: "Change",
     room: "Add a room policy",

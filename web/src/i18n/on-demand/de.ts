@@ -21,7 +21,7 @@ export const de: OnDemandWords = {
       password: "Passwort",
       submit: "Anmelden",
       to: "Ich habe schon ein Konto",
-      toSignUp: "Konto anlegen",
+      toSignUp: "Konto erstellen",
       closed: "Die Registrierung ist zurzeit geschlossen. Frag deinen Admin.",
       invitationOnly: "Du brauchst einen Einladungslink. Frag jemanden aus deinem Team.",
       invited: "Du bist eingeladen! Wähle einen Namen und ein Passwort, dann geht es los.",
@@ -81,10 +81,10 @@ export const de: OnDemandWords = {
       who: "Wer beitreten kann",
       modes: {
         invitation: "Nur mit Einladungslink",
-        open: "Alle, die diese Seite öffnen können, auch ohne Link",
+        open: "Alle, die diesen Server erreichen, auch ohne Link",
         closed: "Niemand",
       },
-      linkNotNeeded: "Alle, die diese Seite öffnen können, können beitreten, auch ohne den Link.",
+      linkNotNeeded: "Alle, die diesen Server erreichen, können auch ohne den Link beitreten.",
       requireLink: "Nur mit Link",
       linkRequired: "Beitreten kann nur, wer einen Einladungslink hat.",
       allowLink: "Mit Link erlauben",
@@ -110,7 +110,7 @@ export const de: OnDemandWords = {
     },
     accounts: {
       open: "Personen verwalten",
-      find: "Personen suchen",
+      find: "Person suchen",
       roleOf: (name) => `Rolle von ${name}`,
       inactive: "deaktiviert",
       deactivate: "Deaktivieren",
@@ -120,7 +120,7 @@ export const de: OnDemandWords = {
       deactivateWarning:
         "Die Person wird überall abgemeldet und kann sich nicht mehr anmelden. Ihre Nachrichten bleiben erhalten.",
       deactivateAdminWarning:
-        "Webhooks und Slash-Befehle, die diese Person angelegt hat, werden ausgesetzt. Ihre Bots laufen weiter.",
+        "Webhooks und Slash-Befehle, die diese Person erstellt hat, werden ausgesetzt. Ihre Bots laufen weiter.",
       deactivateBotWarning:
         "Der Webhook oder Slash-Befehl des Bots wird ausgesetzt, bis du den Bot wieder aktivierst. Ein vorhandenes Token wird endgültig widerrufen.",
       changed: "Gespeichert",
@@ -132,7 +132,7 @@ export const de: OnDemandWords = {
     example: "Monitoring",
     room: "Raum",
     callsRoom: "Darf alle im Raum benachrichtigen",
-    create: "Webhook anlegen",
+    create: "Webhook erstellen",
     done: (name) => `Webhook-URL für ${name}`,
     secret:
       "Kopiere die URL jetzt. Sie wird nicht noch einmal angezeigt. Wer die URL kennt, kann in den Raum schreiben.",
@@ -178,13 +178,13 @@ export const de: OnDemandWords = {
   },
   tokens: {
     open: "Neues Zugriffstoken",
-    lead: "Mit einem Zugriffstoken kann ein Skript oder eine Integration in deinem Namen handeln.",
+    lead: "Wer das Token kennt, kann in deinem Namen handeln. Schütze es wie ein Passwort.",
     purpose: "Verwendungszweck",
     scope: "Berechtigungen",
     scopes: { read: "lesen", write: "lesen und schreiben", all: "Vollzugriff" },
     ends: "Läuft ab",
     after: (days) => (days === 0 ? "nie" : `nach ${days} Tagen`),
-    create: "Token anlegen",
+    create: "Token erstellen",
     done: (name) => `Token für ${name}`,
     hint: "Kopiere das Token jetzt. Es wird nicht noch einmal angezeigt.",
     mcp: (address) => `KI-Assistenten können sich mit einem Token über MCP verbinden: ${address}`,
@@ -192,12 +192,12 @@ export const de: OnDemandWords = {
     neverUsed: "nie benutzt",
     botsLead:
       "Jeder Bot hat ein eigenes Konto. Er liest und schreibt in den Räumen, zu denen du ihn hinzufügst.",
-    createBot: "Bot anlegen",
+    createBot: "Bot erstellen",
     botHint:
       "Kopiere das Token jetzt. Es wird nicht noch einmal angezeigt. Füge den Bot dann zu den gewünschten Räumen hinzu.",
   },
   signUp: {
-    title: "Konto anlegen",
+    title: "Konto erstellen",
     lead: "Team-Chat, der jede Nachricht behält, auch wenn ein Server ausfällt.",
     name: "Dein Name",
     hint: "So sieht dich dein Team.",

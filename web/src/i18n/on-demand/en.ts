@@ -79,11 +79,11 @@ export const en = {
       who: "Who can join",
       modes: {
         invitation: "Only people with an invitation link",
-        open: "Anyone who can open this page, even without a link",
+        open: "Anyone who can reach this server, even without a link",
         closed: "No one",
       },
       // Beside the link, if it is not what decides.
-      linkNotNeeded: "Anyone who can open this page can join, even without the link.",
+      linkNotNeeded: "Anyone who can reach this server can join, even without the link.",
       requireLink: "Require the link",
       linkRequired: "Only people with an invitation link can join.",
       allowLink: "Allow people with the link",
@@ -172,7 +172,7 @@ export const en = {
   },
   tokens: {
     open: "New access token",
-    lead: "An access token lets a script or integration act on your behalf.",
+    lead: "Anyone with the token can act on your behalf, so treat it like a password.",
     purpose: "What is it for?",
     scope: "Permissions",
     scopes: { read: "read", write: "read and write", all: "full access" },

@@ -173,7 +173,7 @@ export const de: ProviderWords = {
     lead: "Mit Single Sign-on (SSO) oder LDAP meldet sich dein Team über bestehende Firmenkonten an.",
     none: "Noch keine Identitätsanbieter.",
     kinds: { openid: "OpenID Connect", directory: "LDAP" },
-    add: { openid: "SSO hinzufügen (OpenID Connect)", directory: "LDAP-Server hinzufügen" },
+    add: { openid: "SSO hinzufügen (OIDC)", directory: "LDAP-Server hinzufügen" },
     full: (max) => `Ein Team kann bis zu ${max} Anbieter haben. Lösche zuerst einen.`,
     off: "Deaktiviert",
     compared: (date) => `Letzte Synchronisierung: ${date}`,

@@ -266,7 +266,7 @@ export const en = {
     filter: { label: "User filter", hint: "Only people who match this filter can sign in." },
     recheck_minutes: {
       label: "Sync accounts",
-      hint: "People who are disabled at the provider lose their sessions, tokens and notifications. If the provider is down, nobody is signed out.",
+      hint: "People whose accounts are disabled at the provider lose their sessions, tokens and notifications. If the provider is down, nobody is signed out.",
     },
     compare_minutes: {
       label: "Sync accounts",

@@ -46,7 +46,7 @@ export const de: TeamWords = {
   closing: {
     title: "Sind alle beigetreten?",
     lead: (count) =>
-      `${many(count, { one: "Person hat", other: "Personen haben" })} ein Konto. Die Registrierung steht weiterhin allen offen, die diese Seite erreichen. Du kannst das jederzeit in den Team-Einstellungen ändern.`,
+      `${many(count, { one: "Person hat", other: "Personen haben" })} ein Konto. Die Registrierung steht weiterhin allen offen, die diesen Server erreichen. Du kannst das jederzeit in den Team-Einstellungen ändern.`,
     close: "Registrierung schließen",
     closed: "Die Registrierung ist geschlossen",
     onlyInvited: "Nur Eingeladene zulassen",
@@ -64,7 +64,7 @@ export const de: TeamWords = {
       unknown: "Dieser Link ist ungültig. Prüfe, ob du ihn ganz kopiert hast, oder bitte um einen neuen.",
       refused: "Dieser Link funktioniert nicht mehr. Bitte um einen neuen.",
     },
-    withoutLink: "Konto ohne den Link anlegen",
+    withoutLink: "Konto ohne den Link erstellen",
   },
   reach: {
     local:
@@ -77,7 +77,7 @@ export const de: TeamWords = {
     proxy: "Für HTTPS und eine eigene Domain siehe docs/operate/proxies.md im Handbuch.",
   },
   onlyOwner:
-    "Außer dir gibt es keinen Hauptadmin. Sperrst du dich aus, hilft womöglich nur ein Befehl auf dem Server. Ernenne deshalb unter Verwaltung › Personen einen zweiten Hauptadmin.",
+    "Du bist der einzige Hauptadmin. Wenn du dich aussperrst, brauchst du eventuell Serverzugriff, um dein Konto wiederherzustellen. Ernenne deshalb unter Verwaltung › Personen einen zweiten Hauptadmin.",
   calls: {
     start: "Anruf starten",
     started: "Anruf gestartet",

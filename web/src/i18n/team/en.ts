@@ -45,7 +45,7 @@ export const en = {
   closing: {
     title: "Has everyone joined?",
     lead: (count: number) =>
-      `${many(count, { one: "person has", other: "people have" })} an account. Anyone who can open this page can still create one. You can change this at any time under Administration › Team settings.`,
+      `${many(count, { one: "person has", other: "people have" })} an account. Anyone who can reach this server can still create one. You can change this at any time under Administration › Team settings.`,
     close: "Close sign-up",
     closed: "Sign-up is closed",
     onlyInvited: "Allow only invited people",
