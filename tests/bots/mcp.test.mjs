@@ -262,7 +262,7 @@ test("a token with the scope read neither lists nor calls send and react", async
   const seq = await bob.post(1, "look, but do not touch");
   const untouched = await reader.call("history", { room: 1 });
   assert.equal(untouched.messages[0].seq, seq);
-  const refusal = { code: -32602, message: /scope write/ };
+  const refusal = { code: -32602, message: /write scope/ };
   await assert.rejects(reader.call("send", { room: 1, body: "hi" }), refusal);
   await assert.rejects(reader.call("react", { room: 1, seq, emoji: "👍" }), refusal);
   assert.deepEqual(await reader.call("history", { room: 1 }), untouched);

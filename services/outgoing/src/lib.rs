@@ -37,7 +37,7 @@ pub struct Outgoing {
 
 #[derive(Debug, thiserror::Error)]
 pub enum Refused {
-    #[error("the URL must begin with https://")]
+    #[error("the URL must begin with https://, unless its host is in outgoing_networks")]
     Scheme,
     #[error("the host is not on the public internet")]
     Network,

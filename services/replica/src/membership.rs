@@ -202,7 +202,7 @@ impl Membership {
             tracing::warn!(
                 membership = self.url,
                 error = status_text(status),
-                "the membership service {what}; {consequence}; trying again"
+                "the membership service {what}; {consequence}; trying again (if this continues, check the membership and tls settings)"
             );
         }
     }

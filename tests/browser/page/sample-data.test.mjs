@@ -30,9 +30,9 @@ test("shows a new user rooms with messages, reactions and pins", async () => {
   for (const room of ["launch", "incidents", "tea-kitchen"]) await newcomer.joinRoom(room);
   await newcomer.enter("launch");
   await newcomer.sees("Restore: worked twice, 3 min 12 s and 3 min 5 s.");
-  await newcomer.sees("we go on Thursday at 10:00");
+  await newcomer.sees("we ship on Thursday at 10:00");
   const texts = (await newcomer.messages()).map((message) => message.text);
-  assert.equal(texts.filter((text) => text.includes("What is still open?")).length, 1, "once");
+  assert.equal(texts.filter((text) => text.includes("What's left?")).length, 1, "once");
   assert.ok((await newcomer.page.locator('[data-testid="reaction"]').count()) > 0);
   await newcomer.id("show-pins").click();
   await newcomer.id("pins").filter({ hasText: "Decision:" }).waitFor();

@@ -102,7 +102,7 @@ const BAD_ANSWERS = [
   ["the ID token is none", { token: answer(200, { id_token: "a.b.c" }) }, "invalid", /ID token/],
   ["the answer is a web page", { token: answer(200, "<h1>Welcome</h1>") }, "invalid", /no ID token/],
   ["the answer is too large", { token: answer(200, "x".repeat(2_000_000)) }, "invalid", /bytes/],
-  ["the provider has no keys", { jwks: answer(200, { keys: [] }) }, "invalid", /no key/],
+  ["the provider has no keys", { jwks: answer(200, { keys: [] }) }, "invalid", /not signed with any of/],
   [
     "the provider's error quotes the secret",
     { token: answer(400, { error: `wrong secret ${server.clientSecret}` }) },

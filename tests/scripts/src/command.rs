@@ -129,7 +129,7 @@ pub(crate) fn parse(text: &str) -> Result<Command> {
     let network = time.map_or_else(|| parse_network(name, rest), |c| Ok(Some(c)))?;
     let client = network.map_or_else(|| parse_client(name, rest), |c| Ok(Some(c)))?;
     let disk = client.map_or_else(|| parse_disk(name, rest), |c| Ok(Some(c)))?;
-    disk.with_context(|| format!("unknown command {name:?}: README.md lists all commands"))
+    disk.with_context(|| format!("unknown command {name:?}: src/command.rs lists all commands"))
 }
 
 fn parse_time_and_world(name: &str, rest: &[&str]) -> Result<Option<Command>> {

@@ -164,7 +164,7 @@ ops::settings! {
         /// internal wiki. Every user can then see the title and preview image of any page on these
         /// networks.
         pub link_preview_networks: Vec<String> = Vec::new(),
-        /// HTTP proxy for push notifications, outgoing webhooks, slash commands and link previews,
+        /// HTTP proxy for push notifications, outgoing webhooks, slash commands, link previews, bot images and SSO,
         /// such as `http://USER:PASSWORD@proxy.example.org:3128`. If empty, no proxy is used.
         /// Requests to `outgoing_networks` and `link_preview_networks` bypass the proxy.
         pub outgoing_proxy: String = String::new(),

@@ -48,7 +48,11 @@ impl Backup {
                          run this command as the owner or change the backup's ownership"
                     )));
                 }
-                Err(_) => return Err(bad(format!("it has no {name}"))),
+                Err(_) => {
+                    return Err(bad(format!(
+                        "it has no {name}: if this directory contains several backups, specify one of them"
+                    )));
+                }
             }
         }
         let described = durable::read_small(&directory.join(MANIFEST), MANIFEST_BYTES_MAX)?;

@@ -159,8 +159,8 @@ impl Driver {
             Event::PeerDiverged { slot, peer } => tracing::error!(
                 %slot, %peer,
                 "ignoring a replica whose log has diverged from this one, possibly because a \
-                 backup was restored into one of them: keep all files of both replicas and compare \
-                 them with `chatterbox log`"
+                 backup was restored into one of them: keep all files of both replicas and follow \
+                 docs/runbooks/replica-differs.md"
             ),
             Event::TransferringLeadership { to } => {
                 tracing::info!(%to, "transferring the leadership")

@@ -21,8 +21,8 @@ const NEW_NODE: &str = "keep this directory for analysis and start this replica 
      it joins as a new node; then run `chatterbox node replace OLD NEW`";
 const OTHER_DIRECTORY: &str = "mount the directory that belongs to this replica, or an empty one";
 const NEWER_PROGRAM: &str = "start the version that wrote the files, or a later one";
-const COMPARE: &str = "keep all of this replica's files and compare its log with the other \
-     replicas' logs (`chatterbox log`); to recover, start it on an empty directory: it joins as a \
+const COMPARE: &str = "keep all of this replica's files for analysis (see \
+     docs/runbooks/replica-differs.md); to recover, start it on an empty directory: it joins as a \
      new node; then run `chatterbox node replace OLD NEW`";
 const STOP_COPY: &str = "stop the process that is using the copy and start it on an empty \
      directory: it joins as a new node; then restart this replica";

@@ -303,7 +303,7 @@ export const de: ProviderWords = {
     },
     allowed_groups: {
       label: "Erlaubte Gruppen",
-      hint: "Eine pro Zeile. Nur Mitglieder mindestens einer dieser Gruppen können sich anmelden. Leer lassen, um alle zuzulassen.",
+      hint: "Eine pro Zeile. Nur Mitglieder mindestens einer dieser Gruppen können sich anmelden. Leer lassen, wenn keine Gruppe nötig ist.",
     },
     default_role: { label: "Standardrolle", hint: "Gilt, wenn keine Rollenzuordnung zutrifft." },
     roles: {

@@ -302,7 +302,7 @@ export const en = {
     },
     allowed_groups: {
       label: "Allowed groups",
-      hint: "One per line. People must be in at least one of these groups to sign in. Leave empty to allow everyone.",
+      hint: "One per line. People must be in at least one of these groups to sign in. Leave empty if no group is required.",
     },
     default_role: { label: "Default role", hint: "Used when no role mapping matches." },
     roles: {
