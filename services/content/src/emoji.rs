@@ -121,7 +121,7 @@ mod tests {
         const PAGE: &str = "../../web/src/composer/slack-emoji.ts";
         const UPDATE: &str = "UPDATE=1 cargo test -p content emoji";
         let mut wanted = format!(
-            "// Slack's names of emoji that gemoji lacks. Generated: {UPDATE}\n\n\
+            "// Slack's names of emoji that gemoji lacks or uses differently. Generated: {UPDATE}\n\n\
              export const SLACK_NAMES: readonly (readonly [string, string])[] = [\n"
         );
         for (name, emoji) in SLACK_NAMES {
@@ -130,6 +130,11 @@ mod tests {
                 "gemoji has {name}"
             );
             wanted.push_str(&format!("  [\"{name}\", \"{emoji}\"],\n"));
+        }
+        for (name, emoji) in std::collections::BTreeMap::from_iter(BY_NAME.iter()) {
+            if emojis::get_by_shortcode(name).is_some_and(|other| other.as_str() != *emoji) {
+                wanted.push_str(&format!("  [\"{name}\", \"{emoji}\"],\n"));
+            }
         }
         wanted.push_str("];\n");
         if std::env::var_os("UPDATE").is_some() {

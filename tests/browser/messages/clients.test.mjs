@@ -35,7 +35,18 @@ async function texts(word) {
 test("gives each name of an emoji the same meaning in the page and in webhooks", async () => {
   const page = createRequire(new URL("../../../web/package.json", import.meta.url));
   const { gemoji } = await import(pathToFileURL(page.resolve("gemoji")));
-  const named = gemoji.flatMap(({ emoji, names }) => names.map((name) => [name, emoji]));
+  // Where the two tables disagree, Slack's meaning applies.
+  const inSlack = {
+    bride_with_veil: "👰",
+    email: "✉️",
+    guardsman: "💂",
+    man_with_turban: "👳",
+    ok_woman: "🙆",
+    satellite: "🛰️",
+    snowman: "☃️",
+    umbrella: "☂️",
+  };
+  const named = gemoji.flatMap(({ emoji, names }) => names.map((name) => [name, inSlack[name] ?? emoji]));
   // Two that only Slack has.
   named.push(["robot_face", "🤖"], ["large_green_circle", "🟢"]);
   const perMessage = 400;

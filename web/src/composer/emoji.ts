@@ -6,8 +6,13 @@ import type { Suggestion } from "./completion.ts";
 import { bestMatches } from "./rank.ts";
 import { SLACK_NAMES } from "./slack-emoji.ts";
 
-export const emoji: readonly Suggestion[] = gemoji.flatMap(({ emoji: symbol, names }) =>
-  names.map((name) => ({ name, insert: symbol, symbol })),
+const inSlack = new Map(SLACK_NAMES);
+
+export const emoji: readonly Suggestion[] = gemoji.flatMap(({ emoji: inGemoji, names }) =>
+  names.map((name) => {
+    const symbol = inSlack.get(name) ?? inGemoji;
+    return { name, insert: symbol, symbol };
+  }),
 );
 
 /** Each emoji with all words that people may look for. */

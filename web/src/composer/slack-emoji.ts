@@ -1,4 +1,4 @@
-// Slack's names of emoji that gemoji lacks. Generated: UPDATE=1 cargo test -p content emoji
+// Slack's names of emoji that gemoji lacks or uses differently. Generated: UPDATE=1 cargo test -p content emoji
 
 export const SLACK_NAMES: readonly (readonly [string, string])[] = [
   ["thinking_face", "🤔"],
@@ -29,4 +29,12 @@ export const SLACK_NAMES: readonly (readonly [string, string])[] = [
   ["skin-tone-4", "🏽"],
   ["skin-tone-5", "🏾"],
   ["skin-tone-6", "🏿"],
+  ["bride_with_veil", "👰"],
+  ["email", "✉️"],
+  ["guardsman", "💂"],
+  ["man_with_turban", "👳"],
+  ["ok_woman", "🙆"],
+  ["satellite", "🛰️"],
+  ["snowman", "☃️"],
+  ["umbrella", "☂️"],
 ];
