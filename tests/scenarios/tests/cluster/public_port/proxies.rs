@@ -485,11 +485,30 @@ impl Running<'_> {
         Ok(())
     }
 
+    /// By default, nginx rejects bodies above 1 MiB with 413. A 401 shows that the request reached the gateway.
+    async fn check_large_import(&self) -> Result<()> {
+        if self.proxy.program != "nginx" {
+            return Ok(());
+        }
+        let head = format!(
+            "POST {}/api/v1/import HTTP/1.1\r\nHost: {HOST}\r\nCookie: {ADMITTED}\r\nContent-Length: 2000000\r\n\r\n",
+            self.proxy.base
+        );
+        let mut stream = self.dial_tls(1).await?;
+        stream.write_all(head.as_bytes()).await?;
+        let mut status = [0; 12];
+        timeout(TIMEOUT, stream.read_exact(&mut status)).await??;
+        let status = String::from_utf8_lossy(&status);
+        ensure!(status == "HTTP/1.1 401", "a large import got {status}");
+        Ok(())
+    }
+
     async fn check(&self) -> Result<()> {
         self.check_redirect().await?;
         self.check_login().await?;
         let session = self.sign_up().await?;
         self.check_limits().await?;
+        self.check_large_import().await?;
         self.check_socket(&session).await
     }
 }
