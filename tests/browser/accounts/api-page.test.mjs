@@ -10,6 +10,8 @@ const [ann] = users;
 
 test("sends a request as the person who is signed in", async () => {
   const page = await ann.page.context().newPage();
+  // Swagger UI renders only the visible part of a long list.
+  await page.setViewportSize({ width: 1280, height: 15_000 });
   await page.goto(`${cluster.url}/api/v1/docs`);
   const listRooms = page.locator(".opblock", { has: page.locator('[data-path="/rooms"]') }).first();
   await listRooms.locator(".opblock-summary").click();

@@ -36,7 +36,7 @@ export const de: ServerWords = {
     `Das Senden pausiert, bis wieder ${majority === 1 ? "ein Server läuft" : `${majority} Server laufen`}. Was du schreibst, bleibt auf diesem Gerät und wird später gesendet.`,
   uptime: (time) => `läuft seit ${time}`,
   log: (size) => `Log ${size}`,
-  disk: (time) => `Schreibzugriff ${time}`,
+  disk: (time) => `Schreiben: ${time}`,
   timeline: "Letzte Ereignisse",
   allEvents: (room) => `Alle in #${room} ansehen`,
   latency: {
