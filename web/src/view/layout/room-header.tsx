@@ -18,7 +18,7 @@ import { useWorkspace } from "../use-workspace.ts";
 
 const RoomMenu = onDemand(() => import("./room-menu.tsx"), "RoomMenu");
 const RoomAbout = onDemand(() => import("./room-about.tsx"), "RoomAbout");
-const CallButton = onDemand(() => import("../calls/calls.tsx"), "CallButton");
+const CallButton = onDemand(() => import("./call-button.tsx"), "CallButton");
 
 const FACES_MAX = 3;
 
