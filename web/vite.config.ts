@@ -4,7 +4,7 @@ const LANGUAGE = /\/i18n\/\w+\.ts$/;
 /** Large files that many visits never need. */
 const ON_USE = /\/(highlighter|text-start)\.ts$/;
 /** Large parts that the first screen does not show. */
-const EXTRAS = /\/(dialogs\/account|administration\/administration|composer\/(emoji|start-command))\.tsx?$/;
+const EXTRAS = /\/(account\/account|administration\/administration|emoji\/emoji|slash-commands\/start-command)\.tsx?$/;
 
 /**
  * Names the files of all languages and of the parts in index.html. The service worker stores what is named
@@ -75,7 +75,7 @@ export default defineConfig({
     // Most libraries ask that their licence goes with the page.
     license: { fileName: "licences.txt" },
     rollupOptions: {
-      input: { index: "index.html", sw: "src/service-worker/worker.ts" },
+      input: { index: "index.html", sw: "src/app/service-worker/worker.ts" },
       // The worker must be in the root folder, because it only controls pages below its own path.
       output: {
         entryFileNames: ({ name }) => (name === "sw" ? "sw.js" : "assets/[name]-[hash].js"),

@@ -10,7 +10,7 @@ import { Marked } from "marked";
 
 const WEB = path.resolve(import.meta.dirname, "..");
 const INDEX = "README.md";
-const STYLES = ["src/view/styles/tokens.css", "scripts/help.css"];
+const STYLES = ["src/ui/styles/tokens.css", "scripts/help.css"];
 
 // The arguments are for the test.
 const [source = path.join(WEB, "../docs/use"), target = path.join(WEB, "dist/help")] = process.argv.slice(2);

@@ -1,17 +1,17 @@
 import { render } from "preact";
 
-import { loadLanguage } from "./i18n/language.ts";
-import "./store/appearance.ts";
-import { startSession } from "./store/session.ts";
-import { App } from "./view/layout/app.tsx";
-import "./view/styles/index.css";
+import { loadLanguage } from "./core/i18n/language.ts";
+import "./core/store/appearance.ts";
+import { startSession } from "./core/store/session.ts";
+import { App } from "./app/app.tsx";
+import "./app/index.css";
 
 const page = document.getElementById("page");
 if (page === null) throw new Error("index.html has no #page");
 render(<App />, page);
 void loadLanguage();
 startSession();
-void import("./view/layout/after-start.ts").then(
+void import("./app/after-start.ts").then(
   ({ afterStart }) => afterStart(),
   () => {
     // Without it the page cannot start offline; the next visit tries again.

@@ -118,7 +118,7 @@ mod tests {
 
     #[test]
     fn gives_the_page_the_names_of_slack() -> std::io::Result<()> {
-        const PAGE: &str = "../../web/src/composer/slack-emoji.ts";
+        const PAGE: &str = "../../web/src/features/emoji/slack-emoji.ts";
         const UPDATE: &str = "UPDATE=1 cargo test -p content emoji";
         let mut wanted = format!(
             "// Slack's names of emoji that gemoji lacks or uses differently. Generated: {UPDATE}\n\n\

@@ -34,7 +34,7 @@ fn is_balanced(text: &str) -> bool {
 }
 
 /// Adds the host to each link that the page shows by another text. The rules are those of
-/// web/src/markdown/inline.ts.
+/// web/src/core/markdown/inline.ts.
 pub fn with_hosts(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut rest = text;

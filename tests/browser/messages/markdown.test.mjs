@@ -10,7 +10,7 @@ import { sendAll } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const payloads = JSON.parse(
-  await readFile(new URL("../../../web/test/markdown/payloads.json", import.meta.url), "utf8"),
+  await readFile(new URL("../../../web/test/core/markdown/payloads.json", import.meta.url), "utf8"),
 );
 /** The only elements that a message may contain. */
 const ELEMENTS = new Set([

@@ -8,7 +8,7 @@ import { numbered, sendAll } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const MESSAGES = 320;
-/** The rows that the page keeps: web/src/store/row-window.ts. */
+/** The rows that the page keeps: web/src/features/messages/row-window.ts. */
 const ROWS = 125;
 const RUNS = 5;
 

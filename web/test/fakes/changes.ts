@@ -1,7 +1,7 @@
 // A reference model of messages and their changes. It is as simple as possible: each state is
 // computed from the first event on.
 
-import type { MessageEvent, RoomEvent } from "../../src/sync/event.ts";
+import type { MessageEvent, RoomEvent } from "../../src/core/protocol/event.ts";
 
 export type Action =
   | { do: "post"; by: number; reply_to: number; mentions: number[] }

@@ -1,6 +1,6 @@
 // A clock that only moves when a test advances it.
 
-import type { Cancel, Clock, Random } from "../../src/clock/clock.ts";
+import type { Cancel, Clock, Random } from "../../src/core/clock/clock.ts";
 
 interface Timer {
   at_ms: number;

@@ -1,8 +1,8 @@
 // A cluster in memory: numbers the events of each room, and deduplicates by `(author, cid)`.
 
 import type { Author, Joined } from "../../src/generated/api.ts";
-import type { MessageEvent, RoomEvent, RoomId, Seq } from "../../src/sync/event.ts";
-import { type History, type PagePosition, RequestFailed } from "../../src/sync/history.ts";
+import type { MessageEvent, RoomEvent, RoomId, Seq } from "../../src/core/protocol/event.ts";
+import { type History, type PagePosition, RequestFailed } from "../../src/core/protocol/history.ts";
 import type { FakeThreads } from "./threads.ts";
 
 export interface Applied {

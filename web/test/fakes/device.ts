@@ -1,12 +1,12 @@
 // A simulated browser: its storage survives reloads. Connected to a fake gateway and cluster.
 
 import type { Me } from "../../src/generated/api.ts";
-import { StepLog } from "../../src/outbox/steps.ts";
-import type { ItemStorage, StoredItem, StoredMessage } from "../../src/outbox/storage.ts";
-import type { Tabs } from "../../src/outbox/tabs.ts";
-import { Engine, type EngineEvents } from "../../src/sync/engine.ts";
-import type { RoomId } from "../../src/sync/event.ts";
-import type { RequestFrame, StoredRequest } from "../../src/sync/requests.ts";
+import { StepLog } from "../../src/core/outbox/steps.ts";
+import type { ItemStorage, StoredItem, StoredMessage } from "../../src/core/outbox/storage.ts";
+import type { Tabs } from "../../src/core/outbox/tabs.ts";
+import { Engine, type EngineEvents } from "../../src/core/sync/engine.ts";
+import type { RoomId } from "../../src/core/protocol/event.ts";
+import type { RequestFrame, StoredRequest } from "../../src/core/sync/requests.ts";
 import { type FakeClock, seededRandom } from "./clock.ts";
 import { FakeCluster } from "./cluster.ts";
 import { FakeGateway } from "./gateway.ts";

@@ -2,7 +2,7 @@
 // the gateway and returns what arrives instead, such as nothing, two copies or a late one.
 
 import type { ClientFrame, Cluster, Me, ServerFrame, ThreadState } from "../../src/generated/api.ts";
-import type { OpenTransport, TransportEvents } from "../../src/socket/transport.ts";
+import type { OpenTransport, TransportEvents } from "../../src/core/socket/transport.ts";
 import type { FakeClock } from "./clock.ts";
 import type { FakeCluster } from "./cluster.ts";
 

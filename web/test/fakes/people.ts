@@ -3,8 +3,8 @@
 import { signal } from "@preact/signals";
 
 import type { PersonEntry } from "../../src/generated/api.ts";
-import type { ListPage, ListQuery } from "../../src/http/api.ts";
-import type { ConnectionStatus } from "../../src/socket/connection.ts";
+import type { ListPage, ListQuery } from "../../src/core/http/api.ts";
+import type { ConnectionStatus } from "../../src/core/socket/connection.ts";
 import { FakeClock } from "./clock.ts";
 
 export const person = (id: number, name: string): PersonEntry => ({

@@ -1,7 +1,7 @@
 // Single events and pieces of a log, for tests of imported and expired messages.
 
-import type { MessageEvent, RoomEvent, Seq } from "../../src/sync/event.ts";
-import type { Piece } from "../../src/sync/room-log.ts";
+import type { MessageEvent, RoomEvent, Seq } from "../../src/core/protocol/event.ts";
+import type { Piece } from "../../src/core/sync/room-log.ts";
 
 export const ME = 1;
 const ANN = { id: 2, name: "Ann" };

@@ -2,7 +2,7 @@
 // made from all events at each call.
 
 import type { ClientFrame, Joined, ThreadState } from "../../src/generated/api.ts";
-import type { MessageEvent, RoomEvent, RoomId, Seq } from "../../src/sync/event.ts";
+import type { MessageEvent, RoomEvent, RoomId, Seq } from "../../src/core/protocol/event.ts";
 import { stateAfter } from "./changes.ts";
 
 const COUNT_MAX = 100;

@@ -1,6 +1,6 @@
 //! When two texts are the same name, and when one is found by the other.
 //!
-//! The page has the same rules (web/src/text/fold.ts). The cases in tests/cases/text.json hold for
+//! The page has the same rules (web/src/core/text/fold.ts). The cases in tests/cases/text.json hold for
 //! both.
 //!
 //! Folding is part of the state machine, and its tables come from the toolchain and a crate. A test

@@ -1,4 +1,4 @@
-//! A message as HTML. Signs that the page leaves as they were typed (web/src/markdown) stay here, too.
+//! A message as HTML. Signs that the page leaves as they were typed (web/src/core/markdown) stay here, too.
 //!
 //! Must hold: markup of HTML stays text, nothing is loaded, and a link leads only to the web or to a mail.
 

@@ -67,7 +67,7 @@ fn is_below(url: &Url, own: &Url) -> bool {
         && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-/// Quotation marks, and punctuation that no space separates from a link, as in web/src/markdown/address.ts.
+/// Quotation marks, and punctuation that no space separates from a link, as in web/src/core/markdown/address.ts.
 fn ends_link(c: char) -> bool {
     "„“”‚‘’«»‹›…،؛؟۔\u{200b}\u{200e}\u{200f}".contains(c)
         || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')

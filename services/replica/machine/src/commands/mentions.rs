@@ -13,7 +13,7 @@
 //! another keyword, a group, an account with other accents. So a new account `Àll` does not take
 //! `@all` away from the team. calls.rs turns `@here` and groups into accounts.
 //!
-//! The page has the same rules (web/src/markdown/mentions.ts), and the cases in
+//! The page has the same rules (web/src/core/markdown/mentions.ts), and the cases in
 //! tests/cases/text.json hold for both. A text without `@` costs nothing.
 
 use std::ops::Range;
@@ -227,7 +227,7 @@ pub(crate) fn starts(text: &str) -> impl Iterator<Item = usize> {
 }
 
 /// Code: from three backticks to the next three, or between backticks within a line. A backtick
-/// behind a letter is an apostrophe. web/src/mentions/called.ts has the same rule.
+/// behind a letter is an apostrophe. web/src/features/mentions/mentioned.ts has the same rule.
 fn code_spans(text: &str) -> Vec<Range<usize>> {
     let (mut spans, mut rest) = (Vec::new(), text);
     while let Some((prose, marked)) = rest.find('`').and_then(|at| rest.split_at_checked(at)) {

@@ -1,7 +1,7 @@
 //! Whether a message contains a keyword that a user wants to be notified of.
 //!
 //! A keyword matches as a phrase does in the search (words.rs), and each emoji in it counts as a
-//! word. The page has the same rules (web/src/notifications/keywords.ts), and the cases in
+//! word. The page has the same rules (web/src/features/notifications/keywords.ts), and the cases in
 //! tests/cases/keywords.json hold for both.
 
 use std::collections::BTreeSet;

@@ -16,7 +16,7 @@ use super::request::{Failure, Field, send};
 use super::{hooks, late_answers, new_cid, posts, team_domain};
 
 /// The commands of the page that a team cannot replace. A test compares them with
-/// `web/src/composer/commands.ts`.
+/// `web/src/features/slash-commands/commands.ts`.
 const BUILT_IN: [&str; 6] = ["invite", "me", "remind", "shrug", "status", "topic"];
 
 /// `/Deploy`, as keyboards of phones write it, is `deploy`.
@@ -165,7 +165,7 @@ mod tests {
 
     #[test]
     fn knows_the_commands_of_the_page() {
-        let path = "../../web/src/composer/commands.ts";
+        let path = "../../web/src/features/slash-commands/commands.ts";
         let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
         let page = std::fs::read_to_string(path).expect("the page");
         let list = |start: &str| -> Vec<&str> {

@@ -1,0 +1,49 @@
+// Tells screen readers about new messages and reactions.
+
+import type { UserId } from "../generated/api.ts";
+import { words } from "../core/i18n/language.ts";
+import { plainText } from "../core/markdown/plain-text.ts";
+import { openRoom } from "../core/store/route.ts";
+import { newEvents, session } from "../core/store/session.ts";
+import type { Workspace } from "../core/store/workspace.ts";
+import type { RoomEvent } from "../core/protocol/event.ts";
+import type { RoomSync } from "../core/sync/room-sync.ts";
+import { ROOM_MENTION } from "../core/sync/unread.ts";
+import { announce } from "../ui/announcer.tsx";
+
+/** An imported reaction has no mark but its old time. The margin allows for a wrong clock of the device. */
+const REACTION_AGE_MS_MAX = 60 * 60_000;
+
+export function announceEvents(): void {
+  newEvents.listener = (room, event) => {
+    const current = session.peek();
+    if (current.kind !== "signed-in") return;
+    const { workspace } = current;
+    if (room.id === openRoom.value) announceEvent(room, event, workspace.user.id);
+    else announceCall(workspace, room, event);
+  };
+}
+
+/** What happens in the open room: new messages, own reactions and those to own messages. */
+function announceEvent({ log }: RoomSync, event: RoomEvent, own_id: UserId): void {
+  const is_own = event.author.id === own_id;
+  const { name } = event.author;
+  if (event.kind === "message" && !is_own) announce(`${name}: ${plainText(event.body)}`);
+  if (event.kind !== "reaction_added") return;
+  const of = log.find(event.of);
+  if (of?.kind === "message" && of.imported && Date.now() - event.ts > REACTION_AGE_MS_MAX) return;
+  const text = words.value.timeline;
+  if (is_own) announce(text.reactedYourself(event.emoji));
+  else if (of?.kind === "message" && of.author.id === own_id)
+    announce(text.reacted(name, event.emoji, plainText(of.body)));
+}
+
+/** Messages in other rooms that the sidebar counts in colour: direct ones and mentions. */
+function announceCall(workspace: Workspace, room: RoomSync, event: RoomEvent): void {
+  const own_id = workspace.user.id;
+  if (event.kind !== "message" || event.author.id === own_id || room.level === "nothing") return;
+  const is_direct = room.kind === "direct";
+  if (!is_direct && event.mentions?.some((user) => user === own_id || user === ROOM_MENTION) !== true) return;
+  const where = is_direct ? words.value.people.direct.title : workspace.titleOf(room);
+  announce(`${where}, ${event.author.name}: ${plainText(event.body)}`);
+}

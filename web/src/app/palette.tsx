@@ -1,0 +1,220 @@
+// The command palette (Ctrl+K): finds rooms, people and commands by a part of their name.
+
+import { useComputed, useSignal } from "@preact/signals";
+import { useEffect, useId } from "preact/hooks";
+
+import { bestMatches } from "../core/text/rank.ts";
+import type { RoomSummary } from "../generated/api.ts";
+import * as api from "../core/http/api.ts";
+import { language, LANGUAGES, nameOf } from "../core/i18n/language.ts";
+import { allWords } from "../core/i18n/on-demand/words.ts";
+import { settingsWords } from "../core/i18n/settings/words.ts";
+import { unreadRooms } from "../core/store/overview.ts";
+import { showRoom } from "../core/store/route.ts";
+import { openDialog, panel } from "../core/store/view-state.ts";
+import type { Workspace } from "../core/store/workspace.ts";
+import { CLUSTER_PANEL_ID } from "../features/cluster/cluster-chip.tsx";
+import { changeLanguage } from "../ui/language-switch.tsx";
+import { attempt } from "../ui/message-requests.ts";
+import { rememberSearch } from "../features/search/search-memory.ts";
+import { roomSymbol } from "../features/rooms/room-item.tsx";
+import { isShortcut } from "../core/text/shortcut.ts";
+import { usePeopleSearch, useSearch } from "../ui/use-search.ts";
+import { useWorkspace } from "../ui/use-workspace.ts";
+import { Dialog } from "../ui/dialog.tsx";
+
+interface Entry {
+  key: string;
+  symbol: string | ReturnType<typeof roomSymbol>;
+  name: string;
+  /** The kind of the entry, or its shortcut. */
+  note: string;
+  run(): void;
+}
+
+const SHOWN_MAX = 12;
+
+export function Palette({ close }: { close(): void }) {
+  const workspace = useWorkspace();
+  const text = allWords.value.palette;
+  const typed = useSignal("");
+  const selected = useSignal(0);
+  const list_id = useId();
+  // Without a connection only the user's own rooms are found.
+  const public_rooms = useSearch(typed.value, api.findRooms).items;
+  usePeopleSearch(typed.value);
+  useEffect(() => void workspace.loadPeople(), []);
+  // Not built again for each letter that is typed: there may be thousands of rooms.
+  const all = useComputed(() => [
+    ...rooms(workspace),
+    ...commands(workspace),
+    ...people(workspace),
+    ...joinableRooms(workspace, public_rooms.value),
+  ]).value;
+  const shown = [
+    ...bestMatches(typed.value, all, (entry) => entry.name, SHOWN_MAX),
+    ...messageSearch(workspace, typed.value.trim()),
+  ];
+  const selected_index = Math.min(selected.value, shown.length - 1);
+
+  const run = (entry: Entry | undefined) => {
+    if (entry === undefined) return;
+    close();
+    entry.run();
+  };
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (event.isComposing) return;
+    if (event.key === "ArrowDown" || event.key === "ArrowUp") {
+      const step = event.key === "ArrowDown" ? 1 : -1;
+      selected.value = (selected_index + step + shown.length) % Math.max(1, shown.length);
+      event.preventDefault();
+    } else if (event.key === "Enter") {
+      event.preventDefault();
+      run(shown[selected_index]);
+    } else if (isShortcut(event, "k")) {
+      event.preventDefault();
+      close();
+    }
+  };
+
+  return (
+    <Dialog title={text.title} close={close}>
+      <div class="palette" data-testid="palette">
+        <input
+          class="field"
+          role="combobox"
+          data-autofocus
+          data-testid="palette-field"
+          autocomplete="off"
+          spellcheck={false}
+          aria-label={text.field}
+          aria-autocomplete="list"
+          aria-expanded={shown.length > 0}
+          aria-controls={list_id}
+          aria-activedescendant={shown.length === 0 ? undefined : `${list_id}-${selected_index}`}
+          placeholder={text.field}
+          value={typed.value}
+          onInput={(event) => {
+            typed.value = event.currentTarget.value;
+            selected.value = 0;
+          }}
+          onKeyDown={onKeyDown}
+        />
+        <ul id={list_id} role="listbox" aria-label={text.title}>
+          {shown.map((entry, index) => (
+            <li
+              key={entry.key}
+              id={`${list_id}-${index}`}
+              role="option"
+              data-key={entry.key}
+              aria-selected={index === selected_index}
+              onPointerDown={(event) => event.preventDefault()}
+              onClick={() => run(entry)}
+            >
+              <span class="completion-symbol" aria-hidden="true">
+                {entry.symbol}
+              </span>
+              <span dir="auto">{entry.name}</span>
+              <span class="completion-note">{entry.note}</span>
+            </li>
+          ))}
+        </ul>
+      </div>
+    </Dialog>
+  );
+}
+
+/** The field finds names only, but people also type what a message says. */
+function messageSearch(workspace: Workspace, text: string): Entry[] {
+  if (text === "") return [];
+  const run = () => {
+    panel.value = { kind: "search", first: rememberSearch(workspace, { words: text }) };
+  };
+  const name = allWords.value.palette.messages(text);
+  return [{ key: "messages", symbol: "›", name, note: allWords.value.panel.search, run }];
+}
+
+function rooms(workspace: Workspace): Entry[] {
+  const text = allWords.value;
+  const unread = new Set(unreadRooms(workspace.overview.value));
+  return workspace.rooms.value.map((room) => ({
+    key: `room-${room.id}`,
+    symbol: roomSymbol(room),
+    name: workspace.nameOf(room),
+    note: unread.has(room) ? text.rooms.unread : text.palette.room,
+    run: () => showRoom(room.id),
+  }));
+}
+
+/** Public rooms that the user is not in. */
+function joinableRooms(workspace: Workspace, rooms: readonly RoomSummary[]): Entry[] {
+  const own = new Set(workspace.rooms.value.map(({ id }) => id));
+  return rooms
+    .filter(({ id, kind }) => kind !== "direct" && !own.has(id))
+    .map(({ id, name }) => ({
+      key: `join-${id}`,
+      symbol: "#",
+      name,
+      note: allWords.value.palette.join,
+      run: () =>
+        void attempt(
+          workspace.untilJoined(workspace.engine.joinRoom(id)).then((room) => showRoom(room)),
+        ),
+    }));
+}
+
+/** Opens the direct room with a person. People who already have one are among the rooms. */
+function people(workspace: Workspace): Entry[] {
+  const partners = new Set(workspace.rooms.value.map((room) => workspace.partnerIn(room)));
+  return workspace.people.value
+    .filter(({ id, active }) => active && id !== workspace.user.id && !partners.has(id))
+    .map(({ id, name }) => ({
+      key: `person-${id}`,
+      symbol: "@",
+      name,
+      note: allWords.value.people.direct.title,
+      run: () =>
+        void attempt(
+          workspace.untilJoined(workspace.engine.openDirect([id])).then((room) => showRoom(room)),
+        ),
+    }));
+}
+
+function commands(workspace: Workspace): Entry[] {
+  const text = allWords.value;
+  const command = (key: string, name: string, run: () => void, note = text.palette.command) => ({
+    key,
+    symbol: "›",
+    name,
+    note,
+    run,
+  });
+  const forMembers = [
+    command("new-room", text.rooms.create, () => openDialog("new-room")),
+    command("browse-rooms", text.rooms.browse, () => openDialog("browse-rooms")),
+  ];
+  return [
+    ...(workspace.me.value.role === "guest" ? [] : forMembers),
+    command("people", text.sidebar.people, () => openDialog("people")),
+    command("search", text.panel.search, () => {
+      panel.value = { kind: "search" };
+    }),
+    command("mark-all-read", text.palette.markAllRead, () => {
+      workspace.rooms.value.forEach((room) => workspace.markRead(room));
+      workspace.threads.value?.markAllRead();
+    }),
+    command(
+      "cluster",
+      text.cluster.open,
+      () => document.getElementById(CLUSTER_PANEL_ID)?.showPopover(),
+      text.help.keys.cluster,
+    ),
+    command("status", settingsWords.value.status.open, () => openDialog("status")),
+    command("settings", text.sidebar.menu, () => openDialog("account")),
+    command("help", text.help.title, () => openDialog("help"), text.help.keys.help),
+    ...LANGUAGES.filter((one) => one !== language.value).map((one) =>
+      command(`language-${one}`, `${text.languages}: ${nameOf(one)}`, () => changeLanguage(one)),
+    ),
+    command("sign-out", text.signOut.open, () => openDialog("sign-out")),
+  ];
+}

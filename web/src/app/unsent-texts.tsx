@@ -1,0 +1,42 @@
+// The drafts for a room that the user is not in, to read and to copy.
+
+import { useState } from "preact/hooks";
+
+import { words } from "../core/i18n/language.ts";
+import { panelWords } from "../core/i18n/panels/words.ts";
+import { editing } from "../core/store/view-state.ts";
+import type { RoomId } from "../core/protocol/event.ts";
+import { copy } from "../ui/clipboard.ts";
+import { useWorkspace } from "../ui/use-workspace.ts";
+import "./unsent-texts.css";
+
+export function UnsentTexts({ room }: { room: RoomId }) {
+  const { drafts } = useWorkspace().storage;
+  const [found] = useState(() => {
+    const threads = [...drafts.replies.peek()].filter((thread) => thread.startsWith(`${room}.`));
+    const edited = editing.peek();
+    return [
+      `${room}`,
+      ...threads.map((thread) => `${thread}.reply`),
+      ...(edited?.room === room ? [`${room}.${edited.seq}.edit`] : []),
+    ].map((place) => drafts.open(place));
+  });
+  return found
+    .filter(({ text }) => text.value !== "")
+    .map(({ key, text }) => (
+      <figure key={key} class="unsent-text">
+        <figcaption>{panelWords.value.lostRoom.draft}</figcaption>
+        <blockquote dir="auto" data-testid="unsent-text">
+          {text.value}
+        </blockquote>
+        <button
+          type="button"
+          class="button"
+          data-testid="copy-unsent-text"
+          onClick={() => void copy(text.value)}
+        >
+          {words.value.failed.copy}
+        </button>
+      </figure>
+    ));
+}

@@ -1,0 +1,82 @@
+// What admins read and test about the team, and how they let people in, over HTTP (docs/protocol.md, section 1).
+
+import type {
+  AuditAction,
+  AuditAnswer,
+  BotEntry,
+  BotsAnswer,
+  ConfigureBot,
+  JobEntry,
+  JobsAnswer,
+  MailInvitation,
+  MailInvitationAnswer,
+  PersonSignIn,
+  SendTestMail,
+  StorageAnswer,
+  TestMailAnswer,
+  UserId,
+  WithSecret,
+} from "../../generated/api.ts";
+import { get, request, withBody } from "./api.ts";
+
+export interface AuditFilter {
+  /** Who did it, or whom it concerned. */
+  person?: UserId | undefined;
+  action?: AuditAction | undefined;
+}
+
+/** `before`: the `next` of the page before. */
+export function auditLog(filter: AuditFilter, before: string | undefined): Promise<AuditAnswer> {
+  return get(`api/v1/audit${query({ ...filter, before })}`);
+}
+
+/** The address of the same entries as a file. */
+export function auditFile(filter: AuditFilter): string {
+  return `api/v1/audit.csv${query({ ...filter })}`;
+}
+
+export function storage(): Promise<StorageAnswer> {
+  return get("api/v1/storage");
+}
+
+export async function bots(): Promise<BotEntry[]> {
+  return (await get<BotsAnswer>("api/v1/bots")).bots;
+}
+
+export async function configureBot(bot: UserId, body: ConfigureBot): Promise<void> {
+  await request(`api/v1/bots/${bot}`, withBody("PUT", body));
+}
+
+export async function jobs(): Promise<JobEntry[]> {
+  return (await get<JobsAnswer>("api/v1/jobs")).jobs;
+}
+
+export function sendTestMail(body: SendTestMail): Promise<TestMailAnswer> {
+  return request("api/v1/jobs/test-mail", withBody("POST", body));
+}
+
+export function mailInvitation(body: MailInvitation): Promise<MailInvitationAnswer> {
+  return request("api/v1/invitations/mail", withBody("POST", body));
+}
+
+export function personSignIn(id: UserId): Promise<PersonSignIn> {
+  return get(`api/v1/people/${id}/sign-in`);
+}
+
+export async function makePasswordLink(id: UserId, body: WithSecret): Promise<void> {
+  await request(`api/v1/people/${id}/password-link`, withBody("POST", body));
+}
+
+export async function clearSecondFactor(id: UserId): Promise<void> {
+  await request(`api/v1/people/${id}/second-factor`, { method: "DELETE" });
+}
+
+export async function unlinkProvider(id: UserId, provider: number): Promise<void> {
+  await request(`api/v1/people/${id}/providers/${provider}`, { method: "DELETE" });
+}
+
+function query(parameters: Record<string, string | number | undefined>): string {
+  const given = Object.entries(parameters).filter(([, value]) => value !== undefined);
+  if (given.length === 0) return "";
+  return `?${new URLSearchParams(given.map(([name, value]) => [name, String(value)]))}`;
+}

@@ -1,0 +1,288 @@
+// Parses the text of a line into bold, italic, struck, code and links.
+//
+// A sign that can be read in two ways stays as typed: `5*4`, `Kolleg*innen`, `snake_case`, `~20`,
+// `\\server\_new`. So a sign formats only around whole words, and a backslash is only a backslash.
+// A sign without its counterpart is text. The time is linear in the length of the text.
+//
+// Tests: test/core/markdown/grammar.test.ts
+
+import { addressAt, emailAround, safeAddress } from "./address.ts";
+
+export type Inline =
+  | { kind: "text"; text: string }
+  | { kind: "code"; text: string }
+  | { kind: "emphasis" | "strong" | "strike"; children: readonly Inline[] }
+  | { kind: "link"; address: string; children: readonly Inline[] };
+
+/** Letters of scripts that put no spaces between words, or add endings to a formatted word. */
+const SPACELESS =
+  /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Script=Thai}\p{Script=Lao}\p{Script=Khmer}\p{Script=Myanmar}]/u;
+/** Before a sign that opens: brackets, quotation marks, other signs, CJK punctuation, emoji. */
+const BEFORE = /[([{"'„“”‚‘«»‹›¿¡*_~–—\-\u2600-\u27bf\u3000-\u303f\ufe0f\uff00-\uff0f\uff1a-\uff20\ud800-\udfff]/u;
+/** After a sign that follows one of them, so that `"*.ts"` and `-_-` stay as typed. */
+const BEGINS = /[\p{L}\p{M}\p{N}\p{Sc}\p{So}@#*_~`[\ud800-\udfff]/u;
+/** After a sign that closes. In `__init__.py` and `*.png,*.jpg` the point belongs to a name. */
+const AFTER =
+  /$|\.(?![\p{L}\p{N}_])|[\s)\]}"'„“”‚‘’«»‹›,;:!?…|*_~–—\-\u2600-\u27bf\u3000-\u303f\uff00-\uff0f\uff1a-\uff20]|\p{Extended_Pictographic}/uy;
+const AFTER_SLASH = /\/(?=[\p{L}*])/uy;
+/** What a sign formats has more than signs: `*.*` and `(*_*)` do not. */
+const HAS_CONTENT = /[\p{L}\p{N}\p{Extended_Pictographic}]/u;
+const BLANK_LINE = /(\n[^\S\n]*\n)/;
+
+const TOKEN = new RegExp(
+  [
+    "`+",
+    // Within a word only bold, and only letters: `**A**ge`, `**new**er`, but not `2**n**2`.
+    "(?<![\\p{L}\\p{N}_*])\\*\\*[\\p{L}\\p{M}]+\\*\\*(?!\\*)",
+    "(?<=\\p{L})\\*\\*[\\p{L}\\p{M}]{2,}\\*\\*(?!\\*)",
+    "\\*+|_+|~+",
+    "(?<!\\S)!\\[|\\[|\\]",
+    "(?<![a-z0-9])(?:https?://|www\\.)(?=[\\p{L}\\p{N}[])",
+    "@",
+  ].join("|"),
+  "giu",
+);
+
+const KINDS: Readonly<Record<string, "emphasis" | "strong" | "strike">> = {
+  "*": "emphasis",
+  _: "emphasis",
+  "**": "strong",
+  __: "strong",
+  "~": "strike",
+  "~~": "strike",
+};
+
+export function inlines(text: string): readonly Inline[] {
+  // Nothing spans a blank line.
+  return merged(
+    text
+      .split(BLANK_LINE)
+      .flatMap((part, index) => (index % 2 === 0 ? new Line(part).parse() : [textOf(part)])),
+  );
+}
+
+/** A sign that may open something. Its text node is replaced when the counterpart is found. */
+interface Opener {
+  index: number;
+  node: Inline;
+  end: number;
+}
+
+class Line {
+  private readonly nodes: Inline[] = [];
+  /** Where the text begins that is not in `nodes` yet. */
+  private start = 0;
+  /** The last opener of each sign, so that nothing is nested in its own kind. */
+  private readonly openers = new Map<string, Opener>();
+  private brackets: Opener[] = [];
+  /** Lengths of backticks that do not occur again. */
+  private readonly unpaired = new Set<number>();
+
+  constructor(private readonly text: string) {}
+
+  parse(): readonly Inline[] {
+    for (const { 0: token, index } of this.text.matchAll(TOKEN)) {
+      // Within code or an address.
+      if (index < this.start) continue;
+      const first = token[0] ?? "";
+      if (first === "`") this.code(token, index);
+      else if (token.length > 4 && first === "*" && token[2] !== "*")
+        this.push({ kind: "strong", children: [textOf(token.slice(2, -2))] }, index, token.length);
+      else if ("*_~".includes(first)) this.sign(token, index);
+      else if (token.endsWith("[")) this.brackets.push(this.open(token, index));
+      else if (first === "]") this.link(index);
+      else if (first === "@") this.email(index);
+      else this.address(index);
+    }
+    this.flush(this.text.length);
+    return this.nodes;
+  }
+
+  private flush(end: number): void {
+    if (end > this.start) this.nodes.push(textOf(this.text.slice(this.start, end)));
+    this.start = end;
+  }
+
+  private push(node: Inline, index: number, length: number): void {
+    this.flush(index);
+    this.nodes.push(node);
+    this.start = index + length;
+  }
+
+  private open(sign: string, index: number): Opener {
+    const node = textOf(sign);
+    this.push(node, index, sign.length);
+    return { index: this.nodes.length - 1, node, end: this.start };
+  }
+
+  private isOpen(opener: Opener | undefined): opener is Opener {
+    return opener !== undefined && this.nodes[opener.index] === opener.node;
+  }
+
+  /** The nodes since the opener, which are removed together with it. */
+  private take({ index }: Opener): readonly Inline[] {
+    return merged(this.nodes.splice(index).slice(1));
+  }
+
+  private code(ticks: string, index: number): void {
+    const { length } = ticks;
+    const before = this.text[index - 1] ?? "";
+    // An accent that is typed as an apostrophe: "How`s it going, what`s up?"
+    if (length === 1 && /\p{L}/u.test(before) && !SPACELESS.test(before)) return;
+    if (this.unpaired.has(length)) return;
+    const runs = /`+/g;
+    runs.lastIndex = index + length;
+    let run = runs.exec(this.text);
+    while (run !== null && run[0].length !== length) run = runs.exec(this.text);
+    if (run === null) {
+      this.unpaired.add(length);
+      return;
+    }
+    let code = this.text.slice(index + length, run.index);
+    if (code.trim() === "") return;
+    // The spaces of `` `a` `` only keep the backticks apart.
+    if (length > 1 && code.startsWith(" ") && code.endsWith(" ")) code = code.slice(1, -1);
+    this.push({ kind: "code", text: code }, index, run.index + length - index);
+  }
+
+  private sign(run: string, index: number): void {
+    const char = run[0] ?? "";
+    if (run.length > (char === "~" ? 2 : 3)) return;
+    const signs = run.length === 3 ? [char + char, char] : [run];
+    // In `**a *b***`, the sign that was opened last closes first.
+    const of = (sign: string) => this.openers.get(sign)?.end ?? 0;
+    signs.sort((a, b) => of(b) - of(a));
+    let at = index;
+    const rest: string[] = [];
+    for (const sign of signs) {
+      if (this.canClose(run, index) && this.close(sign, index, at)) at += sign.length;
+      else rest.push(sign);
+    }
+    if (!this.canOpen(run, index)) return;
+    // In `***a***`, bold is opened first.
+    for (const sign of rest.sort((a, b) => b.length - a.length)) {
+      this.openers.set(sign, this.open(sign, at));
+      at += sign.length;
+    }
+  }
+
+  private canOpen(run: string, index: number): boolean {
+    const before = this.text[index - 1] ?? " ";
+    const next = this.text[index + run.length] ?? " ";
+    if (/\s/.test(next)) return false;
+    // `*.txt`, `~/bin`
+    if (run.length === 1 && /[./]/.test(next)) return false;
+    if (/[\s*_~]/.test(before)) return true;
+    const is_star = run.startsWith("*");
+    return (
+      BEGINS.test(next) &&
+      (BEFORE.test(before) || (is_star && (before === "/" || SPACELESS.test(before))))
+    );
+  }
+
+  private canClose(run: string, index: number): boolean {
+    const last = this.text[index - 1] ?? " ";
+    // `**/node_modules/**`
+    if (/[\s/,]/.test(last)) return false;
+    const end = index + run.length;
+    // `~~5~~6`, `**Name:**Ann`
+    if (run === "~~" || (run === "**" && /[:.!?]/.test(last) && /\p{L}/u.test(this.text[end] ?? "")))
+      return true;
+    if (matchesAt(AFTER, this.text, end)) return true;
+    return (
+      run.startsWith("*") &&
+      (SPACELESS.test(this.text[end] ?? "") || matchesAt(AFTER_SLASH, this.text, end))
+    );
+  }
+
+  /** `from`: where the sign begins, after others of the same run. */
+  private close(sign: string, index: number, from: number): boolean {
+    if (sign.length === 2) this.swap(sign);
+    const opener = this.openers.get(sign);
+    this.openers.delete(sign);
+    const kind = KINDS[sign];
+    if (kind === undefined || !this.isOpen(opener)) return false;
+    const content = this.text.slice(opener.end, index);
+    // `__init__` is a name.
+    if (!HAS_CONTENT.test(content) || (sign === "__" && /^\w+$/.test(content))) return false;
+    this.flush(from);
+    this.nodes.push({ kind, children: this.take(opener) });
+    this.start = from + sign.length;
+    return true;
+  }
+
+  /** In `***a** b*`, the first of the three signs is the single one. */
+  private swap(sign: string): void {
+    const outer = this.openers.get(sign);
+    const inner = this.openers.get(sign.slice(1));
+    if (!this.isOpen(outer) || !this.isOpen(inner) || inner.index !== outer.index + 1) return;
+    [this.nodes[outer.index], this.nodes[inner.index]] = [inner.node, outer.node];
+    this.openers.set(sign, { ...inner, node: outer.node });
+    this.openers.set(sign.slice(1), { ...outer, node: inner.node });
+  }
+
+  /** `[text](address)`. Other brackets are text. */
+  private link(index: number): void {
+    const opener = this.brackets.pop();
+    if (!this.isOpen(opener) || opener.end === index) return;
+    LINK.lastIndex = index + 1;
+    const [target, typed] = LINK.exec(this.text) ?? [];
+    const address = typed === undefined ? undefined : safeAddress(typed);
+    if (target === undefined || address === undefined) return;
+    this.flush(index);
+    this.nodes.push({ kind: "link", address, children: withoutLinks(this.take(opener)) });
+    this.start = index + 1 + target.length;
+    // No link contains a link.
+    this.brackets = [];
+  }
+
+  private address(index: number): void {
+    const { typed, address } = addressAt(this.text, index);
+    const text = textOf(typed);
+    this.push(
+      address === undefined ? text : { kind: "link", address, children: [text] },
+      index,
+      typed.length,
+    );
+  }
+
+  private email(index: number): void {
+    const found = emailAround(this.text, index, this.start);
+    if (found === undefined) return;
+    const children = [textOf(found.typed)];
+    this.push({ kind: "link", address: found.address, children }, found.index, found.typed.length);
+  }
+}
+
+/** An address in parentheses, which may contain pairs of them. */
+const LINK = /\(((?:https?:|mailto:)[^\s()<>]*(?:\([^\s()<>]*\)[^\s()<>]*)*)\)/iy;
+
+function matchesAt(pattern: RegExp, text: string, at: number): boolean {
+  pattern.lastIndex = at;
+  return pattern.test(text);
+}
+
+function textOf(text: string): Inline {
+  return { kind: "text", text };
+}
+
+function withoutLinks(parts: readonly Inline[]): readonly Inline[] {
+  return merged(
+    parts.flatMap((part): readonly Inline[] => {
+      if (part.kind === "link") return part.children;
+      return "children" in part ? [{ ...part, children: withoutLinks(part.children) }] : [part];
+    }),
+  );
+}
+
+/** Joins neighbouring texts: an unused sign may be a part of a name. */
+function merged(parts: readonly Inline[]): readonly Inline[] {
+  const result: Inline[] = [];
+  for (const part of parts) {
+    const last = result.at(-1);
+    if (part.kind === "text" && last?.kind === "text")
+      result[result.length - 1] = textOf(last.text + part.text);
+    else result.push(part);
+  }
+  return result;
+}

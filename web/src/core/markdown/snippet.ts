@@ -1,0 +1,35 @@
+// The snippet of a search hit without its notation. Tests: test/core/markdown/snippet.test.ts
+
+import type { SnippetPiece } from "../../generated/api.ts";
+import { plainText } from "./plain-text.ts";
+
+/** Signs whose counterpart is outside of the snippet. */
+const CUT_BEGIN = /^(…[^*~`]*?\S)(?:\*\*|~~|`)(?=\s|\p{P}|$)/u;
+const CUT_END = /(^|\s)(?:\*\*|~~|`)(?=\S[^*~`]*…$)/u;
+
+export function plainSnippet(pieces: readonly SnippetPiece[]): SnippetPiece[] {
+  const source = pieces.map((piece) => piece.text).join("");
+  const text = plainText(source.replace(CUT_BEGIN, "$1").replace(CUT_END, "$1"), Infinity);
+  const result: SnippetPiece[] = [];
+  let end = 0;
+  let from = 0;
+  for (const { text: word, hit } of pieces) {
+    const at = hit === true ? sameWord(source, from, text, word) : -1;
+    from += word.length;
+    // Not found in the text: it is a part of an address.
+    if (at < end) continue;
+    if (at > end) result.push({ text: text.slice(end, at) });
+    result.push({ text: word, hit: true });
+    end = at + word.length;
+  }
+  if (end < text.length) result.push({ text: text.slice(end) });
+  return result;
+}
+
+/** Where the word is in the text: as often as in the source, it occurs before. */
+function sameWord(source: string, from: number, text: string, word: string): number {
+  let at = text.indexOf(word);
+  for (let one = source.indexOf(word); one >= 0 && one < from; one = source.indexOf(word, one + 1))
+    at = text.indexOf(word, at + 1);
+  return at;
+}

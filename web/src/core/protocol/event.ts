@@ -1,0 +1,14 @@
+// Names for parts of the generated protocol types.
+
+import type { ClientFrame, Event } from "../../generated/api.ts";
+
+export type { Cid, RoomId, Seq } from "../../generated/api.ts";
+
+/** Not called `Event`, which is a type of the DOM. */
+export type RoomEvent = Event;
+export type MessageEvent = Extract<Event, { kind: "message" }>;
+/** An event of the cluster room: docs/protocol.md 2.5. */
+export type ClusterEvent = Extract<Event, { kind: "notice" }>["notice"];
+
+/** Frames without an answer, which may be lost. */
+export type BestEffortFrame = Extract<ClientFrame, { t: "typing" | "away" | "watch" | "watch_changes" | "focus" | "slots" }>;

@@ -1,0 +1,302 @@
+// Keeps one connection to a gateway: handshake, heartbeat, reconnecting with back-off.
+//
+// In: socket events, time, `probe` on wake-up. Out: frames, and a status for the banner.
+// Knows nothing of rooms and messages.
+// Tests: test/core/socket/connection.test.ts
+
+import type { Cancel, Clock, Random } from "../clock/clock.ts";
+import type { ClientFrame, ServerFrame } from "../../generated/api.ts";
+import { backoffMs } from "./backoff.ts";
+import {
+  CLOSE_ABNORMAL,
+  CLOSE_BAD_REQUEST,
+  CLOSE_GOING_AWAY,
+  CLOSE_IDLE,
+  isFinal,
+} from "./close-code.ts";
+import type { OpenTransport, Transport } from "./transport.ts";
+
+/** Without a frame for this long the connection is dead, even if the socket still looks open. */
+export const SILENCE_MS_MAX = 35_000;
+
+/** From opening the socket to `ready`, unless the gateway shows that it has queued the start. */
+export const HANDSHAKE_MS_MAX = 15_000;
+
+/** How long the old socket may take to answer a ping after a wake-up. */
+export const PROBE_MS_MAX = 4_000;
+
+/** Hidden pages and sleeping machines run their timers later than this. */
+const TIMER_LATE_MS = 2_000;
+
+/** Until `hello` announces the interval of the gateway. */
+const HEARTBEAT_MS = 10_000;
+
+/** Upper limit for `after_ms` of a `bye`, so that a bad value cannot keep the page offline. */
+const DRAIN_MS_MAX = 30_000;
+
+const PROTOCOL_VERSION = 1;
+
+export type Hello = Extract<ServerFrame, { t: "hello" }>;
+export type Start = Extract<ClientFrame, { t: "start" }>;
+
+export type ConnectionStatus =
+  | { kind: "stopped"; code: number; reason: string }
+  /** `is_refused`: the last socket did not open, and the browser does not say why. */
+  | { kind: "waiting"; is_refused?: boolean; isOverloaded?: boolean }
+  | { kind: "connecting" }
+  | { kind: "ready" };
+
+export interface ConnectionOptions {
+  clock: Clock;
+  random: Random;
+  open: OpenTransport;
+  /** Returns the answer to `hello`, or nothing if the connection must end. */
+  startFrame(hello: Hello): Start | undefined;
+  received(frame: ServerFrame): void;
+  changed(status: ConnectionStatus): void;
+}
+
+export class Connection {
+  status: ConnectionStatus = { kind: "waiting" };
+  /** A gateway has answered the latest attempt with `hello`, but not with `ready`. */
+  isGreeted = false;
+
+  private readonly options: ConnectionOptions;
+  private transport: Transport | undefined;
+  /** Attempts since the last `ready`. */
+  private attempt = 0;
+  private heartbeat_ms = HEARTBEAT_MS;
+  /** The last frame, or when a late timer began to wait for one again. */
+  private silent_since_ms = 0;
+  private frames_received = 0;
+  private ping_number = 0;
+  /** After a `bye`: when the gateway wants the client to reconnect. */
+  private reconnect_at_ms: number | undefined;
+  /** Why the gateway has rejected this attempt. */
+  private rejection: Extract<ServerFrame, { t: "err" }> | undefined;
+  private cancelRetry: Cancel | undefined;
+  private cancelHeartbeat: Cancel | undefined;
+  private cancelDeadline: Cancel | undefined;
+  private cancelReconnect: Cancel | undefined;
+
+  constructor(options: ConnectionOptions) {
+    this.options = options;
+  }
+
+  start(): void {
+    this.connect();
+  }
+
+  /** Closes the connection for good, such as on sign-out. */
+  stop(code = CLOSE_GOING_AWAY, reason = ""): void {
+    this.close(code, reason);
+    this.cancelRetry?.();
+    this.setStatus({ kind: "stopped", code, reason });
+  }
+
+  send(frame: ClientFrame): void {
+    this.transport?.send(JSON.stringify(frame));
+  }
+
+  /** Checks the connection at once, for example after a wake-up or a change of network. */
+  probe(): void {
+    switch (this.status.kind) {
+      case "waiting":
+        this.connect();
+        return;
+      case "ready":
+        this.ping();
+        this.expectFrame(PROBE_MS_MAX);
+        return;
+      case "connecting":
+      case "stopped":
+        return;
+    }
+  }
+
+  /** Closes the socket of an offline device: it would buffer frames and deliver them much later. */
+  interrupt(): void {
+    if (this.transport === undefined) return;
+    this.close(CLOSE_IDLE, "offline");
+    this.retry();
+  }
+
+  private connect(): void {
+    this.cancelRetry?.();
+    this.reconnect_at_ms = undefined;
+    this.rejection = undefined;
+    this.isGreeted = false;
+    this.heartbeat_ms = HEARTBEAT_MS;
+    this.silent_since_ms = this.options.clock.now();
+    // Late events of an older transport are ignored: each one compares itself with the current one.
+    let own: Transport | undefined;
+    let is_closed = false;
+    const opened = this.options.open({
+      received: (text) => {
+        if (!is_closed && this.transport === own) this.receive(text);
+      },
+      closed: (code, reason) => {
+        is_closed = true;
+        if (own !== undefined && this.transport === own) this.transportClosed(code, reason);
+      },
+    });
+    own = opened;
+    this.transport = own;
+    this.setStatus({ kind: "connecting" });
+    if (is_closed) {
+      this.transportClosed(CLOSE_IDLE, "refused");
+      return;
+    }
+    this.expectReady();
+  }
+
+  /** A busy gateway answers pings while the start waits in its queue. Connecting again would lose that place. */
+  private expectReady(): void {
+    this.cancelDeadline?.();
+    this.cancelDeadline = this.options.clock.after(HANDSHAKE_MS_MAX - PROBE_MS_MAX, () => {
+      this.setDeadline(PROBE_MS_MAX, () => true);
+      if (this.isGreeted) this.ping();
+    });
+  }
+
+  private receive(text: string): void {
+    this.silent_since_ms = this.options.clock.now();
+    this.frames_received += 1;
+    const frame = parse(text);
+    if (frame === undefined) {
+      // It may have been an event: reconnect, so that the gateway replays it.
+      this.close(CLOSE_IDLE, "unreadable frame");
+      this.retry();
+      return;
+    }
+    if (frame.t === "hello") {
+      this.isGreeted = true;
+      this.expectReady();
+      this.answerHello(frame);
+      return;
+    }
+    if (frame.t === "err" && this.isGreeted) this.rejection = frame;
+    if (frame.t === "pong" && this.isGreeted) this.expectReady();
+    if (frame.t === "bye") this.reconnectAfter(frame.after_ms);
+    if (frame.t === "ready") {
+      this.attempt = 0;
+      this.isGreeted = false;
+      this.cancelDeadline?.();
+      this.options.received(frame);
+      // The receiver stops the connection if the frame is for another user.
+      if (this.transport !== undefined) this.setStatus({ kind: "ready" });
+      return;
+    }
+    this.options.received(frame);
+  }
+
+  private answerHello(hello: Hello): void {
+    if (hello.v !== PROTOCOL_VERSION) {
+      this.stop(CLOSE_BAD_REQUEST, `protocol version ${hello.v}`);
+      return;
+    }
+    this.heartbeat_ms = Math.max(1_000, hello.heartbeat_ms);
+    const start = this.options.startFrame(hello);
+    if (start === undefined || this.transport === undefined) return;
+    this.send(start);
+    this.scheduleHeartbeat();
+  }
+
+  private scheduleHeartbeat(): void {
+    const { clock } = this.options;
+    const until_dead_ms = Math.max(0, this.silent_since_ms + SILENCE_MS_MAX - clock.now());
+    const delay_ms = Math.min(this.heartbeat_ms, until_dead_ms);
+    const due_ms = clock.now() + delay_ms;
+    this.cancelHeartbeat?.();
+    this.cancelHeartbeat = clock.after(delay_ms, () => {
+      if (clock.now() - due_ms > TIMER_LATE_MS) {
+        // The page sent no pings meanwhile, so it got no frames either. The gateway's own pings kept
+        // the connection open, but browsers do not report them: ask before hanging up.
+        this.silent_since_ms = clock.now();
+        this.probe();
+      } else if (clock.now() - this.silent_since_ms >= SILENCE_MS_MAX) {
+        this.close(CLOSE_IDLE, "silence");
+        this.retry();
+        return;
+      } else {
+        this.ping();
+      }
+      this.scheduleHeartbeat();
+    });
+  }
+
+  /** The draining gateway still delivers events until then, so none is missed. */
+  private reconnectAfter(after_ms: number): void {
+    const { clock } = this.options;
+    const delay_ms = Math.min(Math.max(0, after_ms), DRAIN_MS_MAX);
+    this.reconnect_at_ms = clock.now() + delay_ms;
+    this.cancelReconnect?.();
+    this.cancelReconnect = clock.after(delay_ms, () => {
+      this.close(CLOSE_GOING_AWAY, "drain");
+      this.connect();
+    });
+  }
+
+  private ping(): void {
+    this.ping_number += 1;
+    this.send({ t: "ping", n: this.ping_number });
+  }
+
+  private expectFrame(delay_ms: number): void {
+    const frames_before = this.frames_received;
+    this.setDeadline(delay_ms, () => this.frames_received === frames_before);
+  }
+
+  private setDeadline(delay_ms: number, isDead: () => boolean): void {
+    this.cancelDeadline?.();
+    this.cancelDeadline = this.options.clock.after(delay_ms, () => {
+      if (!isDead()) return;
+      this.close(CLOSE_IDLE, "no answer");
+      this.retry();
+    });
+  }
+
+  private transportClosed(code: number, reason: string): void {
+    const is_refused = code === CLOSE_ABNORMAL && this.status.kind === "connecting";
+    this.transport = undefined;
+    this.close(code, reason);
+    if (isFinal(code)) this.setStatus({ kind: "stopped", code, reason });
+    else this.retry(is_refused);
+  }
+
+  private close(code: number, reason: string): void {
+    this.cancelHeartbeat?.();
+    this.cancelDeadline?.();
+    this.cancelReconnect?.();
+    const transport = this.transport;
+    this.transport = undefined;
+    transport?.close(code, reason);
+  }
+
+  private retry(is_refused = false): void {
+    const { clock, random } = this.options;
+    const announced_ms = Math.max(0, (this.reconnect_at_ms ?? 0) - clock.now());
+    const isDrained = announced_ms > 0 && this.rejection === undefined;
+    const delay_ms = Math.max(announced_ms, isDrained ? 0 : backoffMs(this.attempt, random, this.rejection?.retry_ms));
+    const isOverloaded = this.rejection?.code === "overloaded";
+    this.attempt += 1;
+    this.cancelRetry?.();
+    this.cancelRetry = clock.after(delay_ms, () => this.connect());
+    this.setStatus({ kind: "waiting", ...(is_refused && { is_refused }), ...(isOverloaded && { isOverloaded }) });
+  }
+
+  private setStatus(status: ConnectionStatus): void {
+    this.status = status;
+    this.options.changed(status);
+  }
+}
+
+function parse(text: string): ServerFrame | undefined {
+  try {
+    const value: unknown = JSON.parse(text);
+    const named = typeof value === "object" && value !== null && "t" in value;
+    return named ? (value as ServerFrame) : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,56 @@
+// Typing notifications and presence as signals. Loaded after the first connection, because the page
+// works without them.
+
+import { signal } from "@preact/signals";
+
+import { browserClock } from "../clock/clock.ts";
+import type { Person, Presence, UserId } from "../../generated/api.ts";
+import type { BestEffortFrame, RoomId } from "../protocol/event.ts";
+import { INPUT_EVENTS } from "../sync/away.ts";
+import { PresenceTracker } from "../sync/presence.ts";
+import { TypingNotifications } from "../sync/typing.ts";
+
+export class Activity {
+  readonly typing: TypingNotifications;
+  readonly presence: PresenceTracker;
+  private readonly revision = signal(0);
+
+  /** `until` ends it, with all its listeners and timers. */
+  constructor(send: (frame: BestEffortFrame) => void, until: AbortSignal) {
+    const changed = () => {
+      this.revision.value += 1;
+    };
+    this.typing = new TypingNotifications({ clock: browserClock, send, changed });
+    this.presence = new PresenceTracker({ clock: browserClock, send, changed });
+    const options = { signal: until, passive: true };
+    // The same input as in ui/seen.ts, so that a user who reads is not shown as away.
+    const input = () => this.presence.userInput();
+    for (const event of INPUT_EVENTS) addEventListener(event, input, { ...options, capture: true });
+    addEventListener("focus", input, options);
+    const visibilityChanged = () => {
+      if (document.visibilityState === "visible") input();
+    };
+    document.addEventListener("visibilitychange", visibilityChanged, options);
+    until.addEventListener("abort", () => {
+      this.typing.close();
+      this.presence.close();
+    });
+  }
+
+  connected(isIncremental: boolean): void {
+    this.typing.connected();
+    this.presence.connected(isIncremental);
+  }
+
+  /** A component that calls this is rendered again when the result changes. */
+  typingIn(room: RoomId): readonly Person[] {
+    void this.revision.value;
+    return this.typing.usersIn(room);
+  }
+
+  /** A component that calls this is rendered again when the result changes. */
+  presenceOf(user: UserId): Presence | undefined {
+    void this.revision.value;
+    return this.presence.of(user);
+  }
+}

@@ -1,0 +1,32 @@
+// The names that are recognised as mentions in the text of a message.
+
+import { computed, signal } from "@preact/signals";
+
+import type { GroupEntry } from "../../generated/api.ts";
+import { indexNames, indexRooms, type Names } from "../markdown/mentions.ts";
+import { knownPeople } from "./known-people.ts";
+import { session } from "./session.ts";
+
+/** Undefined until groups.ts has loaded them. */
+export const groups = signal<readonly GroupEntry[] | undefined>(undefined);
+
+export const names = computed<Names>(() => ({
+  people: peopleIndex.value,
+  rooms: indexRooms(rooms.value),
+  groups: indexNames(groups.value ?? []),
+}));
+
+export const ownId = computed(() =>
+  session.value.kind === "signed-in" ? session.value.workspace.user.id : undefined,
+);
+
+/** Current names, and the earlier ones that loaded messages still use. */
+const peopleIndex = computed(() => {
+  const current = session.value.kind === "signed-in" ? session.value.workspace.directory.byId.value : undefined;
+  const earlier = [...knownPeople.value.values()].filter(({ id, name }) => current?.get(id)?.name !== name);
+  return indexNames([...earlier, ...(current?.values() ?? [])]);
+});
+
+const rooms = computed(() =>
+  session.value.kind === "signed-in" ? session.value.workspace.rooms.value : [],
+);

@@ -1,0 +1,188 @@
+// The signed-in user: loaded when the page starts, and again when a session ends.
+
+import { effect, signal } from "@preact/signals";
+
+import { browserClock } from "../clock/clock.ts";
+import type { Cluster, Me, SettingsAnswer } from "../../generated/api.ts";
+import * as api from "../http/api.ts";
+import { browserRandomBytes, makeCid } from "../outbox/cid.ts";
+import { browserTabs } from "../outbox/tabs.ts";
+import { backoffMs } from "../socket/backoff.ts";
+import type { RoomEvent } from "../protocol/event.ts";
+import { FIRST_ROOM } from "../sync/first-room.ts";
+import { RequestFailed, retryMsOf } from "../protocol/history.ts";
+import type { RoomSync } from "../sync/room-sync.ts";
+import { FIRST_FAILURES_MAX } from "./connection-report.ts";
+import { cachedUser, cacheUser, clearCachedUser } from "./offline-cache.ts";
+import { showFromSidebar } from "./open-list.ts";
+import { invitation, openRoom, passwordLink } from "./route.ts";
+import { storedName } from "./stored-name.ts";
+import { Workspace } from "./workspace.ts";
+
+export type Session =
+  | { kind: "loading"; unreachable: boolean }
+  | { kind: "signed-out"; has_expired: boolean }
+  | { kind: "factor-missing"; user: Me }
+  | { kind: "signed-in"; workspace: Workspace };
+
+export const session = signal<Session>({ kind: "loading", unreachable: false });
+
+/** The cluster's state for the sign-in screen, which has no socket. */
+export const clusterBeforeSignIn = signal<Cluster | undefined>(undefined);
+
+/** The name of the team, and who can sign up; undefined until the gateway has answered. */
+export const settings = signal<SettingsAnswer | undefined>(undefined);
+
+const TEAM_KEY = storedName("team");
+
+/** The name of the team, or of the product until it has one. Kept, so that it does not change while
+ *  the page loads. */
+export const team = signal(localStorage.getItem(TEAM_KEY) || "Chatterbox");
+
+function showTeam(name: string): void {
+  localStorage.setItem(TEAM_KEY, name);
+  team.value = name || "Chatterbox";
+}
+
+effect(() => {
+  if (settings.value !== undefined) showTeam(settings.value.team ?? "");
+});
+
+/** The view sets `listener` to announce new messages to screen readers, and `notify` to show them outside
+ *  of the page. */
+export const newEvents: Record<"listener" | "notify", (room: RoomSync, event: RoomEvent) => void> = {
+  listener: () => {},
+  notify: () => {},
+};
+
+const RELOAD_DELAY_MS = 500;
+const ANSWER_MS_MAX = 3_000;
+/** The gateway may close its socket before it answers, which is no session that expired. */
+let signing_out: Workspace | undefined;
+const tabs = browserTabs(makeCid(Date.now(), browserRandomBytes));
+
+/** Loads the session, and sets it aside while a link for a new password is open: that may be another account's. */
+export function startSession(): void {
+  passwordLink.subscribe((secret) => {
+    const current = session.value;
+    if (current.kind === "signed-in") current.workspace.stop();
+    if (secret === undefined) void loadSession();
+    else session.value = { kind: "signed-out", has_expired: false };
+  });
+}
+
+/** Tries until a gateway answers. `has_expired`: a session has just ended. */
+export async function loadSession(has_expired = false): Promise<void> {
+  session.value = { kind: "loading", unreachable: false };
+  for (let attempt = 0; !passwordLink.peek(); attempt += 1) {
+    try {
+      const user = await loadUser();
+      if (!passwordLink.peek()) enter(user);
+      return;
+    } catch (error) {
+      if (error instanceof RequestFailed && !error.temporary) {
+        // With a cached user, the session has ended while the page was closed.
+        session.value = { kind: "signed-out", has_expired: has_expired || (!!cachedUser() && !invitation.peek()) };
+        clearCachedUser();
+        return;
+      }
+      const cached = cachedUser();
+      if (cached !== undefined && !passwordLink.peek()) {
+        // The socket reports later whether the session is still valid.
+        openWorkspace(createWorkspace(cached), "offline");
+        return;
+      }
+      const isBusy = error instanceof RequestFailed && ["overloaded", "rate_limited"].includes(error.code);
+      session.value = { kind: "loading", unreachable: !isBusy && attempt + 1 >= FIRST_FAILURES_MAX };
+      await sleep(backoffMs(attempt, Math.random, retryMsOf(error)));
+    }
+  }
+}
+
+export async function loadSettings(): Promise<void> {
+  try {
+    settings.value = await api.settings();
+  } catch {
+    // The old value stays.
+  }
+}
+
+/** Shows the chat to a user who has a session, unless they must set up a second factor first. */
+export function enter(user: Me): void {
+  if (user.second_factor_missing) session.value = { kind: "factor-missing", user };
+  else openWorkspace(createWorkspace(user));
+}
+
+/** `end`: a request that ends the session in another way, and that fails if the session has ended before. */
+export async function signOut(workspace: Workspace, end?: () => Promise<void>): Promise<void> {
+  signing_out = workspace;
+  try {
+    await (end ?? api.signOut)();
+  } catch (error) {
+    const has_ended = !end && error instanceof RequestFailed && error.code === "unauthenticated";
+    if (!has_ended) {
+      signing_out = undefined;
+      throw error;
+    }
+  }
+  await workspace.clearStorage().catch(() => {});
+  workspace.stop();
+  clearCachedUser();
+  // The next user of this device may not be in the open room.
+  showFromSidebar(undefined);
+  session.value = { kind: "signed-out", has_expired: false };
+}
+
+export function createWorkspace(user: Me): Workspace {
+  const workspace: Workspace = new Workspace(user, clusterBeforeSignIn.value, tabs, {
+    ended: () => {
+      if (signing_out === workspace) return;
+      workspace.stop();
+      session.value = { kind: "loading", unreachable: false };
+      // Delayed, to avoid a busy loop if the socket refuses a session that `me` accepts.
+      browserClock.after(RELOAD_DELAY_MS, () => void loadSession(true));
+    },
+    newEvent: (room, event) => {
+      newEvents.listener(room, event);
+      newEvents.notify(room, event);
+    },
+    team: showTeam,
+  });
+  return workspace;
+}
+
+export function openWorkspace(workspace: Workspace, how: "online" | "offline" = "online"): void {
+  cacheUser(workspace.user);
+  session.value = { kind: "signed-in", workspace };
+  // The room that will most likely be opened. Its messages then come without a further round trip.
+  workspace.engine.setFocus(openRoom.peek() ?? workspace.storage.lastRoom ?? FIRST_ROOM);
+  if (how === "online") workspace.start();
+  else workspace.startOffline();
+}
+
+/** Has a short timeout if there is a cached user, who can start offline. */
+function loadUser(): Promise<Me> {
+  const user = api.me();
+  if (cachedUser() === undefined) return user;
+  const timeout = sleep(ANSWER_MS_MAX).then(() => {
+    throw new RequestFailed("internal", "no answer yet", true);
+  });
+  return Promise.race([user, timeout]);
+}
+
+/** For requests over HTTP. */
+export function newCid(): string {
+  return makeCid(Date.now(), browserRandomBytes);
+}
+
+/** 48 characters of `A-Z a-z 0-9 - _`. */
+export function makeSecret(): string {
+  const bytes = browserRandomBytes(36);
+  return btoa(String.fromCharCode(...bytes))
+    .replaceAll("+", "-")
+    .replaceAll("/", "_");
+}
+
+function sleep(delay_ms: number): Promise<void> {
+  return new Promise((resolve) => browserClock.after(delay_ms, resolve));
+}

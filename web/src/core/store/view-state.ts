@@ -1,0 +1,71 @@
+// What is open on the page, apart from the room (route.ts).
+
+import { signal } from "@preact/signals";
+
+import type { FileId, UserId } from "../../generated/api.ts";
+import type { MessageEvent, RoomId, Seq } from "../protocol/event.ts";
+
+export type DialogName =
+  | "new-room"
+  | "browse-rooms"
+  | "sign-out"
+  | "palette"
+  | "help"
+  | "account"
+  | "sign-in"
+  | "status"
+  | "sign-ups"
+  | "administration"
+  | "new-direct"
+  | "custom-emoji"
+  | "people"
+  | "notifications"
+  | "room-notifications"
+  | "room-members"
+  | "room-settings";
+
+/** The dialog that the shell shows. There is one at a time. */
+export const dialog = signal<DialogName | undefined>(undefined);
+
+export function openDialog(name: DialogName): void {
+  dialog.value = name;
+}
+
+export function closeDialog(): void {
+  dialog.value = undefined;
+}
+
+export type Panel =
+  /** `reply`: scrolled to and marked. */
+  | { kind: "thread"; room: RoomId; seq: Seq; reply?: Seq }
+  | { kind: "versions"; room: RoomId; seq: Seq }
+  | { kind: "pins"; room: RoomId }
+  | { kind: "files"; room: RoomId }
+  /** The search that the panel opens with, and its latest one: numbers of features/search/search-memory.ts. */
+  | { kind: "search"; first?: number; last?: number };
+
+/** The panel on the right. browser-history.ts stores it beyond the session: plain data, and no texts. */
+export const panel = signal<Panel | undefined>(undefined);
+
+export function isThreadOpen(room: RoomId, seq: Seq): boolean {
+  const open = panel.value;
+  return open?.kind === "thread" && open.room === room && open.seq === seq;
+}
+
+/** The message that is being edited. */
+export const editing = signal<{ room: RoomId; seq: Seq } | undefined>(undefined);
+
+/** The message whose menu is open. `is_picking`: it begins with the choice of an emoji. */
+export const menu = signal<{ room: RoomId; seq: Seq; is_picking?: boolean } | undefined>(undefined);
+
+/** The message whose deletion must be confirmed. */
+export const deleting = signal<{ room: RoomId; seq: Seq } | undefined>(undefined);
+
+/** The person whose profile is open, and where it was opened. */
+export const profile = signal<{ id: UserId; at: DOMRect } | undefined>(undefined);
+
+/** The picture that is shown at full size. */
+export const shown_image = signal<{ id: FileId; name: string } | undefined>(undefined);
+
+/** The message whose details are open. */
+export const inspecting = signal<MessageEvent | undefined>(undefined);

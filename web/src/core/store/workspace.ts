@@ -1,0 +1,555 @@
+// The engine of the signed-in user as signals for the view.
+
+import { batch, type ReadonlySignal, signal, type Signal } from "@preact/signals";
+
+import { browserClock, type Cancel } from "../clock/clock.ts";
+import type { Cluster, ErrorCode, Me, Person, UserId, UserStatus } from "../../generated/api.ts";
+import { history, me, people, unread } from "../http/api.ts";
+import { browserRandomBytes, makeCid } from "../outbox/cid.ts";
+import { indexedDbStorage } from "../outbox/indexeddb.ts";
+import type { OutboxEntry } from "../outbox/outbox.ts";
+import type { Tabs } from "../outbox/tabs.ts";
+import { CLOSE_UNAUTHENTICATED } from "../socket/close-code.ts";
+import type { ConnectionStatus } from "../socket/connection.ts";
+import { webSocketTransport } from "../socket/websocket.ts";
+import { type Attachment, Attachments } from "../uploads/attachments.ts";
+import { upload } from "../uploads/upload.ts";
+import * as uploads from "../http/uploads.ts";
+import { isBulk } from "../sync/current-message.ts";
+import { Engine } from "../sync/engine.ts";
+import type { MessageEvent, RoomEvent, RoomId, Seq } from "../protocol/event.ts";
+import type { RequestFrame } from "../sync/requests.ts";
+import type { RoomSync } from "../sync/room-sync.ts";
+import { forNotificationLevel, isUnread, type Unread } from "../sync/unread.ts";
+import type { Activity } from "./activity.ts";
+import { ConnectionReport } from "./connection-report.ts";
+import { DeviceStorage } from "./device-storage.ts";
+import { Directory } from "./user-cache.ts";
+import { addKnownPeople, clearKnownPeople } from "./known-people.ts";
+import type { Later } from "./later.ts";
+import { Loader, type LoaderOptions } from "./loader.ts";
+import { ObservedRoom } from "./observed-room.ts";
+import { cacheActivity, cachedActivity, cachedRooms, cacheRooms } from "./offline-cache.ts";
+import { type Overview, overviewOf } from "./overview.ts";
+import { showEphemeral } from "./private-notes.ts";
+import { accountName } from "./stored-name.ts";
+import type { Threads } from "./threads.ts";
+
+/**
+ * What depends on all rooms is updated this long after a change, once for all changes until then.
+ * Longer with many rooms: after connecting, each of them replays its events.
+ */
+const changesDelay = (rooms: number) => 16 + rooms / 10;
+
+/** While an import or retention sends thousands of events, views hear of a room only this often. */
+const BULK_DELAY_MS = 250;
+
+/** The readers of a room ask for a new author within this time: at most about a thousand per second. */
+const spreadMs = (members: number) => Math.min(members, 10_000);
+
+export interface WorkspaceEvents {
+  /** The session expired or was revoked, or another account replaced it. */
+  ended(): void;
+  /** An event happened while the page was connected. Not called for imported and expired messages. */
+  newEvent(room: RoomSync, event: RoomEvent): void;
+  /** After each connect. `name`: empty for none. */
+  team(name: string): void;
+}
+
+interface RestoredRequest {
+  frame: RequestFrame;
+  refusal: ErrorCode | undefined;
+}
+
+/** Whom a message shows as its author. */
+export interface ShownAuthor extends Person {
+  /** Instead of a picture. */
+  emoji?: string | undefined;
+}
+
+export class Workspace {
+  /** The user when the page was opened. */
+  readonly user: Me;
+  /** The user with the current name, colour and role. */
+  readonly me: Signal<Me>;
+  /** Views get their rooms from `rooms`, because those of the engine notify no reader. */
+  readonly engine: Omit<Engine, "rooms">;
+  readonly storage: DeviceStorage;
+  readonly status = signal<ConnectionStatus>({ kind: "connecting" });
+  readonly retries: LoaderOptions = { clock: browserClock, random: Math.random, status: this.status };
+  readonly directory: Directory = new Directory({
+    ...this.retries,
+    fetch: (query) => people(this.engine.seen_slot, query),
+    // Every account is a member of the cluster room.
+    size: () => (this.me.peek().role === "guest" ? undefined : this.rooms.peek().find((room) => room.is_system)?.members),
+  });
+  /** Follows the changes on the server. Empty until it is loaded, and only a part of a large team. */
+  readonly people = this.directory.people;
+  /** A component that reads a property of one of these rooms is rendered again when it changes. */
+  readonly rooms = signal<readonly RoomSync[]>([]);
+  /** The user's files that are being uploaded, and what `attachments` shows of them. */
+  readonly files: Attachments;
+  readonly attachments = signal<readonly Attachment[]>([]);
+  readonly outbox = signal<readonly OutboxEntry[]>([]);
+  /** Edits, deletions, reactions and other requests without an answer. */
+  readonly pending_requests = signal<readonly RequestFrame[]>([]);
+  /** Whether closing the page would lose one of them. */
+  readonly has_unstored_requests = signal(false);
+  /** Requests of an earlier page that were answered; removed by the view, which reports refusals. */
+  readonly restored_requests = signal<readonly RestoredRequest[]>([]);
+  readonly cluster = signal<Cluster | undefined>(undefined);
+  /** False until the list of rooms is known. */
+  readonly is_loaded = signal(false);
+  readonly report: ConnectionReport;
+  /** Increased after any room changed. */
+  readonly changes = signal(0);
+  readonly overview: ReadonlySignal<Overview>;
+  /** Unread and followed threads; loaded after the first screen. */
+  readonly threads = signal<Threads | undefined>(undefined);
+  /** Typing notifications and presence; loaded after the first connection. */
+  readonly activity = signal<Activity | undefined>(undefined);
+  /** The user's new messages with an `@`; removed by the view, which checks whom they have reached. */
+  readonly unchecked = signal<readonly (readonly [RoomId, MessageEvent])[]>([]);
+  /** Set by `laterOf`, which is loaded on demand. */
+  readonly later = signal<Later | undefined>(undefined);
+
+  /** The cids of this page's unsent messages. After a reconnect, their events are part of a replay. */
+  private readonly unsent = new Set<string>();
+  private readonly observed = new WeakMap<RoomSync, ObservedRoom>();
+  private readonly unread_counts = new WeakMap<RoomSync, { revision: number; unread: Unread }>();
+  private readonly latest: Map<RoomId, number>;
+  /** The rooms whose changes wait for `BULK_DELAY_MS`. */
+  private readonly delayed = new Set<RoomSync>();
+  private readonly lacks_quorum = signal(false);
+  private readonly profileLoader = new Loader(this.retries, async () => this.showProfile(await me()));
+  /** The rooms and their sizes when the list of rooms last changed. */
+  private memberships = "";
+  private was_ready = false;
+  private cancelChanges: Cancel | undefined;
+  /** Ends all listeners when the workspace stops. */
+  private readonly lifetime = new AbortController();
+
+  constructor(user: Me, cluster: Cluster | undefined, tabs: Tabs, events: WorkspaceEvents) {
+    this.user = user;
+    clearKnownPeople();
+    addKnownPeople([user]);
+    this.me = signal(user);
+    this.cluster.value = cluster;
+    this.storage = new DeviceStorage(accountName(user.id));
+    this.latest = cachedActivity(user);
+    this.overview = overviewOf(this);
+    const { status, lacks_quorum, outbox } = this;
+    this.report = new ConnectionReport({
+      clock: browserClock,
+      status,
+      cluster: this.cluster,
+      lacks_quorum,
+      outbox,
+    });
+    this.files = new Attachments({
+      storage: indexedDbStorage(accountName(user.id), "chatterbox-files"),
+      tabs,
+      makeCid: () => makeCid(Date.now(), browserRandomBytes),
+      upload: ({ file, content, id }, begun, progress, signal) =>
+        upload({
+          requests: uploads,
+          clock: browserClock,
+          random: Math.random,
+          file,
+          content,
+          id,
+          begun,
+          progress,
+          signal,
+        }),
+      end: uploads.end,
+      changed: () => {
+        this.attachments.value = this.files.all.map((attachment) => ({ ...attachment }));
+        this.engine.outbox.pump();
+      },
+    });
+    const engine: Engine = new Engine({
+      user,
+      clock: browserClock,
+      random: Math.random,
+      randomBytes: browserRandomBytes,
+      // Beside the page. `https` becomes `wss`.
+      open: webSocketTransport(new URL("ws?cluster=changes&markers=wait", location.href).href.replace(/^http/, "ws")),
+      history,
+      loadCounts: unread,
+      storage: indexedDbStorage(accountName(user.id)),
+      request_storage: indexedDbStorage(`${accountName(user.id)}.requests`),
+      tabs,
+      files: this.files,
+      reached: (cid, step) => this.storage.steps.record(cid, step, browserClock.now()),
+      events: {
+        connection: (status) => this.connectionChanged(status, events),
+        rooms: () => this.roomsChanged([...engine.rooms.values()]),
+        room: (room) => this.delayed.has(room) || this.roomChanged(room),
+        outbox: () => {
+          this.outbox.value = [...this.engine.outbox.entries].map((entry) => ({ ...entry }));
+          for (const { stored } of this.engine.outbox.entries) this.unsent.add(stored.cid);
+        },
+        requests: () => {
+          this.pending_requests.value = this.engine.requests.pending;
+          this.has_unstored_requests.value = this.engine.requests.has_unstored;
+        },
+        restored: (frame, error) => {
+          const { value: others } = this.restored_requests;
+          this.restored_requests.value = [...others, { frame, refusal: error?.code }];
+        },
+        cluster: () => {
+          this.cluster.value = this.engine.cluster ?? this.cluster.value;
+          this.lacks_quorum.value = this.engine.lacks_quorum;
+        },
+        event: (room, event, live) => {
+          if (!room.is_system) addKnownPeople([event.author]);
+          this.noteActivity(room.id, event.ts);
+          if (isBulk(event)) return live && this.delayChanges(room);
+          if (event.kind === "message" && event.author.id === user.id) {
+            const isNew = this.unsent.delete(event.cid) || live;
+            if (isNew && event.body.includes("@")) this.unchecked.value = [...this.unchecked.peek(), [room.id, event]];
+          }
+          if (!live) return;
+          if (!room.is_system) this.expectPeople([event.author.id]);
+          if (event.kind === "message" && room.id === engine.focus)
+            this.directory.spread(event.author.id, event.mentions ?? [], spreadMs(room.members));
+          this.activity.peek()?.typing.messageReceived(room.id, event.author.id);
+          events.newEvent(this.observe(room).room, event);
+        },
+        caughtUp: (missed) => this.report.caughtUp(missed),
+        accountChanged: () => events.ended(),
+        team: (name) => events.team(name),
+        profile: () => void this.loadProfile(),
+        later: () => void this.later.peek()?.reload(),
+        ephemeral: showEphemeral,
+        typing: (frame) => this.activity.peek()?.typing.received(frame),
+        changed: (frame) => this.directory.changed(frame),
+        presence: (frame) => {
+          // All that a gateway of an older version reports.
+          this.directory.changed({ people: frame.people.flatMap((person) => person.profile ?? []) });
+          this.activity.peek()?.presence.received(frame);
+        },
+      },
+    });
+    this.engine = engine;
+    engine.watchUser((frame) => {
+      if (frame.t !== "ready" || frame.user.id !== user.id) return;
+      if (engine.hasMissedUserEvents) this.showProfile(frame.user);
+      for (const { id, last_ms } of frame.rooms) if (last_ms) this.noteActivity(id, last_ms);
+    });
+    import("./threads.ts").then(
+      (file) => {
+        this.threads.value = new file.Threads(this, engine, this.lifetime.signal);
+      },
+      () => {
+        // The gateway has a newer version of the page: this one counts no replies.
+      },
+    );
+  }
+
+  start(): void {
+    this.engine.start();
+    // If the device cannot store files, there are none.
+    void this.files.takeOverClosedTabs().catch(() => {});
+    const { signal: until } = this.lifetime;
+    this.storage.listen(until);
+    if (!navigator.onLine) this.report.networkChanged(false);
+    const online = () => {
+      this.report.networkChanged(true);
+      this.engine.probe();
+    };
+    const offline = () => {
+      this.report.networkChanged(false);
+      this.engine.interrupt();
+    };
+    addEventListener("online", online, { signal: until });
+    addEventListener("offline", offline, { signal: until });
+    addEventListener("pageshow", () => this.engine.probe(), { signal: until });
+    document.addEventListener(
+      "visibilitychange",
+      () => {
+        if (document.visibilityState === "visible") this.engine.probe();
+      },
+      { signal: until },
+    );
+    const hide = () => {
+      this.engine.reads.flush();
+      cacheActivity(this.user, this.latest);
+    };
+    addEventListener("pagehide", hide, { signal: until });
+  }
+
+  /** Starts with the rooms of the last visit, because no gateway answers. */
+  startOffline(): void {
+    this.engine.showCachedRooms(cachedRooms(this.user));
+    this.is_loaded.value = true;
+    this.start();
+  }
+
+  stop(): void {
+    this.lifetime.abort();
+    this.cancelChanges?.();
+    this.report.stop();
+    this.directory.stop();
+    this.profileLoader.stop();
+    this.engine.stop();
+    this.files.close();
+  }
+
+  loadProfile(): Promise<void> {
+    return this.profileLoader.load();
+  }
+
+  /** Loads a small team again. A large one relies on `changed` frames and on searches. */
+  async loadPeople(): Promise<void> {
+    if (!this.directory.isPartial.peek()) await this.directory.load();
+  }
+
+  /** Undefined if the user is not in the room. */
+  room(id: RoomId | undefined): RoomSync | undefined {
+    return this.rooms.value.find((room) => room.id === id);
+  }
+
+  /** The name of a direct room consists of the current names of its other members. */
+  nameOf(room: RoomSync): string {
+    if (room.kind !== "direct") return room.name;
+    const others = room.people.filter((id) => id !== this.user.id);
+    const names = others.map((id) => this.directory.get(id)?.name);
+    if (names.every((name) => name !== undefined)) return names.join(", ");
+    // Until they are loaded: the names that they had when the room was created.
+    return room.name.split(", ").filter((name) => name !== this.user.name).join(", ");
+  }
+
+  /** The other member of a direct room for two. */
+  partnerIn(room: RoomSync): UserId | undefined {
+    const others = room.people.filter((id) => id !== this.user.id);
+    return room.kind === "direct" && others.length === 1 ? others[0] : undefined;
+  }
+
+  /** The name as used in a sentence, such as `#general`. */
+  titleOf(room: RoomSync): string {
+    return room.kind === "direct" ? this.nameOf(room) : `#${room.name}`;
+  }
+
+  /** With the current name: events keep the one that the author had. Loads no one, so a join costs no request. */
+  named(author: Person): Person {
+    const current = author.id === this.user.id ? this.me.value : this.directory.byId.value.get(author.id);
+    return current === undefined ? author : { id: author.id, name: current.name };
+  }
+
+  /** Programs name themselves. */
+  authorOf({ author, shown_name, shown_emoji }: MessageEvent): ShownAuthor {
+    if (shown_name === undefined) return this.named(author);
+    return { id: author.id, name: shown_name, emoji: shown_emoji };
+  }
+
+  colourOf(user: number): number {
+    return this.directory.get(user)?.colour ?? 0;
+  }
+
+  pictureOf(user: number): string | undefined {
+    return (user === this.user.id ? this.me.value : this.directory.get(user))?.picture;
+  }
+
+  statusOf(user: number): UserStatus | undefined {
+    if (user === this.user.id) return this.me.value.status;
+    return this.directory.get(user)?.status;
+  }
+
+  /**
+   * Whether to offer the management of a room: to moderators and to its creator. The creator is
+   * known only while the room's first event is loaded. The gateway checks the permission again.
+   */
+  mayManage(room: RoomSync): boolean {
+    const is_creator = room.log.pieces.some(
+      (piece) =>
+        piece.kind === "loaded" &&
+        piece.events.some(
+          (event) => event.kind === "created" && event.author.id === this.user.id,
+        ),
+    );
+    return is_creator || this.may_moderate;
+  }
+
+  /** Can remove messages of others. */
+  get may_moderate(): boolean {
+    const { role } = this.me.value;
+    return role === "owner" || role === "admin" || role === "moderator";
+  }
+
+  /** Can manage accounts and, with fault injection, break replicas. */
+  get may_administer(): boolean {
+    const { role } = this.me.value;
+    return role === "owner" || role === "admin";
+  }
+
+  /**
+   * Deletes the account's data on this device: after signing out, and after signing up, when old
+   * data with the same account id comes from another cluster.
+   */
+  async clearStorage(): Promise<void> {
+    this.storage.clear();
+    await Promise.all([this.engine.discard(), this.files.discard()]);
+  }
+
+  /** Waits for a request and until its room is in the list, which may happen after the answer. */
+  async untilJoined(request: Promise<RoomId>): Promise<RoomId> {
+    const id = await request;
+    await new Promise<void>((resolve) => {
+      const unsubscribe = this.rooms.subscribe((rooms) => {
+        if (!rooms.some((room) => room.id === id)) return;
+        resolve();
+        // The first call happens inside `subscribe`, before `unsubscribe` exists.
+        queueMicrotask(() => unsubscribe());
+      });
+    });
+    return id;
+  }
+
+  /** The unread count, subject to the notification settings. */
+  unread(room: RoomSync): Unread {
+    const revision = this.observe(room).revision.value;
+    const known = this.unread_counts.get(room);
+    if (known?.revision === revision) return known.unread;
+    const unread = forNotificationLevel(this.engine.reads.unread(room), room.level);
+    this.unread_counts.set(room, { revision, unread });
+    return unread;
+  }
+
+  /** When something last happened in a room, if that is known. */
+  latestIn(room: RoomSync): number | undefined {
+    return this.latest.get(room.id);
+  }
+
+  isUnread(room: RoomSync): boolean {
+    return isUnread(this.unread(room));
+  }
+
+  /** The last event that the user has read on any device. */
+  readSeq(room: RoomSync): Seq {
+    void this.observe(room).revision.value;
+    return this.engine.reads.of(room.id);
+  }
+
+  markRead(room: RoomSync): void {
+    if (!room.is_system) this.engine.reads.markRead(room.id, room.log.last);
+  }
+
+  private connectionChanged(status: ConnectionStatus, events: WorkspaceEvents): void {
+    const was_ready = this.was_ready;
+    batch(() => {
+      this.status.value = status;
+      this.report.statusChanged(status);
+      if (status.kind === "ready") {
+        this.was_ready = true;
+        this.is_loaded.value = true;
+        // The list of rooms arrives before the connection counts as ready.
+        if (!was_ready) this.cacheRooms();
+        if (!was_ready) void this.loadActivity();
+        this.activity.peek()?.connected(this.engine.isIncremental);
+        // An older gateway does not report what has changed without a connection.
+        if (!this.engine.isIncremental) this.directory.outdate();
+      } else {
+        this.activity.peek()?.presence.disconnected();
+      }
+    });
+    if (status.kind === "stopped" && status.code === CLOSE_UNAUTHENTICATED) events.ended();
+  }
+
+  private async loadActivity(): Promise<void> {
+    const { signal: until } = this.lifetime;
+    const file = await import("./activity.ts").catch(() => {
+      // The gateway has a newer version of the page: this one shows no presence.
+    });
+    if (file === undefined || until.aborted) return;
+    const activity = new file.Activity((frame) => this.engine.sendIfConnected(frame), until);
+    activity.connected(this.engine.isIncremental);
+    this.activity.value = activity;
+  }
+
+  private roomsChanged(rooms: RoomSync[]): void {
+    batch(() => {
+      for (const room of rooms) this.roomChanged(room);
+      this.rooms.value = rooms.sort(inOrder).map((room) => this.observe(room).room);
+    });
+    this.cacheRooms();
+    // A guest sees only the people of these rooms.
+    const memberships = rooms.map(({ id, members }) => `${id}/${members}`).join();
+    if (this.me.peek().role === "guest" && this.was_ready && memberships !== this.memberships) this.directory.outdate();
+    this.memberships = memberships;
+    if (this.was_ready) this.expectPeople(rooms.flatMap((room) => room.people));
+  }
+
+  /** Otherwise a `changed` frame brings them. */
+  private expectPeople(users: readonly UserId[]): void {
+    if (!this.engine.isIncremental || this.me.peek().role === "guest") this.directory.expect(users);
+  }
+
+  private showProfile(current: Me): void {
+    if (this.was_ready && current.role !== this.me.peek().role) this.directory.outdate();
+    this.me.value = current;
+  }
+
+  private noteActivity(room: RoomId, ms: number): void {
+    this.latest.set(room, Math.max(ms, this.latest.get(room) ?? 0));
+  }
+
+  /** For the next start without a network. Until the first connection, the list is that of the cache. */
+  private cacheRooms(): void {
+    if (!this.was_ready) return;
+    cacheRooms(
+      this.user,
+      this.rooms.peek().map((room) => ({
+        id: room.id,
+        name: room.name,
+        head: room.head,
+        members: room.members,
+        system: room.is_system,
+        kind: room.kind,
+        topic: room.topic,
+        archived: room.archived,
+        people: [...room.people],
+        level: room.level,
+        favourite: room.favourite,
+      })),
+    );
+  }
+
+  private delayChanges(room: RoomSync): void {
+    if (this.delayed.has(room)) return;
+    this.delayed.add(room);
+    browserClock.after(BULK_DELAY_MS, () => {
+      this.delayed.delete(room);
+      this.roomChanged(room);
+    });
+  }
+
+  private roomChanged(room: RoomSync): void {
+    this.observe(room).changed();
+    this.cancelChanges ??= browserClock.after(changesDelay(this.rooms.peek().length), () => {
+      this.cancelChanges = undefined;
+      this.changes.value += 1;
+    });
+  }
+
+  /** `room` is a room of the engine, or the proxy that views have of it. */
+  private observe(room: RoomSync): ObservedRoom {
+    let observed = this.observed.get(room);
+    if (observed === undefined) {
+      observed = new ObservedRoom(room);
+      this.observed.set(room, observed).set(observed.room, observed);
+    }
+    return observed;
+  }
+}
+
+/** `localeCompare` takes ten times as long, which is noticeable with thousands of rooms. */
+const names = new Intl.Collator();
+
+/** Favourites, other rooms, direct rooms, the cluster room; each group by name. */
+function inOrder(a: RoomSync, b: RoomSync): number {
+  const rank = (room: RoomSync) =>
+    room.favourite ? 0 : room.is_system ? 3 : room.kind === "direct" ? 2 : 1;
+  return rank(a) - rank(b) || names.compare(a.name, b.name);
+}

@@ -1,0 +1,46 @@
+// An entry of the audit log as a sentence. Tests: test/features/administration/audit-sentence.test.ts
+
+import type { AuditEntry } from "../../generated/api.ts";
+import { administration } from "../../core/i18n/administration/words.ts";
+
+export function sentenceOf(entry: AuditEntry): string {
+  const { author, action, user, room_name, role, group, emoji, method, provider } = entry;
+  const { sentences } = administration.value.audit;
+  // The gateway may be newer than this page.
+  const write = sentences[action] ?? sentences.other;
+  return write({
+    author: authorOf(entry),
+    user: isolated(user?.name ?? ""),
+    room: room_name === undefined || room_name === "" ? room_name : isolated(room_name),
+    role,
+    group: isolated(group ?? ""),
+    emoji,
+    method,
+    detail: entry.detail,
+    provider: provider && isolated(provider),
+    is_own: user?.id === author.id,
+    is_visitor: isVisitor(entry),
+  });
+}
+
+/** Operators, providers and visitors have no account. */
+function authorOf(entry: AuditEntry): string {
+  const text = administration.value.audit;
+  if (entry.author.id !== 0) return isolated(entry.author.name);
+  if (isVisitor(entry)) return text.visitor;
+  // Entries that a release has written lack `by_operator`.
+  return entry.by_operator || entry.provider === undefined
+    ? text.operator
+    : text.provider(isolated(entry.provider));
+}
+
+function isVisitor({ author, action, by_operator }: AuditEntry): boolean {
+  return author.id === 0 && !by_operator && (action === "sign_in_failed" || action === "password_link_created");
+}
+
+const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufefc]/;
+
+/** A name in Arabic or Hebrew letters would otherwise change the order of the words around it. */
+function isolated(name: string): string {
+  return RIGHT_TO_LEFT.test(name) ? `\u2068${name}\u2069` : name;
+}

@@ -1,0 +1,94 @@
+// The public rooms that every new member joins.
+
+import { useEffect, useRef } from "preact/hooks";
+
+import * as api from "../../core/http/api.ts";
+import { administration } from "../../core/i18n/administration/words.ts";
+import { allWords } from "../../core/i18n/on-demand/words.ts";
+import { changeTeam } from "../../core/store/team.ts";
+import { FIRST_ROOM } from "../../core/sync/first-room.ts";
+import { SubmitButton } from "../../ui/buttons.tsx";
+import { entered, SelectField } from "../../ui/field.tsx";
+import { tell } from "../../ui/toast.tsx";
+import "../../ui/styles/team.css";
+import { Failure } from "../../ui/failure.tsx";
+import { useLoaded, useRequest } from "../../ui/use-request.ts";
+
+/** The limit of the state machine. */
+const DEFAULT_ROOMS_MAX = 20;
+
+export function DefaultRooms({ chosen }: { chosen: readonly number[] }) {
+  const { settings, defaultRooms: text } = administration.value;
+  const loading = useLoaded(api.rooms);
+  const { busy, failure, send, refuse } = useRequest({
+    bad_request: text.refused,
+    overloaded: settings.upgrading,
+  });
+  const heading = useRef<HTMLHeadingElement>(null);
+  const rooms = loading.found.value?.filter(({ kind, archived }) => kind === "public" && !archived) ?? [];
+  const joined = rooms.filter(({ id }) => id === FIRST_ROOM || chosen.includes(id));
+  const others = rooms.filter((room) => !joined.includes(room)).sort((a, b) => a.name.localeCompare(b.name));
+  // Another admin may have chosen a room that was created after the list was loaded.
+  useEffect(() => {
+    if (chosen.some((id) => !rooms.some((room) => room.id === id))) loading.reload();
+  }, [chosen]);
+
+  const save = (list: readonly number[]) => {
+    const further = list.filter((id) => id !== FIRST_ROOM);
+    if (further.length > DEFAULT_ROOMS_MAX) return refuse(text.tooMany(DEFAULT_ROOMS_MAX));
+    void send(
+      () => changeTeam({ default_rooms: further }),
+      () => {
+        tell(allWords.value.people.account.saved);
+        // The button that had the focus is gone after a removal, and after adding the last room.
+        if (list.length < chosen.length || others.length === 1) heading.current?.focus();
+      },
+    );
+  };
+  const add = (event: SubmitEvent) => {
+    event.preventDefault();
+    save([...chosen, Number(entered(event, "room"))]);
+  };
+
+  return (
+    <section class="dialog-part team-setting">
+      <h4 ref={heading} tabIndex={-1}>
+        {text.title}
+      </h4>
+      <p class="hint">{text.hint}</p>
+      <ul class="chips" data-testid="default-rooms" aria-label={text.title}>
+        {joined.map(({ id, name }) => (
+          <li key={id}>
+            {id === FIRST_ROOM ? (
+              <span class="chip">#{name}</span>
+            ) : (
+              <button
+                type="button"
+                class="chip"
+                aria-label={text.remove(name)}
+                onClick={() => save(chosen.filter((other) => other !== id))}
+              >
+                #{name} ×
+              </button>
+            )}
+          </li>
+        ))}
+      </ul>
+      {others.length > 0 && (
+        <form class="add-default-room" onSubmit={add}>
+          <SelectField
+            label={text.choose}
+            testid="default-room"
+            name="room"
+            options={others.map(({ id, name }) => [id, name])}
+          />
+          <SubmitButton testid="default-room-add" isBusy={busy.value}>
+            {text.add}
+          </SubmitButton>
+        </form>
+      )}
+      <Failure of={failure} />
+      <Failure of={loading.failure} />
+    </section>
+  );
+}

@@ -1,0 +1,64 @@
+// The settings of the team. Only owners change its name and who can join; admins change the others too.
+
+import { administration } from "../../core/i18n/administration/words.ts";
+import { allWords } from "../../core/i18n/on-demand/words.ts";
+import { settings } from "../../core/store/session.ts";
+import { loadTeam, teamSettings } from "../../core/store/team.ts";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+import { Failure } from "../../ui/failure.tsx";
+import { SignUpModes, TeamName, useSettings } from "../invitations/team-settings.tsx";
+import { useLoaded } from "../../ui/use-request.ts";
+import { CallAddress } from "../video-calls/call-address.tsx";
+import { DefaultRooms } from "./default-rooms.tsx";
+
+export function Settings() {
+  const workspace = useWorkspace();
+  const { failure, reload } = useLoaded(() => loadTeam(workspace));
+  const team = teamSettings.value;
+  return (
+    <>
+      <OwnerSettings />
+      {team !== undefined && <DefaultRooms chosen={team.default_rooms} />}
+      {team !== undefined && <CallAddress saved={team.call_url ?? ""} />}
+      {team === undefined && failure.value !== undefined && (
+        <div class="dialog-part">
+          <p class="hint hint-error">{administration.value.settings.notLoaded}</p>
+          <button type="button" class="button button-small" onClick={reload}>
+            {allWords.value.failed.retry}
+          </button>
+        </div>
+      )}
+    </>
+  );
+}
+
+function OwnerSettings() {
+  const workspace = useWorkspace();
+  const failure = useSettings();
+  const loaded = settings.value;
+  if (loaded === undefined) return <Failure of={failure} />;
+  if (workspace.me.value.role === "owner")
+    return (
+      <>
+        <div class="dialog-part">
+          <TeamName />
+        </div>
+        <div class="dialog-part">
+          <SignUpModes />
+        </div>
+      </>
+    );
+  const { team, people } = allWords.value;
+  const text = administration.value.settings;
+  return (
+    <div class="dialog-part">
+      <p class="hint">{text.onlyOwners}</p>
+      <dl class="administration-facts">
+        <dt>{team.name}</dt>
+        <dd>{loaded.team ?? text.noName}</dd>
+        <dt>{people.signUps.who}</dt>
+        <dd>{people.signUps.modes[loaded.sign_up]}</dd>
+      </dl>
+    </div>
+  );
+}

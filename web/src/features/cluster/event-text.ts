@@ -1,0 +1,75 @@
+// Describes cluster events in words. Tests: test/features/cluster/event-text.test.ts
+
+import type { NodeId } from "../../generated/api.ts";
+import type { OnDemandWords } from "../../core/i18n/on-demand/en.ts";
+import type { Language } from "../../core/i18n/language.ts";
+import type { ClusterEvent } from "../../core/protocol/event.ts";
+
+const HOUR_MS = 3_600_000;
+
+export function clusterEventText(
+  event: ClusterEvent,
+  text: OnDemandWords["clusterEvents"],
+  locale: Language,
+): string {
+  const time = (ms: number | undefined) => (ms === undefined ? undefined : duration(ms, locale));
+  switch (event.what) {
+    case "elected":
+      return text.elected(serverName(event.node), event.ballot, time(event.gap_ms));
+    case "silent":
+      return text.silent(serverName(event.node), duration(event.for_ms, locale));
+    case "heard":
+      return text.heard(serverName(event.node), time(event.after_ms));
+    case "voters":
+      return text.voters(changeOf(event, text, locale), event.epoch, list(event.voters, locale));
+    case "skipped":
+      return text.skipped(event.slot);
+    case "finding":
+      return text.finding;
+  }
+}
+
+function changeOf(
+  { added, removed }: Extract<ClusterEvent, { what: "voters" }>,
+  text: OnDemandWords["clusterEvents"],
+  locale: Language,
+): string {
+  if (added.length > 0 && removed.length > 0)
+    return text.replaced(list(added, locale), list(removed, locale), added.length);
+  if (added.length > 0) return text.added(list(added, locale), added.length);
+  if (removed.length > 0) return text.removed(list(removed, locale), removed.length);
+  return text.unchanged;
+}
+
+/** The name that the gateway and the command line use, too. */
+export function serverName(node: NodeId): string {
+  return `r${node}`;
+}
+
+function list(nodes: readonly NodeId[], locale: Language): string {
+  return new Intl.ListFormat(locale, { type: "conjunction" }).format(nodes.map(serverName));
+}
+
+/** Such as 380 ms, 2.1 s, 34 s, 12 min, 5 hr or 41 days. */
+export function duration(ms: number, locale: Language): string {
+  const number = (value: number, digits: number) =>
+    value.toLocaleString(locale, { maximumFractionDigits: digits });
+  if (ms < 1_000) return `${number(ms, 0)} ms`;
+  if (ms < 10_000) return `${number(ms / 1_000, 1)} s`;
+  if (ms < 120_000) return `${number(ms / 1_000, 0)} s`;
+  if (ms < 2 * HOUR_MS) return `${number(ms / 60_000, 0)} min`;
+  const [value, unit] = ms < 48 * HOUR_MS ? [ms / HOUR_MS, "hour"] : [ms / (24 * HOUR_MS), "day"];
+  return Math.floor(value).toLocaleString(locale, {
+    style: "unit",
+    unit,
+    unitDisplay: unit === "day" ? "long" : "short",
+  });
+}
+
+/** To the millisecond, so that the quick steps after a long wait differ: 380 ms, or 12 min 3.052 s. */
+export function exactDuration(ms: number, locale: Language): string {
+  if (ms < 1_000) return duration(ms, locale);
+  const [hours, minutes] = [Math.floor(ms / HOUR_MS), Math.floor(ms / 60_000) % 60];
+  const seconds = ((ms % 60_000) / 1_000).toLocaleString(locale, { maximumFractionDigits: 3 });
+  return `${hours > 0 ? `${hours} h ` : ""}${ms >= 60_000 ? `${minutes} min ` : ""}${seconds} s`;
+}

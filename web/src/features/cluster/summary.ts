@@ -1,0 +1,15 @@
+// Describes the state of the cluster in words.
+
+import type { Cluster } from "../../generated/api.ts";
+import { words } from "../../core/i18n/language.ts";
+
+/** How many more replicas can fail; negative without a quorum. */
+export function spareReplicas(cluster: Cluster): number {
+  const majority = Math.floor(cluster.voters / 2) + 1;
+  return cluster.quorum ? Math.max(0, cluster.up - majority) : -1;
+}
+
+export function summary(cluster: Cluster | undefined): string {
+  if (cluster === undefined) return words.value.cluster.unknown;
+  return words.value.cluster.summary(cluster.up, cluster.voters, spareReplicas(cluster));
+}

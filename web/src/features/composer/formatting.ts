@@ -1,0 +1,127 @@
+// Formats the selected text, or removes the formatting. Tests: test/features/composer/formatting.test.ts
+
+const MARKS = { bold: "**", italic: "*", strike: "~~", code: "`" };
+const LINE_STARTS = { quote: "> ", list: "- " };
+
+export type Format = keyof typeof MARKS | keyof typeof LINE_STARTS | "block" | "link";
+
+/** Replaces the text from `start` to `end`, and selects a part of the new text. */
+export interface Replacement {
+  start: number;
+  end: number;
+  text: string;
+  selected: [from: number, to: number];
+}
+
+export function formatted(text: string, from: number, to: number, format: Format): Replacement {
+  switch (format) {
+    case "quote":
+    case "list":
+      return withLineStarts(text, from, to, LINE_STARTS[format]);
+    case "block":
+      return asBlock(text, from, to);
+    case "link":
+      return asLink(text, from, to);
+    default:
+      return withMarks(text, from, to, MARKS[format]);
+  }
+}
+
+/** After a new line in a list or a quote: what begins the next entry. An empty entry ends the list. */
+export function continued(text: string, caret: number): Replacement | undefined {
+  const previous = text.slice(text.lastIndexOf("\n", caret - 2) + 1, caret - 1);
+  const [all = "", indent = "", sign = "", number] = /^(\s*)([-*+>]|(\d{1,9})\.) /.exec(previous) ?? [];
+  if (all === "" || text[caret - 1] !== "\n") return undefined;
+  if (previous.trim() === sign) {
+    const start = caret - 1 - previous.length;
+    return { start, end: caret, text: "", selected: [start, start] };
+  }
+  const next = indent + (number === undefined ? sign : `${Number(number) + 1}.`) + " ";
+  const end = caret + next.length;
+  return { start: caret, end: caret, text: next, selected: [end, end] };
+}
+
+function withMarks(text: string, from: number, to: number, mark: string): Replacement {
+  let { start, end } = withoutSpaces(text, from, to);
+  // The marks may be part of the selection.
+  while (end - start > 2 && text[start] === mark[0] && text[end - 1] === mark[0]) {
+    start += 1;
+    end -= 1;
+  }
+  const inner = text.slice(start, end);
+  const around = marksAround(text, start, end, mark[0] ?? "");
+  // `***` is bold and italic.
+  const is_set = mark === "*" ? around % 2 === 1 : around >= mark.length;
+  if (is_set) {
+    start -= mark.length;
+    end += mark.length;
+    return { start, end, text: inner, selected: [start, start + inner.length] };
+  }
+  const inner_start = start + mark.length;
+  return {
+    start,
+    end,
+    text: mark + inner + mark,
+    selected: [inner_start, inner_start + inner.length],
+  };
+}
+
+/** Marks next to a space format nothing. */
+function withoutSpaces(text: string, from: number, to: number): { start: number; end: number } {
+  const selected = text.slice(from, to);
+  const start = from + (selected.length - selected.trimStart().length);
+  return { start, end: Math.max(start, to - (selected.length - selected.trimEnd().length)) };
+}
+
+function marksAround(text: string, start: number, end: number, sign: string): number {
+  let count = 0;
+  while (start - count > 0 && text[start - count - 1] === sign && text[end + count] === sign)
+    count += 1;
+  return count;
+}
+
+function withLineStarts(text: string, from: number, to: number, sign: string): Replacement {
+  const { start, end } = linesAt(text, from, to);
+  const lines = text.slice(start, end).split("\n");
+  const is_set = lines.every((line) => line.startsWith(sign));
+  const changed = lines
+    .map((line) => (is_set ? line.slice(sign.length) : sign + line))
+    .join("\n");
+  const caret = start + changed.length;
+  return { start, end, text: changed, selected: [from === to ? caret : start, caret] };
+}
+
+function asBlock(text: string, from: number, to: number): Replacement {
+  const { start, end } = linesAt(text, from, to);
+  const lines = text.slice(start, end);
+  const inner_start = start + 4;
+  return {
+    start,
+    end,
+    text: `\`\`\`\n${lines}\n\`\`\``,
+    selected: [inner_start, inner_start + lines.length],
+  };
+}
+
+function asLink(text: string, from: number, to: number): Replacement {
+  const { start, end } = withoutSpaces(text, from, to);
+  const selected = text.slice(start, end);
+  const is_address = /^https?:\/\/\S+$/.test(selected);
+  const label = is_address ? "" : selected;
+  const address = is_address ? selected : "https://";
+  const at_label = start + 1;
+  const at_address = start + label.length + 3;
+  return {
+    start,
+    end,
+    text: `[${label}](${address})`,
+    // What is still missing.
+    selected: label === "" ? [at_label, at_label] : [at_address, at_address + address.length],
+  };
+}
+
+function linesAt(text: string, from: number, to: number): { start: number; end: number } {
+  const start = text.lastIndexOf("\n", from - 1) + 1;
+  const next = text.indexOf("\n", to);
+  return { start: from === 0 ? 0 : start, end: next === -1 ? text.length : next };
+}

@@ -1,0 +1,248 @@
+// What a message field offers beside typing: completion of names, emoji, mentions and formatting.
+// Loaded on demand.
+
+import { useSignal } from "@preact/signals";
+import type { RefObject } from "preact";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+
+import { type CommandName, COMMANDS } from "../slash-commands/commands.ts";
+import { continued, type Format, formatted, type Replacement } from "./formatting.ts";
+import { withEmoji } from "../emoji/with-emoji.ts";
+import { allWords } from "../../core/i18n/on-demand/words.ts";
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { isShortcut } from "../../core/text/shortcut.ts";
+import { IconButton } from "../../ui/buttons.tsx";
+import { SmileIcon } from "../../ui/icons.tsx";
+import { AttachIcon } from "../../ui/on-demand-icons.ts";
+import { useLayer } from "../../ui/use-layer.ts";
+import { fieldFor } from "../files/drop.ts";
+import { panelCoversRoom } from "../../ui/widths.ts";
+import { EmojiPicker } from "../emoji/emoji-picker.tsx";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+import { CompletionList, useCompletion } from "./completion.tsx";
+import { addFiles, filesIn } from "./add-files.ts";
+import { insertText } from "./insert-text.ts";
+import "./composer-tools.css";
+
+/** What the tools do while the user types. */
+export interface Typing {
+  /** Returns whether the tools used the key. */
+  onKeyDown(event: KeyboardEvent): boolean;
+  onInput(event: InputEvent): void;
+  /** While files are being read that the user has pasted or chosen. */
+  adding(): Promise<void> | undefined;
+  /** The caret moved. */
+  onMove(): void;
+  onBlur(): void;
+}
+
+/** `key`: the shortcut, together with Ctrl or Cmd. */
+const FORMATS: readonly { format: Format; sign: string; key: string; shift?: boolean }[] = [
+  { format: "bold", sign: "B", key: "b" },
+  { format: "italic", sign: "I", key: "i" },
+  { format: "strike", sign: "S", key: "x", shift: true },
+  { format: "code", sign: "<>", key: "e" },
+  { format: "block", sign: "{ }", key: "e", shift: true },
+  { format: "quote", sign: "❝", key: "9", shift: true },
+  { format: "list", sign: "•", key: "8", shift: true },
+  { format: "link", sign: "↗", key: "u", shift: true },
+];
+
+interface ToolsProps {
+  room: RoomSync;
+  field: RefObject<HTMLTextAreaElement | null>;
+  typing: RefObject<Typing | undefined>;
+  /** Takes files; absent: a message that is edited. */
+  place: string | undefined;
+}
+
+export function Tools({ room, field, typing, place }: ToolsProps) {
+  const workspace = useWorkspace();
+  const open = useSignal<"formats" | "emoji" | undefined>(undefined);
+  const adding = useRef<Promise<void> | undefined>(undefined);
+  const isGuest = workspace.me.value.role === "guest";
+  const completion = useCompletion({ field, room, commands: commandsAt(place, room, isGuest) });
+  const text = allWords.value;
+
+  const change = (by: (text: string, from: number, to: number) => Replacement | undefined) => {
+    const element = field.current;
+    if (element === null) return;
+    const changed = by(element.value, element.selectionStart, element.selectionEnd);
+    if (changed !== undefined)
+      insertText(element, changed.start, changed.end, changed.text, changed.selected);
+  };
+  const apply = (format: Format) => change((text, from, to) => formatted(text, from, to, format));
+  const continueList = () => change(continued);
+  /** At the caret, separated from the word before it. */
+  const insert = (inserted: string) => {
+    const element = field.current;
+    if (element === null) return;
+    const { selectionStart, selectionEnd, value } = element;
+    const is_in_word = /\S$/.test(value.slice(0, selectionStart));
+    insertText(element, selectionStart, selectionEnd, (is_in_word ? " " : "") + inserted);
+  };
+
+  useLayoutEffect(() => {
+    typing.current = {
+      onKeyDown: (event) => {
+        if (completion.onKeyDown(event)) return true;
+        const found = FORMATS.find(({ key, shift }) => isShortcut(event, key, shift));
+        if (found !== undefined) apply(found.format);
+        return found !== undefined;
+      },
+      onInput: ({ inputType, data }) => {
+        if (inputType === "insertLineBreak") continueList();
+        if (inputType === "insertText" && data === ":") void replaceEmojiName(field.current);
+        if (open.value === "emoji") open.value = undefined;
+        completion.update();
+      },
+      adding: () => adding.current,
+      onMove: () => {
+        if (open.value === "emoji") open.value = undefined;
+        completion.update();
+      },
+      onBlur: completion.close,
+    };
+  });
+
+  const picker = useRef<HTMLInputElement>(null);
+  const add = (files: readonly File[]) => {
+    if (place === undefined) return;
+    const added = Promise.allSettled([adding.current, addFiles(workspace, place, files)]).then(() => {
+      if (adding.current === added) adding.current = undefined;
+    });
+    adding.current = added;
+  };
+  useFiles(field, add);
+
+  const toggle = (what: "formats" | "emoji") => {
+    open.value = open.value === what ? undefined : what;
+  };
+  useLayer(() => toggle("emoji"), open.value === "emoji" && panelCoversRoom.value);
+  // Keeps the focus, and with it the keyboard of a phone.
+  const keepFocus = (event: PointerEvent) => event.preventDefault();
+  return (
+    <>
+      <CompletionList completion={completion} />
+      {open.value === "emoji" && (
+        <div class="composer-emoji">
+          <EmojiPicker
+            pick={(emoji) => {
+              open.value = undefined;
+              insert(`${emoji} `);
+            }}
+            cancel={() => {
+              open.value = undefined;
+              field.current?.focus();
+            }}
+          />
+        </div>
+      )}
+      <div class="composer-tools" onPointerDown={keepFocus}>
+        {place !== undefined && (
+          <>
+            <input
+              ref={picker}
+              type="file"
+              multiple
+              hidden
+              data-testid="file-picker"
+              onChange={({ currentTarget }) => {
+                add([...(currentTarget.files ?? [])]);
+                // The same file can be chosen again.
+                currentTarget.value = "";
+              }}
+            />
+            <IconButton label={text.files.attach} testid="attach" onClick={() => picker.current?.click()}>
+              <AttachIcon />
+            </IconButton>
+          </>
+        )}
+        <IconButton
+          label={text.help.writing}
+          testid="composer-format"
+          aria-expanded={open.value === "formats"}
+          onClick={() => toggle("formats")}
+        >
+          Aa
+        </IconButton>
+        <IconButton
+          label={text.actions.emoji}
+          testid="composer-emoji"
+          aria-expanded={open.value === "emoji"}
+          onClick={() => toggle("emoji")}
+        >
+          <SmileIcon />
+        </IconButton>
+        <IconButton label={text.composer.mention} testid="composer-mention" onClick={() => insert("@")}>
+          @
+        </IconButton>
+      </div>
+      {open.value === "formats" && (
+        <div class="composer-formats" role="toolbar" aria-label={text.help.writing} onPointerDown={keepFocus}>
+          {FORMATS.map(({ format, sign, key, shift }) => {
+            const keys = `Ctrl ${shift === true ? "Shift " : ""}${key.toUpperCase()}`;
+            const label = text.help.notation[format];
+            return (
+              <button
+                key={format}
+                type="button"
+                class="button-icon"
+                data-format={format}
+                aria-label={label}
+                title={`${label} (${keys})`}
+                onClick={() => apply(format)}
+              >
+                {sign}
+              </button>
+            );
+          })}
+        </div>
+      )}
+    </>
+  );
+}
+
+/** Those that make sense there: an edited message has none. */
+function commandsAt(place: string | undefined, room: RoomSync, isGuest: boolean): readonly CommandName[] {
+  if (place === undefined) return [];
+  const isFixed = room.kind === "direct" || isGuest;
+  const is_thread = place !== `${room.id}`;
+  return COMMANDS.filter(
+    (name) => !(name === "invite" && isFixed) && !(name === "topic" && (isFixed || is_thread)),
+  );
+}
+
+/**
+ * Adds pasted and dropped files to the field below or around them: that of the thread in the panel, that
+ * of the room everywhere else.
+ */
+function useFiles(field: RefObject<HTMLTextAreaElement | null>, add: (files: readonly File[]) => void): void {
+  useEffect(() => {
+    const until = new AbortController();
+    const options = { signal: until.signal };
+    const isHere = (event: Event) => fieldFor(event) === field.current;
+    const listen = (type: "paste" | "drop", take: (event: Event) => DataTransfer | null) =>
+      addEventListener(type, (event) => {
+        const files = filesIn(take(event));
+        if (files.length === 0 || event.defaultPrevented || !isHere(event)) return;
+        event.preventDefault();
+        add(files);
+      }, options);
+    listen("paste", (event) => (event as ClipboardEvent).clipboardData);
+    listen("drop", (event) => (event as DragEvent).dataTransfer);
+    return () => until.abort();
+  }, []);
+}
+
+/** Replaces `:tada:` when its last colon is typed. */
+async function replaceEmojiName(field: HTMLTextAreaElement | null): Promise<void> {
+  if (field === null) return;
+  const { value, selectionStart: end } = field;
+  const typed = value.slice(0, end);
+  const replaced = await withEmoji(typed);
+  if (replaced === typed || field.value !== value) return;
+  let start = 0;
+  while (typed[start] === replaced[start]) start += 1;
+  insertText(field, start, end, replaced.slice(start));
+}

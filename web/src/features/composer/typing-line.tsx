@@ -1,0 +1,28 @@
+// "Ann is typing…" above the composer. Loaded on demand.
+
+import { useEffect, useRef } from "preact/hooks";
+
+import { allWords } from "../../core/i18n/on-demand/words.ts";
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { announce } from "../../ui/announcer.tsx";
+import "./typing.css";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+
+/** Covers free space at the end of the history, so that no message moves when it appears. */
+export function TypingLine({ room }: { room: RoomSync }) {
+  const workspace = useWorkspace();
+  const people = workspace.activity.value?.typingIn(room.id) ?? [];
+  const text = allWords.value.people.typing(people.map((person) => person.name));
+  const is_empty = people.length === 0;
+  const announced = useRef("");
+  useEffect(() => {
+    // Announced only when the first user starts typing, not for each further one.
+    if (is_empty) announced.current = "";
+    else if (announced.current === "") announce((announced.current = text));
+  }, [is_empty]);
+  return (
+    <p class="typing" data-testid="typing" data-quiet={is_empty} dir="auto">
+      {text}
+    </p>
+  );
+}

@@ -1,0 +1,54 @@
+// Downloads the whole chat.
+
+import { useSignal } from "@preact/signals";
+import type { VNode } from "preact";
+
+import { teamExport } from "./http.ts";
+import { movingWords } from "./texts/words.ts";
+import { SubmitButton } from "../../ui/buttons.tsx";
+import { download } from "../../ui/download.ts";
+import { CheckField } from "../../ui/labelled-controls.tsx";
+import { tell } from "../../ui/toast.tsx";
+import "./import-export.css";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+import { Failure } from "../../ui/failure.tsx";
+import { useRequest } from "../../ui/use-request.ts";
+
+export function Export(): VNode {
+  const text = movingWords.value.exporting;
+  const isOwner = useWorkspace().me.value.role === "owner";
+  const withPrivate = useSignal(false);
+  const { busy, failure, send } = useRequest();
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    void send(
+      () => teamExport(isOwner && withPrivate.value),
+      (address) => {
+        download(address);
+        tell(text.started);
+      },
+    );
+  };
+  return (
+    <form class="moving" onSubmit={submit}>
+      <p class="hint">{text.lead}</p>
+      {isOwner ? (
+        <CheckField
+          label={text.withPrivate}
+          testid="export-private"
+          hint={text.privateHint}
+          isChecked={withPrivate.value}
+          change={(isChecked) => {
+            withPrivate.value = isChecked;
+          }}
+        />
+      ) : (
+        <p class="hint">{text.onlyOwners}</p>
+      )}
+      <SubmitButton testid="export-start" class="button-primary dialog-button" isBusy={busy.value}>
+        {text.start}
+      </SubmitButton>
+      <Failure of={failure} />
+    </form>
+  );
+}

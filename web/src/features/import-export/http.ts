@@ -1,0 +1,161 @@
+// Import, export, retention and the erasure of accounts over HTTP (docs/protocol.md, section 1).
+
+import type {
+  ClaimLinksAnswer,
+  ErrorAnswer,
+  ImportProgress,
+  ImportReport,
+  RetentionAnswer,
+  UnclaimedAnswer,
+  UserId,
+} from "../../generated/api.ts";
+import { UpdateReader } from "./updates.ts";
+import type { RoomId } from "../../core/protocol/event.ts";
+import { RequestFailed } from "../../core/protocol/history.ts";
+import { RequestCancelled } from "../../core/sync/requests.ts";
+import { get, request, withBody } from "../../core/http/api.ts";
+
+export type ImportMode = "dry_run" | "import" | "check";
+
+export interface ImportRequest {
+  format: "slack" | "mattermost";
+  mode: ImportMode;
+  file: File;
+  /** A CSV file that says who in the export is who here. */
+  mapping: File | undefined;
+  keepsRoles: boolean;
+  fetchesFiles: boolean;
+  /** Closed teams or workspaces whose public channels become public rooms, separated by commas. */
+  publicTeams: string;
+  /** The export is the newest one, even if it seems older than an earlier import. */
+  isLatest: boolean;
+  /** Tells two Mattermost servers apart. Empty: the gateway's default. */
+  source: string;
+}
+
+export interface ImportListener {
+  uploaded(bytes: number, total: number): void;
+  progress(progress: ImportProgress): void;
+}
+
+/** Rejects with `RequestFailed`, or with `RequestCancelled` once `signal` has stopped the import. */
+export async function runImport(
+  wanted: ImportRequest,
+  listener: ImportListener,
+  signal: AbortSignal,
+): Promise<ImportReport> {
+  const { format, mode, file, mapping, keepsRoles, fetchesFiles, publicTeams, isLatest, source } = wanted;
+  const query = new URLSearchParams({
+    format,
+    mode,
+    keep_roles: String(keepsRoles),
+    fetch_files: String(fetchesFiles),
+    ...(source !== "" && { source }),
+    ...(publicTeams !== "" && { public_teams: publicTeams }),
+    ...(isLatest && { latest: "true" }),
+  });
+  // A refusal, or the question for a confirmation, must not come after an hour of uploading.
+  await request(`api/v1/import?${query}&probe=true`, { method: "POST" });
+  if (signal.aborted) throw new RequestCancelled();
+  const body = new Blob(mapping === undefined ? [file] : [mapping, file]);
+  return upload(`api/v1/import?${query}&map_bytes=${mapping?.size ?? 0}`, body, listener, signal);
+}
+
+/** Not by `fetch`, which does not report how much of a body it has sent. */
+function upload(
+  path: string,
+  body: Blob,
+  listener: ImportListener,
+  signal: AbortSignal,
+): Promise<ImportReport> {
+  return new Promise((resolve, reject) => {
+    const sent = new XMLHttpRequest();
+    const reader = new UpdateReader();
+    const read = (): void => {
+      if (sent.status !== 200) return;
+      for (const update of reader.next(sent.responseText)) {
+        if (update.progress) listener.progress(update.progress);
+        if (update.report) resolve(update.report);
+        if (update.error) reject(new RequestFailed(update.error.code, update.error.message, false));
+      }
+    };
+    sent.upload.onprogress = ({ loaded }) => listener.uploaded(loaded, body.size);
+    sent.onprogress = read;
+    sent.onloadend = () => {
+      read();
+      // Without effect after a report or an error line.
+      reject(signal.aborted ? new RequestCancelled() : refusalOf(sent));
+    };
+    signal.addEventListener("abort", () => sent.abort());
+    sent.open("POST", path);
+    sent.setRequestHeader("Content-Type", "application/octet-stream");
+    sent.send(body);
+  });
+}
+
+function refusalOf({ status, responseText }: XMLHttpRequest): RequestFailed {
+  try {
+    const { error } = JSON.parse(responseText) as ErrorAnswer;
+    return new RequestFailed(error.code, error.message, error.temporary);
+  } catch {
+    // The connection broke, or a proxy has answered.
+    return new RequestFailed(status === 413 ? "too_large" : "internal", "", true);
+  }
+}
+
+/** Returns the address of the team's export once the gateway is ready to send it. */
+export async function teamExport(withPrivate: boolean): Promise<string> {
+  const address = `api/v1/export?private=${withPrivate}`;
+  await get(`${address}&probe=true`);
+  return address;
+}
+
+/** The same for the user's own data. */
+export async function ownExport(): Promise<string> {
+  await get("api/v1/me/export?probe=true");
+  return "api/v1/me/export";
+}
+
+/** The address of a room as one HTML file. */
+export function roomExport(room: RoomId, language: string): string {
+  return `api/v1/rooms/${room}/export?language=${language}`;
+}
+
+export async function unclaimed(): Promise<UnclaimedAnswer["people"]> {
+  return (await get<UnclaimedAnswer>("api/v1/unclaimed")).people;
+}
+
+export async function claimLinks(
+  people: UserId[],
+  mail: boolean,
+  language: string,
+): Promise<ClaimLinksAnswer["links"]> {
+  const body = withBody("POST", { people, mail, language });
+  return (await request<ClaimLinksAnswer>("api/v1/unclaimed/links", body)).links;
+}
+
+export interface RetentionRule {
+  /** Undefined: the rule of the team. */
+  room: RoomId | undefined;
+  /** 0: for ever, or for a room as long as the team says. */
+  days: number;
+  hold: boolean;
+}
+
+export function retention(): Promise<RetentionAnswer> {
+  return get("api/v1/retention");
+}
+
+/** What would be due with this rule. */
+export function previewRetention({ room, days, hold }: RetentionRule): Promise<RetentionAnswer> {
+  return get(`api/v1/retention?days=${days}${room === undefined ? "" : `&room=${room}&hold=${hold}`}`);
+}
+
+export async function setRetention({ room, days, hold }: RetentionRule, cid: string): Promise<void> {
+  if (room === undefined) await request("api/v1/retention", withBody("PUT", { cid, days }));
+  else await request(`api/v1/rooms/${room}/retention`, withBody("PUT", { cid, days, hold }));
+}
+
+export async function eraseAccount(id: UserId, body: { cid: string; messages: boolean }): Promise<void> {
+  await request(`api/v1/people/${id}/erase`, withBody("POST", body));
+}

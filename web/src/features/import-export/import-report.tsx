@@ -1,0 +1,169 @@
+// What an import has done, would do, or lacks.
+
+import { useSignal } from "@preact/signals";
+import type { ComponentChildren, VNode } from "preact";
+
+import type { ImportFinding, ImportReport } from "../../generated/api.ts";
+import type { ImportMode } from "./http.ts";
+import { language } from "../../core/i18n/language.ts";
+import { movingWords } from "./texts/words.ts";
+import { allWords } from "../../core/i18n/on-demand/words.ts";
+
+const COUNTS = ["people", "rooms", "messages", "replies", "reactions", "files"] as const;
+/** A report may name thousands of people and rooms. */
+const ROWS_STEP = 100;
+
+const numberText = (count: number): string => count.toLocaleString(language.value);
+
+interface ReportProps {
+  mode: ImportMode;
+  fileName: string;
+  report: ImportReport;
+}
+
+export function Report({ mode, fileName, report }: ReportProps): VNode {
+  const text = movingWords.value.report;
+  const { missing, findings, findings_total: findingCount, access = [] } = report;
+  return (
+    <>
+      <h4>{text.titles[mode]}</h4>
+      <p class="hint">
+        <bdi>{fileName}</bdi>
+      </p>
+      {mode === "check" && (
+        <p class={missing > 0 ? "warning" : "moving-good"} data-testid="import-verdict">
+          {missing > 0 ? text.incomplete(missing) : text.complete}
+        </p>
+      )}
+      <Part title={text.access} testid="import-access" items={access} isOpen>
+        {({ kind, person, room, detail }) => (
+          <Entry title={text.accessKinds[kind] ?? kind} room={room} entry={person} detail={detail} />
+        )}
+      </Part>
+      <table class="moving-counts" data-testid="import-counts">
+        <thead>
+          <tr>
+            <th scope="col">{text.contents}</th>
+            <th scope="col">{text.inExport}</th>
+            <th scope="col">{text.added[mode]}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {COUNTS.map((name) => (
+            <CountRow key={name} label={text.counts[name]} count={report[name]} added={report.added[name]} />
+          ))}
+          <CountRow label={text.skipped} count={report.skipped} />
+          <CountRow label={text.withoutContent} count={report.files_without_content} />
+        </tbody>
+      </table>
+      <Part title={text.renamed} testid="import-renamed" items={report.renamed} isOpen>
+        {({ kind, from, to }) => (
+          <>
+            {text.kinds[kind]}: <bdi>{from}</bdi> {text.becomes} <bdi>{to}</bdi>
+          </>
+        )}
+      </Part>
+      <Part title={text.matched} testid="import-matched" items={report.matched}>
+        {({ from, to }) => (
+          <>
+            <bdi>{from}</bdi> {text.is} <bdi>{to}</bdi>
+          </>
+        )}
+      </Part>
+      <Part title={text.rooms} testid="import-rooms" items={report.by_room}>
+        {(room) => (
+          <>
+            <bdi>{room.name}</bdi>
+            <span class="hint">{text.room(room.messages, room.skipped, room.missing)}</span>
+          </>
+        )}
+      </Part>
+      <Part
+        title={text.findings}
+        testid="import-findings"
+        items={findings}
+        total={findingCount}
+        isOpen={missing > 0}
+      >
+        {(finding) => <Entry title={text.reasons[finding.reason] ?? finding.reason} {...finding} />}
+      </Part>
+    </>
+  );
+}
+
+function CountRow({ label, count, added }: { label: string; count: number; added?: number }): VNode {
+  return (
+    <tr>
+      <th scope="row">{label}</th>
+      <td>{numberText(count)}</td>
+      <td>{added !== undefined && numberText(added)}</td>
+    </tr>
+  );
+}
+
+interface EntryProps extends Omit<ImportFinding, "reason"> {
+  /** A newer gateway may send a kind that has no translation here. Its code is then the title. */
+  title: string;
+}
+
+function Entry({ title, room, entry, detail }: EntryProps): VNode {
+  return (
+    <>
+      {title}
+      <span class="hint">
+        <bdi>{room}</bdi>
+        {room && entry && " · "}
+        <bdi>{entry}</bdi>
+        {(room || entry) && detail && " · "}
+        <bdi lang="en">{detail}</bdi>
+      </span>
+    </>
+  );
+}
+
+interface PartProps<Item> {
+  title: string;
+  testid: string;
+  items: readonly Item[];
+  /** How many there are, if the report lists only the first ones. */
+  total?: number;
+  isOpen?: boolean;
+  children(item: Item): ComponentChildren;
+}
+
+function Part<Item>({
+  title,
+  testid,
+  items,
+  total = items.length,
+  isOpen,
+  children,
+}: PartProps<Item>): VNode | null {
+  const shownCount = useSignal(ROWS_STEP);
+  if (items.length === 0) return null;
+  return (
+    <details class="moving-part" data-testid={testid} open={isOpen}>
+      <summary>
+        {title} ({numberText(total)})
+      </summary>
+      <ul class="moving-list">
+        {items.slice(0, shownCount.value).map((item, index) => (
+          <li key={index}>{children(item)}</li>
+        ))}
+      </ul>
+      {items.length > shownCount.value && (
+        <button
+          type="button"
+          class="button button-small dialog-button"
+          data-testid="show-more"
+          onClick={() => {
+            shownCount.value += ROWS_STEP;
+          }}
+        >
+          {allWords.value.search.more}
+        </button>
+      )}
+      {total > items.length && <p class="hint">{movingWords.value.report.onlyFirst(items.length)}</p>}
+    </details>
+  );
+}

@@ -1,0 +1,111 @@
+// Brings in the history of another chat: the form, the progress and the result of a run.
+
+import { useSignal } from "@preact/signals";
+import type { VNode } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+
+import type { ErrorCode } from "../../generated/api.ts";
+import type { ImportMode, ImportRequest } from "./http.ts";
+import { language } from "../../core/i18n/language.ts";
+import { movingWords } from "./texts/words.ts";
+import { durationText } from "./time-left.ts";
+import { type ImportRun, importRun, type RunningImport, startImport, stopImport } from "./import-run.ts";
+import { RequestFailed } from "../../core/protocol/history.ts";
+import { tell } from "../../ui/toast.tsx";
+import { reasonOf } from "../../ui/message-requests.ts";
+import "./import-export.css";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+import { ImportForm } from "./import-form.tsx";
+import { Report } from "./import-report.tsx";
+import { ProgressBar } from "./progress-bar.tsx";
+import { Unclaimed } from "./unclaimed.tsx";
+
+export function Import(): VNode {
+  const text = movingWords.value.importing;
+  const isOwner = useWorkspace().me.value.role === "owner";
+  const run = importRun.value;
+  const isRunning = run?.state.kind === "running";
+  const result = useRef<HTMLDivElement>(null);
+  /** Whether the user has started a run since this section was opened. */
+  const hasStarted = useSignal(false);
+  useLayoutEffect(() => {
+    // The progress and the result are below the form, and on a phone below the screen.
+    if (!hasStarted.value) return;
+    result.current?.focus({ preventScroll: true });
+    result.current?.scrollIntoView({ block: "start" });
+  }, [isRunning]);
+  const start = async (request: ImportRequest): Promise<void> => {
+    hasStarted.value = true;
+    const state = await startImport(request);
+    // The user may have closed the window long ago.
+    if (state?.kind === "finished") tell(movingWords.peek().report.ended[request.mode]);
+    if (state?.kind === "failed" && result.current === null) tell(failureOf(state.error), "failed");
+  };
+  return (
+    <div class="moving">
+      <section class="dialog-part">
+        <p class="hint">{isOwner ? text.lead : text.onlyOwners}</p>
+        {isOwner && (
+          <ImportForm last={run?.request} isBusy={isRunning} start={(request) => void start(request)} />
+        )}
+      </section>
+      {isOwner && run !== undefined && (
+        <div
+          ref={result}
+          class="dialog-part moving-result"
+          tabIndex={-1}
+          data-testid="import-run"
+          data-state={run.state.kind}
+        >
+          <Run {...run} />
+        </div>
+      )}
+      {/* An import that has ended in any way may have added people. */}
+      <Unclaimed key={isRunning && run.request.mode === "import"} />
+    </div>
+  );
+}
+
+function Run({ request, state }: ImportRun): VNode {
+  const text = movingWords.value.importing;
+  switch (state.kind) {
+    case "running":
+      return <Progress mode={request.mode} state={state} />;
+    case "finished":
+      return <Report mode={request.mode} fileName={request.file.name} report={state.report} />;
+    case "stopped":
+      return <p>{text.stopped}</p>;
+    case "failed":
+      return (
+        <div role="alert">
+          <p class="hint-error">{failureOf(state.error)}</p>
+          {state.error instanceof RequestFailed && (
+            <p class="hint" lang="en">
+              {state.error.message}
+            </p>
+          )}
+        </div>
+      );
+  }
+}
+
+function failureOf(error: unknown): string {
+  const texts: Partial<Record<ErrorCode, string>> = movingWords.value.importing.errors;
+  return (error instanceof RequestFailed && texts[error.code]) || reasonOf(error);
+}
+
+function Progress({ mode, state }: { mode: ImportMode; state: RunningImport }): VNode {
+  const text = movingWords.value.importing;
+  const { step, done, total, secondsLeft } = state;
+  const left = secondsLeft === undefined ? undefined : text.left(durationText(secondsLeft, language.value));
+  return (
+    <>
+      <h4>{text.running[mode]}</h4>
+      <ProgressBar label={text.steps[step]} done={done} total={total} note={left} />
+      <p class="hint">{text.keepOpen}</p>
+      <button type="button" class="button dialog-button" data-testid="import-stop" onClick={stopImport}>
+        {text.stop}
+      </button>
+    </>
+  );
+}

@@ -1,0 +1,47 @@
+// A rule of retention as its form holds it, and what a preview says about it.
+// Tests: test/features/import-export/retention-rule.test.ts
+
+import type { RetentionAnswer } from "../../generated/api.ts";
+import type { RetentionRule } from "./http.ts";
+import type { RoomId } from "../../core/protocol/event.ts";
+
+/** The gateway's limit: a hundred years. */
+export const DAYS_MAX = 36_500;
+
+/** `none`: for ever, or for a room as long as the team says. */
+export type RuleKind = "none" | "days" | "hold";
+
+export function kindOf({ days, hold }: Pick<RetentionRule, "days" | "hold">): RuleKind {
+  if (hold) return "hold";
+  return days > 0 ? "days" : "none";
+}
+
+/** Undefined if `typed` is no number of days. A hold keeps the room's days for the time after it. */
+export function ruleOf(before: RetentionRule, kind: RuleKind, typed: string): RetentionRule | undefined {
+  const { room } = before;
+  if (kind !== "days") return { room, days: kind === "hold" ? before.days : 0, hold: kind === "hold" };
+  const days = /^\d+$/.test(typed.trim()) ? Number(typed) : 0;
+  return days >= 1 && days <= DAYS_MAX ? { room, days, hold: false } : undefined;
+}
+
+export interface Due {
+  total: number;
+  /** The rooms with due messages, the one with most first. */
+  rooms: RetentionAnswer["rooms"];
+  /** In rooms that the user cannot see. */
+  elsewhere: number;
+  /** The gateway has stopped counting. */
+  hasMore: boolean;
+}
+
+/** What is due in one room, or without `room` in all of them. */
+export function dueIn(answer: RetentionAnswer, room: RoomId | undefined): Due {
+  const rooms = answer.rooms.filter(({ id, due }) => due > 0 && (room === undefined || id === room));
+  const elsewhere = room === undefined ? answer.due_elsewhere : 0;
+  return {
+    total: rooms.reduce((sum, { due }) => sum + due, elsewhere),
+    rooms: rooms.sort((a, b) => b.due - a.due),
+    elsewhere,
+    hasMore: answer.has_more,
+  };
+}

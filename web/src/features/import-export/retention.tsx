@@ -1,0 +1,121 @@
+// How long the team and its rooms keep their messages.
+
+import { useSignal } from "@preact/signals";
+import type { VNode } from "preact";
+import { useRef } from "preact/hooks";
+
+import * as api from "../../core/http/api.ts";
+import { type RetentionRule, retention } from "./http.ts";
+import { language } from "../../core/i18n/language.ts";
+import { movingWords } from "./texts/words.ts";
+import { dueIn, kindOf } from "./retention-rule.ts";
+import { entered, SelectField } from "../../ui/field.tsx";
+import "./import-export.css";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+import { Failure } from "../../ui/failure.tsx";
+import { useLoaded } from "../../ui/use-request.ts";
+import { RuleDialog, titleOf } from "./retention-dialog.tsx";
+
+interface Subject {
+  title: string;
+  rule: RetentionRule;
+}
+
+export function Retention(): VNode {
+  const workspace = useWorkspace();
+  const text = movingWords.value.retention;
+  const { found, failure, reload } = useLoaded(retention);
+  const rooms = useLoaded(api.rooms);
+  const edited = useSignal<Subject | undefined>(undefined);
+  const list = useRef<HTMLUListElement>(null);
+  const rules = found.value;
+  if (rules === undefined) return <Failure of={failure} />;
+
+  const isOwner = workspace.me.value.role === "owner";
+  const { compare } = new Intl.Collator(language.value);
+  const byTitle = (a: Subject, b: Subject): number => compare(a.title, b.title);
+  const team: Subject = { title: text.team, rule: { room: undefined, days: rules.days, hold: false } };
+  const withRule = rules.rooms
+    .filter((room) => kindOf(room) !== "none")
+    .map((room) => ({
+      title: titleOf(workspace, room),
+      rule: { room: room.id, days: room.days, hold: room.hold },
+    }));
+  const others = (rooms.found.value ?? [])
+    .filter(({ id }) => !withRule.some(({ rule }) => rule.room === id) && !workspace.room(id)?.is_system)
+    .map((room) => ({ title: titleOf(workspace, room), rule: { room: room.id, days: 0, hold: false } }))
+    .sort(byTitle);
+  const due = dueIn(rules, undefined).total;
+  const add = (event: SubmitEvent): void => {
+    event.preventDefault();
+    edited.value = others.find(({ rule }) => rule.room === Number(entered(event, "room")));
+  };
+  const close = (): void => {
+    edited.value = undefined;
+  };
+  return (
+    <div class="moving">
+      <p class="hint">{text.lead}</p>
+      {!isOwner && <p class="hint">{text.onlyOwners}</p>}
+      <Failure of={failure} />
+      <ul ref={list} class="browse-list moving-result" data-testid="retention-rules" tabIndex={-1}>
+        {[team, ...withRule.sort(byTitle)].map((subject) => (
+          <li key={subject.rule.room ?? "team"} data-subject={subject.title}>
+            <span class="browse-name">
+              <bdi>{subject.title}</bdi> <span class="browse-members">{ruleText(subject.rule)}</span>
+            </span>
+            {isOwner && (
+              <button
+                type="button"
+                class="button button-small"
+                data-testid="retention-change"
+                aria-label={`${text.change}, ${subject.title}`}
+                onClick={() => {
+                  edited.value = subject;
+                }}
+              >
+                {text.change}
+              </button>
+            )}
+          </li>
+        ))}
+      </ul>
+      {due > 0 && (
+        <p class="hint" data-testid="retention-waiting">
+          {text.waiting(due)}
+        </p>
+      )}
+      <Failure of={rooms.failure} />
+      {isOwner && others.length > 0 && (
+        <form class="moving-add" onSubmit={add}>
+          <SelectField
+            label={text.room}
+            testid="retention-room"
+            name="room"
+            options={others.map(({ title, rule }) => [rule.room, title])}
+          />
+          <button type="submit" class="button" data-testid="retention-add">
+            {text.add}
+          </button>
+        </form>
+      )}
+      {edited.value !== undefined && (
+        <RuleDialog
+          {...edited.value}
+          close={close}
+          saved={() => {
+            close();
+            reload();
+            // The button that has opened the dialog may disappear with its rule.
+            requestAnimationFrame(() => list.current?.focus());
+          }}
+        />
+      )}
+    </div>
+  );
+}
+
+function ruleText(rule: RetentionRule): string {
+  const text = movingWords.value.retention;
+  return { none: text.forEver, days: text.after(rule.days), hold: text.hold }[kindOf(rule)];
+}

@@ -1,0 +1,110 @@
+// Webhooks, for owners and admins: addresses at which programs post into a room.
+
+import { useSignal } from "@preact/signals";
+import { useRef } from "preact/hooks";
+
+import { createHook, hooks } from "./hooks-http.ts";
+import { allWords } from "../../core/i18n/on-demand/words.ts";
+import { makeSecret, newCid } from "../../core/store/session.ts";
+import { SubmitButton } from "../../ui/buttons.tsx";
+import { entered, Field } from "../../ui/field.tsx";
+import { Failure } from "../../ui/failure.tsx";
+import { Secret } from "../../ui/secret.tsx";
+import { useLoaded, useRequest } from "../../ui/use-request.ts";
+import { HookRow } from "./hook-row.tsx";
+import { OutgoingHooks } from "./outgoing-hooks.tsx";
+import { RoomField } from "../../ui/room-field.tsx";
+
+interface Created {
+  name: string;
+  address: string;
+}
+
+export function Hooks() {
+  const text = allWords.value.hooks;
+  const created = useSignal<Created | undefined>(undefined);
+  const { found, failure, reload } = useLoaded(hooks);
+  return (
+    <>
+      <p class="hint">{text.lead}</p>
+      {created.value !== undefined && (
+        <Secret
+          testid="hook-address"
+          label={text.done(created.value.name)}
+          value={created.value.address}
+          hint={`${text.secret} ${text.markdown}`}
+        />
+      )}
+      <NewHook
+        onCreated={(hook) => {
+          created.value = hook;
+          reload();
+        }}
+      />
+      <Failure of={failure} />
+      <ul class="accounts-list" data-testid="hooks">
+        {found.value?.map((hook) => (
+          <HookRow
+            key={hook.id}
+            hook={hook}
+            note={text.inRoom(hook.room_name, hook.created_by)}
+            reload={reload}
+          />
+        ))}
+      </ul>
+      <OutgoingHooks />
+    </>
+  );
+}
+
+function NewHook({ onCreated }: { onCreated(hook: Created): void }) {
+  const { hooks: text, signUp } = allWords.value;
+  const field = useRef<HTMLInputElement>(null);
+  const { busy, failure, send, refuse } = useRequest({ bad_request: signUp.refused });
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    const name = (field.current?.value ?? "").trim();
+    if (name === "") {
+      refuse(signUp.missing);
+      field.current?.focus();
+      return;
+    }
+    const secret = makeSecret();
+    const body = {
+      cid: newCid(),
+      name,
+      secret,
+      room: Number(entered(event, "room")),
+      calls_room: entered(event, "calls_room") !== "",
+    };
+    void send(
+      () => createHook(body),
+      () => {
+        if (field.current !== null) field.current.value = "";
+        onCreated({ name, address: new URL(`hooks/${secret}`, document.baseURI).href });
+      },
+    );
+  };
+  return (
+    <form class="dialog-part" noValidate onSubmit={submit}>
+      <Field
+        label={text.name}
+        testid="hook-name"
+        field={field}
+        data-autofocus
+        placeholder={text.example}
+        failure={failure.value}
+      />
+      <RoomField testid="hook-room" />
+      <label class="check">
+        <input name="calls_room" type="checkbox" data-testid="hook-calls-room" />
+        {text.callsRoom}
+      </label>
+      <div class="dialog-actions">
+        <SubmitButton class="button-primary" testid="hook-create" isBusy={busy.value}>
+          {text.create}
+        </SubmitButton>
+      </div>
+    </form>
+  );
+}

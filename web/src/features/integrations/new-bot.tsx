@@ -1,0 +1,55 @@
+// Creates the account of a program that reads and writes like a member.
+
+import { useSignal } from "@preact/signals";
+import { useRef } from "preact/hooks";
+
+import { createBot } from "./tokens-http.ts";
+import { allWords } from "../../core/i18n/on-demand/words.ts";
+import { makeSecret, newCid } from "../../core/store/session.ts";
+import { SubmitButton } from "../../ui/buttons.tsx";
+import { Field } from "../../ui/field.tsx";
+import { Secret } from "../../ui/secret.tsx";
+import { useRequest } from "../../ui/use-request.ts";
+import { SlackVariables } from "./slack-variables.tsx";
+
+export function NewBot({ onCreated }: { onCreated(): void }) {
+  const { tokens: text, signUp } = allWords.value;
+  const field = useRef<HTMLInputElement>(null);
+  const created = useSignal<{ name: string; token: string } | undefined>(undefined);
+  const { busy, failure, send, refuse } = useRequest({ bad_request: signUp.refused });
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    const name = (field.current?.value ?? "").trim();
+    if (name === "") {
+      refuse(signUp.missing);
+      return;
+    }
+    void send(
+      () => createBot({ cid: newCid(), name, secret: makeSecret() }),
+      (token) => {
+        if (field.current !== null) field.current.value = "";
+        created.value = { name, token };
+        onCreated();
+      },
+    );
+  };
+  return (
+    <form class="dialog-part" noValidate onSubmit={submit}>
+      <p class="hint">{text.botsLead}</p>
+      <Field label={allWords.value.hooks.name} testid="bot-name" field={field} failure={failure.value}>
+        <SubmitButton testid="bot-create" isBusy={busy.value}>
+          {text.createBot}
+        </SubmitButton>
+      </Field>
+      {created.value !== undefined && (
+        <Secret
+          testid="bot-token"
+          label={text.done(created.value.name)}
+          value={created.value.token}
+          hint={text.botHint}
+        />
+      )}
+      {created.value !== undefined && <SlackVariables token={created.value.token} />}
+    </form>
+  );
+}

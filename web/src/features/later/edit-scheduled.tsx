@@ -1,0 +1,86 @@
+// The dialog that changes the text of a scheduled message, or removes its files.
+
+import { useSignal } from "@preact/signals";
+import { useId } from "preact/hooks";
+
+import { withEmoji } from "../emoji/with-emoji.ts";
+import type { ScheduledMessage } from "../../generated/api.ts";
+import { changeScheduled } from "../../core/http/later.ts";
+import { words } from "../../core/i18n/language.ts";
+import { laterWords } from "./texts/words.ts";
+import { laterOf } from "../../core/store/later.ts";
+import { newCid } from "../../core/store/session.ts";
+import { Dialog } from "../../ui/dialog.tsx";
+import { Failure } from "../../ui/failure.tsx";
+import { useRequest } from "../../ui/use-request.ts";
+import { SubmitButton } from "../../ui/buttons.tsx";
+import { tell } from "../../ui/toast.tsx";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+import { errorText } from "./requests.ts";
+
+export function EditScheduled({ message, close }: { message: ScheduledMessage; close(): void }) {
+  const workspace = useWorkspace();
+  const text = laterWords.value;
+  const id = useId();
+  const typed = useSignal(message.body);
+  const removesFiles = useSignal(false);
+  const { busy, failure, send, refuse } = useRequest();
+  const { files = [] } = message;
+
+  const store = async () => {
+    try {
+      const body = await withEmoji(typed.value.trimEnd());
+      await changeScheduled(message.id, { cid: newCid(), body, remove_files: removesFiles.value });
+    } catch (error) {
+      return refuse(errorText(error));
+    }
+    void laterOf(workspace).reload();
+    close();
+    tell(text.edited);
+  };
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    if (typed.value.trim() === "" && (files.length === 0 || removesFiles.value)) refuse(text.noText);
+    else void send(store);
+  };
+  return (
+    <Dialog title={text.editTitle} close={close}>
+      <form onSubmit={submit}>
+        <label for={id}>{text.text}</label>
+        <textarea
+          id={id}
+          class="field later-field"
+          data-testid="scheduled-text"
+          data-autofocus
+          dir="auto"
+          rows={5}
+          value={typed.value}
+          onInput={({ currentTarget }) => {
+            typed.value = currentTarget.value;
+          }}
+        />
+        {files.length > 0 && (
+          <label class="check">
+            <input
+              type="checkbox"
+              data-testid="scheduled-remove-files"
+              onChange={({ currentTarget }) => {
+                removesFiles.value = currentTarget.checked;
+              }}
+            />
+            {text.removeFiles(files.map(({ name }) => name).join(", "))}
+          </label>
+        )}
+        <Failure of={failure} />
+        <div class="dialog-actions">
+          <button type="button" class="button" onClick={close}>
+            {words.value.cancel}
+          </button>
+          <SubmitButton testid="scheduled-save" class="button-primary" isBusy={busy.value}>
+            {words.value.actions.save}
+          </SubmitButton>
+        </div>
+      </form>
+    </Dialog>
+  );
+}

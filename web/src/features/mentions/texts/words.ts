@@ -1,0 +1,7 @@
+// The texts of mentions. Loaded on demand.
+
+import { inLanguage } from "../../../core/i18n/language.ts";
+import { de } from "./de.ts";
+import { en } from "./en.ts";
+
+export const mentionWords = inLanguage({ en, de });

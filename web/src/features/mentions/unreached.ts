@@ -1,0 +1,142 @@
+// Finds the mentions of a message that have notified no one. Tests: test/features/mentions/unreached.test.ts
+
+import type { GroupEntry, PersonEntry, UserId } from "../../generated/api.ts";
+import type { Names } from "../../core/markdown/mentions.ts";
+import { ROOM_MENTION } from "../../core/sync/unread.ts";
+import { foldName } from "../../core/text/fold.ts";
+import { calledIn } from "./mentioned.ts";
+
+export type Unreached =
+  /** Active people who are not in the room: named ones, or members of `group`. */
+  | { kind: "outside"; people: readonly UserId[]; group?: string; isWholeGroup?: boolean }
+  | { kind: "deactivated"; people: readonly UserId[] }
+  /** Members whom the server has not found: by a former name, or past its limit for mentions. */
+  | { kind: "not-found"; people: readonly UserId[] }
+  /** The group has no active member but the writer. */
+  | { kind: "empty-group"; group: string }
+  /** No other active person is in the room. */
+  | { kind: "alone" }
+  | { kind: "nobody-online" }
+  /** A server of an older version does not know this keyword. */
+  | { kind: "unknown-keyword"; keyword: string }
+  /** An edit has added these mentions, each with its `@`. Edits notify no one. */
+  | { kind: "edited"; mentions: readonly string[] };
+
+export interface Audience {
+  writer: UserId;
+  names: Names;
+  people: ReadonlyMap<UserId, Pick<PersonEntry, "name" | "active">>;
+  groups: readonly GroupEntry[];
+  members: ReadonlySet<UserId>;
+  /** Every message notifies all members of a direct room. */
+  isDirect: boolean;
+}
+
+/** A text, and whom the server has found in it. */
+export interface Written {
+  body: string;
+  mentions?: readonly UserId[] | undefined;
+}
+
+type Call = { text: string } & ({ user: UserId } | { group: GroupEntry } | { keyword: "room" | "here" });
+
+export function unreachedByMessage(
+  { body, mentions: called = [] }: Written,
+  audience: Audience,
+): Unreached[] {
+  const calls = callsIn(body, audience);
+  const found = absent(calls, audience);
+  if (audience.isDirect) return found;
+  const named = calls.flatMap((call) => ("user" in call ? [call.user] : []));
+  const people = reachable(named, audience).filter((id) => audience.members.has(id) && !called.includes(id));
+  if (people.length > 0 && !called.includes(ROOM_MENTION)) found.push({ kind: "not-found", people });
+  const keywords = calls.filter((call) => "keyword" in call);
+  if (keywords.length === 0) return found;
+  const others = reachable([...audience.members], audience);
+  if (others.length === 0) return [...found, { kind: "alone" }];
+  if (called.includes(ROOM_MENTION)) return found;
+  const forAll = keywords.find(({ keyword }) => keyword === "room");
+  if (forAll !== undefined) return [...found, { kind: "unknown-keyword", keyword: forAll.text }];
+  // The server does not say which mention has called a member, so any member counts for `@here`.
+  return called.some((id) => audience.members.has(id)) ? found : [...found, { kind: "nobody-online" }];
+}
+
+/** Only mentions that the edit has added count: the writer was told about the others before. */
+export function unreachedByEdit(before: Written, body: string, audience: Audience): Unreached[] {
+  const earlier = new Set(callsIn(before.body, audience).map(keyOf));
+  const calls = callsIn(body, audience).filter((call) => !earlier.has(keyOf(call)));
+  const found = absent(calls, audience);
+  const notified = new Set(before.mentions);
+  if (notified.has(ROOM_MENTION)) return found;
+  const missed = calls.filter((call) => {
+    const meant = "user" in call ? [call.user] : "group" in call ? call.group.members : [...audience.members];
+    return reachable(meant, audience).some((id) => audience.members.has(id) && !notified.has(id));
+  });
+  return missed.length === 0
+    ? found
+    : [...found, { kind: "edited", mentions: missed.map(({ text }) => text) }];
+}
+
+/** Whether a finding about a message is still about something in its edited text. */
+export function outlastsEdit(unreached: Unreached, body: string, audience: Audience): boolean {
+  const calls = callsIn(body, audience);
+  if ("group" in unreached)
+    return calls.some((call) => "group" in call && call.group.name === unreached.group);
+  if ("people" in unreached)
+    return calls.some((call) => "user" in call && unreached.people.includes(call.user));
+  if ("mentions" in unreached) return calls.some(({ text }) => unreached.mentions.includes(text));
+  return calls.some((call) => "keyword" in call);
+}
+
+/** The people and groups that are mentioned, but not in the room. */
+function absent(calls: readonly Call[], audience: Audience): Unreached[] {
+  const isOutside = (id: UserId) => !audience.members.has(id);
+  const named = calls.flatMap((call) => ("user" in call ? [call.user] : []));
+  const outside = reachable(named, audience).filter(isOutside);
+  const deactivated = named.filter((id) => audience.people.get(id)?.active === false);
+  const found: Unreached[] = [];
+  if (outside.length > 0) found.push({ kind: "outside", people: outside });
+  if (deactivated.length > 0) found.push({ kind: "deactivated", people: deactivated });
+  for (const call of calls) {
+    if (!("group" in call)) continue;
+    const { name: group, members } = call.group;
+    const active = reachable(members, audience);
+    const people = active.filter((id) => isOutside(id) && !named.includes(id));
+    if (active.length === 0) found.push({ kind: "empty-group", group });
+    if (people.length > 0)
+      found.push({ kind: "outside", people, group, isWholeGroup: active.every(isOutside) });
+  }
+  return found;
+}
+
+/** Without the writer and deactivated accounts. */
+export function reachable(
+  users: readonly UserId[],
+  { writer, people }: Pick<Audience, "writer" | "people">,
+): UserId[] {
+  return users.filter((id) => id !== writer && people.get(id)?.active !== false);
+}
+
+/** The people whom a text mentions by name or through a group. */
+export function peopleNamedIn(body: string, known: Pick<Audience, "names" | "groups">): UserId[] {
+  return callsIn(body, known).flatMap((call) =>
+    "user" in call ? [call.user] : "group" in call ? call.group.members : [],
+  );
+}
+
+/** Each once. */
+function callsIn(body: string, { names, groups }: Pick<Audience, "names" | "groups">): Call[] {
+  const calls = calledIn(body, names).flatMap((part): Call[] => {
+    if (part.kind !== "person") return [];
+    const { text, user } = part;
+    if (user !== undefined) return [{ text, user }];
+    const group = groups.find(({ id }) => id === part.group);
+    if (group !== undefined) return [{ text, group }];
+    return [{ text, keyword: foldName(text.slice(1)) === "here" ? "here" : "room" }];
+  });
+  return [...new Map(calls.map((call) => [keyOf(call), call])).values()];
+}
+
+function keyOf(call: Call): string {
+  return "user" in call ? `user ${call.user}` : "group" in call ? `group ${call.group.id}` : call.keyword;
+}

@@ -1,0 +1,231 @@
+// Renders the text of a message. No string is ever interpreted as HTML.
+
+import { useSignal } from "@preact/signals";
+import type { ComponentChildren } from "preact";
+import { useId, useMemo } from "preact/hooks";
+
+import { customEmoji, emojiPieces } from "../../core/store/custom-emoji.ts";
+import { isOnlyEmoji } from "../emoji/only-emoji.ts";
+import { words } from "../../core/i18n/language.ts";
+import type { Inline } from "../../core/markdown/inline.ts";
+import { mentions } from "../../core/markdown/mentions.ts";
+import { type Block, parse } from "../../core/markdown/parse.ts";
+import { names } from "../../core/store/names.ts";
+import { showMessage } from "../../core/store/route.ts";
+import { withEmojiPictures } from "../../ui/images.tsx";
+import { Mention } from "../mentions/mention.tsx";
+import { CodeBlock } from "./code-block.tsx";
+import { isLong } from "./fold.ts";
+
+type BlockOf<Kind> = Extract<Block, { kind: Kind }>;
+
+/** `isOpen`: the text is not collapsed when it becomes long. */
+export function Body({ text, isOpen = false }: { text: string; isOpen?: boolean }) {
+  // Memoized, so that a new render of the history does not compare unchanged messages.
+  return useMemo(() => {
+    const blocks = parse(text);
+    const shown = <Blocks blocks={blocks} dir="auto" />;
+    if (isLong(blocks)) return <Folded isOpen={isOpen}>{shown}</Folded>;
+    // A custom emoji counts like any standard one.
+    const plain = emojiPieces(text).map((piece) => (typeof piece === "string" ? piece : "🎉"));
+    return <div class={isOnlyEmoji(plain.join("")) ? "message-body message-emoji" : "message-body"}>{shown}</div>;
+  }, [text, text.includes(":") && customEmoji.value]);
+}
+
+/** Shows the beginning of a long text, and a button for the rest. */
+function Folded({ isOpen, children }: { isOpen: boolean; children: ComponentChildren }) {
+  const open = useSignal(isOpen);
+  const id = useId();
+  const text = words.value.body;
+  return (
+    <div class="message-fold">
+      <div id={id} class={open.value ? "message-body" : "message-body message-folded"}>
+        {children}
+      </div>
+      <button
+        type="button"
+        class="message-more"
+        data-testid="show-more"
+        aria-expanded={open.value}
+        aria-controls={id}
+        onClick={() => {
+          open.value = !open.value;
+        }}
+      >
+        {open.value ? text.less : text.more}
+      </button>
+    </div>
+  );
+}
+
+/** `dir`: only outer blocks have a direction of their own, so that a list is on one side. */
+function Blocks({ blocks, dir }: { blocks: readonly Block[]; dir?: "auto" }) {
+  return (
+    <>
+      {blocks.map((block) => (
+        <BlockView block={block} dir={dir} />
+      ))}
+    </>
+  );
+}
+
+function BlockView({ block, dir }: { block: Block; dir: "auto" | undefined }) {
+  switch (block.kind) {
+    case "paragraph":
+    case "heading":
+      // Not h1 to h6, which would add it to the outline of the page.
+      return (
+        <p dir={dir} class={block.kind === "heading" ? "message-heading" : undefined}>
+          {inlines(block.children)}
+        </p>
+      );
+    case "code":
+      return <CodeBlock text={block.text} language={block.language} />;
+    case "quote":
+      return (
+        <blockquote dir={dir}>
+          <Blocks blocks={block.children} />
+        </blockquote>
+      );
+    case "list":
+      return <List block={block} dir={dir} />;
+    case "table":
+      return <Table block={block} />;
+    case "rule":
+      return <hr />;
+    case "gap":
+      return <div class="message-gap" />;
+  }
+}
+
+function List({ block, dir }: { block: BlockOf<"list">; dir: "auto" | undefined }) {
+  const text = words.value.body;
+  const items = block.items.map((item, index) => (
+    <li
+      class={item.checked === undefined ? undefined : "task"}
+      // A copied part of the list keeps its numbers.
+      value={block.start === undefined ? undefined : block.start + index}
+    >
+      {item.checked !== undefined && (
+        <span role="img" class="task-box" aria-label={item.checked ? text.done : text.open}>
+          {item.checked ? "☑" : "☐"}
+        </span>
+      )}
+      <Blocks blocks={item.children} />
+    </li>
+  ));
+  return block.start === undefined ? (
+    <ul dir={dir}>{items}</ul>
+  ) : (
+    <ol dir={dir} start={block.start} class={block.is_bracketed ? "bracketed" : undefined}>
+      {items}
+    </ol>
+  );
+}
+
+function Table({ block }: { block: BlockOf<"table"> }) {
+  const row = (cells: readonly (readonly Inline[])[], Cell: "th" | "td") => (
+    <tr>
+      {cells.map((cell, column) => {
+        const side = block.align[column];
+        return (
+          <Cell
+            scope={Cell === "th" ? "col" : undefined}
+            class={side === undefined ? undefined : `align-${side}`}
+          >
+            {inlines(cell)}
+          </Cell>
+        );
+      })}
+    </tr>
+  );
+  return (
+    // `tabIndex` allows scrolling a wide table by keyboard.
+    <div class="message-table" role="group" aria-label={words.value.body.table} tabIndex={0}>
+      <table dir="auto">
+        {block.head !== undefined && <thead>{row(block.head, "th")}</thead>}
+        <tbody>{block.rows.map((cells) => row(cells, "td"))}</tbody>
+      </table>
+    </div>
+  );
+}
+
+function inlines(parts: readonly Inline[], is_link = false): ComponentChildren {
+  return parts.map((part) => {
+    switch (part.kind) {
+      case "text":
+        // No link contains another one, and an address contains no mention.
+        return is_link ? part.text : withEmojiPictures(part.text, (text) => <Text text={text} />);
+      case "code":
+        return <code dir="auto">{part.text}</code>;
+      case "emphasis":
+        return <em>{inlines(part.children, is_link)}</em>;
+      case "strong":
+        return <strong>{inlines(part.children, is_link)}</strong>;
+      case "strike":
+        return <del>{inlines(part.children, is_link)}</del>;
+      case "link":
+        return <Link address={part.address}>{inlines(part.children, true)}</Link>;
+    }
+  });
+}
+
+export function Link({ address, children }: { address: string; children: ComponentChildren }) {
+  const [own, room, seq] = /#\/rooms\/(\d+)(?:\/(\d+)|\/threads[/\d]+)?$/.exec(address) ?? [];
+  // A link into this chat stays in this tab.
+  if (own !== undefined && address === new URL(own, location.href).href)
+    return (
+      <a
+        href={own}
+        dir="auto"
+        onClick={(event) => {
+          if (seq === undefined || event.ctrlKey || event.metaKey || event.shiftKey) return;
+          // The browser ignores a second click on the same address.
+          event.preventDefault();
+          showMessage(Number(room), Number(seq));
+        }}
+      >
+        {children}
+      </a>
+    );
+  return (
+    <a
+      href={address}
+      dir="auto"
+      target="_blank"
+      rel="noopener noreferrer nofollow"
+      // The text of a link may show another address.
+      title={address}
+    >
+      {children}
+    </a>
+  );
+}
+
+/** Text with highlighted mentions. */
+function Text({ text }: { text: string }) {
+  if (!/[@#]/.test(text)) return <>{text}</>;
+  return (
+    <>
+      {mentions(text, names.value).map((part) => {
+        switch (part.kind) {
+          case "text":
+            return part.text;
+          case "person":
+            return <Mention {...part} />;
+          case "room":
+            return (
+              <a
+                class="mention"
+                dir="auto"
+                data-testid="mention-room"
+                href={`#/rooms/${part.room}`}
+              >
+                {part.text}
+              </a>
+            );
+        }
+      })}
+    </>
+  );
+}

@@ -1,0 +1,43 @@
+// The confirmation before a message is deleted.
+
+import { useEffect } from "preact/hooks";
+
+import { words } from "../../../core/i18n/language.ts";
+import { plainText } from "../../../core/markdown/plain-text.ts";
+import { deleting } from "../../../core/store/view-state.ts";
+import { Confirm } from "../../../ui/confirm.tsx";
+import { tell } from "../../../ui/toast.tsx";
+import { useWorkspace } from "../../../ui/use-workspace.ts";
+import { attempt, type MessageProps } from "../../../ui/message-requests.ts";
+
+export function DeleteMessage({ room, event, current }: MessageProps) {
+  const workspace = useWorkspace();
+  const text = words.value.actions;
+  const { engine } = workspace;
+  const is_own = event.author.id === workspace.user.id;
+  const close = () => {
+    deleting.value = undefined;
+  };
+  const remove = async () => {
+    const { seq } = event;
+    if (await attempt(is_own ? engine.deleteMessage(room, seq) : engine.removeMessage(room, seq)))
+      tell(text.deletedNow);
+  };
+  useEffect(() => close, []);
+  // Closes if the message is deleted elsewhere.
+  useEffect(() => {
+    if (current.deleted) close();
+  }, [current.deleted]);
+  return (
+    <Confirm
+      title={is_own ? text.deleteTitle : text.removeTitle}
+      action={is_own ? text.deleteReally : text.removeReally}
+      run={() => void remove()}
+      close={close}
+    >
+      <blockquote class="delete-message" data-testid="delete-message" dir="auto">
+        <b>{event.author.name}</b> {plainText(current.body)}
+      </blockquote>
+    </Confirm>
+  );
+}

@@ -1,0 +1,172 @@
+// The dialog that forwards a message: it posts a comment and the link, and on request a quote.
+
+import { useSignal } from "@preact/signals";
+import { useEffect, useId, useLayoutEffect, useRef } from "preact/hooks";
+
+import { withEmoji } from "../../emoji/with-emoji.ts";
+import type { Person } from "../../../generated/api.ts";
+import { LIST_PAGE, members } from "../../../core/http/api.ts";
+import { postMessage } from "../../../core/http/later.ts";
+import { words } from "../../../core/i18n/language.ts";
+import { laterWords } from "../../later/texts/words.ts";
+import { isUndecided } from "../../later/problem.ts";
+import { permalink } from "../../../core/store/route.ts";
+import { newCid } from "../../../core/store/session.ts";
+import type { Workspace } from "../../../core/store/workspace.ts";
+import type { Cid, RoomId } from "../../../core/protocol/event.ts";
+import { Dialog } from "../../../ui/dialog.tsx";
+import { Failure } from "../../../ui/failure.tsx";
+import { useLoaded, useRequest } from "../../../ui/use-request.ts";
+import { SubmitButton } from "../../../ui/buttons.tsx";
+import { tell } from "../../../ui/toast.tsx";
+import { excerpt } from "../../later/message-link.tsx";
+import { useWorkspace } from "../../../ui/use-workspace.ts";
+import type { MessageProps } from "../../../ui/message-requests.ts";
+import { ChooseTarget, type Target } from "./forward-targets.tsx";
+import { quotedText } from "./quote.ts";
+
+export function Forward({ message, close }: { message: MessageProps; close(): void }) {
+  const workspace = useWorkspace();
+  const { room, event, current } = message;
+  const text = laterWords.value.forward;
+  const id = useId();
+  const field = useRef<HTMLTextAreaElement>(null);
+  const target = useSignal<Target | undefined>(undefined);
+  const comment = useSignal("");
+  const hasQuote = useSignal(false);
+  /** A request that may have been committed: a retry repeats its `cid`. */
+  const unanswered = useRef<{ key: string; cid: Cid } | undefined>(undefined);
+  const { busy, failure, send, refuse } = useRequest();
+  const to = target.value;
+  useLayoutEffect(() => {
+    if (to !== undefined) field.current?.focus();
+  }, [to]);
+  // Closing the dialog gives up a conversation that waits for the servers, and the message with it.
+  useEffect(() => () => workspace.engine.requests.cancel((frame) => frame.t === "direct"), [workspace]);
+
+  const post = async (chosen: Target) => {
+    const parts = [
+      await withEmoji(comment.value.trim()),
+      hasQuote.value ? quotedText(workspace, message) : "",
+      permalink(room, event.seq),
+    ];
+    const body = parts.filter((part) => part !== "").join("\n");
+    const destination =
+      "room" in chosen ? chosen.room : await workspace.engine.openDirect([chosen.person.id]);
+    const key = `${destination} ${body}`;
+    if (unanswered.current?.key !== key) unanswered.current = { key, cid: newCid() };
+    await postMessage(destination, { cid: unanswered.current.cid, body }).catch((error: unknown) => {
+      if (!isUndecided(error)) unanswered.current = undefined;
+      throw error;
+    });
+    tell(text.done(chosen.title));
+  };
+  const submit = (submitted: Event) => {
+    submitted.preventDefault();
+    if (current.deleted) refuse(words.value.errors.not_found);
+    else if (to !== undefined) void send(() => post(to), close);
+  };
+  return (
+    <Dialog title={text.title} close={close}>
+      <blockquote class="forward-message" dir="auto">
+        <b>{workspace.authorOf(event).name}</b>{" "}
+        {current.deleted ? words.value.actions.deleted : excerpt(current)}
+      </blockquote>
+      {to === undefined ? (
+        <ChooseTarget
+          choose={(chosen) => {
+            target.value = chosen;
+          }}
+        />
+      ) : (
+        <form onSubmit={submit}>
+          <p class="forward-to">
+            {text.to} <b dir="auto">{to.title}</b>
+            <button
+              type="button"
+              class="button-text"
+              data-testid="forward-change"
+              onClick={() => {
+                // The user has decided on the quote for other readers.
+                hasQuote.value = false;
+                target.value = failure.value = undefined;
+              }}
+            >
+              {text.change}
+            </button>
+          </p>
+          <label for={id}>{text.comment}</label>
+          <textarea
+            id={id}
+            ref={field}
+            class="field later-field"
+            data-testid="forward-comment"
+            dir="auto"
+            rows={2}
+            value={comment.value}
+            onInput={({ currentTarget }) => {
+              comment.value = currentTarget.value;
+            }}
+          />
+          <Outsiders source={room} target={to} />
+          <label class="check">
+            <input
+              type="checkbox"
+              data-testid="forward-quote"
+              checked={hasQuote.value}
+              onChange={({ currentTarget }) => {
+                hasQuote.value = currentTarget.checked;
+              }}
+            />
+            {text.include}
+          </label>
+          {hasQuote.value && <p class="hint">{text.includeHint}</p>}
+          <Failure of={failure} />
+          <div class="dialog-actions">
+            <SubmitButton testid="forward-send" class="button-primary" isBusy={busy.value}>
+              {text.send}
+            </SubmitButton>
+          </div>
+        </form>
+      )}
+    </Dialog>
+  );
+}
+
+/** Warns if readers at the target cannot see the original. */
+function Outsiders({ source, target }: { source: RoomId; target: Target }) {
+  const workspace = useWorkspace();
+  const text = laterWords.value.forward;
+  const { found, failure } = useLoaded(() => outsidersOf(workspace, source, target));
+  const room = workspace.room(source);
+  const [first, ...others] = found.value ?? [];
+  const who =
+    first && (others.length === 0 ? text.hiddenFromOne(first.name) : text.hiddenFromMany(others.length + 1));
+  const warning = failure.value === undefined ? who : text.unchecked;
+  return (
+    <div role="status" data-testid="forward-readers" data-checked={found.value !== undefined}>
+      {warning !== undefined && (
+        <p class="forward-warning">
+          {warning} {room?.kind === "public" && text.unlessJoined(workspace.titleOf(room))}
+        </p>
+      )}
+    </div>
+  );
+}
+
+async function outsidersOf(workspace: Workspace, source: RoomId, target: Target): Promise<Person[]> {
+  const slot = workspace.engine.seen_slot;
+  const [inside, readers] = await Promise.all([
+    members(source, slot, {}),
+    "room" in target ? members(target.room, slot, {}) : { items: [target.person] },
+  ]);
+  const insiders = new Set(inside.items.map(({ id }) => id));
+  const outsiders = readers.items.filter(({ id }) => !insiders.has(id));
+  const { directory } = workspace;
+  // Beyond one page, the warning may also count bots and deactivated accounts.
+  await directory.require(outsiders.slice(0, LIST_PAGE).map(({ id }) => id));
+  return outsiders.filter(({ id }) => {
+    const person = directory.byId.peek().get(id);
+    return person === undefined || (person.active && person.role !== "bot");
+  });
+}

@@ -1,0 +1,159 @@
+// The menu of a message. Opened by a tap or a long press, by its toolbar, by Enter on the focused
+// message, and by a button for screen readers.
+
+import { useSignal } from "@preact/signals";
+import { Suspense } from "preact/compat";
+import { useEffect, useRef, useState } from "preact/hooks";
+
+import { words } from "../../../core/i18n/language.ts";
+import { laterWords } from "../../later/texts/words.ts";
+import { plainText } from "../../../core/markdown/plain-text.ts";
+import { menu } from "../../../core/store/view-state.ts";
+import { SmileIcon } from "../../../ui/icons.tsx";
+import { NextIcon } from "../../../ui/on-demand-icons.ts";
+import { onDemand } from "../../../ui/on-demand.ts";
+import { remind } from "../../later/requests.ts";
+import { useWorkspace } from "../../../ui/use-workspace.ts";
+import { hasReacted, type MessageProps, react } from "../../../ui/message-requests.ts";
+import { actionsOf } from "./actions.tsx";
+import { EmojiPicker } from "../../emoji/emoji-picker.tsx";
+import { Forward } from "./forward.tsx";
+import { isInThread } from "./quote.ts";
+import { RemindMenu } from "./remind-menu.tsx";
+import { Sheet } from "./sheet.tsx";
+
+// The library that reads times must not delay the toolbar of a message.
+const TimeDialog = onDemand(() => import("../../time/time-picker.tsx"), "TimeDialog");
+
+type Step = "actions" | "remind" | "time" | "forward";
+
+const QUICK = ["👍", "❤️", "😂", "🎉", "✅"];
+
+export function MessageMenu(props: MessageProps) {
+  const workspace = useWorkspace();
+  const { event, current } = props;
+  const text = words.value.actions;
+  const is_picking = useSignal(menu.value?.is_picking === true);
+  const shown = useSignal<Step>("actions");
+  const [inThread] = useState(() => isInThread(props, document.activeElement));
+  const list = useRef<HTMLUListElement>(null);
+  const close = () => {
+    menu.value = undefined;
+  };
+  // Also closes when the user leaves the room, so that it is not open on returning.
+  useEffect(() => close, []);
+
+  /** Runs the action after the dialog has returned the focus, which the action may move. */
+  const choose = (run: () => void) => {
+    close();
+    setTimeout(run);
+  };
+  const pick = (emoji: string) => choose(() => void react(workspace, props, emoji));
+  const remindAt = (atMs: number, preset?: string) =>
+    choose(() => void remind(workspace, props.room, event, atMs, preset));
+  const show = (step: Step) => {
+    shown.value = step;
+  };
+  const remindButton = () => list.current?.querySelector<HTMLElement>('[data-testid="menu-remind"]');
+  const back = () => {
+    show("actions");
+    setTimeout(() => remindButton()?.focus());
+  };
+
+  const onKeyDown = (key: KeyboardEvent) => {
+    if (key.key === "ArrowRight" && key.target === remindButton()) show("remind");
+    if (key.key === "ArrowLeft" && shown.value === "remind") back();
+    if (key.key !== "ArrowDown" && key.key !== "ArrowUp") return;
+    key.preventDefault();
+    const buttons = [...(list.current?.querySelectorAll("button") ?? [])];
+    const here = buttons.indexOf(document.activeElement as HTMLButtonElement);
+    const next = here + (key.key === "ArrowDown" ? 1 : -1);
+    buttons[(next + buttons.length) % buttons.length]?.focus();
+  };
+
+  if (shown.value === "forward") return <Forward message={props} close={close} />;
+  if (shown.value === "time")
+    return (
+      <Suspense fallback={null}>
+        <TimeDialog
+          title={laterWords.value.remind}
+          confirm={laterWords.value.setReminder}
+          presets={["hours3", "nextWeek"]}
+          choose={remindAt}
+          close={close}
+        />
+      </Suspense>
+    );
+  return (
+    <Sheet
+      label={text.label}
+      // The room and a thread may both show the message; only one of them its toolbar.
+      beside={[".message-actions", ".message-line"].map(
+        (part) => `article[data-seq="${event.seq}"] ${part}`,
+      )}
+      close={close}
+    >
+      <div class="message-menu" data-testid="message-menu">
+        {is_picking.value ? (
+          <EmojiPicker pick={pick} cancel={close} />
+        ) : (
+          <>
+            <p class="message-menu-of" dir="auto">
+              <b>{workspace.authorOf(event).name}</b>{" "}
+              {current.deleted ? text.deleted : plainText(current.body)}
+            </p>
+            {!current.deleted && shown.value === "actions" && (
+              <div class="message-menu-emoji" role="group" aria-label={text.react}>
+                {QUICK.map((emoji) => (
+                  <button
+                    key={emoji}
+                    type="button"
+                    data-emoji={emoji}
+                    aria-pressed={hasReacted(workspace, props, emoji)}
+                    onClick={() => pick(emoji)}
+                  >
+                    {emoji}
+                  </button>
+                ))}
+                <button
+                  type="button"
+                  data-testid="menu-react"
+                  aria-label={text.react}
+                  onClick={() => {
+                    is_picking.value = true;
+                  }}
+                >
+                  <SmileIcon />
+                </button>
+              </div>
+            )}
+            <ul ref={list} onKeyDown={onKeyDown}>
+              {shown.value === "remind" ? (
+                <RemindMenu choose={remindAt} chooseOther={() => show("time")} back={back} />
+              ) : (
+                actionsOf(workspace, props, inThread).map((action, index) => (
+                  <li key={action.name}>
+                    <button
+                      type="button"
+                      data-testid={`menu-${action.name}`}
+                      data-autofocus={index === 0 ? true : undefined}
+                      onClick={() => ("run" in action ? choose(action.run) : show(action.step))}
+                    >
+                      {action.icon}
+                      {action.label}
+                      {action.name === "remind" && (
+                        <span class="menu-end">
+                          <NextIcon />
+                        </span>
+                      )}
+                    </button>
+                  </li>
+                ))
+              )}
+            </ul>
+          </>
+        )}
+      </div>
+    </Sheet>
+  );
+}

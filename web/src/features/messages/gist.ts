@@ -1,0 +1,20 @@
+// A message in one line, for the places that name a thread by its first message.
+
+import { words } from "../../core/i18n/language.ts";
+import { plainText } from "../../core/markdown/plain-text.ts";
+import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
+import type { RoomEvent } from "../../core/protocol/event.ts";
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+
+const GIST_CHARS_MAX = 200;
+
+/** The beginning of the text, or else the names of the files. Empty for a message that is not loaded. */
+export function gistOf(message: RoomEvent | undefined, room: RoomSync | undefined): string {
+  if (message?.kind !== "message") return "";
+  const { body, deleted, files } = currentMessage(message, changesOf(room?.log.pieces ?? []));
+  if (deleted) return words.value.actions.deleted;
+  return (
+    plainText(body, GIST_CHARS_MAX) ||
+    [...files, ...(message.missing_files ?? [])].map(({ name }) => name).join(", ")
+  );
+}

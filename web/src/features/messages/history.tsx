@@ -1,0 +1,404 @@
+// The history of a room. Shows a window of rows that moves as the user scrolls.
+
+import { type Signal, useSignal } from "@preact/signals";
+import { Suspense } from "preact/compat";
+import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
+
+import { words } from "../../core/i18n/language.ts";
+import type { OutboxEntry } from "../../core/outbox/outbox.ts";
+import { openMessage, showRoom } from "../../core/store/route.ts";
+import {
+  afterLoading,
+  around,
+  atEnd,
+  bounded,
+  type Direction,
+  extended,
+  firstSeq,
+  hasEarlier,
+  items,
+  type RowWindow,
+  within,
+} from "./row-window.ts";
+import { reused, type Row, timeline } from "./timeline.ts";
+import { deleting, menu, panel, profile } from "../../core/store/view-state.ts";
+import type { Workspace } from "../../core/store/workspace.ts";
+import { changesOf, currentMessage, isExpired } from "../../core/sync/current-message.ts";
+import type { MessageEvent, Seq } from "../../core/protocol/event.ts";
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { dayOf, zoneOffset } from "../../ui/dates.ts";
+import { DownIcon } from "../../ui/icons.tsx";
+import { tell } from "../../ui/toast.tsx";
+import { DeleteMessage, MessageMenu, ProfileCard, Welcome } from "./deferred-parts.ts";
+import { isTyping } from "../../ui/typing-hand.ts";
+import { panelCoversRoom } from "../../ui/widths.ts";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+import { useReading } from "./reading.ts";
+import { useRowFocus } from "./row-focus.ts";
+import { RowView } from "./row-view.tsx";
+import { isNearEnd, isNearStart, useScroll } from "./scroll.ts";
+import { useLatest } from "../../ui/use-latest.ts";
+
+/** What is new: the line, or above it a strip with replies that are read by the room's marker. */
+const NEWS = ".new-line, .thread-news";
+/** Above the first new message, enough of the older ones to recognise the place. */
+const NEWS_TOP_PX = 96;
+
+/** Where the user was reading when they opened another room. */
+interface ScrollPosition {
+  view: RowWindow;
+  /** The row that was being read, and its distance from the top of the screen. */
+  seq: string;
+  top: number;
+}
+const places = new WeakMap<RoomSync, ScrollPosition>();
+
+interface HistoryProps {
+  room: RoomSync;
+  to_latest: Signal<number>;
+  addPeople(): void;
+}
+
+export function History({ room, to_latest, addPeople }: HistoryProps) {
+  const workspace = useWorkspace();
+  const scroller = useRef<HTMLDivElement>(null);
+  const place = useRef(places.get(room));
+  const is_following = useRef(place.current === undefined);
+  const rendered_following = useRef(true);
+  rendered_following.current = is_following.current;
+  const direction = useRef<Direction>("up");
+  const view = useRef(place.current?.view);
+  /** Increased to render the component again. */
+  const render = useSignal(0);
+  render.value;
+  /** Until the room is shown where the user wants to read on. */
+  const is_opening = useRef(true);
+  /** The message that the page jumps to. */
+  const target = useSignal<Seq | undefined>(undefined);
+  /** Scrolls to a row that the next render adds. */
+  const reach = useRef<((list: HTMLElement) => void) | undefined>(undefined);
+  const { focused, active, listeners } = useRowFocus((row) => showMenu(row, room));
+
+  const isWaiting = useLatest(room);
+  const all = isWaiting ? [] : items(room.log.pieces);
+  const changes = changesOf(room.log.pieces);
+  const rendered = useRef({ all, view: view.current });
+  if (view.current !== undefined && view.current === rendered.current.view && all !== rendered.current.all)
+    view.current = afterLoading(all, view.current, within(rendered.current.all, view.current));
+  // Without rows there is no window yet.
+  if (all.length === 0) view.current = undefined;
+  else view.current = bounded(all, view.current ?? atEnd(all), is_following.current, direction.current);
+  const shown = view.current;
+  rendered.current = { all, view: shown };
+  const at_end = shown?.to === undefined;
+  const reading = useReading({
+    room,
+    isAtEnd: () => !is_opening.current && is_following.current && view.current?.to === undefined,
+    returned: () => is_opening.current || showNews(),
+  });
+  const rows_before = useRef<readonly Row[]>([]);
+  const outbox = workspace.outbox.value;
+  const rows = useMemo(
+    () =>
+      reused(
+        timeline({
+          items: shown === undefined ? [] : within(all, shown),
+          pending: at_end ? outbox.filter((entry) => entry.stored.room === room.id && isRow(entry)) : [],
+          own_id: workspace.user.id,
+          read: reading.line,
+          dayOf,
+          hasThread: (event) => currentMessage(event, changes).replies > 0,
+        }),
+        rows_before.current,
+      ),
+    [all, shown?.from, shown?.to, outbox, reading.line, zoneOffset.value],
+  );
+  rows_before.current = rows;
+
+  const scrolled = () => {
+    const element = scroller.current;
+    const before = view.current;
+    if (element === null || before === undefined) return;
+    const current = items(room.log.pieces);
+    let next = before;
+    if (isNearStart(element) && hasEarlier(current, before)) {
+      direction.current = "up";
+      next = extended(current, before, "up");
+    } else if (isNearEnd(element) && before.to !== undefined) {
+      direction.current = "down";
+      next = extended(current, before, "down");
+    }
+    room.is_scrolled_up = !is_following.current || next.to !== undefined;
+    view.current = next;
+    // Scrolling alone does not need a render.
+    if (next !== before || is_following.current !== rendered_following.current) render.value += 1;
+  };
+  const hasLast = () => view.current?.to === undefined;
+  const { keepPosition, anchor } = useScroll({ scroller, hasLast, is_following, scrolled });
+
+  /** Shows the rows around an event, and then scrolls to one of them. */
+  const show = (seq: Seq, scrollTo: (list: HTMLElement) => void) => {
+    room.is_scrolled_up = true;
+    is_following.current = false;
+    view.current = around(items(room.log.pieces), seq);
+    reach.current = scrollTo;
+    render.value += 1;
+  };
+  const toLatest = () => {
+    is_following.current = true;
+    view.current = undefined;
+    room.is_scrolled_up = false;
+    render.value += 1;
+  };
+  /** Scrolls up to the first new message, unless it is on the screen. */
+  const showNews = () => {
+    const list = scroller.current;
+    if (list === null || reading.line === undefined || !is_following.current) return;
+    if (!workspace.isUnread(room)) return;
+    const news = list.querySelector(NEWS);
+    if (news !== null) {
+      if (distanceToTop(list, news) >= 0) return;
+      is_following.current = false;
+      scrollToNews(list);
+      keepPosition();
+      render.value += 1;
+      return;
+    }
+    const first = reading.line + 1;
+    is_opening.current = true;
+    void room
+      .loadAround(first)
+      .then((exists) => {
+        if (!exists || !is_following.current) return;
+        show(first, (rows_around) => {
+          // The new messages may have been deleted.
+          if (!scrollToNews(rows_around)) toLatest();
+        });
+      })
+      // Without a connection the end is all there is to read.
+      .catch(() => undefined)
+      .finally(() => {
+        is_opening.current = false;
+        render.value += 1;
+      });
+  };
+  useLayoutEffect(() => {
+    const list = scroller.current;
+    const scrollTo = reach.current;
+    if (list === null || scrollTo === undefined) return;
+    reach.current = undefined;
+    scrollTo(list);
+    keepPosition();
+    if (is_following.current) render.value += 1;
+  });
+  /** The latest messages may arrive after the room is opened, and must not count as read before. */
+  const is_loaded =
+    !isWaiting && rows.length > 0 && room.log.last >= room.head && (room.missingLatest ?? 0) <= workspace.readSeq(room);
+  const has_opened = useRef(false);
+  useLayoutEffect(() => {
+    if (has_opened.current || !is_loaded) return;
+    has_opened.current = true;
+    is_opening.current = false;
+    const list = scroller.current;
+    const before = place.current;
+    const row = list?.querySelector(`[data-anchor][data-seq="${before?.seq}"]`);
+    if (list === null || openMessage.value?.room === room.id) {
+      // `jumpTo` comes next: the end must not count as read before.
+      is_opening.current = true;
+      return;
+    }
+    if (before !== undefined && row !== null && row !== undefined) {
+      list.scrollTop += row.getBoundingClientRect().top - before.top;
+      keepPosition();
+      return;
+    }
+    if (before !== undefined) toLatest();
+    showNews();
+  });
+  useEffect(() => {
+    const message = openMessage.value;
+    if (message?.room !== room.id || !is_loaded) return;
+    openMessage.value = undefined;
+    void jumpTo(message.seq);
+  }, [openMessage.value, is_loaded]);
+  const jumpTo = async (seq: Seq) => {
+    try {
+      if (!(await room.loadAround(seq))) {
+        tell(words.value.panel.notThere, "failed");
+        return;
+      }
+    } catch {
+      tell(words.value.errors.internal, "failed");
+      return;
+    } finally {
+      is_opening.current = false;
+    }
+    // The user has opened another room meanwhile.
+    if (!scroller.current?.isConnected) return;
+    const event = room.log.find(seq);
+    const thread = event?.kind === "message" ? event.reply_to : undefined;
+    if (event?.kind === "message" && isExpired(event, changesOf(room.log.pieces))) tell(words.value.actions.deleted);
+    if (thread !== undefined) {
+      // Back from the thread must lead to the room: the address of the reply would open it again.
+      showRoom(room.id, "replace");
+      panel.value = { kind: "thread", room: room.id, seq: thread, reply: seq };
+    } else if (panelCoversRoom.value) panel.value = undefined;
+    // A reply has a row of its own only if its message is far away.
+    const row = items(room.log.pieces).find(
+      (item) => item.kind === "replies" && item.events.some((one) => one.seq === seq),
+    );
+    const isInRoom = event?.kind === "message" && event.also_in_room;
+    const shown_seq = isInRoom ? seq : row === undefined ? (thread ?? seq) : firstSeq(row);
+    target.value = shown_seq;
+    show(shown_seq, (list) => {
+      const found = list.querySelector<HTMLElement>(`[data-seq="${shown_seq}"]`);
+      found?.scrollIntoView({ block: "center" });
+      if (thread === undefined && !isTyping()) found?.focus({ preventScroll: true });
+    });
+  };
+  useEffect(() => {
+    if (to_latest.value === 0) return;
+    // A user who writes has read the messages, and one who presses Esc does not want to.
+    reading.finish();
+    toLatest();
+  }, [to_latest.value]);
+  // Not `useEffect`, which ends when the list has left the document and has lost its position.
+  useLayoutEffect(
+    () => () => {
+      const { element, top } = anchor.current ?? {};
+      const seq = element?.dataset["seq"];
+      const is_at_end = is_following.current && view.current?.to === undefined;
+      if (is_at_end || view.current === undefined || seq === undefined || top === undefined)
+        places.delete(room);
+      else places.set(room, { view: view.current, seq, top });
+      room.is_scrolled_up = false;
+    },
+    [],
+  );
+
+  const messages = rows.filter((row) => row.kind === "message" || row.kind === "pending");
+  const tab_stop = messages.some((row) => row.key === focused.value)
+    ? focused.value
+    : messages.at(-1)?.key;
+  const last_own = messages.findLast(
+    (row) => row.kind === "pending" || row.event.author.id === workspace.user.id,
+  )?.key;
+  const today = dayOf(Date.now());
+  const { role } = workspace.me.value;
+
+  const in_menu = messageIn(room, menu.value);
+  const to_delete = messageIn(room, deleting.value);
+  const propsOf = (event: MessageEvent) => ({
+    room: room.id,
+    event,
+    current: currentMessage(event, changes),
+  });
+
+  return (
+    <div class="history-frame">
+      <div
+        ref={scroller}
+        class="history"
+        role="log"
+        aria-live="off"
+        aria-busy={isWaiting}
+        aria-label={words.value.timeline.log(workspace.nameOf(room))}
+        data-region="history"
+        tabIndex={messages.length === 0 ? 0 : -1}
+        data-testid="history"
+        {...listeners}
+      >
+        <div class="history-rows">
+          {room.is_system && room.head === 0 && (
+            <p class="beginning">{words.value.timeline.nothing}</p>
+          )}
+          {all[0] !== undefined &&
+            shown !== undefined &&
+            !hasEarlier(all, shown) &&
+            all[0].kind !== "gap" && (
+              <>
+                <p class="beginning">
+                  {words.value.timeline[room.kind === "direct" ? "beginningDirect" : "beginning"](
+                    workspace.titleOf(room),
+                  )}
+                  {room.members === 1 && room.kind !== "direct" && !room.is_system && role !== "guest" && (
+                    <button
+                      type="button"
+                      class="button button-small"
+                      data-testid="beginning-add"
+                      onClick={addPeople}
+                    >
+                      {words.value.people.room.add}
+                    </button>
+                  )}
+                </p>
+                <Suspense fallback={null}>
+                  {role === "owner" && <Welcome room={room} />}
+                </Suspense>
+              </>
+            )}
+          {rows.map((row) => (
+            <RowView
+              key={row.key}
+              row={row}
+              room={room}
+              scroller={scroller}
+              current={row.kind === "message" ? currentMessage(row.event, changes) : undefined}
+              read={reading.since}
+              today={today}
+              is_last_own={row.key === last_own}
+              is_tab_stop={row.key === tab_stop}
+              is_active={row.key === active.value}
+              is_target={"event" in row && row.event.seq === target.value}
+            />
+          ))}
+        </div>
+      </div>
+      <Suspense fallback={null}>
+        {in_menu !== undefined && <MessageMenu key={in_menu.seq} {...propsOf(in_menu)} />}
+        {to_delete !== undefined && <DeleteMessage key={to_delete.seq} {...propsOf(to_delete)} />}
+        {profile.value !== undefined && <ProfileCard {...profile.value} />}
+      </Suspense>
+      {(!at_end || !is_following.current) && (
+        <button type="button" class="jump-latest" data-testid="jump-latest" onClick={toLatest}>
+          <DownIcon />
+          {jumpLabel(workspace, room)}
+        </button>
+      )}
+    </div>
+  );
+}
+
+/** Unsent replies are shown in their thread, but a refused one must not stay unseen. */
+function isRow({ stored, progress }: OutboxEntry): boolean {
+  return stored.reply_to === undefined || stored.alsoInRoom || progress === "failed";
+}
+
+function jumpLabel(workspace: Workspace, room: RoomSync): string {
+  const { count } = workspace.engine.reads.unread(room);
+  return count === 0 ? words.value.timeline.latest : words.value.timeline.latestUnread(count);
+}
+
+function distanceToTop(list: HTMLElement, row: Element): number {
+  return row.getBoundingClientRect().top - list.getBoundingClientRect().top;
+}
+
+function scrollToNews(list: HTMLElement): boolean {
+  const news = list.querySelector(NEWS);
+  if (news === null) return false;
+  list.scrollTop += distanceToTop(list, news) - NEWS_TOP_PX;
+  return true;
+}
+
+function showMenu(row: HTMLElement | null, room: RoomSync): boolean {
+  // Unsent messages have no menu: their buttons are in the row.
+  const seq = Number(row?.dataset["seq"]);
+  if (room.log.find(seq)?.kind !== "message") return false;
+  menu.value = { room: room.id, seq };
+  return true;
+}
+
+function messageIn(room: RoomSync, message: { room: number; seq: number } | undefined) {
+  const event = message?.room === room.id ? room.log.find(message.seq) : undefined;
+  return event?.kind === "message" ? event : undefined;
+}

@@ -1,0 +1,324 @@
+// The messages in the history, stored ones and those of the outbox.
+
+import type { ComponentChildren } from "preact";
+import { Suspense } from "preact/compat";
+import { useMemo } from "preact/hooks";
+
+import { words } from "../../core/i18n/language.ts";
+import { plainText } from "../../core/markdown/plain-text.ts";
+import type { OutboxEntry } from "../../core/outbox/outbox.ts";
+import { loadMentioned } from "../mentions/shown-mentions.ts";
+import { editing, isThreadOpen, menu } from "../../core/store/view-state.ts";
+import type { ShownAuthor, Workspace } from "../../core/store/workspace.ts";
+import type { CurrentMessage } from "../../core/sync/current-message.ts";
+import type { MessageEvent, Seq } from "../../core/protocol/event.ts";
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { Avatar } from "../../ui/avatar.tsx";
+import { fullDate, timeOfDay } from "../../ui/dates.ts";
+import { ActionBar, CallCard, EditBox, FailedMessage, LaterNote, MessageFiles, MissingFiles, UserStatus, WaitingFiles } from "./deferred-parts.ts";
+import { CallsMe, callsMe } from "../mentions/mention.tsx";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+import { Body } from "../message-body/message-body.tsx";
+import { Content } from "../blocks/message-content.tsx";
+import { Edited, Extras, Links, ReplyDraft } from "./message-extras.tsx";
+import { type DeliveryState, StateMark } from "./state-mark.tsx";
+
+/** "Sent" disappears from all own messages but the last one, unless they are older than this. */
+const FADING_MS_MAX = 60_000;
+
+interface RowProps {
+  room: RoomSync;
+  row: { key: string };
+  grouped: boolean;
+  is_last_own: boolean;
+  is_tab_stop: boolean;
+  is_active: boolean;
+  is_target: boolean;
+  /** In the panel of a thread, where its first message is edited too. */
+  in_panel?: boolean;
+  /** A line above the text. */
+  above?: ComponentChildren;
+}
+
+interface StoredMessageProps extends RowProps {
+  event: MessageEvent;
+  current: CurrentMessage;
+  /** Replies after this event are new. */
+  read: Seq;
+}
+
+/**
+ * A committed message. Like `pendingMessage`, this is a function and not a component: so a message
+ * keeps its element, and with it the focus, when it is committed.
+ */
+export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
+  const { room, event, current, is_last_own, is_active, read } = props;
+  const { seq, ts, cid } = event;
+  const author = workspace.authorOf(event);
+  loadMentioned(workspace.directory, event, current);
+  const is_own = author.id === workspace.user.id;
+  const is_new = Date.now() - ts < FADING_MS_MAX;
+  const of_message = { room: room.id, event, current };
+  return (
+    <Message
+      {...props}
+      author={author}
+      body={event.later?.failed ? words.value.actions.notSent : current.body}
+      blocks={current.blocks}
+      ts={ts}
+      state="applied"
+      is_own={is_own}
+      cid={cid}
+      seq={seq}
+      deleted={current}
+      isCalled={callsMe(author.id, current.mentions)}
+      remarks={remarksOf(current)}
+      mark={
+        is_own &&
+        (is_last_own || is_new) && (
+          <StateMark state="applied" is_waiting={false} is_fading={!is_last_own} />
+        )
+      }
+      author_status={
+        event.shown_name === undefined ? (
+          <Suspense fallback={null}>
+            <UserStatus id={author.id} />
+          </Suspense>
+        ) : (
+          <span class="message-bot">{words.value.timeline.bot}</span>
+        )
+      }
+      text={
+        editing.value?.room === room.id &&
+        editing.value.seq === seq &&
+        (props.in_panel === true || !isThreadOpen(room.id, event.reply_to ?? seq)) && (
+          <Suspense fallback={<Body text={current.body} />}>
+            <EditBox {...of_message} />
+          </Suspense>
+        )
+      }
+      after={
+        <>
+          <Edited current={current} />
+          <ReplyDraft {...of_message} />
+        </>
+      }
+    >
+      {current.files.length > 0 && (
+        <Suspense fallback={null}>
+          <MessageFiles files={current.files} />
+        </Suspense>
+      )}
+      {event.missing_files && (
+        <Suspense fallback={null}>
+          <MissingFiles {...of_message} />
+        </Suspense>
+      )}
+      <Links {...of_message} />
+      {(event.later || event.body[0] === "⏰" || workspace.later.value?.isSaved(room.id, seq)) && (
+        <Suspense fallback={null}>
+          <LaterNote {...of_message} />
+        </Suspense>
+      )}
+      <Extras {...of_message} read={read} />
+      <button
+        type="button"
+        class="hidden-visually"
+        data-testid="open-menu"
+        // For screen readers on a touch screen; with a keyboard, Enter opens the menu. It has a
+        // label instead of a text, which would be copied together with selected messages.
+        aria-label={words.value.actions.label}
+        tabIndex={-1}
+        onClick={() => {
+          menu.value = { room: room.id, seq };
+        }}
+      />
+      {is_active && (
+        <Suspense fallback={null}>
+          <ActionBar {...of_message} />
+        </Suspense>
+      )}
+    </Message>
+  );
+}
+
+/** What is beside and below the text, for screen readers that go from message to message. */
+function remarksOf({ files, edited, deleted, pinned, replies, reactions }: CurrentMessage): string {
+  const { actions } = words.value;
+  const remarks = [
+    ...files.map(({ name }) => name),
+    edited !== undefined && !deleted && actions.edited,
+    pinned && actions.pinned,
+    replies > 0 && actions.replies(replies),
+    ...reactions.map(({ emoji, people }) => `${emoji} ${people.length}`),
+  ];
+  return remarks.map((remark) => (remark ? `, ${remark}` : "")).join("");
+}
+
+interface PendingMessageProps extends RowProps {
+  entry: OutboxEntry;
+}
+
+/** A message of the outbox; see `storedMessage`. */
+export function pendingMessage(workspace: Workspace, props: PendingMessageProps) {
+  const { entry } = props;
+  const { stored, progress } = entry;
+  const banner = workspace.report.banner.value?.kind ?? "back";
+  const is_waiting = entry.is_stored && progress === "queued" && banner !== "back";
+  return (
+    <Message
+      {...props}
+      author={workspace.me.value}
+      body={stored.body}
+      ts={stored.written_ms}
+      state={progress}
+      is_own
+      cid={stored.cid}
+      mark={
+        progress !== "failed" && (
+          <StateMark state={progress} is_waiting={is_waiting} is_fading={false} />
+        )
+      }
+    >
+      {stored.files !== undefined && (
+        <Suspense fallback={null}>
+          <WaitingFiles message={stored} />
+        </Suspense>
+      )}
+      {stored.failure !== undefined && (
+        <Suspense fallback={null}>
+          <FailedMessage outbox={workspace.engine.outbox} message={stored} />
+        </Suspense>
+      )}
+    </Message>
+  );
+}
+
+interface MessageProps extends RowProps {
+  author: ShownAuthor;
+  body: string;
+  blocks?: CurrentMessage["blocks"];
+  ts: number;
+  state: DeliveryState;
+  is_own: boolean;
+  cid: string;
+  seq?: Seq;
+  deleted?: Pick<CurrentMessage, "deleted" | "removed_by_moderator">;
+  isCalled?: boolean;
+  /** Read after the text and the time. */
+  remarks?: string;
+  /** The delivery state, if it is shown. */
+  mark: ComponentChildren;
+  author_status?: ComponentChildren;
+  /** Replaces the text. */
+  text?: ComponentChildren;
+  /** Beside the text. */
+  after?: ComponentChildren;
+  children?: ComponentChildren;
+}
+
+function Message({
+  room,
+  row,
+  grouped,
+  is_tab_stop,
+  is_target,
+  in_panel,
+  above,
+  author,
+  body,
+  blocks,
+  ts,
+  state,
+  is_own,
+  cid,
+  seq,
+  deleted,
+  isCalled = false,
+  remarks = "",
+  mark,
+  author_status,
+  text,
+  after,
+  children,
+}: MessageProps) {
+  const workspace = useWorkspace();
+  const { actions, states, profile } = words.value;
+  const is_deleted = deleted?.deleted === true;
+  const read = useMemo(() => plainText(body), [body]);
+  const shown = deleted?.removed_by_moderator
+    ? actions.removed
+    : is_deleted
+      ? actions.deleted
+      : read;
+  const state_text = mark ? `, ${states[state]}` : "";
+  return (
+    <article
+      class={`message${grouped ? " message-grouped" : ""}${is_target ? " message-target" : ""} message-${state}`}
+      data-testid={in_panel === true ? "panel-message" : "message"}
+      data-anchor
+      data-key={row.key}
+      data-seq={seq}
+      data-cid={cid}
+      data-state={state}
+      data-own={is_own}
+      data-calls-me={isCalled}
+      data-author={author.name}
+      tabIndex={is_tab_stop ? 0 : -1}
+      data-deleted={is_deleted}
+      aria-label={`${author.name}, ${shown}, ${timeOfDay(ts)}${state_text}${remarks}`}
+    >
+      <div class="message-side">
+        {grouped ? (
+          <Time ts={ts} />
+        ) : (
+          <span data-user={author.id}>
+            <Avatar {...author} colour={workspace.colourOf(author.id)} />
+          </span>
+        )}
+      </div>
+      <div class="message-main">
+        {!grouped && (
+          <header>
+            <span
+              class="message-author"
+              dir="auto"
+              // Not a button, whose text would be missing in a copied selection.
+              role="button"
+              tabIndex={is_tab_stop ? 0 : -1}
+              title={profile.open(author.name)}
+              data-user={author.id}
+            >
+              {author.name}
+            </span>
+            {author_status}
+            <Time ts={ts} />
+          </header>
+        )}
+        {above}
+        <div class="message-line">
+          {text ||
+            (is_deleted ? (
+              <p class="message-body message-tombstone">{shown}</p>
+            ) : (
+              <CallsMe.Provider value={isCalled}>
+                <Content body={body} blocks={blocks} origin={{ room: room.id, seq, bot: author.name }} />
+              </CallsMe.Provider>
+            ))}
+          {!text && body.includes("https://") && <Suspense fallback={null}><CallCard body={body} /></Suspense>}
+          {!text && after}
+          {mark}
+        </div>
+        {children}
+      </div>
+    </article>
+  );
+}
+
+function Time({ ts }: { ts: number }) {
+  return (
+    <time dateTime={new Date(ts).toISOString()} title={fullDate(ts)}>
+      {timeOfDay(ts)}
+    </time>
+  );
+}

@@ -1,0 +1,170 @@
+// One row of the history. It is only rendered again when its own properties or signals change.
+
+import type { RefObject } from "preact";
+import { Suspense } from "preact/compat";
+
+import { words } from "../../core/i18n/language.ts";
+import type { Row } from "./timeline.ts";
+import type { Workspace } from "../../core/store/workspace.ts";
+import type { CurrentMessage } from "../../core/sync/current-message.ts";
+import type { MessageEvent, RoomEvent, Seq } from "../../core/protocol/event.ts";
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { dayName, timeOfDay } from "../../ui/dates.ts";
+import { onDemand } from "../../ui/on-demand.ts";
+import { EventLine, GapRow, LateReplies } from "./deferred-parts.ts";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+import { pendingMessage, storedMessage } from "./message-row.tsx";
+
+const ReplyOrigin = onDemand(() => import("./reply-origin.tsx"), "ReplyOrigin");
+
+interface RowViewProps {
+  row: Row;
+  room: RoomSync;
+  scroller: RefObject<HTMLDivElement | null>;
+  /** Of a committed message. */
+  current: CurrentMessage | undefined;
+  /** Replies after this event are new. */
+  read: Seq;
+  /** Changes at midnight, when "Today" becomes "Yesterday". */
+  today: string;
+  is_last_own: boolean;
+  is_tab_stop: boolean;
+  /** Under the pointer or with the focus, so it shows its actions. */
+  is_active: boolean;
+  /** The target of a link to this message. */
+  is_target: boolean;
+  in_panel?: boolean;
+}
+
+export function RowView(props: RowViewProps) {
+  const workspace = useWorkspace();
+  const { row, room, scroller, current, read } = props;
+  const text = words.value.timeline;
+  const origin = (root: Seq | undefined, isInRoom: boolean | undefined, reply?: Seq) =>
+    root !== undefined &&
+    (isInRoom || !props.in_panel) && (
+      <Suspense fallback={null}>
+        <ReplyOrigin room={room} root={root} reply={reply} isInThread={props.in_panel === true} />
+      </Suspense>
+    );
+  switch (row.kind) {
+    case "day":
+      return (
+        <div class="day">
+          <span>{dayName(row.ts)}</span>
+        </div>
+      );
+    case "new":
+      return (
+        <div class="new-line">
+          <span>{text.new}</span>
+        </div>
+      );
+    case "gap":
+      return (
+        <Suspense fallback={null}>
+          <GapRow room={room} from={row.from} to={row.to} scroller={scroller} />
+        </Suspense>
+      );
+    case "system-message":
+      return (
+        <SystemMessage event={row.event}>
+          {row.event.kind === "notice" ? (
+            <Suspense fallback={null}>
+              <EventLine event={row.event.notice} />
+            </Suspense>
+          ) : (
+            textOf(row.event, workspace, room)
+          )}
+        </SystemMessage>
+      );
+    case "joined": {
+      const names = row.events.map((event) => workspace.named(event.author).name);
+      const [first = ""] = names;
+      const last = row.events.at(-1);
+      return (
+        last && (
+          <SystemMessage event={last} title={names.join(", ")}>
+            {names.length > 1 ? text.joinedMany(first, names.length - 1) : textOf(last, workspace, room)}
+          </SystemMessage>
+        )
+      );
+    }
+    case "replies":
+      return (
+        <Suspense fallback={null}>
+          <LateReplies room={room} row={row} read={read} />
+        </Suspense>
+      );
+    case "message": {
+      const { event, grouped } = row;
+      const above = origin(event.reply_to, event.also_in_room, event.seq);
+      return current && storedMessage(workspace, { ...props, event, grouped, current, above });
+    }
+    case "pending": {
+      const { entry, grouped } = row;
+      const above = origin(entry.stored.reply_to, entry.stored.alsoInRoom);
+      return pendingMessage(workspace, { ...props, entry, grouped, above });
+    }
+  }
+}
+
+interface SystemMessageProps {
+  event: Exclude<RoomEvent, MessageEvent>;
+  title?: string;
+  children: preact.ComponentChildren;
+}
+
+function SystemMessage({ event, title, children }: SystemMessageProps) {
+  return (
+    <p
+      class="system-message"
+      title={title}
+      data-anchor
+      data-testid="notice"
+      data-seq={event.seq}
+      data-what={event.kind === "notice" ? event.notice.what : event.kind}
+    >
+      {children}
+      <time dateTime={new Date(event.ts).toISOString()}>{timeOfDay(event.ts)}</time>
+    </p>
+  );
+}
+
+function textOf(
+  event: Exclude<RoomEvent, MessageEvent | { kind: "notice" }>,
+  workspace: Workspace,
+  room: RoomSync,
+): string {
+  const text = words.value.timeline;
+  const { name } = workspace.named(event.author);
+  switch (event.kind) {
+    case "created":
+      return room.kind === "direct" ? text.createdDirect(name) : text.created(name);
+    case "joined":
+      return text.joined(name);
+    case "left":
+      return text.left(name);
+    case "pinned":
+      return text.pinned(name);
+    case "edited":
+    case "deleted":
+    case "reaction_added":
+    case "reaction_removed":
+    case "unpinned":
+      // These have no row of their own: `isHidden`.
+      return "";
+    case "added":
+      return words.value.people.room.added(name);
+    case "removed":
+      return words.value.people.room.removed(name);
+    case "renamed":
+      return words.value.people.room.renamed(name, event.name);
+    case "topic":
+      return words.value.people.room.topicSet(name, event.topic);
+    case "archived":
+      return words.value.people.room.archived(name);
+    case "restored":
+      return words.value.people.room.restored(name);
+  }
+}

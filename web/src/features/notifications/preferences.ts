@@ -1,0 +1,44 @@
+// The user's notification preferences, kept up to date with the changes made on other devices.
+
+import { signal } from "@preact/signals";
+
+import type { NotificationPreferences } from "../../generated/api.ts";
+import { notifications } from "../../core/http/notifications.ts";
+import { Loader } from "../../core/store/loader.ts";
+import type { Workspace } from "../../core/store/workspace.ts";
+
+/** Undefined until they are loaded. */
+export const preferences = signal<NotificationPreferences | undefined>(undefined);
+
+let loading = Promise.resolve();
+
+/** Waits for a change that is being loaded: the message right after a pause must already be silent. */
+export async function currentPreferences(): Promise<NotificationPreferences> {
+  await loading;
+  const none = { paused_until_ms: 0, quiet_from: 0, quiet_until: 0, time_zone: "" };
+  return preferences.peek() ?? { ...none, keywords: [], hide_text: false };
+}
+
+export function followPreferences({ engine, retries }: Workspace, until: AbortSignal): void {
+  const loader = new Loader(retries, () => {
+    // One after the other, so that an older response cannot replace a newer one.
+    const request = loading.then(async () => {
+      const response = await notifications();
+      if (!until.aborted) preferences.value = response.preferences;
+    });
+    loading = request.catch(() => {});
+    return request;
+  });
+  if (engine.status.kind === "ready") void loader.load();
+  const stop = engine.watchUser((frame) => {
+    // The gateway does not repeat a user event that was lost with a connection.
+    const isOutdated =
+      frame.t === "uev" ? frame.preferences : engine.hasMissedUserEvents || !preferences.peek();
+    if (isOutdated) void loader.load();
+  });
+  until.addEventListener("abort", () => {
+    stop();
+    loader.stop();
+    preferences.value = undefined;
+  });
+}

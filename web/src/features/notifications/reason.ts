@@ -1,0 +1,59 @@
+// Whether a message notifies the user while the page is open. The state machine has the same rules for a
+// closed page (queries/notifications.rs). Tests: test/features/notifications/reason.test.ts
+
+import type { NotificationPreferences } from "../../generated/api.ts";
+import type { MessageEvent, RoomEvent } from "../../core/protocol/event.ts";
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { ROOM_MENTION } from "../../core/sync/unread.ts";
+import { hasKeyword } from "./keywords.ts";
+
+/** The part of `RoomSync` that is used. */
+export type Room = Pick<RoomSync, "kind" | "level" | "muted_until_ms" | "is_system"> & {
+  log: Pick<RoomSync["log"], "pieces">;
+};
+
+export function notifies(
+  room: Room,
+  event: RoomEvent,
+  own_id: number,
+  preferences: NotificationPreferences,
+  now: Date,
+): event is MessageEvent {
+  if (event.kind !== "message" || event.author.id === own_id || event.imported || room.is_system) return false;
+  if (room.level === "nothing" || room.muted_until_ms > now.getTime()) return false;
+  if (isQuiet(preferences, now)) return false;
+  if (event.following) return true;
+  if (event.thread_only)
+    return event.mentions?.includes(own_id) === true || hasKeyword(event.body, preferences.keywords);
+  return (
+    room.kind === "direct" ||
+    room.level === "all" ||
+    event.mentions?.some((user) => user === own_id || user === ROOM_MENTION) === true ||
+    (event.reply_to !== undefined && !event.also_in_room && takesPart(room, event.reply_to, own_id)) ||
+    hasKeyword(event.body, preferences.keywords)
+  );
+}
+
+/** By the clock of this device, which is where the person is. */
+export function isQuiet(preferences: NotificationPreferences, now: Date): boolean {
+  const { paused_until_ms, quiet_from, quiet_until } = preferences;
+  if (paused_until_ms > now.getTime()) return true;
+  const minute = now.getHours() * 60 + now.getMinutes();
+  return quiet_from <= quiet_until
+    ? quiet_from <= minute && minute < quiet_until
+    : minute >= quiet_from || minute < quiet_until;
+}
+
+/** For the replies of a released gateway, which does not say who follows: as far as the thread is loaded. */
+function takesPart({ log }: Room, thread: number, own_id: number): boolean {
+  return log.pieces.some(
+    (piece) =>
+      piece.kind === "loaded" &&
+      piece.events.some(
+        (event) =>
+          event.kind === "message" &&
+          (event.seq === thread || event.reply_to === thread) &&
+          (event.author.id === own_id || event.mentions?.includes(own_id) === true),
+      ),
+  );
+}

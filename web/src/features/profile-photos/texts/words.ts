@@ -1,0 +1,7 @@
+// The texts of profile pictures, in the language of the page.
+
+import { inLanguage } from "../../../core/i18n/language.ts";
+import { de } from "./de.ts";
+import { en } from "./en.ts";
+
+export const pictureWords = inLanguage({ en, de });

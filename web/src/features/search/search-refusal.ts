@@ -1,0 +1,15 @@
+// Explains a refused search in the language of the page. The gateway states its reason only as English
+// text. Tests: test/features/search/search-query.test.ts, and tests/browser/messages/search.test.mjs for its wording.
+
+import type { PanelWords } from "../../core/i18n/panels/en.ts";
+
+export function refusalText(message: string, text: PanelWords["search"]): string {
+  // The name of the parameter means nothing to the user.
+  const reason = message.replace(/^q: /, "");
+  if (reason.startsWith("only words can be excluded")) return text.excludedFilter;
+  // An older gateway has the second wording.
+  if (/^(has:|after has:)/.test(reason)) return text.unknownHas;
+  if (reason.startsWith("must have at least one word")) return text.noWord;
+  const operator = /^(\w+): must be a date/.exec(reason)?.[1];
+  return operator === undefined ? text.refused(reason) : text.noDate(operator);
+}

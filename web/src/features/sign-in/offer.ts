@@ -1,0 +1,34 @@
+// What the first screen offers to a visitor, given the settings of the team.
+// Tests: test/features/sign-in/offer.test.ts
+
+import type { ProviderName, SettingsAnswer, SignInMethods } from "../../generated/api.ts";
+
+export interface Offer {
+  maySignUp: boolean;
+  /** Whether the form for a new account comes first. */
+  beginsWithSignUp: boolean;
+  /** False if only owners can use the form with name and password. */
+  showsPassword: boolean;
+  providers: ProviderName[];
+  directories: ProviderName[];
+}
+
+/** Assumes open sign-up with passwords for what is not known. */
+export function offerOf(
+  settings: Pick<SettingsAnswer, "has_accounts" | "sign_up"> | undefined,
+  methods: Pick<SignInMethods, "passwords" | "providers"> | undefined,
+  isInvited: boolean,
+): Offer {
+  const { passwords = true, providers = [] } = methods ?? {};
+  const directories = providers.filter(({ kind }) => kind === "directory");
+  const isOpen = settings === undefined || !settings.has_accounts || settings.sign_up === "open";
+  const maySignUp = passwords && (isOpen || (settings.sign_up === "invitation" && isInvited));
+  return {
+    maySignUp,
+    // People would enter their name and password of the directory, and get a second account.
+    beginsWithSignUp: maySignUp && (isInvited || directories.length === 0),
+    showsPassword: passwords || directories.length > 0,
+    providers: providers.filter(({ kind }) => kind === "openid"),
+    directories,
+  };
+}

@@ -1,0 +1,22 @@
+// The choices for a length of time that the API has in minutes.
+
+import { providerWords } from "./texts/words.ts";
+
+export const HOUR = 60;
+export const DAY = 24 * HOUR;
+
+/** `saved` is always among them, because a program may have set any value. 0 stands for never. */
+export function minuteOptions(
+  offered: readonly number[],
+  saved: number,
+  phrase: (length: string) => string,
+): [number, string][] {
+  const text = providerWords.value.time;
+  const lengthOf = (minutes: number) => {
+    if (minutes % DAY === 0) return text.days(minutes / DAY);
+    return minutes % HOUR === 0 ? text.hours(minutes / HOUR) : text.minutes(minutes);
+  };
+  return [...new Set([0, ...offered, saved])]
+    .sort((a, b) => a - b)
+    .map((minutes) => [minutes, minutes === 0 ? text.never : phrase(lengthOf(minutes))]);
+}

@@ -1,0 +1,89 @@
+// Starts a provider's sync, and shows what an owner must decide: a held sync, or accounts that cannot be rechecked.
+
+import type { ProviderEntry } from "../../../generated/api.ts";
+import { setPolicy, syncProvider } from "./http.ts";
+import { providerWords } from "./texts/words.ts";
+import { newCid } from "../../../core/store/session.ts";
+import { tell } from "../../../ui/toast.tsx";
+import { useWorkspace } from "../../../ui/use-workspace.ts";
+import { ConfirmButton } from "../../../ui/confirm.tsx";
+import { Failure } from "../../../ui/failure.tsx";
+import { useRequest } from "../../../ui/use-request.ts";
+import { DAY } from "./minutes.ts";
+import type { SettingsProps } from "./use-sign-in-settings.ts";
+
+interface SyncProps extends SettingsProps {
+  entry: ProviderEntry;
+}
+
+export function SyncButton({ entry, reload }: Pick<SyncProps, "entry" | "reload">) {
+  const text = providerWords.value.sync;
+  const { busy, failure, send } = useRequest();
+  const start = () => syncProvider(entry.id, { cid: newCid(), approve: 0 }).then(reload);
+  return (
+    <>
+      <button
+        type="button"
+        class="button button-small"
+        data-testid="provider-sync"
+        aria-label={`${text.now}, ${entry.provider.name}`}
+        aria-disabled={busy.value}
+        onClick={() => void send(start, () => tell(text.started))}
+      >
+        {text.now}
+      </button>
+      <Failure of={failure} />
+    </>
+  );
+}
+
+export function SyncNotices({ entry, settings, isOwner, reload }: SyncProps) {
+  const text = providerWords.value.sync;
+  const { directory } = useWorkspace();
+  const { busy, failure, send } = useRequest({ bad_request: text.changed });
+  const { id, provider, held_sync: held, unchecked_accounts: unchecked = 0 } = entry;
+  const names = held?.users.flatMap((user) => directory.get(user)?.name ?? []) ?? [];
+  const policy = { ...settings.policy, session_minutes: DAY };
+  return (
+    <>
+      {held !== undefined && (
+        <div class="warning" data-testid="provider-held">
+          <p>
+            {text.held(provider.name, held.affected, held.total)} <bdi>{names.join(", ")}</bdi>
+            {names.length < held.affected && " …"}
+          </p>
+          {isOwner && (
+            <ConfirmButton
+              action={text.approve}
+              label={`${text.approve}, ${provider.name}`}
+              testid="provider-approve"
+              title={text.approveTitle(held.affected)}
+              warning={text.approveWarning}
+              isBusy={busy.value}
+              run={() =>
+                void send(() => syncProvider(id, { cid: newCid(), approve: held.affected }).then(reload))
+              }
+            />
+          )}
+        </div>
+      )}
+      {provider.enabled && unchecked > 0 && (
+        <div class="warning" data-testid="provider-unchecked">
+          <p>{text.unchecked(provider.name, unchecked)}</p>
+          {isOwner && settings.policy.session_minutes === 0 && (
+            <ConfirmButton
+              action={text.limit}
+              label={text.limit}
+              testid="provider-limit-sessions"
+              title={`${text.limit}?`}
+              warning={text.limitWarning}
+              isBusy={busy.value}
+              run={() => void send(() => setPolicy({ cid: newCid(), policy }).then(reload))}
+            />
+          )}
+        </div>
+      )}
+      <Failure of={failure} />
+    </>
+  );
+}

@@ -1,0 +1,106 @@
+// Runs the chat's own slash commands, except those that only send a message. Loaded on demand.
+
+import { peopleIn, statusIn } from "./command-arguments.ts";
+import type { Command } from "./commands.ts";
+import { replaceEmojiNames } from "../emoji/emoji.ts";
+import { commandWords } from "../../core/i18n/commands/words.ts";
+import { allWords } from "../../core/i18n/on-demand/words.ts";
+import { settingsWords } from "../../core/i18n/settings/words.ts";
+import { findNames } from "../../core/store/find-names.ts";
+import { membersWith } from "../../core/store/room-members.ts";
+import { chooseAway, isAway } from "../status/away.ts";
+import { openDialog } from "../../core/store/view-state.ts";
+import { changeStatus } from "../status/change-status.ts";
+import { tell } from "../../ui/toast.tsx";
+import { explained, perform, Refused, type Run, sendAsMessage } from "./command-run.ts";
+import { messagePerson } from "./run-msg.ts";
+import { remind } from "./run-remind.ts";
+
+export function runCommand(run: Run, command: Command): Promise<void> {
+  return perform(run, () => RUN[command.name](run, command));
+}
+
+const RUN: Record<Command["name"], (run: Run, command: Command) => Promise<void> | void> = {
+  away: setAway,
+  back: setAway,
+  dm: message,
+  help: help,
+  invite: invite,
+  me: incomplete,
+  msg: message,
+  remind: remind,
+  shrug: incomplete,
+  status: setStatus,
+  topic: setTopic,
+};
+
+function incomplete(_: Run, { name }: Command): never {
+  const { incomplete: text, uses } = commandWords.value;
+  throw new Refused(text(`/${name} ${uses[name].arguments}`));
+}
+
+/** `/help me with the build` may have been meant as a message. */
+function requireNoText(run: Run, { name, text }: Command): void {
+  if (text !== "") throw new Refused(commandWords.value.noText(name), { choices: [sendAsMessage(run)] });
+}
+
+function help(run: Run, command: Command): void {
+  requireNoText(run, command);
+  openDialog("help");
+}
+
+/** A second `/away` ends it, as in other chats. */
+function setAway(run: Run, command: Command): void {
+  requireNoText(run, command);
+  const isWanted = command.name === "away" && !isAway(run.workspace);
+  chooseAway(run.workspace, isWanted);
+  tell(settingsWords.value.away[isWanted ? "begun" : "ended"]);
+}
+
+function message(run: Run, command: Command): Promise<void> {
+  return /^@?$/.test(command.text) ? incomplete(run, command) : messagePerson(run, command.text);
+}
+
+async function setTopic(run: Run, command: Command): Promise<void> {
+  const { workspace, room, place, draft } = run;
+  const text = commandWords.value;
+  if (room.kind === "direct") throw new Refused(text.noTopic);
+  if (place !== `${room.id}`) throw new Refused(text.topicInThread);
+  if (command.text === "") return incomplete(run, command);
+  const done = workspace.engine.setTopic(room.id, command.text);
+  // The engine stores the request, which may wait for a connection.
+  draft.sent();
+  await explained(done, { bad_request: allWords.value.errors.too_large });
+}
+
+async function invite(run: Run, command: Command): Promise<void> {
+  const { workspace, room, draft } = run;
+  const { engine } = workspace;
+  const text = commandWords.value;
+  if (room.kind === "direct") throw new Refused(allWords.value.people.room.directHint);
+  const active = () => workspace.people.value.filter((person) => person.active);
+  // Someone may have signed up since the list was loaded.
+  if ("unknown" in peopleIn(command.text, active())) await workspace.loadPeople();
+  await findNames(workspace.directory, command.text.split(command.text.includes("@") ? "@" : /[,;]/));
+  const everyone = active();
+  const found = peopleIn(command.text, everyone);
+  if ("unknown" in found) throw new Refused(text.unknownPerson(found.unknown.replace(/^@/, "")));
+  if (found.people.length === 0) return incomplete(run, command);
+  const members = await membersWith(workspace, room, found.people).catch(() => new Set());
+  const nameOf = (id: number) => everyone.find((person) => person.id === id)?.name ?? "";
+  const is_member = (id: number) => members.has(id);
+  const done = found.people
+    .filter((id) => !is_member(id))
+    .map((id) => engine.addMember(room.id, id).then(() => tell(allWords.value.people.room.added(nameOf(id)))));
+  draft.sent();
+  const known = found.people.filter(is_member).map(nameOf);
+  if (known.length > 0) tell(text.isMember(known));
+  // All are answered before the text returns: a repeated request for a member changes nothing.
+  const refused = (await Promise.allSettled(done)).find((one) => one.status === "rejected");
+  if (refused !== undefined) throw refused.reason;
+}
+
+async function setStatus({ workspace }: Run, command: Command): Promise<void> {
+  const status = { ...statusIn(replaceEmojiNames(command.text)), until_ms: 0 };
+  await explained(changeStatus(workspace, status), { bad_request: allWords.value.errors.too_large });
+}

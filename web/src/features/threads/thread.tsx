@@ -1,0 +1,160 @@
+// The thread of a message in the side panel: the same messages as in the room, with the same actions.
+
+import { useSignal } from "@preact/signals";
+import { useEffect, useRef } from "preact/hooks";
+
+import { words } from "../../core/i18n/language.ts";
+import { panelWords } from "../../core/i18n/panels/words.ts";
+import { reused, type Row, timeline } from "../messages/timeline.ts";
+import { type Panel, panel } from "../../core/store/view-state.ts";
+import { changesOf, currentMessage, isBulk } from "../../core/sync/current-message.ts";
+import type { MessageEvent, Seq } from "../../core/protocol/event.ts";
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+import { Composer } from "../composer/composer.tsx";
+import { dayOf } from "../../ui/dates.ts";
+import { DownIcon } from "../../ui/icons.tsx";
+import { MessageDialogs, openMenu } from "../messages/message-dialogs.tsx";
+import { useRowFocus } from "../messages/row-focus.ts";
+import { RowView } from "../messages/row-view.tsx";
+import "./thread.css";
+import { useWorkspace } from "../../ui/use-workspace.ts";
+import { AlsoSend } from "./also-send.tsx";
+import { useThreadReading } from "./thread-reading.ts";
+import { useThreadScroll } from "./thread-scroll.ts";
+import { useReplies } from "./use-replies.ts";
+
+interface ThreadProps {
+  room: RoomSync;
+  shown: Extract<Panel, { kind: "thread" }>;
+}
+
+export function Thread({ room, shown }: ThreadProps) {
+  const workspace = useWorkspace();
+  const root = shown.seq;
+  const { replies, isLoaded, hasFailed } = useReplies(room, root);
+  const changes = changesOf(room.log.pieces);
+  const known = new Map(replies.map((reply) => [reply.seq, reply]));
+  const first = room.log.find(root);
+  const unsent = workspace.outbox.value.filter(
+    ({ stored, seq }) =>
+      stored.room === room.id && stored.reply_to === root && !known.has(seq ?? 0),
+  );
+  const rowsOf = (messages: readonly MessageEvent[], pending: typeof unsent, read?: Seq) =>
+    timeline({
+      items: messages.map((event) => ({ kind: "event", event })),
+      pending,
+      own_id: workspace.user.id,
+      read,
+      isNew: (event, ownId) => event.author.id !== ownId && !isBulk(event),
+      dayOf,
+    });
+
+  const isMissing = first === undefined ? root < 1 || root > room.head : first.kind !== "message";
+  // An address that was written by hand may name a reply as the start of a thread.
+  const parent = first?.kind === "message" ? first.reply_to : undefined;
+  useEffect(() => {
+    if (parent !== undefined) panel.value = { ...shown, seq: parent, reply: root };
+  }, [parent]);
+
+  const list = useRef<HTMLDivElement>(null);
+  const { isAtEnd, isAtEndNow, toLatest, toNews } = useThreadScroll({ scroller: list, target: shown, isLoaded });
+  const last = isLoaded ? replies.at(-1) : undefined;
+  const reading = useThreadReading({ room: room.id, root, last, isAtEnd: isAtEndNow, returned: toNews });
+  const state = workspace.threads.value?.of(room.id, root);
+  const alsoInRoom = useSignal(false);
+  // Stays through a reconnect, after which the state is unknown for a moment.
+  const canAlsoSend = useRef(false);
+  canAlsoSend.current ||= state?.following !== undefined;
+  /** The last reply when the thread was loaded, or when the reader was last at its end. */
+  const caughtUp = useRef<Seq | undefined>(undefined);
+  if (isLoaded && (isAtEnd || caughtUp.current === undefined)) caughtUp.current = replies.at(-1)?.seq ?? root;
+  const arrived = replies.filter(
+    ({ seq, author, imported }) => seq > (caughtUp.current ?? seq) && author.id !== workspace.user.id && !imported,
+  );
+  const newCount = Math.max(arrived.length, state?.unread ?? 0);
+
+  const { focused, active, listeners } = useRowFocus((row) => openMenu(room, row));
+  const rows_before = useRef<readonly Row[]>([]);
+  // The first message has a day line of its own, which also stands for the replies of that day.
+  const reply_rows = reused(rowsOf(replies, unsent, reading.line), rows_before.current).filter(
+    (row, index) => index > 0 || row.kind !== "day" || first === undefined || dayOf(row.ts) !== dayOf(first.ts),
+  );
+  rows_before.current = reply_rows;
+  const last_key = reply_rows.at(-1)?.key;
+  const tab_stop = reply_rows.some((row) => row.key === focused.value) ? focused.value : last_key;
+  const last_own = reply_rows.findLast(
+    (row) =>
+      row.kind === "pending" ||
+      (row.kind === "message" && row.event.author.id === workspace.user.id),
+  )?.key;
+  const today = dayOf(Date.now());
+  const show = (row: Row) => {
+    const event = row.kind === "message" ? row.event : undefined;
+    const current = event && currentMessage(event, changes);
+    return (
+      <RowView
+        key={row.key}
+        row={row}
+        room={room}
+        scroller={list}
+        // The panel is the thread: its first message needs no link to it.
+        current={current?.replies ? { ...current, replies: 0 } : current}
+        read={Infinity}
+        today={today}
+        is_last_own={row.key === last_own}
+        is_tab_stop={row.key === tab_stop}
+        is_active={row.key === active.value}
+        is_target={event !== undefined && event.seq === shown.reply}
+        in_panel
+      />
+    );
+  };
+  const text = panelWords.value.thread;
+  const note = () => {
+    if (isMissing) return words.value.panel.notThere;
+    if (isLoaded) return words.value.actions.replies(replies.length);
+    return hasFailed ? words.value.errors.internal : words.value.loading;
+  };
+  return (
+    <>
+      <div class="thread-frame">
+        <div ref={list} class="panel-list thread" tabIndex={0} data-testid="thread" {...listeners}>
+          {/* One element, whose growth scroll.ts observes. */}
+          <div>
+            {first?.kind === "message" && rowsOf([first], []).map(show)}
+            <p class="panel-note">{note()}</p>
+            {reply_rows.map(show)}
+          </div>
+        </div>
+        {isLoaded && !isAtEnd && (
+          <button
+            type="button"
+            class="jump-latest"
+            data-testid="thread-latest"
+            data-new={newCount > 0}
+            onClick={toLatest}
+          >
+            <DownIcon />
+            {newCount > 0 ? text.newReplies(newCount) : text.latest}
+          </button>
+        )}
+      </div>
+      {/* The room, or the list in its place, shows the dialogs of the log's messages. */}
+      <MessageDialogs room={room} find={(seq) => (room.log.find(seq) ? undefined : known.get(seq))} />
+      {!room.is_system && !isMissing && (
+        <div class="thread-composer">
+          <Composer
+            room={room}
+            thread={root}
+            toLatest={() => {
+              reading.finish();
+              toLatest();
+            }}
+            alsoInRoom={alsoInRoom}
+          />
+          {canAlsoSend.current && !room.archived && <AlsoSend room={room} root={root} isTicked={alsoInRoom} />}
+        </div>
+      )}
+    </>
+  );
+}

@@ -1,7 +1,0 @@
-// The texts around the blocks of bots' messages. Loaded on demand.
-
-import { inLanguage } from "../language.ts";
-import { de } from "./de.ts";
-import { en } from "./en.ts";
-
-export const blockWords = inLanguage({ en, de });

@@ -1,7 +1,0 @@
-// The texts with which admins look after bots. Loaded on demand.
-
-import { inLanguage } from "../language.ts";
-import { de } from "./de.ts";
-import { en } from "./en.ts";
-
-export const botWords = inLanguage({ en, de });

@@ -1,7 +1,0 @@
-// The texts of "Later", and of quoting and forwarding. Loaded on demand.
-
-import { inLanguage } from "../language.ts";
-import { de } from "./de.ts";
-import { en } from "./en.ts";
-
-export const laterWords = inLanguage({ en, de });

@@ -1,7 +1,0 @@
-// The texts of the cards of links, in the language of the page.
-
-import { inLanguage } from "../language.ts";
-import { de } from "./de.ts";
-import { en } from "./en.ts";
-
-export const linkWords = inLanguage({ en, de });

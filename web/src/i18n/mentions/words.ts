@@ -1,7 +1,0 @@
-// The texts of mentions. Loaded on demand.
-
-import { inLanguage } from "../language.ts";
-import { de } from "./de.ts";
-import { en } from "./en.ts";
-
-export const mentionWords = inLanguage({ en, de });

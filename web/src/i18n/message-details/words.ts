@@ -1,7 +1,0 @@
-// The texts of a message's details, in the language of the page.
-
-import { inLanguage } from "../language.ts";
-import { de } from "./de.ts";
-import { en } from "./en.ts";
-
-export const detailWords = inLanguage({ en, de });

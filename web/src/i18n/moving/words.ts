@@ -1,7 +1,0 @@
-// The texts of import, export, retention and erasure, in the language of the page.
-
-import { inLanguage } from "../language.ts";
-import { de } from "./de.ts";
-import { en } from "./en.ts";
-
-export const movingWords = inLanguage({ en, de });

@@ -1,7 +1,0 @@
-// The texts of profile pictures, in the language of the page.
-
-import { inLanguage } from "../language.ts";
-import { de } from "./de.ts";
-import { en } from "./en.ts";
-
-export const pictureWords = inLanguage({ en, de });

@@ -1,7 +1,0 @@
-// The texts of the administration's section "Sign-in". They are loaded with the administration.
-
-import { inLanguage } from "../language.ts";
-import { de } from "./de.ts";
-import { en } from "./en.ts";
-
-export const providerWords = inLanguage({ en, de });

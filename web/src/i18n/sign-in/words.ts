@@ -1,7 +1,0 @@
-// The texts of signing in, and of the user's own ways in. Loaded on demand.
-
-import { inLanguage } from "../language.ts";
-import { de } from "./de.ts";
-import { en } from "./en.ts";
-
-export const signInWords = inLanguage({ en, de });

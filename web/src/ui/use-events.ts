@@ -1,0 +1,28 @@
+import { useSignal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
+
+import type { RoomEvent } from "../core/protocol/event.ts";
+
+/** Loads events, and loads them again whenever `version` changes. */
+export function useEvents(
+  load: () => Promise<readonly RoomEvent[]>,
+  version: unknown,
+): { events: readonly RoomEvent[] | undefined; has_failed: boolean } {
+  const events = useSignal<readonly RoomEvent[] | undefined>(undefined);
+  const has_failed = useSignal(false);
+  useEffect(() => {
+    let is_current = true;
+    load().then(
+      (found) => {
+        if (is_current) events.value = found;
+      },
+      () => {
+        if (is_current) has_failed.value = true;
+      },
+    );
+    return () => {
+      is_current = false;
+    };
+  }, [version]);
+  return { events: events.value, has_failed: has_failed.value };
+}

@@ -1,0 +1,66 @@
+// A request of a dialog, with its progress and its error.
+
+import { useSignal } from "@preact/signals";
+import { useEffect, useRef } from "preact/hooks";
+
+import type { ErrorCode } from "../generated/api.ts";
+import { words } from "../core/i18n/language.ts";
+import { RequestFailed } from "../core/protocol/history.ts";
+import { RequestCancelled } from "../core/sync/requests.ts";
+import { announce } from "./announcer.tsx";
+
+/** `texts`: replace the general message of an error, to name what the dialog expects. */
+export function useRequest(texts: Partial<Record<ErrorCode, string>> = {}) {
+  const busy = useSignal(false);
+  const failure = useSignal<string | undefined>(undefined);
+  const is_open = useRef(true);
+  useEffect(() => {
+    is_open.current = true;
+    return () => {
+      is_open.current = false;
+    };
+  }, []);
+
+  /** Ignored while another request runs. `then` is skipped if the dialog was closed meanwhile. */
+  const send = async <Result>(
+    request: () => Promise<Result>,
+    then: (result: Result) => void = () => {},
+  ) => {
+    if (busy.value) return;
+    busy.value = true;
+    failure.value = undefined;
+    try {
+      const result = await request();
+      if (is_open.current) then(result);
+    } catch (error) {
+      if (error instanceof RequestCancelled) return;
+      refuse(
+        error instanceof RequestFailed
+          ? (texts[error.code] ?? words.value.errors[error.code])
+          : String(error),
+      );
+    } finally {
+      busy.value = false;
+    }
+  };
+
+  /** Also for what the dialog itself refuses. */
+  const refuse = (reason: string) => {
+    failure.value = reason;
+    announce(reason);
+  };
+
+  return { busy, failure, send, refuse };
+}
+
+/** Sends `request` when the component appears, and again on `reload`. `found` is the latest answer. */
+export function useLoaded<Answer>(request: () => Promise<Answer>) {
+  const found = useSignal<Answer | undefined>(undefined);
+  const { busy, failure, send } = useRequest();
+  const reload = () =>
+    void send(request, (answer) => {
+      found.value = answer;
+    });
+  useEffect(reload, []);
+  return { found, busy, failure, reload };
+}

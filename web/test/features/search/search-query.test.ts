@@ -1,0 +1,40 @@
+// Filters become operators that the gateway understands, and its refusals are explained.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+
+import { de } from "../../../src/core/i18n/panels/de.ts";
+import { NO_FILTERS, searchQuery } from "../../../src/features/search/search-query.ts";
+import { refusalText } from "../../../src/features/search/search-refusal.ts";
+
+const now = new Date(2026, 10, 26, 12);
+
+test("adds an operator for each filter", () => {
+  assert.equal(searchQuery(" start page ", NO_FILTERS, now), "start page");
+  assert.equal(
+    searchQuery("plan", { room: "#design", from: "Ann Lee ", days: 0 }, now),
+    'plan in:"design" from:"Ann Lee"',
+  );
+});
+
+test("searches by filters alone", () => {
+  assert.equal(searchQuery(" ", { ...NO_FILTERS, from: "Ben" }, now), 'from:"Ben"');
+  assert.equal(searchQuery(" ", NO_FILTERS, now), "");
+});
+
+test("names the days of the user's calendar, east and west of Greenwich", () => {
+  for (const zone of ["Europe/Berlin", "Pacific/Kiritimati", "America/Los_Angeles"]) {
+    process.env["TZ"] = zone;
+    for (const hour of [0, 23]) {
+      const then = new Date(2026, 11, 3, hour, 30);
+      assert.equal(searchQuery("", { ...NO_FILTERS, days: 1 }, then), "after:2026-12-03", zone);
+      assert.equal(searchQuery("", { ...NO_FILTERS, days: 7 }, then), "after:2026-11-27", zone);
+    }
+  }
+});
+
+test("translates the refusals of an older gateway, and quotes an unknown one", () => {
+  assert.equal(refusalText("q: after has: there must be file", de.search), de.search.unknownHas);
+  assert.equal(refusalText("q: must have at least one word", de.search), de.search.noWord);
+  assert.equal(refusalText("q: too many filters", de.search), de.search.refused("too many filters"));
+});

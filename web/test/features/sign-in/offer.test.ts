@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import type { ProviderName } from "../../../src/generated/api.ts";
+import { offerOf } from "../../../src/features/sign-in/offer.ts";
+
+const OPEN = { has_accounts: true, sign_up: "open" } as const;
+const COMPANY: ProviderName = { id: 1, name: "Company", kind: "openid" };
+const DIRECTORY: ProviderName = { id: 2, name: "Office", kind: "directory" };
+
+test("offers sign-up and passwords while nothing is known", () => {
+  assert.deepEqual(offerOf(undefined, undefined, false), {
+    maySignUp: true,
+    beginsWithSignUp: true,
+    showsPassword: true,
+    providers: [],
+    directories: [],
+  });
+});
+
+test("follows the mode of sign-up, except for the first account", () => {
+  const may = (sign_up: "open" | "invitation" | "closed", has_accounts: boolean, isInvited: boolean) =>
+    offerOf({ sign_up, has_accounts }, undefined, isInvited).maySignUp;
+  assert.equal(may("open", true, false), true);
+  assert.equal(may("invitation", true, false), false);
+  assert.equal(may("invitation", true, true), true);
+  assert.equal(may("closed", true, true), false);
+  assert.equal(may("closed", false, false), true);
+});
+
+test("with passwords off no one signs up, and only a directory keeps the form", () => {
+  assert.deepEqual(offerOf(OPEN, { passwords: false, providers: [COMPANY] }, true), {
+    maySignUp: false,
+    beginsWithSignUp: false,
+    showsPassword: false,
+    providers: [COMPANY],
+    directories: [],
+  });
+  assert.equal(
+    offerOf(OPEN, { passwords: false, providers: [COMPANY, DIRECTORY] }, false).showsPassword,
+    true,
+  );
+});
+
+test("with a directory sign-in comes first, unless the visitor is invited", () => {
+  const begins = (provider: ProviderName, isInvited: boolean) =>
+    offerOf(OPEN, { passwords: true, providers: [provider] }, isInvited).beginsWithSignUp;
+  assert.equal(begins(DIRECTORY, false), false);
+  assert.equal(begins(DIRECTORY, true), true);
+  assert.equal(begins(COMPANY, false), true);
+});
