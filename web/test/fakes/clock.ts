@@ -4,13 +4,12 @@ import type { Cancel, Clock, Random } from "../../src/core/clock/clock.ts";
 
 interface Timer {
   at_ms: number;
-  order: number;
   run(): void;
 }
 
 export class FakeClock implements Clock {
   private now_ms = 1_700_000_000_000;
-  private order = 0;
+  /** Sorted by time, then by creation. */
   private timers: Timer[] = [];
 
   now(): number {
@@ -18,8 +17,8 @@ export class FakeClock implements Clock {
   }
 
   after(delay_ms: number, run: () => void): Cancel {
-    const timer = { at_ms: this.now_ms + Math.max(0, delay_ms), order: this.order++, run };
-    this.timers.push(timer);
+    const timer = { at_ms: this.now_ms + Math.max(0, delay_ms), run };
+    this.timers.splice(this.timers.findLastIndex((one) => one.at_ms <= timer.at_ms) + 1, 0, timer);
     return () => {
       this.timers = this.timers.filter((one) => one !== timer);
     };
@@ -29,9 +28,8 @@ export class FakeClock implements Clock {
   async advance(span_ms: number): Promise<void> {
     const end_ms = this.now_ms + span_ms;
     await settle();
-    for (let next = this.due(end_ms); next !== undefined; next = this.due(end_ms)) {
-      const timer = next;
-      this.timers = this.timers.filter((one) => one !== timer);
+    for (let timer = this.timers[0]; timer !== undefined && timer.at_ms <= end_ms; timer = this.timers[0]) {
+      this.timers.shift();
       // Timers may run late after `sleep`, but never early.
       this.now_ms = Math.max(this.now_ms, timer.at_ms);
       timer.run();
@@ -43,12 +41,6 @@ export class FakeClock implements Clock {
   /** The device is suspended: time passes, but no timer runs. */
   sleep(span_ms: number): void {
     this.now_ms += span_ms;
-  }
-
-  private due(end_ms: number): Timer | undefined {
-    return this.timers
-      .filter((timer) => timer.at_ms <= end_ms)
-      .sort((a, b) => a.at_ms - b.at_ms || a.order - b.order)[0];
   }
 }
 

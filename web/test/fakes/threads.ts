@@ -103,7 +103,8 @@ export class FakeThreads {
   }
 
   private count(room: RoomId, messages: readonly MessageEvent[]): { unread: number; mentions: number } {
-    const states = stateAfter(this.eventsOf(room), messages.length === 0 ? 0 : Infinity);
+    const changes = this.eventsOf(room).filter((event) => event.kind !== "message");
+    const states = stateAfter([...messages, ...changes], Infinity);
     const unread = messages
       .flatMap(({ seq }) => states.get(seq) ?? [])
       .filter(({ author, deleted }) => author !== this.user && !deleted);

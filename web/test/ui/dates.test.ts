@@ -12,16 +12,14 @@ await loadLanguage();
 const { dayName, fullDate, timeOfDay } = await import("../../src/ui/dates.ts");
 
 function seenAt(zone: string, now: string, written: string): string {
-  const before = process.env["TZ"];
-  process.env["TZ"] = zone;
+  // Each assignment makes Node.js load the zone again.
+  if (process.env["TZ"] !== zone) process.env["TZ"] = zone;
   mock.timers.enable({ apis: ["Date"], now: Date.parse(now) });
   try {
     // Versions of the Unicode data differ in the comma.
     return dayName(Date.parse(written)).replace(",", "");
   } finally {
     mock.timers.reset();
-    if (before === undefined) delete process.env["TZ"];
-    else process.env["TZ"] = before;
   }
 }
 
@@ -58,6 +56,7 @@ test("names yesterday at every hour of a year, in zones with and without summer 
 });
 
 test("writes a date in full, without seconds", () => {
+  process.env["TZ"] = "UTC";
   assert.match(fullDate(Date.UTC(2026, 11, 18, 12)), /^Friday,? 18 December 2026 at \d\d:00$/);
 });
 

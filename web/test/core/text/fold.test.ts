@@ -25,9 +25,20 @@ test("finds texts without their accents and special letters", () => {
     assert.notEqual(foldForSearch(a), foldForSearch(b), `${a} ${b}`);
 });
 
+const SURROGATES = 0x800;
+/** Any code point except a surrogate. The built-in unit "binary" first builds a table of all of them. */
+const character = fc.nat(0x10ffff - SURROGATES).map(
+  (index) => String.fromCodePoint(index < 0xd800 ? index : index + SURROGATES),
+  (text) => {
+    if (typeof text !== "string" || [...text].length !== 1) throw new Error("not one character");
+    const code = text.codePointAt(0) ?? 0;
+    return code < 0xd800 ? code : code - SURROGATES;
+  },
+);
+
 test("property: folding a folded text changes nothing", () => {
   fc.assert(
-    fc.property(fc.string({ unit: "binary" }), (text) => {
+    fc.property(fc.string({ unit: character }), (text) => {
       for (const fold of [foldName, foldForSearch]) assert.equal(fold(fold(text)), fold(text));
     }),
     { numRuns: 2000 },

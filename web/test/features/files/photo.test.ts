@@ -53,27 +53,36 @@ test("removes what follows the picture of a JPEG, and what is between its scans"
 /** What is left of `exif(6)`. */
 const ROTATED = [...text("MM"), 0, 42, ...long(8), 0, 1, 1, 0x12, 0, 3, ...long(1), 0, 6, 0, 0, ...long(0)];
 /** As large as a photo. */
-const PIXELS = Array<number>(5_000_000).fill(7);
+const PIXELS = Buffer.alloc(5_000_000, 7);
+
+type Bytes = number[] | Uint8Array;
+const join = (...parts: Bytes[]) => Buffer.concat(parts.map((part) => new Uint8Array(part)));
+
+async function assertStripped(photo: Bytes, expected: Buffer): Promise<void> {
+  const clean = await withoutDetails(new Blob([new Uint8Array(photo)]));
+  assert.ok(clean !== undefined, "something was removed");
+  assert.ok(expected.equals(new Uint8Array(await clean.arrayBuffer())));
+}
 
 test("removes the metadata before and after the picture of a PNG, and keeps it turned", async () => {
-  const chunk = (name: string, content: number[]) => {
-    const named = text(name).concat(content);
-    return long(content.length).concat(named, long(crc32(new Uint8Array(named))));
+  const chunk = (name: string, content: Bytes) => {
+    const named = join(text(name), content);
+    return join(long(content.length), named, long(crc32(named)));
   };
   const head = [0x89, ...text("PNG"), 13, 10, 26, 10, ...chunk("IHDR", [1, 2])];
   const [picture, end] = [chunk("IDAT", PIXELS), chunk("IEND", [])];
-  const photo = head.concat(chunk("eXIf", exif(6).slice(6)), picture, chunk("iTXt", text(SECRET)), end, text(SECRET));
-  assert.ok(Buffer.from(await strip(photo)).equals(Buffer.from(head.concat(chunk("eXIf", ROTATED), picture, end))));
+  const photo = join(head, chunk("eXIf", exif(6).slice(6)), picture, chunk("iTXt", text(SECRET)), end, text(SECRET));
+  await assertStripped(photo, join(head, chunk("eXIf", ROTATED), picture, end));
 });
 
 test("removes the metadata after the picture of a WebP, and keeps it turned", async () => {
-  const chunk = (name: string, content: number[]) =>
-    text(name).concat(long(content.length).reverse(), content, content.length % 2 === 0 ? [] : [0]);
-  const webp = (flags: number, metadata: number[]) =>
-    chunk("RIFF", text("WEBP").concat(chunk("VP8X", [flags, 0, 0, 0, 1, 0, 0, 1, 0, 0]), chunk("VP8 ", PIXELS), metadata));
+  const chunk = (name: string, content: Bytes) =>
+    join(text(name), long(content.length).reverse(), content, content.length % 2 === 0 ? [] : [0]);
+  const webp = (flags: number, metadata: Bytes) =>
+    chunk("RIFF", join(text("WEBP"), chunk("VP8X", [flags, 0, 0, 0, 1, 0, 0, 1, 0, 0]), chunk("VP8 ", PIXELS), metadata));
   const xmp = chunk("XMP ", text(`${SECRET}.`));
   for (const [orientation, clean] of [[1, webp(0x10, [])], [6, webp(0x18, chunk("EXIF", ROTATED))]] as const)
-    assert.ok(Buffer.from(await strip(webp(0x1c, [...chunk("EXIF", exif(orientation)), ...xmp]))).equals(Buffer.from(clean)));
+    await assertStripped(webp(0x1c, [...chunk("EXIF", exif(orientation)), ...xmp]), clean);
 });
 
 function heic(metadata: number[]): number[] {
