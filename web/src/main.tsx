@@ -2,15 +2,25 @@ import { render } from "preact";
 
 import { loadLanguage } from "./core/i18n/language.ts";
 import "./core/store/appearance.ts";
+import { showFromSidebar } from "./core/store/open-list.ts";
+import { invitation, openRoom, passwordLink } from "./core/store/route.ts";
 import { startSession } from "./core/store/session.ts";
 import { App } from "./app/app.tsx";
+import { forwardWindowEvents } from "./app/window-events.ts";
 import "./app/index.css";
 
 const page = document.getElementById("page");
 if (page === null) throw new Error("index.html has no #page");
 render(<App />, page);
 void loadLanguage();
-startSession();
+startSession({
+  openRoom,
+  invitation,
+  passwordLink,
+  started: forwardWindowEvents,
+  // The next user of this device may not be in the open room.
+  signedOut: () => showFromSidebar(undefined),
+});
 void import("./app/after-start.ts").then(
   ({ afterStart }) => afterStart(),
   () => {

@@ -6,7 +6,6 @@ import { signal } from "@preact/signals";
 import { browserClock } from "../clock/clock.ts";
 import type { Person, Presence, UserId } from "../../generated/api.ts";
 import type { BestEffortFrame, RoomId } from "../protocol/event.ts";
-import { INPUT_EVENTS } from "../sync/away.ts";
 import { PresenceTracker } from "../sync/presence.ts";
 import { TypingNotifications } from "../sync/typing.ts";
 
@@ -15,22 +14,13 @@ export class Activity {
   readonly presence: PresenceTracker;
   private readonly revision = signal(0);
 
-  /** `until` ends it, with all its listeners and timers. */
+  /** `until` ends it, with all its timers. */
   constructor(send: (frame: BestEffortFrame) => void, until: AbortSignal) {
     const changed = () => {
       this.revision.value += 1;
     };
     this.typing = new TypingNotifications({ clock: browserClock, send, changed });
     this.presence = new PresenceTracker({ clock: browserClock, send, changed });
-    const options = { signal: until, passive: true };
-    // The same input as in ui/seen.ts, so that a user who reads is not shown as away.
-    const input = () => this.presence.userInput();
-    for (const event of INPUT_EVENTS) addEventListener(event, input, { ...options, capture: true });
-    addEventListener("focus", input, options);
-    const visibilityChanged = () => {
-      if (document.visibilityState === "visible") input();
-    };
-    document.addEventListener("visibilitychange", visibilityChanged, options);
     until.addEventListener("abort", () => {
       this.typing.close();
       this.presence.close();

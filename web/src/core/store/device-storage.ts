@@ -23,11 +23,6 @@ export class DeviceStorage {
     });
   }
 
-  /** Follows the changes of other tabs. */
-  listen(until: AbortSignal): void {
-    addEventListener("storage", (event) => this.drafts.storageChanged(event), { signal: until });
-  }
-
   get draft_count(): number {
     return this.drafts.count.value;
   }

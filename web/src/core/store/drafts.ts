@@ -80,7 +80,7 @@ export class Drafts {
   }
 
   /** To be called for each `storage` event. */
-  storageChanged(event: Pick<StorageEvent, "key" | "oldValue" | "newValue">): void {
+  storageChanged(event: Record<"key" | "oldValue" | "newValue", string | null>): void {
     if (event.key?.startsWith(this.options.prefix) === false) return;
     if (event.key === null || !event.oldValue !== !event.newValue)
       this.keys.value = this.storedKeys();

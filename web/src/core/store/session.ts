@@ -1,6 +1,6 @@
 // The signed-in user: loaded when the page starts, and again when a session ends.
 
-import { effect, signal } from "@preact/signals";
+import { effect, type ReadonlySignal, signal } from "@preact/signals";
 
 import { browserClock } from "../clock/clock.ts";
 import type { Cluster, Me, SettingsAnswer } from "../../generated/api.ts";
@@ -8,14 +8,12 @@ import * as api from "../http/api.ts";
 import { browserRandomBytes, makeCid } from "../outbox/cid.ts";
 import { browserTabs } from "../outbox/tabs.ts";
 import { backoffMs } from "../socket/backoff.ts";
-import type { RoomEvent } from "../protocol/event.ts";
+import type { RoomEvent, RoomId } from "../protocol/event.ts";
 import { FIRST_ROOM } from "../sync/first-room.ts";
 import { RequestFailed, retryMsOf } from "../protocol/history.ts";
 import type { RoomSync } from "../sync/room-sync.ts";
 import { FIRST_FAILURES_MAX } from "./connection-report.ts";
 import { cachedUser, cacheUser, clearCachedUser } from "./offline-cache.ts";
-import { showFromSidebar } from "./open-list.ts";
-import { invitation, openRoom, passwordLink } from "./route.ts";
 import { storedName } from "./stored-name.ts";
 import { Workspace } from "./workspace.ts";
 
@@ -24,6 +22,17 @@ export type Session =
   | { kind: "signed-out"; has_expired: boolean }
   | { kind: "factor-missing"; user: Me }
   | { kind: "signed-in"; workspace: Workspace };
+
+/** What the session needs from the browser window. */
+interface SessionHost {
+  openRoom: ReadonlySignal<RoomId | undefined>;
+  /** The secret of the invitation link that the user has opened. */
+  invitation: ReadonlySignal<string | undefined>;
+  /** The secret of the password reset link that the user has opened. */
+  passwordLink: ReadonlySignal<string | undefined>;
+  started(workspace: Workspace): void;
+  signedOut(): void;
+}
 
 export const session = signal<Session>({ kind: "loading", unreachable: false });
 
@@ -59,11 +68,14 @@ const RELOAD_DELAY_MS = 500;
 const ANSWER_MS_MAX = 3_000;
 /** The gateway may close its socket before it answers, which is no session that expired. */
 let signing_out: Workspace | undefined;
+/** Set by `startSession`. */
+let host: SessionHost;
 const tabs = browserTabs(makeCid(Date.now(), browserRandomBytes));
 
 /** Loads the session, and sets it aside while a link for a new password is open: that may be another account's. */
-export function startSession(): void {
-  passwordLink.subscribe((secret) => {
+export function startSession(sessionHost: SessionHost): void {
+  host = sessionHost;
+  host.passwordLink.subscribe((secret) => {
     const current = session.value;
     if (current.kind === "signed-in") current.workspace.stop();
     if (secret === undefined) void loadSession();
@@ -74,20 +86,20 @@ export function startSession(): void {
 /** Tries until a gateway answers. `has_expired`: a session has just ended. */
 export async function loadSession(has_expired = false): Promise<void> {
   session.value = { kind: "loading", unreachable: false };
-  for (let attempt = 0; !passwordLink.peek(); attempt += 1) {
+  for (let attempt = 0; !host.passwordLink.peek(); attempt += 1) {
     try {
       const user = await loadUser();
-      if (!passwordLink.peek()) enter(user);
+      if (!host.passwordLink.peek()) enter(user);
       return;
     } catch (error) {
       if (error instanceof RequestFailed && !error.temporary) {
         // With a cached user, the session has ended while the page was closed.
-        session.value = { kind: "signed-out", has_expired: has_expired || (!!cachedUser() && !invitation.peek()) };
+        session.value = { kind: "signed-out", has_expired: has_expired || (!!cachedUser() && !host.invitation.peek()) };
         clearCachedUser();
         return;
       }
       const cached = cachedUser();
-      if (cached !== undefined && !passwordLink.peek()) {
+      if (cached !== undefined && !host.passwordLink.peek()) {
         // The socket reports later whether the session is still valid.
         openWorkspace(createWorkspace(cached), "offline");
         return;
@@ -128,8 +140,7 @@ export async function signOut(workspace: Workspace, end?: () => Promise<void>): 
   await workspace.clearStorage().catch(() => {});
   workspace.stop();
   clearCachedUser();
-  // The next user of this device may not be in the open room.
-  showFromSidebar(undefined);
+  host.signedOut();
   session.value = { kind: "signed-out", has_expired: false };
 }
 
@@ -155,9 +166,10 @@ export function openWorkspace(workspace: Workspace, how: "online" | "offline" = 
   cacheUser(workspace.user);
   session.value = { kind: "signed-in", workspace };
   // The room that will most likely be opened. Its messages then come without a further round trip.
-  workspace.engine.setFocus(openRoom.peek() ?? workspace.storage.lastRoom ?? FIRST_ROOM);
+  workspace.engine.setFocus(host.openRoom.peek() ?? workspace.storage.lastRoom ?? FIRST_ROOM);
   if (how === "online") workspace.start();
   else workspace.startOffline();
+  host.started(workspace);
 }
 
 /** Has a short timeout if there is a cached user, who can start offline. */

@@ -50,7 +50,6 @@ export class Threads {
         this.revision.value = this.revision.peek() + 1;
       },
     });
-    addEventListener("pagehide", () => this.markers.flush(), { signal: until });
     until.addEventListener("abort", () => this.markers.close());
   }
 

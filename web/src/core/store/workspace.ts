@@ -128,6 +128,7 @@ export class Workspace {
   private cancelChanges: Cancel | undefined;
   /** Ends all listeners when the workspace stops. */
   private readonly lifetime = new AbortController();
+  readonly stopped = this.lifetime.signal;
 
   constructor(user: Me, cluster: Cluster | undefined, tabs: Tabs, events: WorkspaceEvents) {
     this.user = user;
@@ -240,7 +241,7 @@ export class Workspace {
     });
     import("./threads.ts").then(
       (file) => {
-        this.threads.value = new file.Threads(this, engine, this.lifetime.signal);
+        this.threads.value = new file.Threads(this, engine, this.stopped);
       },
       () => {
         // The gateway has a newer version of the page: this one counts no replies.
@@ -252,32 +253,13 @@ export class Workspace {
     this.engine.start();
     // If the device cannot store files, there are none.
     void this.files.takeOverClosedTabs().catch(() => {});
-    const { signal: until } = this.lifetime;
-    this.storage.listen(until);
-    if (!navigator.onLine) this.report.networkChanged(false);
-    const online = () => {
-      this.report.networkChanged(true);
-      this.engine.probe();
-    };
-    const offline = () => {
-      this.report.networkChanged(false);
-      this.engine.interrupt();
-    };
-    addEventListener("online", online, { signal: until });
-    addEventListener("offline", offline, { signal: until });
-    addEventListener("pageshow", () => this.engine.probe(), { signal: until });
-    document.addEventListener(
-      "visibilitychange",
-      () => {
-        if (document.visibilityState === "visible") this.engine.probe();
-      },
-      { signal: until },
-    );
-    const hide = () => {
-      this.engine.reads.flush();
-      cacheActivity(this.user, this.latest);
-    };
-    addEventListener("pagehide", hide, { signal: until });
+  }
+
+  /** Sends and stores what would be lost if the tab closed now. */
+  flush(): void {
+    this.engine.reads.flush();
+    cacheActivity(this.user, this.latest);
+    this.threads.peek()?.markers.flush();
   }
 
   /** Starts with the rooms of the last visit, because no gateway answers. */
@@ -458,7 +440,7 @@ export class Workspace {
   }
 
   private async loadActivity(): Promise<void> {
-    const { signal: until } = this.lifetime;
+    const until = this.stopped;
     const file = await import("./activity.ts").catch(() => {
       // The gateway has a newer version of the page: this one shows no presence.
     });
