@@ -9,11 +9,13 @@ import { backoffMs } from "../socket/backoff.ts";
 import { changesOf, isExpired } from "../sync/current-message.ts";
 import type { RoomId, Seq } from "../protocol/event.ts";
 import { retryMsOf } from "../protocol/history.ts";
+import { loadedLater } from "./loaded-later.ts";
 import type { Workspace } from "./workspace.ts";
 
 export function laterOf(workspace: Workspace): Later {
-  const later = workspace.later.peek() ?? new Later(workspace);
-  workspace.later.value = later;
+  const loaded = loadedLater(workspace);
+  const later = loaded.peek() ?? new Later(workspace);
+  loaded.value = later;
   return later;
 }
 
@@ -49,6 +51,9 @@ export class Later {
     const keys = computed(() => this.saved.value.map(({ room, seq }) => `${room}/${seq}`).join());
     this.savedKeys = computed(() => new Set(keys.value.split(",")));
 
+    workspace.engine.watchUser((frame) => {
+      if (frame.t === "uev" && frame.later === true) void this.reload();
+    });
     // User events are not replayed, and joining or leaving a room changes the lists without one.
     const connectedRooms = computed(() =>
       workspace.status.value.kind === "ready" ? workspace.rooms.value.map(({ id }) => id).join() : undefined,

@@ -26,7 +26,6 @@ import { ConnectionReport } from "./connection-report.ts";
 import { DeviceStorage } from "./device-storage.ts";
 import { Directory } from "./user-cache.ts";
 import { addKnownPeople, clearKnownPeople } from "./known-people.ts";
-import type { Later } from "./later.ts";
 import { Loader, type LoaderOptions } from "./loader.ts";
 import { ObservedRoom } from "./observed-room.ts";
 import { cacheActivity, cachedActivity, cachedRooms, cacheRooms } from "./offline-cache.ts";
@@ -110,8 +109,6 @@ export class Workspace {
   readonly activity = signal<Activity | undefined>(undefined);
   /** The user's new messages with an `@`; removed by the view, which checks whom they have reached. */
   readonly unchecked = signal<readonly (readonly [RoomId, MessageEvent])[]>([]);
-  /** Set by `laterOf`, which is loaded on demand. */
-  readonly later = signal<Later | undefined>(undefined);
 
   /** The cids of this page's unsent messages. After a reconnect, their events are part of a replay. */
   private readonly unsent = new Set<string>();
@@ -222,7 +219,6 @@ export class Workspace {
         accountChanged: () => events.ended(),
         team: (name) => events.team(name),
         profile: () => void this.loadProfile(),
-        later: () => void this.later.peek()?.reload(),
         ephemeral: showEphemeral,
         typing: (frame) => this.activity.peek()?.typing.received(frame),
         changed: (frame) => this.directory.changed(frame),

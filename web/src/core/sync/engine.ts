@@ -63,8 +63,6 @@ export interface EngineEvents {
   team(name: string): void;
   /** The user's name, colour, role or password changed. */
   profile(): void;
-  /** The saved messages, reminders or scheduled messages changed. */
-  later?(): void;
   /** A bot has sent, replaced or removed a message for this user alone. */
   ephemeral(message: Ephemeral): void;
   typing(frame: TypingFrame): void;
@@ -489,7 +487,6 @@ export class Engine extends RoomRequests {
 
   private userEvent(frame: Extract<ServerFrame, { t: "uev" }>): void {
     this.user_seq = Math.max(this.user_seq, frame.useq);
-    if (frame.later === true) this.options.events.later?.();
     if (frame.profile === true) this.options.events.profile();
     if (frame.thread !== undefined) return;
     if (frame.read !== undefined) {

@@ -16,6 +16,7 @@ import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { fullDate, timeOfDay } from "../../ui/dates.ts";
 import { ActionBar, CallCard, EditBox, FailedMessage, LaterNote, MessageFiles, MissingFiles, UserStatus, WaitingFiles } from "./deferred-parts.ts";
+import { loadedLater } from "../../core/store/loaded-later.ts";
 import { CallsMe, callsMe } from "../mentions/mention.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Body } from "../message-body/message-body.tsx";
@@ -115,7 +116,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
         </Suspense>
       )}
       <Links {...of_message} />
-      {(event.later || event.body[0] === "⏰" || workspace.later.value?.isSaved(room.id, seq)) && (
+      {(event.later || event.body[0] === "⏰" || loadedLater(workspace).value?.isSaved(room.id, seq)) && (
         <Suspense fallback={null}>
           <LaterNote {...of_message} />
         </Suspense>
