@@ -1,9 +1,9 @@
 import { render } from "preact";
 
 import { loadLanguage } from "./core/i18n/language.ts";
-import "./core/store/appearance.ts";
-import { showFromSidebar } from "./core/store/open-list.ts";
-import { invitation, openRoom, passwordLink } from "./core/store/route.ts";
+import "./ui/appearance.ts";
+import { showFromSidebar } from "./ui/navigation/open-list.ts";
+import { invitation, openRoom, passwordLink } from "./ui/navigation/route.ts";
 import { startSession } from "./core/store/session.ts";
 import { App } from "./app/app.tsx";
 import { forwardWindowEvents } from "./app/window-events.ts";

@@ -3,7 +3,7 @@
 import type { UserId } from "../generated/api.ts";
 import { words } from "../core/i18n/language.ts";
 import { plainText } from "../core/markdown/plain-text.ts";
-import { openRoom } from "../core/store/route.ts";
+import { openRoom } from "../ui/navigation/route.ts";
 import { newEvents, session } from "../core/store/session.ts";
 import type { Workspace } from "../core/store/workspace.ts";
 import type { RoomEvent } from "../core/protocol/event.ts";

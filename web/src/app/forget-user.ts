@@ -6,7 +6,7 @@ import { batch, effect } from "@preact/signals";
 import { private_notes } from "../core/store/private-notes.ts";
 import { known_commands } from "../features/slash-commands/integration-commands.ts";
 import { session, team } from "../core/store/session.ts";
-import { deleting, menu, profile } from "../core/store/view-state.ts";
+import { deleting, menu, profile } from "../ui/navigation/view-state.ts";
 import { announce } from "../ui/announcer.tsx";
 import { toasts } from "../ui/toast.tsx";
 

@@ -3,10 +3,10 @@
 import { useEffect } from "preact/hooks";
 
 import { entersText } from "../features/composer/text-keys.ts";
-import { showFromSidebar } from "../core/store/open-list.ts";
+import { showFromSidebar } from "../ui/navigation/open-list.ts";
 import { inSidebar } from "../core/store/overview.ts";
-import { openRoom } from "../core/store/route.ts";
-import { openDialog } from "../core/store/view-state.ts";
+import { openRoom } from "../ui/navigation/route.ts";
+import { openDialog } from "../ui/navigation/view-state.ts";
 import type { Workspace } from "../core/store/workspace.ts";
 import { isShortcut } from "../core/text/shortcut.ts";
 import { toggleClusterPanel } from "../features/cluster/cluster-panel.tsx";

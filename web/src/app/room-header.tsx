@@ -4,8 +4,8 @@ import { Suspense } from "preact/compat";
 
 import type { Person } from "../generated/api.ts";
 import { words } from "../core/i18n/language.ts";
-import { leaveRoom } from "../core/store/open-list.ts";
-import { openDialog, panel } from "../core/store/view-state.ts";
+import { leaveRoom } from "../ui/navigation/open-list.ts";
+import { openDialog, panel } from "../ui/navigation/view-state.ts";
 import type { RoomSync } from "../core/sync/room-sync.ts";
 import { summary } from "../features/cluster/summary.ts";
 import { Avatar } from "../ui/avatar.tsx";

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
 import { words } from "../core/i18n/language.ts";
-import { panel } from "../core/store/view-state.ts";
+import { panel } from "../ui/navigation/view-state.ts";
 import type { RoomSync } from "../core/sync/room-sync.ts";
 import { Composer } from "../features/composer/composer.tsx";
 import { History } from "../features/messages/history.tsx";

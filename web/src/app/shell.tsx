@@ -6,11 +6,11 @@ import { Suspense } from "preact/compat";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 
 import { words } from "../core/i18n/language.ts";
-import { openList } from "../core/store/open-list.ts";
+import { openList } from "../ui/navigation/open-list.ts";
 import { inSidebar } from "../core/store/overview.ts";
-import { openRoom, showRoom } from "../core/store/route.ts";
+import { openRoom, showRoom } from "../ui/navigation/route.ts";
 import { team } from "../core/store/session.ts";
-import { closeDialog, dialog, inspecting, openDialog, panel, shown_image } from "../core/store/view-state.ts";
+import { closeDialog, dialog, inspecting, openDialog, panel, shown_image } from "../ui/navigation/view-state.ts";
 import type { RoomSync } from "../core/sync/room-sync.ts";
 import { ClusterPanel } from "../features/cluster/cluster-panel.tsx";
 import { summary } from "../features/cluster/summary.ts";

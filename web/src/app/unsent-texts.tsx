@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 
 import { words } from "../core/i18n/language.ts";
 import { panelWords } from "../core/i18n/panels/words.ts";
-import { editing } from "../core/store/view-state.ts";
+import { editing } from "../ui/navigation/view-state.ts";
 import type { RoomId } from "../core/protocol/event.ts";
 import { copy } from "../ui/clipboard.ts";
 import { useWorkspace } from "../ui/use-workspace.ts";

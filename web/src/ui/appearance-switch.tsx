@@ -1,7 +1,7 @@
 // Chooses between light, dark and the system's appearance.
 
 import { words } from "../core/i18n/language.ts";
-import { APPEARANCES, appearance, chooseAppearance } from "../core/store/appearance.ts";
+import { APPEARANCES, appearance, chooseAppearance } from "./appearance.ts";
 
 export function AppearanceSwitch() {
   const text = words.value;

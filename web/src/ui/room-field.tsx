@@ -1,7 +1,7 @@
 // Chooses the room of a webhook or an invitation among the user's rooms that can have one.
 
 import { allWords } from "../core/i18n/on-demand/words.ts";
-import { openRoom } from "../core/store/route.ts";
+import { openRoom } from "./navigation/route.ts";
 import { SelectField } from "./field.tsx";
 import { useWorkspace } from "./use-workspace.ts";
 

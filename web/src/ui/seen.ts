@@ -4,8 +4,8 @@
 import { signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 
-import { layers } from "../core/store/browser-history.ts";
-import { panel } from "../core/store/view-state.ts";
+import { layers } from "./navigation/browser-history.ts";
+import { panel } from "./navigation/view-state.ts";
 import { AWAY_AFTER_MS, INPUT_EVENTS } from "../core/sync/away.ts";
 import { panelCoversRoom } from "./widths.ts";
 

@@ -3,7 +3,7 @@
 
 import { useLayoutEffect, useRef } from "preact/hooks";
 
-import { addLayer } from "../core/store/browser-history.ts";
+import { addLayer } from "./navigation/browser-history.ts";
 
 export function useLayer(close: () => void, isOpen = true): void {
   const latest = useRef(close);

@@ -3,7 +3,7 @@
 import { language } from "../../core/i18n/language.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { serverWords } from "./texts/words.ts";
-import { showFromSidebar } from "../../core/store/open-list.ts";
+import { showFromSidebar } from "../../ui/navigation/open-list.ts";
 import { fullDate, timeOfDay } from "../../ui/dates.ts";
 import { NextIcon } from "../../ui/on-demand-icons.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";

@@ -10,7 +10,7 @@ import { withEmoji } from "../emoji/with-emoji.ts";
 import { words } from "../../core/i18n/language.ts";
 import type { SentFile } from "../../core/outbox/storage.ts";
 import { private_notes } from "../../core/store/private-notes.ts";
-import { editing, panel } from "../../core/store/view-state.ts";
+import { editing, panel } from "../../ui/navigation/view-state.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { SendIcon } from "../../ui/icons.tsx";

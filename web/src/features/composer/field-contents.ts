@@ -7,11 +7,11 @@ import type { Signal } from "@preact/signals";
 
 import type { Draft } from "../../core/store/drafts.ts";
 import type { Attachment } from "../../core/uploads/attachments.ts";
-import * as requests from "../../core/http/later.ts";
+import * as requests from "../later/http.ts";
 import { laterWords } from "../later/texts/words.ts";
 import { isUndecided, problemOf } from "../later/problem.ts";
 import { type Attempt, Scheduling } from "../later/scheduling.ts";
-import { laterOf } from "../../core/store/later.ts";
+import { laterOf } from "../later/store.ts";
 import { newCid } from "../../core/store/session.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import { ask } from "../../ui/field-question.ts";

@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { plainText } from "../../core/markdown/plain-text.ts";
 import { dismissNote, type PrivateNote, private_notes } from "../../core/store/private-notes.ts";
-import { isThreadOpen, panel } from "../../core/store/view-state.ts";
+import { isThreadOpen, panel } from "../../ui/navigation/view-state.ts";
 import type { RoomId, Seq } from "../../core/protocol/event.ts";
 import { announce } from "../../ui/announcer.tsx";
 import { IconButton } from "../../ui/buttons.tsx";

@@ -10,7 +10,7 @@ import { customChoices } from "./custom-choices.ts";
 import { loadCategories, loaded } from "./load.ts";
 import { emojiWords } from "./texts/words.ts";
 import { language, words } from "../../core/i18n/language.ts";
-import { openDialog } from "../../core/store/view-state.ts";
+import { openDialog } from "../../ui/navigation/view-state.ts";
 import { withEmojiPictures } from "../../ui/images.tsx";
 import "./emoji-picker.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";

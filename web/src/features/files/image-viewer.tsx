@@ -7,7 +7,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { panelWords } from "../../core/i18n/panels/words.ts";
-import { shown_image } from "../../core/store/view-state.ts";
+import { shown_image } from "../../ui/navigation/view-state.ts";
 import { IconButton } from "../../ui/buttons.tsx";
 import { CloseButton } from "../../ui/close-button.tsx";
 import { BackIcon, DownIcon } from "../../ui/icons.tsx";

@@ -8,7 +8,7 @@ import { drawBlur } from "./blur.ts";
 import { hasPreview } from "./kind.ts";
 import type { File, FileId } from "../../generated/api.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
-import { shown_image } from "../../core/store/view-state.ts";
+import { shown_image } from "../../ui/navigation/view-state.ts";
 import { fileAddress } from "./address.ts";
 import { FileCard, Sound } from "./file-card.tsx";
 import { pictureBox, type Size, videoBox } from "./image-box.ts";

@@ -7,7 +7,7 @@ import type { Person } from "../../generated/api.ts";
 import { eraseAccount } from "./http.ts";
 import { movingWords } from "./texts/words.ts";
 import { newCid, signOut } from "../../core/store/session.ts";
-import { panel } from "../../core/store/view-state.ts";
+import { panel } from "../../ui/navigation/view-state.ts";
 import { tell } from "../../ui/toast.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { ConfirmActions } from "../../ui/confirm.tsx";

@@ -4,7 +4,7 @@
 import type { InvitationEntry, UserId } from "../../generated/api.ts";
 import * as accounts from "../../core/http/accounts.ts";
 import { DEFAULT_TERMS, isFresh, mayBeUpgrading, requestFor, type Terms, UPGRADE_TERMS } from "./invitation-terms.ts";
-import { invitationAddress } from "../../core/store/route.ts";
+import { invitationAddress } from "../../ui/navigation/route.ts";
 import { makeSecret, newCid } from "../../core/store/session.ts";
 import { accountName } from "../../core/store/stored-name.ts";
 

@@ -6,7 +6,7 @@ import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { teamWords } from "../../core/i18n/team/words.ts";
 import { type OwnInvitation, ownInvitation } from "./own-invitation.ts";
 import { settings } from "../../core/store/session.ts";
-import { openDialog } from "../../core/store/view-state.ts";
+import { openDialog } from "../../ui/navigation/view-state.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Dialog } from "../../ui/dialog.tsx";
 import { Failure } from "../../ui/failure.tsx";

@@ -5,10 +5,10 @@ import { useId } from "preact/hooks";
 
 import { withEmoji } from "../emoji/with-emoji.ts";
 import type { ScheduledMessage } from "../../generated/api.ts";
-import { changeScheduled } from "../../core/http/later.ts";
+import { changeScheduled } from "./http.ts";
 import { words } from "../../core/i18n/language.ts";
 import { laterWords } from "./texts/words.ts";
-import { laterOf } from "../../core/store/later.ts";
+import { laterOf } from "./store.ts";
 import { newCid } from "../../core/store/session.ts";
 import { Dialog } from "../../ui/dialog.tsx";
 import { Failure } from "../../ui/failure.tsx";

@@ -1,7 +1,7 @@
 // The number beside "Later" in the sidebar. Loaded on demand, and starts to follow the lists.
 
 import { laterWords } from "./texts/words.ts";
-import { laterOf } from "../../core/store/later.ts";
+import { laterOf } from "./store.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 
 export function LaterCount() {

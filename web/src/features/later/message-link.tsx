@@ -4,7 +4,7 @@ import type { File } from "../../generated/api.ts";
 import { words } from "../../core/i18n/language.ts";
 import { laterWords } from "./texts/words.ts";
 import { plainText } from "../../core/markdown/plain-text.ts";
-import { showMessage } from "../../core/store/route.ts";
+import { showMessage } from "../../ui/navigation/route.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { dayName, fullDate, timeOfDay } from "../../ui/dates.ts";
 import { withEmojiPictures } from "../../ui/images.tsx";

@@ -1,14 +1,14 @@
 // Changes the lists of "Later", and words the results.
 
 import type { SendFailure } from "../../generated/api.ts";
-import { remindOf, setSaved } from "../../core/http/later.ts";
+import { remindOf, setSaved } from "./http.ts";
 import { addReminder } from "./reminders-http.ts";
 import { words } from "../../core/i18n/language.ts";
 import type { LaterWords } from "./texts/en.ts";
 import { laterWords } from "./texts/words.ts";
 import { problemOf } from "./problem.ts";
 import { remindOnce } from "./reminding.ts";
-import { laterOf } from "../../core/store/later.ts";
+import { laterOf } from "./store.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import type { MessageEvent, RoomId, Seq } from "../../core/protocol/event.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";

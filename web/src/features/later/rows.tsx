@@ -5,7 +5,7 @@ import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
 
 import type { MessageReference, ScheduledMessage, WaitingReminder } from "../../generated/api.ts";
-import { changeScheduled, deleteScheduled, moveReminder, sendScheduled } from "../../core/http/later.ts";
+import { changeScheduled, deleteScheduled, moveReminder, sendScheduled } from "./http.ts";
 import { deleteReminder } from "./reminders-http.ts";
 import { laterWords } from "./texts/words.ts";
 import { threadWords } from "../../core/i18n/threads/words.ts";

@@ -8,7 +8,7 @@ import type { ScheduledMessage } from "../../generated/api.ts";
 import { words } from "../../core/i18n/language.ts";
 import type { LaterWords } from "../later/texts/en.ts";
 import { laterWords } from "../later/texts/words.ts";
-import { laterOf } from "../../core/store/later.ts";
+import { laterOf } from "../later/store.ts";
 import { List } from "./list.tsx";
 import "../later/later.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";

@@ -1,8 +1,8 @@
 // A list in place of a room: unread messages, mentions, threads, or the own account on a phone.
 
 import { allWords } from "../../core/i18n/on-demand/words.ts";
-import type { ListName } from "../../core/store/open-list.ts";
-import { openDialog } from "../../core/store/view-state.ts";
+import type { ListName } from "../../ui/navigation/open-list.ts";
+import { openDialog } from "../../ui/navigation/view-state.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { InviteIcon } from "../../ui/on-demand-icons.ts";
 import { MenuItem } from "../../ui/menu.tsx";

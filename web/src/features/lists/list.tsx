@@ -3,7 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { Suspense } from "preact/compat";
 
-import { deleting, menu, profile } from "../../core/store/view-state.ts";
+import { deleting, menu, profile } from "../../ui/navigation/view-state.ts";
 import { ProfileCard } from "../messages/deferred-parts.ts";
 import { MessageDialogs } from "../messages/message-dialogs.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";

@@ -3,7 +3,7 @@
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { mentions } from "./http.ts";
 import { plainSnippet } from "../../core/markdown/snippet.ts";
-import { showMessage } from "../../core/store/route.ts";
+import { showMessage } from "../../ui/navigation/route.ts";
 import { ROOM_MENTION } from "../../core/sync/unread.ts";
 import { withEmojiPictures } from "../../ui/images.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";

@@ -3,7 +3,7 @@
 import type { Thread } from "../../generated/api.ts";
 import { threads as loadThreads } from "./http.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
-import { isThreadOpen, panel } from "../../core/store/view-state.ts";
+import { isThreadOpen, panel } from "../../ui/navigation/view-state.ts";
 import { UNKNOWN_THREAD } from "../../core/sync/thread-unread.ts";
 import { withEmojiPictures } from "../../ui/images.tsx";
 import { gistOf } from "../messages/gist.ts";

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 
 import { threadWords } from "../../core/i18n/threads/words.ts";
-import { showRoom } from "../../core/store/route.ts";
+import { showRoom } from "../../ui/navigation/route.ts";
 import { afterMarker, excerptOf } from "./unread-messages.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { Avatar } from "../../ui/avatar.tsx";

@@ -5,7 +5,7 @@ import { useSignal } from "@preact/signals";
 import { panelWords } from "../../core/i18n/panels/words.ts";
 import type { UnreadThread } from "../../core/store/threads.ts";
 import { excerptOf } from "./unread-messages.ts";
-import { isThreadOpen, panel } from "../../core/store/view-state.ts";
+import { isThreadOpen, panel } from "../../ui/navigation/view-state.ts";
 import { changesOf } from "../../core/sync/current-message.ts";
 import { UNREAD_MAX } from "../../core/sync/unread.ts";
 import { ThreadIcon } from "../../ui/icons.tsx";

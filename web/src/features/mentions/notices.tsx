@@ -5,7 +5,7 @@ import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { words } from "../../core/i18n/language.ts";
 import { mentionWords } from "./texts/words.ts";
 import { dismissNotices, type MentionNotice, mentionNotices } from "./mention-notices.ts";
-import { isThreadOpen } from "../../core/store/view-state.ts";
+import { isThreadOpen } from "../../ui/navigation/view-state.ts";
 import { changesOf } from "../../core/sync/current-message.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";

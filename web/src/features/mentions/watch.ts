@@ -5,7 +5,7 @@ import { effect, untracked } from "@preact/signals";
 import { mentionWords } from "./texts/words.ts";
 import { followGroups } from "../../core/store/groups.ts";
 import { checkMessage, dismissNotices } from "./mention-notices.ts";
-import { openRoom } from "../../core/store/route.ts";
+import { openRoom } from "../../ui/navigation/route.ts";
 import { session } from "../../core/store/session.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import type { MessageEvent, RoomId } from "../../core/protocol/event.ts";

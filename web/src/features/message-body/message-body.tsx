@@ -11,7 +11,7 @@ import type { Inline } from "../../core/markdown/inline.ts";
 import { mentions } from "../../core/markdown/mentions.ts";
 import { type Block, parse } from "../../core/markdown/parse.ts";
 import { names } from "../../core/store/names.ts";
-import { showMessage } from "../../core/store/route.ts";
+import { showMessage } from "../../ui/navigation/route.ts";
 import { withEmojiPictures } from "../../ui/images.tsx";
 import { Mention } from "../mentions/mention.tsx";
 import { CodeBlock } from "./code-block.tsx";

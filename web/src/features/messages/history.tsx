@@ -6,7 +6,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 
 import { words } from "../../core/i18n/language.ts";
 import type { OutboxEntry } from "../../core/outbox/outbox.ts";
-import { openMessage, showRoom } from "../../core/store/route.ts";
+import { openMessage, showRoom } from "../../ui/navigation/route.ts";
 import {
   afterLoading,
   around,
@@ -21,7 +21,7 @@ import {
   within,
 } from "./row-window.ts";
 import { reused, type Row, timeline } from "./timeline.ts";
-import { deleting, menu, panel, profile } from "../../core/store/view-state.ts";
+import { deleting, menu, panel, profile } from "../../ui/navigation/view-state.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import { changesOf, currentMessage, isExpired } from "../../core/sync/current-message.ts";
 import type { MessageEvent, Seq } from "../../core/protocol/event.ts";

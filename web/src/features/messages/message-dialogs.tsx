@@ -2,7 +2,7 @@
 
 import { Suspense } from "preact/compat";
 
-import { deleting, menu } from "../../core/store/view-state.ts";
+import { deleting, menu } from "../../ui/navigation/view-state.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { RoomEvent, Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";

@@ -3,7 +3,7 @@
 import { Suspense } from "preact/compat";
 
 import { words } from "../../core/i18n/language.ts";
-import { isThreadOpen, menu, panel } from "../../core/store/view-state.ts";
+import { isThreadOpen, menu, panel } from "../../ui/navigation/view-state.ts";
 import type { CurrentMessage } from "../../core/sync/current-message.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import { fullDate } from "../../ui/dates.ts";

@@ -3,7 +3,7 @@
 
 import { useRef } from "preact/hooks";
 
-import { profile } from "../../core/store/view-state.ts";
+import { profile } from "../../ui/navigation/view-state.ts";
 import { composerField } from "../../ui/composer-field.ts";
 
 const INTERACTIVE = "a, button, input, textarea, select, summary, .edit-box, [data-user]";

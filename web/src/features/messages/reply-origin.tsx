@@ -2,7 +2,7 @@
 // it says that the room has the reply too.
 
 import { threadWords } from "../../core/i18n/threads/words.ts";
-import { panel } from "../../core/store/view-state.ts";
+import { panel } from "../../ui/navigation/view-state.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { ThreadIcon } from "../../ui/icons.tsx";

@@ -5,7 +5,7 @@ import { Suspense } from "preact/compat";
 import { useEffect } from "preact/hooks";
 
 import { words } from "../../core/i18n/language.ts";
-import { isThreadOpen, panel } from "../../core/store/view-state.ts";
+import { isThreadOpen, panel } from "../../ui/navigation/view-state.ts";
 import type { MessageEvent, RoomId, Seq } from "../../core/protocol/event.ts";
 import { countsAsUnread } from "../../core/sync/unread.ts";
 import { Avatar } from "../../ui/avatar.tsx";

@@ -5,9 +5,9 @@ import { effect } from "@preact/signals";
 
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { plainText } from "../../core/markdown/plain-text.ts";
-import { openRoom, showMessage } from "../../core/store/route.ts";
+import { openRoom, showMessage } from "../../ui/navigation/route.ts";
 import { newEvents } from "../../core/store/session.ts";
-import { isThreadOpen } from "../../core/store/view-state.ts";
+import { isThreadOpen } from "../../ui/navigation/view-state.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { MessageEvent, RoomEvent, RoomId, Seq } from "../../core/protocol/event.ts";

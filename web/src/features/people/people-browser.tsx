@@ -9,7 +9,7 @@ import type { PersonEntry } from "../../generated/api.ts";
 import { language } from "../../core/i18n/language.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { teamWords } from "../../core/i18n/team/words.ts";
-import { showRoom } from "../../core/store/route.ts";
+import { showRoom } from "../../ui/navigation/route.ts";
 import { composerField } from "../../ui/composer-field.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { timeOfDay } from "../../ui/dates.ts";

@@ -5,8 +5,8 @@ import { useEffect, useRef } from "preact/hooks";
 
 import type { PersonEntry, UserId } from "../../generated/api.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
-import { showRoom } from "../../core/store/route.ts";
-import { openDialog } from "../../core/store/view-state.ts";
+import { showRoom } from "../../ui/navigation/route.ts";
+import { openDialog } from "../../ui/navigation/view-state.ts";
 import { Avatar } from "../../ui/avatar.tsx";
 import { PresenceDot } from "../status/presence-dot.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";

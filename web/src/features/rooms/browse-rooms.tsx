@@ -5,7 +5,7 @@ import { useSignal } from "@preact/signals";
 import type { RoomSummary } from "../../generated/api.ts";
 import * as api from "../../core/http/api.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
-import { showRoom } from "../../core/store/route.ts";
+import { showRoom } from "../../ui/navigation/route.ts";
 import { roomSymbol } from "./room-item.tsx";
 import { useSearch } from "../../ui/use-search.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";

@@ -3,7 +3,7 @@
 import { useEffect, useRef } from "preact/hooks";
 
 import { allWords } from "../../core/i18n/on-demand/words.ts";
-import { showRoom } from "../../core/store/route.ts";
+import { showRoom } from "../../ui/navigation/route.ts";
 import { SubmitButton } from "../../ui/buttons.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Dialog } from "../../ui/dialog.tsx";

@@ -3,7 +3,7 @@
 import { Suspense } from "preact/compat";
 
 import { words } from "../../core/i18n/language.ts";
-import { showFromSidebar } from "../../core/store/open-list.ts";
+import { showFromSidebar } from "../../ui/navigation/open-list.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { isUnread } from "../../core/sync/unread.ts";
 import { Avatar } from "../../ui/avatar.tsx";

@@ -3,8 +3,8 @@
 import { roomExport } from "../import-export/http.ts";
 import { language, words } from "../../core/i18n/language.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
-import { roomLink } from "../../core/store/open-list.ts";
-import { openDialog, panel } from "../../core/store/view-state.ts";
+import { roomLink } from "../../ui/navigation/open-list.ts";
+import { openDialog, panel } from "../../ui/navigation/view-state.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { BellIcon, DownIcon, PeopleIcon, PinIcon } from "../../ui/icons.tsx";
 import { FileIcon, LinkIcon, SettingsIcon } from "../../ui/on-demand-icons.ts";

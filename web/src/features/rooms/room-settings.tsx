@@ -4,7 +4,7 @@ import { effect } from "@preact/signals";
 import { useRef } from "preact/hooks";
 
 import { allWords } from "../../core/i18n/on-demand/words.ts";
-import { openRoom, showRoom } from "../../core/store/route.ts";
+import { openRoom, showRoom } from "../../ui/navigation/route.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { SubmitButton } from "../../ui/buttons.tsx";

@@ -2,8 +2,8 @@
 
 import { words } from "../../core/i18n/language.ts";
 import { loadMentioned } from "../mentions/shown-mentions.ts";
-import { showMessage } from "../../core/store/route.ts";
-import { panel } from "../../core/store/view-state.ts";
+import { showMessage } from "../../ui/navigation/route.ts";
+import { panel } from "../../ui/navigation/view-state.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { MessageEvent } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";

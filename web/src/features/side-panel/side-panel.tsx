@@ -4,7 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 import * as api from "../../core/http/api.ts";
 import { words } from "../../core/i18n/language.ts";
-import { type Panel, panel } from "../../core/store/view-state.ts";
+import { type Panel, panel } from "../../ui/navigation/view-state.ts";
 import { changesOf } from "../../core/sync/current-message.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";

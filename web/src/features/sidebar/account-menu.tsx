@@ -3,7 +3,7 @@
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { settingsWords } from "../../core/i18n/settings/words.ts";
 import { chooseAway, isAway } from "../status/away.ts";
-import { openDialog } from "../../core/store/view-state.ts";
+import { openDialog } from "../../ui/navigation/view-state.ts";
 import { changeStatus, currentStatus, NO_STATUS } from "../status/change-status.ts";
 import { AppearanceSwitch } from "../../ui/appearance-switch.tsx";
 import { BellIcon, CloseIcon, PeopleIcon, SmileIcon } from "../../ui/icons.tsx";

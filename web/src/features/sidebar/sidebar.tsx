@@ -5,9 +5,9 @@ import { Suspense } from "preact/compat";
 import { useRef } from "preact/hooks";
 
 import { words } from "../../core/i18n/language.ts";
-import { type ListName, openList, showList } from "../../core/store/open-list.ts";
+import { type ListName, openList, showList } from "../../ui/navigation/open-list.ts";
 import { team } from "../../core/store/session.ts";
-import { openDialog } from "../../core/store/view-state.ts";
+import { openDialog } from "../../ui/navigation/view-state.ts";
 import type { RoomId } from "../../core/protocol/event.ts";
 import { ClusterChip } from "../cluster/cluster-chip.tsx";
 import { Avatar } from "../../ui/avatar.tsx";

@@ -3,7 +3,7 @@
 import type { ComponentType } from "preact";
 
 import { words } from "../../core/i18n/language.ts";
-import { type ListName, openList, showFromSidebar, showList } from "../../core/store/open-list.ts";
+import { type ListName, openList, showFromSidebar, showList } from "../../ui/navigation/open-list.ts";
 import { AtIcon, HomeIcon, PersonIcon, UnreadIcon } from "../../ui/icons.tsx";
 import { badge } from "../../ui/badge.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";

@@ -5,7 +5,7 @@ import { useEffect } from "preact/hooks";
 
 import * as api from "../../core/http/api.ts";
 import { poll } from "../../core/http/poll.ts";
-import { passwordLink } from "../../core/store/route.ts";
+import { passwordLink } from "../../ui/navigation/route.ts";
 import { clusterBeforeSignIn, loadSettings, session, settings, team } from "../../core/store/session.ts";
 import { isAtSecondStep, loadMethods, methods } from "./state.ts";
 import { ClusterDots } from "../cluster/cluster-chip.tsx";

@@ -7,7 +7,7 @@ import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { signInWords } from "./texts/words.ts";
 import { teamWords } from "../../core/i18n/team/words.ts";
 import { offerOf } from "./offer.ts";
-import { invitation } from "../../core/store/route.ts";
+import { invitation } from "../../ui/navigation/route.ts";
 import { loadSettings, settings } from "../../core/store/session.ts";
 import { loadMethods, methods, setback, signIn, signUp } from "./state.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";

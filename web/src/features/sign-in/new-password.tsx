@@ -8,7 +8,7 @@ import { checkPasswordLink, setPasswordByLink } from "./http.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { signInWords } from "./texts/words.ts";
 import { cachedUser, clearCachedUser } from "../../core/store/offline-cache.ts";
-import { passwordLink } from "../../core/store/route.ts";
+import { passwordLink } from "../../ui/navigation/route.ts";
 import { newCid } from "../../core/store/session.ts";
 import { checkPassword, isAtSecondStep, setback } from "./state.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";

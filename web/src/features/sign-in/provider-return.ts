@@ -4,10 +4,10 @@ import { effect, untracked } from "@preact/signals";
 
 import { loading } from "../../core/i18n/language.ts";
 import { type ProviderReturn, providerReturn } from "./provider-trip.ts";
-import { invitation } from "../../core/store/route.ts";
+import { invitation } from "../../ui/navigation/route.ts";
 import { session } from "../../core/store/session.ts";
 import { isAtSecondStep, setback } from "./state.ts";
-import { openDialog } from "../../core/store/view-state.ts";
+import { openDialog } from "../../ui/navigation/view-state.ts";
 import { tell } from "../../ui/toast.tsx";
 import { resultText } from "./result-text.ts";
 

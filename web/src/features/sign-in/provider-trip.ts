@@ -2,7 +2,7 @@
 
 import type { StartRedirect } from "../../generated/api.ts";
 import { startRedirect } from "./http.ts";
-import { PLACE_KEY, signInResult } from "../../core/store/browser-history.ts";
+import { PLACE_KEY, signInResult } from "../../ui/navigation/browser-history.ts";
 import { storedName } from "../../core/store/stored-name.ts";
 
 /** `confirm-aside`: in a window of its own, while the request that needs the confirmation waits. */

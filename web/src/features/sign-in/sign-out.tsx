@@ -3,7 +3,7 @@
 
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { signOut } from "../../core/store/session.ts";
-import { panel } from "../../core/store/view-state.ts";
+import { panel } from "../../ui/navigation/view-state.ts";
 import { useOtherWayIn } from "./account/use-other-way-in.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { ConfirmActions } from "../../ui/confirm.tsx";

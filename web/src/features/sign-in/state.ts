@@ -6,7 +6,7 @@ import type { CompleteSignIn, Me, PasskeyAssertion, SignInMethods, SignUp } from
 import * as api from "../../core/http/api.ts";
 import * as routes from "./http.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";
-import { invitation } from "../../core/store/route.ts";
+import { invitation } from "../../ui/navigation/route.ts";
 import {
   createWorkspace,
   enter,

@@ -5,7 +5,7 @@ import { useEffect } from "preact/hooks";
 
 import type { InvitationCheck } from "../../generated/api.ts";
 import { checkInvitation } from "../../core/http/team.ts";
-import { invitation } from "../../core/store/route.ts";
+import { invitation } from "../../ui/navigation/route.ts";
 
 /** `refused`: a sign-up failed because of the link, and the gateway cannot say why. */
 export type DeadReason = Exclude<InvitationCheck["state"], "valid"> | "refused";

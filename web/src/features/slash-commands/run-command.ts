@@ -9,7 +9,7 @@ import { settingsWords } from "../../core/i18n/settings/words.ts";
 import { findNames } from "../../core/store/find-names.ts";
 import { membersWith } from "../../core/store/room-members.ts";
 import { chooseAway, isAway } from "../status/away.ts";
-import { openDialog } from "../../core/store/view-state.ts";
+import { openDialog } from "../../ui/navigation/view-state.ts";
 import { changeStatus } from "../status/change-status.ts";
 import { tell } from "../../ui/toast.tsx";
 import { explained, perform, Refused, type Run, sendAsMessage } from "./command-run.ts";

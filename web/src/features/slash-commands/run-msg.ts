@@ -6,7 +6,7 @@ import type { PersonEntry } from "../../generated/api.ts";
 import { commandWords } from "../../core/i18n/commands/words.ts";
 import { words } from "../../core/i18n/language.ts";
 import { findNames } from "../../core/store/find-names.ts";
-import { showRoom } from "../../core/store/route.ts";
+import { showRoom } from "../../ui/navigation/route.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import type { RoomId } from "../../core/protocol/event.ts";
 import { tell } from "../../ui/toast.tsx";

@@ -7,7 +7,7 @@ import { commandWords } from "../../core/i18n/commands/words.ts";
 import { laterWords } from "../later/texts/words.ts";
 import { timeWords } from "../time/texts/words.ts";
 import { remindOnce } from "../later/reminding.ts";
-import { showList } from "../../core/store/open-list.ts";
+import { showList } from "../../ui/navigation/open-list.ts";
 import { tell } from "../../ui/toast.tsx";
 import { errorText } from "../later/requests.ts";
 import { fullTime } from "../time/time-names.ts";

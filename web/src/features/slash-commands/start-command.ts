@@ -5,7 +5,7 @@ import { type Command, COMMANDS, commandIn, messageOf, nearest, REPLACEABLE } fr
 import { COMMAND_START } from "./looks-like-command.ts";
 import { commandWords } from "../../core/i18n/commands/words.ts";
 import { loadCommands } from "./integration-commands.ts";
-import { openDialog } from "../../core/store/view-state.ts";
+import { openDialog } from "../../ui/navigation/view-state.ts";
 import { askBack, hasFiles, type Run, sendAsMessage, takeBack } from "./command-run.ts";
 import type { Choice } from "../../ui/field-question.ts";
 import { runCommand } from "./run-command.ts";

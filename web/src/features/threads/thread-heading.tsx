@@ -2,8 +2,8 @@
 
 import { panelWords } from "../../core/i18n/panels/words.ts";
 import { threadWords } from "../../core/i18n/threads/words.ts";
-import { threadAddress } from "../../core/store/browser-history.ts";
-import { openRoom, showMessage } from "../../core/store/route.ts";
+import { threadAddress } from "../../ui/navigation/browser-history.ts";
+import { openRoom, showMessage } from "../../ui/navigation/route.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { IconButton } from "../../ui/buttons.tsx";

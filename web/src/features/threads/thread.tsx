@@ -6,7 +6,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { words } from "../../core/i18n/language.ts";
 import { panelWords } from "../../core/i18n/panels/words.ts";
 import { reused, type Row, timeline } from "../messages/timeline.ts";
-import { type Panel, panel } from "../../core/store/view-state.ts";
+import { type Panel, panel } from "../../ui/navigation/view-state.ts";
 import { changesOf, currentMessage, isBulk } from "../../core/sync/current-message.ts";
 import type { MessageEvent, Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";

@@ -4,9 +4,9 @@ import type { VNode } from "preact";
 
 import { laterWords } from "../../later/texts/words.ts";
 import { allWords } from "../../../core/i18n/on-demand/words.ts";
-import { laterOf } from "../../../core/store/later.ts";
-import { permalink } from "../../../core/store/route.ts";
-import { deleting, editing, inspecting, panel } from "../../../core/store/view-state.ts";
+import { laterOf } from "../../later/store.ts";
+import { permalink } from "../../../ui/navigation/route.ts";
+import { deleting, editing, inspecting, panel } from "../../../ui/navigation/view-state.ts";
 import type { Workspace } from "../../../core/store/workspace.ts";
 import { copy } from "../../../ui/clipboard.ts";
 import { BookmarkIcon, CopyIcon, EditIcon, PinIcon, SearchIcon } from "../../../ui/icons.tsx";

@@ -3,7 +3,7 @@
 // buttons.
 
 import { words } from "../../../core/i18n/language.ts";
-import { menu, panel } from "../../../core/store/view-state.ts";
+import { menu, panel } from "../../../ui/navigation/view-state.ts";
 import { IconButton } from "../../../ui/buttons.tsx";
 import { MoreIcon, SmileIcon } from "../../../ui/icons.tsx";
 import { ReplyIcon } from "../../../ui/on-demand-icons.ts";

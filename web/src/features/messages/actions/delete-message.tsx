@@ -4,7 +4,7 @@ import { useEffect } from "preact/hooks";
 
 import { words } from "../../../core/i18n/language.ts";
 import { plainText } from "../../../core/markdown/plain-text.ts";
-import { deleting } from "../../../core/store/view-state.ts";
+import { deleting } from "../../../ui/navigation/view-state.ts";
 import { Confirm } from "../../../ui/confirm.tsx";
 import { tell } from "../../../ui/toast.tsx";
 import { useWorkspace } from "../../../ui/use-workspace.ts";

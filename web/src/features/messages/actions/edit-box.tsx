@@ -6,7 +6,7 @@ import { useLayoutEffect } from "preact/hooks";
 import { withEmoji } from "../../emoji/with-emoji.ts";
 import { words } from "../../../core/i18n/language.ts";
 import { checkEdit } from "../../mentions/mention-notices.ts";
-import { editing } from "../../../core/store/view-state.ts";
+import { editing } from "../../../ui/navigation/view-state.ts";
 import { RequestCancelled, type RequestFrame } from "../../../core/sync/requests.ts";
 import { MessageField, useField } from "../../composer/message-field.tsx";
 import { useWorkspace } from "../../../ui/use-workspace.ts";

@@ -8,7 +8,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { words } from "../../../core/i18n/language.ts";
 import { laterWords } from "../../later/texts/words.ts";
 import { plainText } from "../../../core/markdown/plain-text.ts";
-import { menu } from "../../../core/store/view-state.ts";
+import { menu } from "../../../ui/navigation/view-state.ts";
 import { SmileIcon } from "../../../ui/icons.tsx";
 import { NextIcon } from "../../../ui/on-demand-icons.ts";
 import { onDemand } from "../../../ui/on-demand.ts";

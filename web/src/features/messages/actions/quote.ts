@@ -2,7 +2,7 @@
 
 import { quoteOf, withQuote } from "../../composer/quote.ts";
 import { names } from "../../../core/store/names.ts";
-import { isThreadOpen, panel } from "../../../core/store/view-state.ts";
+import { isThreadOpen, panel } from "../../../ui/navigation/view-state.ts";
 import type { Workspace } from "../../../core/store/workspace.ts";
 import { composerField } from "../../../ui/composer-field.ts";
 import { panelCoversRoom } from "../../../ui/widths.ts";

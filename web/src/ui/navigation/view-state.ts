@@ -3,7 +3,7 @@
 import { signal } from "@preact/signals";
 
 import type { FileId, UserId } from "../../generated/api.ts";
-import type { MessageEvent, RoomId, Seq } from "../protocol/event.ts";
+import type { MessageEvent, RoomId, Seq } from "../../core/protocol/event.ts";
 
 export type DialogName =
   | "new-room"

@@ -3,9 +3,9 @@
 
 import { batch, effect, type Signal, signal } from "@preact/signals";
 
-import type { RoomId, Seq } from "../protocol/event.ts";
+import type { RoomId, Seq } from "../../core/protocol/event.ts";
 import { arrival, moveTo } from "./browser-history.ts";
-import { storedName } from "./stored-name.ts";
+import { storedName } from "../../core/store/stored-name.ts";
 import { panel } from "./view-state.ts";
 
 interface Route {

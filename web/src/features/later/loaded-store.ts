@@ -2,8 +2,8 @@
 
 import { type Signal, signal } from "@preact/signals";
 
-import type { Later } from "./later.ts";
-import type { Workspace } from "./workspace.ts";
+import type { Later } from "./store.ts";
+import type { Workspace } from "../../core/store/workspace.ts";
 
 const stores = new WeakMap<Workspace, Signal<Later | undefined>>();
 

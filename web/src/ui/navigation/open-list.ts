@@ -2,7 +2,7 @@
 
 import { computed, signal } from "@preact/signals";
 
-import type { RoomId } from "../protocol/event.ts";
+import type { RoomId } from "../../core/protocol/event.ts";
 import { arrival, moveTo } from "./browser-history.ts";
 import { openRoom, showRoom } from "./route.ts";
 import { panel } from "./view-state.ts";

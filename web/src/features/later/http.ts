@@ -8,8 +8,8 @@ import type {
   RemindOfMessage,
   ScheduleMessage,
 } from "../../generated/api.ts";
-import type { Cid, RoomId, Seq } from "../protocol/event.ts";
-import { get, request, withBody } from "./api.ts";
+import type { Cid, RoomId, Seq } from "../../core/protocol/event.ts";
+import { get, request, withBody } from "../../core/http/api.ts";
 
 const PATH = "api/v1/later";
 

@@ -7,7 +7,7 @@
 
 import { batch, effect, signal } from "@preact/signals";
 
-import { storedName } from "./stored-name.ts";
+import { storedName } from "../../core/store/stored-name.ts";
 import { type Panel, panel } from "./view-state.ts";
 
 /** The `history.state` of an entry. An address that the user has typed or clicked has none. */

@@ -4,13 +4,13 @@
 import { batch, computed, type ReadonlySignal, signal, untracked } from "@preact/signals";
 
 import type { LaterAnswer, MessageReference } from "../../generated/api.ts";
-import { lists } from "../http/later.ts";
-import { backoffMs } from "../socket/backoff.ts";
-import { changesOf, isExpired } from "../sync/current-message.ts";
-import type { RoomId, Seq } from "../protocol/event.ts";
-import { retryMsOf } from "../protocol/history.ts";
-import { loadedLater } from "./loaded-later.ts";
-import type { Workspace } from "./workspace.ts";
+import { lists } from "./http.ts";
+import { backoffMs } from "../../core/socket/backoff.ts";
+import { changesOf, isExpired } from "../../core/sync/current-message.ts";
+import type { RoomId, Seq } from "../../core/protocol/event.ts";
+import { retryMsOf } from "../../core/protocol/history.ts";
+import { loadedLater } from "./loaded-store.ts";
+import type { Workspace } from "../../core/store/workspace.ts";
 
 export function laterOf(workspace: Workspace): Later {
   const loaded = loadedLater(workspace);
