@@ -48,11 +48,20 @@ function cyclesIn(imports: Import[]): string[] {
 const files = readdirSync(SOURCES, { recursive: true, encoding: "utf8" })
   .filter((file) => /\.(tsx?|css)$/.test(file))
   .map((file) => file.replaceAll(sep, "/"));
-const imports = files.flatMap((file) => importsIn(file, readFileSync(new URL(file, SOURCES), "utf8")));
+const read = (file: string) => readFileSync(new URL(file, SOURCES), "utf8");
+const imports = files.flatMap((file) => importsIn(file, read(file)));
 
 test("every file is in a layer, and the core has no components or styles", () => {
   const misplaced = files.filter((file) => layerOf(file) < 0 || /^core\/.*\.(tsx|css)$/.test(file));
   assert.deepEqual(misplaced, []);
+});
+
+// tsconfig.core.json rejects `document`, `window` and DOM types, but not the names that a worker has too.
+test("the core does not use the window through the global scope", () => {
+  const globalScope = /(?<![.\w])(addEventListener\(|dispatchEvent\(|self\.|globalThis\b)/;
+  assert.match(read("app/window-events.ts"), globalScope);
+  const offenders = files.filter((file) => file.startsWith("core/") && globalScope.test(read(file)));
+  assert.deepEqual(offenders, []);
 });
 
 test("no layer imports a layer above it", () => {
