@@ -14,7 +14,7 @@ import type { RoomId } from "../core/protocol/event.ts";
 import type { RoomSync } from "../core/sync/room-sync.ts";
 import { announce } from "../ui/announcer.tsx";
 import { Logo } from "../ui/icons.tsx";
-import { attempt } from "../ui/message-requests.ts";
+import { attempt } from "../ui/attempt.ts";
 import { useWorkspace } from "../ui/use-workspace.ts";
 import { UnsentTexts } from "./unsent-texts.tsx";
 

@@ -15,7 +15,7 @@ import { openDialog, panel } from "../ui/navigation/view-state.ts";
 import type { Workspace } from "../core/store/workspace.ts";
 import { CLUSTER_PANEL_ID } from "../features/cluster/cluster-chip.tsx";
 import { changeLanguage } from "../ui/language-switch.tsx";
-import { attempt } from "../ui/message-requests.ts";
+import { attempt } from "../ui/attempt.ts";
 import { rememberSearch } from "../features/search/search-memory.ts";
 import { roomSymbol } from "../features/rooms/room-item.tsx";
 import { isShortcut } from "../core/text/shortcut.ts";

@@ -12,3 +12,8 @@ export type ClusterEvent = Extract<Event, { kind: "notice" }>["notice"];
 
 /** Frames without an answer, which may be lost. */
 export type BestEffortFrame = Extract<ClientFrame, { t: "typing" | "away" | "watch" | "watch_changes" | "focus" | "slots" }>;
+
+/** The message that started the thread; a reply belongs to the thread of its original. */
+export function threadOf(event: MessageEvent): number {
+  return event.reply_to ?? event.seq;
+}

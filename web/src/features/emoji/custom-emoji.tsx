@@ -26,7 +26,7 @@ import { SubmitButton } from "../../ui/buttons.tsx";
 import { entered, Field } from "../../ui/field.tsx";
 import { pictureAddress } from "../../ui/images.tsx";
 import { tell } from "../../ui/toast.tsx";
-import { attempt } from "../../ui/message-requests.ts";
+import { attempt } from "../../ui/attempt.ts";
 import { ChooseFile } from "../../ui/choose-file.tsx";
 import "../../ui/styles/images.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";

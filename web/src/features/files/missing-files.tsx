@@ -7,7 +7,7 @@ import { type CurrentMessage, changesOf } from "../../core/sync/current-message.
 import type { MessageEvent } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 import { useEventCopy } from "../../ui/use-copy.ts";
-import type { MessageProps } from "../../ui/message-requests.ts";
+import type { MessageProps } from "../../ui/message-props.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { FileName, FileTile } from "./file-label.tsx";
 import { MessageFiles } from "./message-files.tsx";

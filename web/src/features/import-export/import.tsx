@@ -12,7 +12,7 @@ import { durationText } from "./time-left.ts";
 import { type ImportRun, importRun, type RunningImport, startImport, stopImport } from "./import-run.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";
 import { tell } from "../../ui/toast.tsx";
-import { reasonOf } from "../../ui/message-requests.ts";
+import { reasonOf } from "../../ui/attempt.ts";
 import "./import-export.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { ImportForm } from "./import-form.tsx";

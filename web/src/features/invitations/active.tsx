@@ -10,7 +10,7 @@ import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { teamWords } from "../../core/i18n/team/words.ts";
 import type { OwnInvitation } from "./own-invitation.ts";
 import { tell } from "../../ui/toast.tsx";
-import { reasonOf } from "../../ui/message-requests.ts";
+import { reasonOf } from "../../ui/attempt.ts";
 import { Failure } from "../../ui/failure.tsx";
 import { useRequest } from "../../ui/use-request.ts";
 import { roleAndRoom, usesAndEnd } from "./describe.ts";

@@ -13,7 +13,7 @@ import { announce } from "../../ui/announcer.tsx";
 import { SubmitButton } from "../../ui/buttons.tsx";
 import { entered, SelectField } from "../../ui/field.tsx";
 import { TextAreaField } from "../../ui/labelled-controls.tsx";
-import { reasonOf } from "../../ui/message-requests.ts";
+import { reasonOf } from "../../ui/attempt.ts";
 import "../../ui/styles/team.css";
 import { Failure } from "../../ui/failure.tsx";
 import { useRequest } from "../../ui/use-request.ts";

@@ -10,7 +10,7 @@ import { laterOf } from "./store.ts";
 import { showList } from "../../ui/navigation/open-list.ts";
 import type { RoomId, Seq } from "../../core/protocol/event.ts";
 import { BookmarkIcon } from "../../ui/icons.tsx";
-import type { MessageProps } from "../../ui/message-requests.ts";
+import type { MessageProps } from "../../ui/message-props.ts";
 import { TimeDialog } from "../time/time-picker.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { MessageLink } from "./message-link.tsx";

@@ -8,7 +8,7 @@ import { history } from "../../core/http/api.ts";
 import { isUndecided } from "./problem.ts";
 import { changesOf, currentMessage } from "../../core/sync/current-message.ts";
 import type { RoomEvent } from "../../core/protocol/event.ts";
-import type { MessageProps } from "../../ui/message-requests.ts";
+import type { MessageProps } from "../../ui/message-props.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 
 export type Found = MessageProps | "loading" | "failed" | "gone";

@@ -3,7 +3,7 @@
 import { useMemo } from "preact/hooks";
 
 import { messageLinks } from "./message-links.ts";
-import type { MessageProps } from "../../ui/message-requests.ts";
+import type { MessageProps } from "../../ui/message-props.ts";
 import "./link-cards.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { MessageCard } from "./message-card.tsx";

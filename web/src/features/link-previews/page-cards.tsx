@@ -15,7 +15,7 @@ import { IconButton } from "../../ui/buttons.tsx";
 import { CloseIcon } from "../../ui/icons.tsx";
 import { pictureAddress } from "../../ui/images.tsx";
 import { pictureBox } from "../files/image-box.ts";
-import { attempt } from "../../ui/message-requests.ts";
+import { attempt } from "../../ui/attempt.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { copyHook } from "../../ui/use-copy.ts";
 

@@ -2,7 +2,7 @@
 
 import { onDemand } from "../../ui/on-demand.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
-import type { MessageProps } from "../../ui/message-requests.ts";
+import type { MessageProps } from "../../ui/message-props.ts";
 
 /** One handles an event of the page, the other the commands of the composer. */
 export const HANDLERS = [

@@ -4,7 +4,7 @@ import { words } from "../../core/i18n/language.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
 import type { MessageEvent, RoomId } from "../../core/protocol/event.ts";
 import { tell } from "../../ui/toast.tsx";
-import { attempt } from "../../ui/message-requests.ts";
+import { attempt } from "../../ui/attempt.ts";
 
 export async function markUnread(workspace: Workspace, room: RoomId, event: MessageEvent): Promise<void> {
   const { seq, reply_to: thread } = event;

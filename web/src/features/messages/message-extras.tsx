@@ -11,7 +11,7 @@ import { SmileIcon } from "../../ui/icons.tsx";
 import { withEmojiPictures } from "../../ui/images.tsx";
 import { LinkCards, react } from "./deferred-parts.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import type { MessageProps } from "../../ui/message-requests.ts";
+import type { MessageProps } from "../../ui/message-props.ts";
 import { ThreadStrip } from "./thread-strip.tsx";
 
 export function Edited({ current }: { current: CurrentMessage }) {

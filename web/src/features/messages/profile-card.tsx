@@ -15,7 +15,7 @@ import { UserStatus } from "../../ui/user-status.tsx";
 import { useLayer } from "../../ui/use-layer.ts";
 import { panelCoversRoom } from "../../ui/widths.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
-import { attempt } from "../../ui/message-requests.ts";
+import { attempt } from "../../ui/attempt.ts";
 
 /** Free space around the card. */
 const MARGIN_PX = 8;

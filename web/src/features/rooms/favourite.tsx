@@ -3,7 +3,7 @@
 import { words } from "../../core/i18n/language.ts";
 import { settingsWords } from "../../core/i18n/settings/words.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
-import { attempt } from "../../ui/message-requests.ts";
+import { attempt } from "../../ui/attempt.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 
 export function useFavourite(room: RoomSync): { label: string; toggle(): void } {

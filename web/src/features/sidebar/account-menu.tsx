@@ -10,7 +10,7 @@ import { BellIcon, CloseIcon, PeopleIcon, SmileIcon } from "../../ui/icons.tsx";
 import { HelpIcon, HistoryIcon, LeaveIcon, SettingsIcon } from "../../ui/on-demand-icons.ts";
 import { LanguageSwitch } from "../../ui/language-switch.tsx";
 import { Menu, MenuItem } from "../../ui/menu.tsx";
-import { attempt } from "../../ui/message-requests.ts";
+import { attempt } from "../../ui/attempt.ts";
 import "../status/status.css";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 

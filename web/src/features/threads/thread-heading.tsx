@@ -11,7 +11,7 @@ import { copy } from "../../ui/clipboard.ts";
 import { BellIcon, BellOffIcon } from "../../ui/icons.tsx";
 import { LinkIcon } from "../../ui/on-demand-icons.ts";
 import { tell } from "../../ui/toast.tsx";
-import { attempt } from "../../ui/message-requests.ts";
+import { attempt } from "../../ui/attempt.ts";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 
 interface ThreadHeadingProps {

@@ -21,7 +21,9 @@ import { tell } from "../../../ui/toast.tsx";
 import { ClockIcon, ForwardIcon, QuoteIcon } from "../../later/icons.tsx";
 import { save } from "../../later/requests.ts";
 import { markUnread } from "../mark-unread.ts";
-import { type MessageProps, threadOf, toggle } from "../../../ui/message-requests.ts";
+import type { MessageProps } from "../../../ui/message-props.ts";
+import { threadOf } from "../../../core/protocol/event.ts";
+import { toggle } from "./toggle.ts";
 import { quote } from "./quote.ts";
 
 /** `step`: the action continues in the menu, or in a dialog that takes its place. */

@@ -8,7 +8,9 @@ import { IconButton } from "../../../ui/buttons.tsx";
 import { MoreIcon, SmileIcon } from "../../../ui/icons.tsx";
 import { ReplyIcon } from "../../../ui/on-demand-icons.ts";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
-import { hasReacted, type MessageProps, react, threadOf } from "../../../ui/message-requests.ts";
+import { hasReacted, react } from "./reactions.ts";
+import type { MessageProps } from "../../../ui/message-props.ts";
+import { threadOf } from "../../../core/protocol/event.ts";
 
 const QUICK = ["👍", "✅"];
 

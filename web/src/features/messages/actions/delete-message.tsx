@@ -8,7 +8,8 @@ import { deleting } from "../../../ui/navigation/view-state.ts";
 import { Confirm } from "../../../ui/confirm.tsx";
 import { tell } from "../../../ui/toast.tsx";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
-import { attempt, type MessageProps } from "../../../ui/message-requests.ts";
+import { attempt } from "../../../ui/attempt.ts";
+import type { MessageProps } from "../../../ui/message-props.ts";
 
 export function DeleteMessage({ room, event, current }: MessageProps) {
   const workspace = useWorkspace();

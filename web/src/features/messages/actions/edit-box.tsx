@@ -10,7 +10,8 @@ import { editing } from "../../../ui/navigation/view-state.ts";
 import { RequestCancelled, type RequestFrame } from "../../../core/sync/requests.ts";
 import { MessageField, useField } from "../../composer/message-field.tsx";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
-import { type MessageProps, reasonOf } from "../../../ui/message-requests.ts";
+import type { MessageProps } from "../../../ui/message-props.ts";
+import { reasonOf } from "../../../ui/attempt.ts";
 
 export function EditBox({ room, event, current }: MessageProps) {
   const workspace = useWorkspace();

@@ -21,7 +21,7 @@ import { SubmitButton } from "../../../ui/buttons.tsx";
 import { tell } from "../../../ui/toast.tsx";
 import { excerpt } from "../../later/message-link.tsx";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
-import type { MessageProps } from "../../../ui/message-requests.ts";
+import type { MessageProps } from "../../../ui/message-props.ts";
 import { ChooseTarget, type Target } from "./forward-targets.tsx";
 import { quotedText } from "./quote.ts";
 

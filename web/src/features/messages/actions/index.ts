@@ -3,7 +3,7 @@
 export { FailedMessage } from "../failed-message.tsx";
 export { GapRow } from "../gap-row.tsx";
 export { LateReplies } from "../late-replies.tsx";
-export { react } from "../../../ui/message-requests.ts";
+export { react } from "./reactions.ts";
 export { ProfileCard } from "../profile-card.tsx";
 export { ActionBar } from "./bar.tsx";
 export { DeleteMessage } from "./delete-message.tsx";

@@ -6,7 +6,8 @@ import { isThreadOpen, panel } from "../../../ui/navigation/view-state.ts";
 import type { Workspace } from "../../../core/store/workspace.ts";
 import { composerField } from "../../../ui/composer-field.ts";
 import { panelCoversRoom } from "../../../ui/widths.ts";
-import { type MessageProps, threadOf } from "../../../ui/message-requests.ts";
+import type { MessageProps } from "../../../ui/message-props.ts";
+import { threadOf } from "../../../core/protocol/event.ts";
 
 const PANEL = '[data-region="panel"]';
 

@@ -6,7 +6,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { ProviderEntry, SignInSettings } from "../../../generated/api.ts";
 import { signInSettings } from "./http.ts";
 import { onListChanged } from "../../../core/store/changes.ts";
-import { reasonOf } from "../../../ui/message-requests.ts";
+import { reasonOf } from "../../../ui/attempt.ts";
 import { useWorkspace } from "../../../ui/use-workspace.ts";
 
 /** No frame reports the result of a sync. */

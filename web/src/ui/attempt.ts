@@ -1,0 +1,21 @@
+// Reports a failed request to the user.
+
+import { words } from "../core/i18n/language.ts";
+import { RequestFailed } from "../core/protocol/history.ts";
+import { RequestCancelled } from "../core/sync/requests.ts";
+import { tell } from "./toast.tsx";
+
+/** Waits for a request and reports its error. Returns whether it succeeded. */
+export async function attempt(request: Promise<unknown>): Promise<boolean> {
+  try {
+    await request;
+    return true;
+  } catch (error) {
+    if (!(error instanceof RequestCancelled)) tell(reasonOf(error), "failed");
+    return false;
+  }
+}
+
+export function reasonOf(error: unknown): string {
+  return error instanceof RequestFailed ? words.value.errors[error.code] : String(error);
+}
