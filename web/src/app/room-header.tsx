@@ -62,7 +62,7 @@ export function RoomHeader({ room }: { room: RoomSync }) {
             onClick={() => openDialog("room-members")}
           >
             <span class="avatars">
-              {latestAuthors(room, workspace.directory.isPartial.value).map(({ id, name }) => (
+              {latestAuthors(room, workspace.userCache.isPartial.value).map(({ id, name }) => (
                 <Avatar key={id} id={id} name={name} colour={workspace.colourOf(id)} small />
               ))}
             </span>

@@ -48,7 +48,7 @@ const NewRoom = onDemand(() => import("../features/rooms/new-room.tsx"), "NewRoo
 const SignOut = onDemand(() => import("../features/sign-in/sign-out.tsx"), "SignOut");
 const MessageDetails = onDemand(() => import("../features/message-details/message-details.tsx"), "MessageDetails");
 const NewDirect = onDemand(() => import("../features/people/people.tsx"), "NewDirect");
-const Directory = onDemand(() => import("../features/people/people-browser.tsx"), "Directory");
+const PeopleBrowser = onDemand(() => import("../features/people/people-browser.tsx"), "PeopleBrowser");
 const RoomMembers = onDemand(() => import("../features/rooms/room-members.tsx"), "RoomMembers");
 const RoomNotifications = onDemand(
   () => import("../features/rooms/room-notifications.tsx"),
@@ -147,7 +147,7 @@ export function Shell() {
         {dialog.value === "administration" && <Administration close={closeDialog} />}
         {dialog.value === "custom-emoji" && <CustomEmoji close={closeDialog} />}
         {dialog.value === "new-direct" && <NewDirect close={closeDialog} />}
-        {dialog.value === "people" && <Directory close={closeDialog} />}
+        {dialog.value === "people" && <PeopleBrowser close={closeDialog} />}
         {dialog.value === "room-members" && room !== undefined && (
           <RoomMembers key={room.id} room={room} close={closeDialog} />
         )}
@@ -208,9 +208,9 @@ function useDefaultRoom(): void {
 /** Counts what wants the user: mentions and direct messages. */
 function useTitle(room: RoomSync | undefined): void {
   const workspace = useWorkspace();
-  const calls = badge(workspace.overview.value.calls);
+  const alerts = badge(workspace.overview.value.alerts);
   const name = room === undefined ? "" : `${workspace.nameOf(room)} · `;
   useEffect(() => {
-    document.title = `${calls === "" ? "" : `(${calls}) `}${name}${team.value}`;
-  }, [calls, name, team.value]);
+    document.title = `${alerts === "" ? "" : `(${alerts}) `}${name}${team.value}`;
+  }, [alerts, name, team.value]);
 }

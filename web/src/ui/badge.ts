@@ -21,12 +21,12 @@ interface Badging {
 /** Shows the number of mentions and direct messages, or a dot for other news. */
 export function useIconBadge(): void {
   const workspace = useWorkspace();
-  const { calls, unreadConversations } = workspace.overview.value;
+  const { alerts, unreadConversations } = workspace.overview.value;
   const is_unread = unreadConversations > 0;
   useEffect(() => {
-    show(is_unread, calls);
+    show(is_unread, alerts);
     return () => show(false, 0);
-  }, [is_unread, calls]);
+  }, [is_unread, alerts]);
 }
 
 function show(is_unread: boolean, mentions: number): void {

@@ -27,9 +27,9 @@ export function useSearch<Item extends { id: number }>(
 
 /** Adds the matches to `workspace.people`, where they follow later changes. Undefined for a small team. */
 export function usePeopleSearch(typed: string | undefined): SearchedList<PersonEntry> | undefined {
-  const { directory } = useWorkspace();
-  const isPartial = directory.isPartial.value;
-  const list = useSearch(isPartial ? typed : undefined, (query) => directory.find(query));
+  const { userCache } = useWorkspace();
+  const isPartial = userCache.isPartial.value;
+  const list = useSearch(isPartial ? typed : undefined, (query) => userCache.find(query));
   return isPartial ? list : undefined;
 }
 
@@ -38,12 +38,12 @@ export function usePeopleSearch(typed: string | undefined): SearchedList<PersonE
  * Returns whether `workspace.people` has everyone.
  */
 export function useEveryone(isNeeded: boolean): boolean {
-  const { directory, retries } = useWorkspace();
+  const { userCache, retries } = useWorkspace();
   const [isLoaded, setLoaded] = useState(false);
-  const hasEveryone = isLoaded || !directory.isPartial.value;
+  const hasEveryone = isLoaded || !userCache.isPartial.value;
   useEffect(() => {
     if (hasEveryone || !isNeeded) return;
-    const loader = new Loader(retries, () => directory.find({}).then(() => setLoaded(true)));
+    const loader = new Loader(retries, () => userCache.find({}).then(() => setLoaded(true)));
     void loader.load();
     return () => loader.stop();
   }, [hasEveryone, isNeeded]);

@@ -4,12 +4,12 @@
 import { Loader } from "./loader.ts";
 import type { Workspace } from "./workspace.ts";
 
-/** `workspace.directory` keeps the people up to date itself. */
+/** `workspace.userCache` keeps the people up to date itself. */
 export type ListKind = "groups" | "emoji" | "settings";
 
 /** Calls `listener` when the list may have changed, until the returned function is called. */
 export function onListChanged(workspace: Workspace, kind: ListKind, listener: () => void): () => void {
-  return workspace.directory.onChange((kinds) => {
+  return workspace.userCache.onChange((kinds) => {
     if (kinds.includes(kind)) listener();
   });
 }
@@ -21,7 +21,7 @@ export function onListChanged(workspace: Workspace, kind: ListKind, listener: ()
 export function followList(workspace: Workspace, kind: ListKind, load: () => Promise<void>): () => void {
   const loader = new Loader(workspace.retries, load);
   const stop = onListChanged(workspace, kind, () => void loader.load());
-  if (workspace.directory.hasStarted) void loader.load();
+  if (workspace.userCache.hasStarted) void loader.load();
   return () => {
     stop();
     loader.stop();

@@ -7,6 +7,6 @@ import type { Workspace } from "./workspace.ts";
 export function isDeserted(workspace: Workspace, room: RoomSync): boolean {
   if (room.kind !== "direct") return false;
   const others = room.people.filter((id) => id !== workspace.user.id);
-  const isDeactivated = (id: number) => workspace.directory.get(id)?.active === false;
+  const isDeactivated = (id: number) => workspace.userCache.get(id)?.active === false;
   return others.length > 0 && others.every(isDeactivated);
 }

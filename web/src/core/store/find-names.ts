@@ -2,7 +2,7 @@
 
 import { SEARCH_PAGE } from "../http/api.ts";
 import { UNSPACED } from "../markdown/mentions.ts";
-import type { Directory } from "./user-cache.ts";
+import type { UserCache } from "./user-cache.ts";
 
 /** A pasted list must not cause hundreds of requests. */
 const NAMES_MAX = 20;
@@ -15,12 +15,12 @@ const PART = new RegExp(`(?:(?!${UNSPACED})[\\p{L}\\p{N}]\\p{M}*)+|\\S\\p{M}*`, 
  * `Ann Lee` only if that has too many matches. An exact match is always on the first page.
  * Rejects with `RequestFailed`.
  */
-export async function findNames(directory: Directory, texts: readonly string[]): Promise<void> {
-  if (!directory.isPartial.peek()) return;
+export async function findNames(userCache: UserCache, texts: readonly string[]): Promise<void> {
+  if (!userCache.isPartial.peek()) return;
   for (const text of texts.slice(0, NAMES_MAX)) {
     for (const { 0: part, index } of text.slice(0, NAME_CHARS_MAX).matchAll(PART)) {
       const q = text.slice(0, index + part.length).trim();
-      if (!(await directory.find({ limit: SEARCH_PAGE, q })).hasMore) break;
+      if (!(await userCache.find({ limit: SEARCH_PAGE, q })).hasMore) break;
     }
   }
 }

@@ -22,7 +22,7 @@ export const ownId = computed(() =>
 
 /** Current names, and the earlier ones that loaded messages still use. */
 const peopleIndex = computed(() => {
-  const current = session.value.kind === "signed-in" ? session.value.workspace.directory.byId.value : undefined;
+  const current = session.value.kind === "signed-in" ? session.value.workspace.userCache.byId.value : undefined;
   const earlier = [...knownPeople.value.values()].filter(({ id, name }) => current?.get(id)?.name !== name);
   return indexNames([...earlier, ...(current?.values() ?? [])]);
 });

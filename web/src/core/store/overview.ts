@@ -18,12 +18,12 @@ export interface Overview {
   /** Rooms and followed threads with unread messages. */
   unreadConversations: number;
   unreadThreads: number;
-  /** The part of `calls` that is in threads. */
-  threadCalls: number;
+  /** The part of `alerts` that is in threads. */
+  threadAlerts: number;
   /** In rooms that are not direct, and in their threads. */
   mentions: number;
   /** Mentions and direct messages. */
-  calls: number;
+  alerts: number;
 }
 
 /** Reads the rooms untracked: with thousands of them, one subscription each would be too slow. */
@@ -46,12 +46,12 @@ export function overviewOf(workspace: Workspace): ReadonlySignal<Overview> {
       const direct: Entry[] = [];
       let unreadConversations = threads.length;
       let mentions = 0;
-      let calls = 0;
+      let alerts = 0;
       for (const thread of threads) {
-        calls += thread.mentions;
+        alerts += thread.mentions;
         if (thread.room.kind !== "direct") mentions += thread.mentions;
       }
-      const threadCalls = calls;
+      const threadAlerts = alerts;
       for (const room of rooms) {
         // The cluster room is behind the status of the servers.
         if (room.is_system) continue;
@@ -63,10 +63,10 @@ export function overviewOf(workspace: Workspace): ReadonlySignal<Overview> {
           latest_ms: workspace.latestIn(room),
         };
         // With notifications for all messages, `unread` counts each of them as a mention.
-        const called =
+        const roomAlerts =
           room.level === "all" ? workspace.engine.reads.unread(room).mentions : unread.mentions;
-        calls += called;
-        if (room.kind !== "direct") mentions += called;
+        alerts += roomAlerts;
+        if (room.kind !== "direct") mentions += roomAlerts;
         if (entry.is_unread) unreadConversations += 1;
         (room.favourite ? favourites : room.kind === "direct" ? direct : others).push(entry);
       }
@@ -78,9 +78,9 @@ export function overviewOf(workspace: Workspace): ReadonlySignal<Overview> {
         direct: foldQuiet(direct, now_ms),
         unreadConversations,
         unreadThreads: threads.length,
-        threadCalls,
+        threadAlerts,
         mentions,
-        calls,
+        alerts,
       };
     });
   });

@@ -1,5 +1,5 @@
 // The people of the team, kept up to date by the frame `changed` (docs/protocol.md, section 2.10). A team
-// that fits into one page is loaded whole. Of a larger one, the directory has the first page and the people
+// that fits into one page is loaded whole. Of a larger one, the user cache has the first page and the people
 // who were shown or searched for. Tests: test/core/store/user-cache.test.ts
 
 import { batch, computed, signal } from "@preact/signals";
@@ -26,7 +26,7 @@ const ALL_LISTS = ["people", "groups", "emoji", "settings"];
 /** `kinds`: the lists that have changed. */
 type Listener = (kinds: readonly string[]) => void;
 
-interface DirectoryOptions extends LoaderOptions {
+interface UserCacheOptions extends LoaderOptions {
   /** The answer must include every change that the web app has received. */
   fetch(query: ListQuery): Promise<ListPage<PersonEntry>>;
   /** The number of people whom the user can see, if it is known. */
@@ -37,7 +37,7 @@ export function namedMentions(mentions: readonly UserId[]): readonly UserId[] {
   return mentions.length <= NAMED_MENTIONS_MAX ? mentions : [];
 }
 
-export class Directory {
+export class UserCache {
   readonly byId = signal<ReadonlyMap<UserId, PersonEntry>>(new Map());
   /** Ordered by id, without outdated entries. Empty until the first page is loaded. */
   readonly people = computed<readonly PersonEntry[]>(() =>
@@ -48,7 +48,7 @@ export class Directory {
   /** Whether the listeners were told to load their lists for the first time. */
   hasStarted = false;
 
-  private readonly options: DirectoryOptions;
+  private readonly options: UserCacheOptions;
   private readonly listeners = new Set<Listener>();
   private readonly pageLoader: Loader;
   private readonly idLoader: Loader;
@@ -64,7 +64,7 @@ export class Directory {
   private readonly outdated = new Set<string>();
   private cancelReload: Cancel | undefined;
 
-  constructor(options: DirectoryOptions) {
+  constructor(options: UserCacheOptions) {
     this.options = options;
     this.pageLoader = new Loader(options, () => this.loadFirstPage());
     this.idLoader = new Loader(options, () => this.loadWanted());
@@ -104,7 +104,7 @@ export class Directory {
     while (missing.length > 0) await this.find({ ids: missing.splice(0, IDS_MAX) });
   }
 
-  /** Adds the answer to the directory. Rejects with `RequestFailed`. */
+  /** Adds the answer to the user cache. Rejects with `RequestFailed`. */
   async find(query: ListQuery): Promise<ListPage<PersonEntry>> {
     const version = ++this.version;
     const page = await this.options.fetch(query);

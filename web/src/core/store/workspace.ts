@@ -24,7 +24,7 @@ import { forNotificationLevel, isUnread, type Unread } from "../sync/unread.ts";
 import type { Activity } from "./activity.ts";
 import { ConnectionReport } from "./connection-report.ts";
 import { DeviceStorage } from "./device-storage.ts";
-import { Directory } from "./user-cache.ts";
+import { UserCache } from "./user-cache.ts";
 import { addKnownPeople, clearKnownPeople } from "./known-people.ts";
 import { Loader, type LoaderOptions } from "./loader.ts";
 import { ObservedRoom } from "./observed-room.ts";
@@ -76,14 +76,14 @@ export class Workspace {
   readonly storage: DeviceStorage;
   readonly status = signal<ConnectionStatus>({ kind: "connecting" });
   readonly retries: LoaderOptions = { clock: browserClock, random: Math.random, status: this.status };
-  readonly directory: Directory = new Directory({
+  readonly userCache: UserCache = new UserCache({
     ...this.retries,
     fetch: (query) => people(this.engine.seen_slot, query),
     // Every account is a member of the cluster room.
     size: () => (this.me.peek().role === "guest" ? undefined : this.rooms.peek().find((room) => room.is_system)?.members),
   });
   /** Follows the changes on the server. Empty until it is loaded, and only a part of a large team. */
-  readonly people = this.directory.people;
+  readonly people = this.userCache.people;
   /** A component that reads a property of one of these rooms is rendered again when it changes. */
   readonly rooms = signal<readonly RoomSync[]>([]);
   /** The user's files that are being uploaded, and what `attachments` shows of them. */
@@ -211,7 +211,7 @@ export class Workspace {
           if (!live) return;
           if (!room.is_system) this.expectPeople([event.author.id]);
           if (event.kind === "message" && room.id === engine.focus)
-            this.directory.spread(event.author.id, event.mentions ?? [], spreadMs(room.members));
+            this.userCache.spread(event.author.id, event.mentions ?? [], spreadMs(room.members));
           this.activity.peek()?.typing.messageReceived(room.id, event.author.id);
           events.newEvent(this.observe(room).room, event);
         },
@@ -221,10 +221,10 @@ export class Workspace {
         profile: () => void this.loadProfile(),
         ephemeral: showEphemeral,
         typing: (frame) => this.activity.peek()?.typing.received(frame),
-        changed: (frame) => this.directory.changed(frame),
+        changed: (frame) => this.userCache.changed(frame),
         presence: (frame) => {
           // All that a gateway of an older version reports.
-          this.directory.changed({ people: frame.people.flatMap((person) => person.profile ?? []) });
+          this.userCache.changed({ people: frame.people.flatMap((person) => person.profile ?? []) });
           this.activity.peek()?.presence.received(frame);
         },
       },
@@ -269,7 +269,7 @@ export class Workspace {
     this.lifetime.abort();
     this.cancelChanges?.();
     this.report.stop();
-    this.directory.stop();
+    this.userCache.stop();
     this.profileLoader.stop();
     this.engine.stop();
     this.files.close();
@@ -281,7 +281,7 @@ export class Workspace {
 
   /** Loads a small team again. A large one relies on `changed` frames and on searches. */
   async loadPeople(): Promise<void> {
-    if (!this.directory.isPartial.peek()) await this.directory.load();
+    if (!this.userCache.isPartial.peek()) await this.userCache.load();
   }
 
   /** Undefined if the user is not in the room. */
@@ -293,7 +293,7 @@ export class Workspace {
   nameOf(room: RoomSync): string {
     if (room.kind !== "direct") return room.name;
     const others = room.people.filter((id) => id !== this.user.id);
-    const names = others.map((id) => this.directory.get(id)?.name);
+    const names = others.map((id) => this.userCache.get(id)?.name);
     if (names.every((name) => name !== undefined)) return names.join(", ");
     // Until they are loaded: the names that they had when the room was created.
     return room.name.split(", ").filter((name) => name !== this.user.name).join(", ");
@@ -312,7 +312,7 @@ export class Workspace {
 
   /** With the current name: events keep the one that the author had. Loads no one, so a join costs no request. */
   named(author: Person): Person {
-    const current = author.id === this.user.id ? this.me.value : this.directory.byId.value.get(author.id);
+    const current = author.id === this.user.id ? this.me.value : this.userCache.byId.value.get(author.id);
     return current === undefined ? author : { id: author.id, name: current.name };
   }
 
@@ -323,16 +323,16 @@ export class Workspace {
   }
 
   colourOf(user: number): number {
-    return this.directory.get(user)?.colour ?? 0;
+    return this.userCache.get(user)?.colour ?? 0;
   }
 
   pictureOf(user: number): string | undefined {
-    return (user === this.user.id ? this.me.value : this.directory.get(user))?.picture;
+    return (user === this.user.id ? this.me.value : this.userCache.get(user))?.picture;
   }
 
   statusOf(user: number): UserStatus | undefined {
     if (user === this.user.id) return this.me.value.status;
-    return this.directory.get(user)?.status;
+    return this.userCache.get(user)?.status;
   }
 
   /**
@@ -427,7 +427,7 @@ export class Workspace {
         if (!was_ready) void this.loadActivity();
         this.activity.peek()?.connected(this.engine.isIncremental);
         // An older gateway does not report what has changed without a connection.
-        if (!this.engine.isIncremental) this.directory.outdate();
+        if (!this.engine.isIncremental) this.userCache.outdate();
       } else {
         this.activity.peek()?.presence.disconnected();
       }
@@ -454,18 +454,18 @@ export class Workspace {
     this.cacheRooms();
     // A guest sees only the people of these rooms.
     const memberships = rooms.map(({ id, members }) => `${id}/${members}`).join();
-    if (this.me.peek().role === "guest" && this.was_ready && memberships !== this.memberships) this.directory.outdate();
+    if (this.me.peek().role === "guest" && this.was_ready && memberships !== this.memberships) this.userCache.outdate();
     this.memberships = memberships;
     if (this.was_ready) this.expectPeople(rooms.flatMap((room) => room.people));
   }
 
   /** Otherwise a `changed` frame brings them. */
   private expectPeople(users: readonly UserId[]): void {
-    if (!this.engine.isIncremental || this.me.peek().role === "guest") this.directory.expect(users);
+    if (!this.engine.isIncremental || this.me.peek().role === "guest") this.userCache.expect(users);
   }
 
   private showProfile(current: Me): void {
-    if (this.was_ready && current.role !== this.me.peek().role) this.directory.outdate();
+    if (this.was_ready && current.role !== this.me.peek().role) this.userCache.outdate();
     this.me.value = current;
   }
 

@@ -6,7 +6,7 @@ import type { AccountRole, PersonEntry } from "../../generated/api.ts";
 import * as accounts from "../../core/http/accounts.ts";
 import { removePicture } from "../../core/http/images.ts";
 import { administration } from "../../core/i18n/administration/words.ts";
-import { movingWords } from "../import-export/texts/words.ts";
+import { importExportWords } from "../import-export/texts/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { pictureWords } from "../profile-photos/texts/words.ts";
 import { newCid } from "../../core/store/session.ts";
@@ -38,7 +38,7 @@ export function PersonRow({ person, is_only_owner }: PersonRowProps) {
   const askedRole = useSignal<AccountRole | undefined>(undefined);
   const showsSignIn = useSignal(false);
   const showsErasure = useSignal(false);
-  const { erasure } = movingWords.value;
+  const { erasure } = importExportWords.value;
   const me = workspace.me.value;
   const { id, name, active, role } = person;
   const outranks = me.role === "owner" || (me.role === "admin" && rank(role) > rank("admin"));

@@ -102,8 +102,8 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
         );
       }
       const known = new Map([...members.value, ...foundMembers.current].map((person) => [person.id, person]));
-      // Only the directory says who is deactivated.
-      for (const id of known.keys()) workspace.directory.get(id);
+      // Only the user cache says who is deactivated.
+      for (const id of known.keys()) workspace.userCache.get(id);
       const typed = commands.length > 0 ? (field.current?.value ?? "") : "";
       if (ADDRESSEE.test(typed))
         return workspace.people.value
@@ -176,7 +176,7 @@ export function useCompletion({ field, room, commands }: CompletionOptions): Com
     // A name without its sign, as after `/invite`.
     const is_unmarked = element.value[partial.start] !== partial.trigger;
     if (is_unmarked && commands.length === 0) return close();
-    searched.value = partial.trigger === "@" && workspace.directory.isPartial.peek() ? partial.typed : undefined;
+    searched.value = partial.trigger === "@" && workspace.userCache.isPartial.peek() ? partial.typed : undefined;
     const list = suggestionsFor(partial, sources[partial.trigger]());
     const typed_min = partial.trigger === ":" ? EMOJI_SELECTED_FROM : is_unmarked ? 1 : 0;
     const is_selected = partial.typed.length >= typed_min;

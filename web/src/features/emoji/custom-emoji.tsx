@@ -68,7 +68,7 @@ export function CustomEmoji({ close }: { close(): void }) {
 function Row({ emoji: { name, picture, created_by }, remove }: { emoji: EmojiEntry; remove(): void }) {
   const workspace = useWorkspace();
   const text = emojiWords.value.custom;
-  const creator = created_by === undefined ? "" : (workspace.directory.get(created_by)?.name ?? "");
+  const creator = created_by === undefined ? "" : (workspace.userCache.get(created_by)?.name ?? "");
   return (
     <li data-testid="custom-emoji" data-name={name}>
       <img loading="lazy" src={pictureAddress(picture)} alt="" />

@@ -19,9 +19,9 @@ const MEMBERS_MAX = 500;
 
 export function GroupPeople({ group }: { group: GroupEntry }) {
   const text = groupWords.value;
-  const { directory } = useWorkspace();
-  for (const id of group.members) directory.get(id);
-  const people = directory.people.value;
+  const { userCache } = useWorkspace();
+  for (const id of group.members) userCache.get(id);
+  const people = userCache.people.value;
   const members = new Set(group.members);
   // The order stays while the dialog is open, so that no row moves away under the pointer.
   const [first] = useState(members);

@@ -5,7 +5,7 @@ import type { VNode } from "preact";
 
 import type { Person } from "../../generated/api.ts";
 import { eraseAccount } from "./http.ts";
-import { movingWords } from "./texts/words.ts";
+import { importExportWords } from "./texts/words.ts";
 import { newCid, signOut } from "../../core/store/session.ts";
 import { panel } from "../../ui/navigation/view-state.ts";
 import { tell } from "../../ui/toast.tsx";
@@ -18,7 +18,7 @@ import { Choices } from "./choices.tsx";
 
 export function EraseAccount({ person, close }: { person: Person; close(): void }): VNode {
   const workspace = useWorkspace();
-  const text = movingWords.value.erasure;
+  const text = importExportWords.value.erasure;
   // Nothing is chosen at first, so that no stray click erases an account.
   const messages = useSignal<"keep" | "remove" | undefined>(undefined);
   const { busy, failure, send, refuse } = useRequest();

@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 
 import { teamExport } from "./http.ts";
-import { movingWords } from "./texts/words.ts";
+import { importExportWords } from "./texts/words.ts";
 import { SubmitButton } from "../../ui/buttons.tsx";
 import { download } from "../../ui/download.ts";
 import { CheckField } from "../../ui/labelled-controls.tsx";
@@ -15,7 +15,7 @@ import { Failure } from "../../ui/failure.tsx";
 import { useRequest } from "../../ui/use-request.ts";
 
 export function Export(): VNode {
-  const text = movingWords.value.exporting;
+  const text = importExportWords.value.exporting;
   const isOwner = useWorkspace().me.value.role === "owner";
   const withPrivate = useSignal(false);
   const { busy, failure, send } = useRequest();
@@ -30,7 +30,7 @@ export function Export(): VNode {
     );
   };
   return (
-    <form class="moving" onSubmit={submit}>
+    <form class="import-export" onSubmit={submit}>
       <p class="hint">{text.lead}</p>
       {isOwner ? (
         <CheckField

@@ -5,7 +5,7 @@ import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
 
 import type { ImportMode, ImportRequest } from "./http.ts";
-import { movingWords } from "./texts/words.ts";
+import { importExportWords } from "./texts/words.ts";
 import { IconButton } from "../../ui/buttons.tsx";
 import { Field } from "../../ui/field.tsx";
 import { CloseIcon } from "../../ui/icons.tsx";
@@ -43,7 +43,7 @@ interface ImportFormProps {
 }
 
 export function ImportForm({ last, isBusy, start }: ImportFormProps): VNode {
-  const text = movingWords.value.importing;
+  const text = importExportWords.value.importing;
   const choices = useSignal<Choices>(last ?? FIRST_CHOICES);
   /** The import that waits for its confirmation. */
   const asked = useSignal<ImportRequest | undefined>(undefined);
@@ -142,7 +142,7 @@ export function ImportForm({ last, isBusy, start }: ImportFormProps): VNode {
         isChecked={isLatest}
         change={(isChecked) => change({ isLatest: isChecked })}
       />
-      <div class="moving-actions">
+      <div class="import-export-actions">
         {MODES.map((mode) => (
           <button
             key={mode}
@@ -195,11 +195,11 @@ function FileField({ label, testid, accept, action, hint, file, change }: FileFi
   return (
     <fieldset class="choices">
       <legend>{label}</legend>
-      <div ref={row} class="moving-file">
+      <div ref={row} class="import-export-file">
         <ChooseFile testid={testid} accept={accept} chosen={change}>
           {action}
         </ChooseFile>
-        <div class="moving-chosen">
+        <div class="import-export-chosen">
           <span role="status">
             {file !== undefined && (
               <>
@@ -209,7 +209,7 @@ function FileField({ label, testid, accept, action, hint, file, change }: FileFi
           </span>
           {file !== undefined && (
             <IconButton
-              label={movingWords.value.importing.remove(file.name)}
+              label={importExportWords.value.importing.remove(file.name)}
               testid={`${testid}-remove`}
               onClick={() => {
                 // This button disappears with the focus in it.

@@ -6,7 +6,7 @@ import type { ComponentChildren, VNode } from "preact";
 import type { ImportFinding, ImportReport } from "../../generated/api.ts";
 import type { ImportMode } from "./http.ts";
 import { language } from "../../core/i18n/language.ts";
-import { movingWords } from "./texts/words.ts";
+import { importExportWords } from "./texts/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 
 const COUNTS = ["people", "rooms", "messages", "replies", "reactions", "files"] as const;
@@ -22,7 +22,7 @@ interface ReportProps {
 }
 
 export function Report({ mode, fileName, report }: ReportProps): VNode {
-  const text = movingWords.value.report;
+  const text = importExportWords.value.report;
   const { missing, findings, findings_total: findingCount, access = [] } = report;
   return (
     <>
@@ -31,7 +31,7 @@ export function Report({ mode, fileName, report }: ReportProps): VNode {
         <bdi>{fileName}</bdi>
       </p>
       {mode === "check" && (
-        <p class={missing > 0 ? "warning" : "moving-good"} data-testid="import-verdict">
+        <p class={missing > 0 ? "warning" : "import-export-good"} data-testid="import-verdict">
           {missing > 0 ? text.incomplete(missing) : text.complete}
         </p>
       )}
@@ -40,7 +40,7 @@ export function Report({ mode, fileName, report }: ReportProps): VNode {
           <Entry title={text.accessKinds[kind] ?? kind} room={room} entry={person} detail={detail} />
         )}
       </Part>
-      <table class="moving-counts" data-testid="import-counts">
+      <table class="import-export-counts" data-testid="import-counts">
         <thead>
           <tr>
             <th scope="col">{text.contents}</th>
@@ -142,11 +142,11 @@ function Part<Item>({
   const shownCount = useSignal(ROWS_STEP);
   if (items.length === 0) return null;
   return (
-    <details class="moving-part" data-testid={testid} open={isOpen}>
+    <details class="import-export-part" data-testid={testid} open={isOpen}>
       <summary>
         {title} ({numberText(total)})
       </summary>
-      <ul class="moving-list">
+      <ul class="import-export-list">
         {items.slice(0, shownCount.value).map((item, index) => (
           <li key={index}>{children(item)}</li>
         ))}
@@ -163,7 +163,7 @@ function Part<Item>({
           {allWords.value.search.more}
         </button>
       )}
-      {total > items.length && <p class="hint">{movingWords.value.report.onlyFirst(items.length)}</p>}
+      {total > items.length && <p class="hint">{importExportWords.value.report.onlyFirst(items.length)}</p>}
     </details>
   );
 }

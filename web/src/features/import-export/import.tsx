@@ -7,7 +7,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import type { ErrorCode } from "../../generated/api.ts";
 import type { ImportMode, ImportRequest } from "./http.ts";
 import { language } from "../../core/i18n/language.ts";
-import { movingWords } from "./texts/words.ts";
+import { importExportWords } from "./texts/words.ts";
 import { durationText } from "./time-left.ts";
 import { type ImportRun, importRun, type RunningImport, startImport, stopImport } from "./import-run.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";
@@ -21,7 +21,7 @@ import { ProgressBar } from "./progress-bar.tsx";
 import { Unclaimed } from "./unclaimed.tsx";
 
 export function Import(): VNode {
-  const text = movingWords.value.importing;
+  const text = importExportWords.value.importing;
   const isOwner = useWorkspace().me.value.role === "owner";
   const run = importRun.value;
   const isRunning = run?.state.kind === "running";
@@ -38,11 +38,11 @@ export function Import(): VNode {
     hasStarted.value = true;
     const state = await startImport(request);
     // The user may have closed the window long ago.
-    if (state?.kind === "finished") tell(movingWords.peek().report.ended[request.mode]);
+    if (state?.kind === "finished") tell(importExportWords.peek().report.ended[request.mode]);
     if (state?.kind === "failed" && result.current === null) tell(failureOf(state.error), "failed");
   };
   return (
-    <div class="moving">
+    <div class="import-export">
       <section class="dialog-part">
         <p class="hint">{isOwner ? text.lead : text.onlyOwners}</p>
         {isOwner && (
@@ -52,7 +52,7 @@ export function Import(): VNode {
       {isOwner && run !== undefined && (
         <div
           ref={result}
-          class="dialog-part moving-result"
+          class="dialog-part import-export-result"
           tabIndex={-1}
           data-testid="import-run"
           data-state={run.state.kind}
@@ -67,7 +67,7 @@ export function Import(): VNode {
 }
 
 function Run({ request, state }: ImportRun): VNode {
-  const text = movingWords.value.importing;
+  const text = importExportWords.value.importing;
   switch (state.kind) {
     case "running":
       return <Progress mode={request.mode} state={state} />;
@@ -90,12 +90,12 @@ function Run({ request, state }: ImportRun): VNode {
 }
 
 function failureOf(error: unknown): string {
-  const texts: Partial<Record<ErrorCode, string>> = movingWords.value.importing.errors;
+  const texts: Partial<Record<ErrorCode, string>> = importExportWords.value.importing.errors;
   return (error instanceof RequestFailed && texts[error.code]) || reasonOf(error);
 }
 
 function Progress({ mode, state }: { mode: ImportMode; state: RunningImport }): VNode {
-  const text = movingWords.value.importing;
+  const text = importExportWords.value.importing;
   const { step, done, total, secondsLeft } = state;
   const left = secondsLeft === undefined ? undefined : text.left(durationText(secondsLeft, language.value));
   return (

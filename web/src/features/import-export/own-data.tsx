@@ -4,7 +4,7 @@ import { useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 
 import { ownExport } from "./http.ts";
-import { movingWords } from "./texts/words.ts";
+import { importExportWords } from "./texts/words.ts";
 import { download } from "../../ui/download.ts";
 import { tell } from "../../ui/toast.tsx";
 import { useEveryone } from "../../ui/use-search.ts";
@@ -15,7 +15,7 @@ import { EraseAccount } from "./erase-account.tsx";
 
 export function OwnData(): VNode {
   const workspace = useWorkspace();
-  const { own: text, exporting } = movingWords.value;
+  const { own: text, exporting } = importExportWords.value;
   const { busy, failure, send } = useRequest();
   const isAsking = useSignal(false);
   const me = workspace.me.value;

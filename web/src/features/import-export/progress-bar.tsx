@@ -16,7 +16,7 @@ export function ProgressBar({ label, done, total, note }: ProgressBarProps): VNo
   const percent = new Intl.NumberFormat(language.value, { style: "percent" });
   const share = total > 0 ? percent.format(Math.min(100, Math.floor((100 * done) / total)) / 100) : undefined;
   return (
-    <div class="moving-progress" data-testid="progress">
+    <div class="import-export-progress" data-testid="progress">
       <p>
         <span role="status">{label}</span>
         <span class="hint">{[share, note].filter(Boolean).join(", ")}</span>

@@ -6,7 +6,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 
 import { previewRetention, type RetentionRule, setRetention } from "./http.ts";
 import { language } from "../../core/i18n/language.ts";
-import { movingWords } from "./texts/words.ts";
+import { importExportWords } from "./texts/words.ts";
 import { DAYS_MAX, type Due, dueIn, kindOf, type RuleKind, ruleOf } from "./retention-rule.ts";
 import { newCid } from "../../core/store/session.ts";
 import type { Workspace } from "../../core/store/workspace.ts";
@@ -39,7 +39,7 @@ interface RuleDialogProps {
 }
 
 export function RuleDialog({ title, rule: before, close, saved }: RuleDialogProps): VNode {
-  const text = movingWords.value.retention;
+  const text = importExportWords.value.retention;
   const kind = useSignal(kindOf(before));
   const typed = useSignal(before.days > 0 ? String(before.days) : "");
   const daysFailure = useSignal<string | undefined>(undefined);
@@ -119,7 +119,7 @@ export function RuleDialog({ title, rule: before, close, saved }: RuleDialogProp
 
 function Preview({ due, deletes, listsRooms }: { due: Due; deletes: boolean; listsRooms: boolean }): VNode {
   const workspace = useWorkspace();
-  const text = movingWords.value.retention;
+  const text = importExportWords.value.retention;
   const box = useRef<HTMLDivElement>(null);
   // So that screen readers read it, and a small screen scrolls to it.
   useLayoutEffect(() => {
@@ -134,12 +134,12 @@ function Preview({ due, deletes, listsRooms }: { due: Due; deletes: boolean; lis
     [text.elsewhere, due.elsewhere],
   ];
   return (
-    <div ref={box} class="moving-result" tabIndex={-1} data-testid="retention-due">
+    <div ref={box} class="import-export-result" tabIndex={-1} data-testid="retention-due">
       <p class={deletes ? "warning" : ""}>
         {deletes ? (due.hasMore ? text.dueAtLeast : text.due)(due.total) : text.nothing}
       </p>
       {listsRooms && due.total > 0 && (
-        <table class="moving-counts">
+        <table class="import-export-counts">
           <tbody>
             {rows
               .filter(([, count]) => count > 0)

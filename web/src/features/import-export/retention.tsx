@@ -7,7 +7,7 @@ import { useRef } from "preact/hooks";
 import * as api from "../../core/http/api.ts";
 import { type RetentionRule, retention } from "./http.ts";
 import { language } from "../../core/i18n/language.ts";
-import { movingWords } from "./texts/words.ts";
+import { importExportWords } from "./texts/words.ts";
 import { dueIn, kindOf } from "./retention-rule.ts";
 import { entered, SelectField } from "../../ui/field.tsx";
 import "./import-export.css";
@@ -23,7 +23,7 @@ interface Subject {
 
 export function Retention(): VNode {
   const workspace = useWorkspace();
-  const text = movingWords.value.retention;
+  const text = importExportWords.value.retention;
   const { found, failure, reload } = useLoaded(retention);
   const rooms = useLoaded(api.rooms);
   const edited = useSignal<Subject | undefined>(undefined);
@@ -54,11 +54,11 @@ export function Retention(): VNode {
     edited.value = undefined;
   };
   return (
-    <div class="moving">
+    <div class="import-export">
       <p class="hint">{text.lead}</p>
       {!isOwner && <p class="hint">{text.onlyOwners}</p>}
       <Failure of={failure} />
-      <ul ref={list} class="browse-list moving-result" data-testid="retention-rules" tabIndex={-1}>
+      <ul ref={list} class="browse-list import-export-result" data-testid="retention-rules" tabIndex={-1}>
         {[team, ...withRule.sort(byTitle)].map((subject) => (
           <li key={subject.rule.room ?? "team"} data-subject={subject.title}>
             <span class="browse-name">
@@ -87,7 +87,7 @@ export function Retention(): VNode {
       )}
       <Failure of={rooms.failure} />
       {isOwner && others.length > 0 && (
-        <form class="moving-add" onSubmit={add}>
+        <form class="import-export-add" onSubmit={add}>
           <SelectField
             label={text.room}
             testid="retention-room"
@@ -116,6 +116,6 @@ export function Retention(): VNode {
 }
 
 function ruleText(rule: RetentionRule): string {
-  const text = movingWords.value.retention;
+  const text = importExportWords.value.retention;
   return { none: text.forEver, days: text.after(rule.days), hold: text.hold }[kindOf(rule)];
 }

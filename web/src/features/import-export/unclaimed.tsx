@@ -7,7 +7,7 @@ import type { UnclaimedAnswer } from "../../generated/api.ts";
 import { claimLinks, unclaimed } from "./http.ts";
 import { administration } from "../../core/i18n/administration/words.ts";
 import { LANGUAGES, type Language, language, nameOf } from "../../core/i18n/language.ts";
-import { movingWords } from "./texts/words.ts";
+import { importExportWords } from "./texts/words.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
 import { teamWords } from "../../core/i18n/team/words.ts";
 import {
@@ -32,7 +32,7 @@ type People = UnclaimedAnswer["people"];
 const SEARCHED_MIN = 10;
 
 export function Unclaimed(): VNode {
-  const text = movingWords.value.unclaimed;
+  const text = importExportWords.value.unclaimed;
   const { found, failure } = useLoaded(unclaimed);
   const people = found.value;
   return (
@@ -48,7 +48,7 @@ export function Unclaimed(): VNode {
 }
 
 function Links({ people }: { people: People }): VNode {
-  const text = movingWords.value.unclaimed;
+  const text = importExportWords.value.unclaimed;
   const methods = useSignInMethods();
   const mailLanguage = useSignal<Language>(language.value);
   const progress = useSignal({ done: 0, total: 0 });
@@ -104,7 +104,7 @@ function Links({ people }: { people: People }): VNode {
               }}
             />
           )}
-          <div class="moving-actions">
+          <div class="import-export-actions">
             {canMail && button("unclaimed-mail", text.mail(withAddress.length), withAddress, true)}
             {/* A link in the file would replace the one in the mail. */}
             {canMail &&
@@ -142,11 +142,11 @@ function List({ people, refused }: { people: People; refused: readonly ClaimLink
         </div>
       )}
       {shown.length === 0 && <p class="hint">{administration.value.people.none}</p>}
-      <ul class="moving-list">
+      <ul class="import-export-list">
         {shown.map(({ id, name, email }) => (
           <li key={id} data-person={name}>
             <bdi>{name}</bdi>
-            <span class="hint">{email ?? movingWords.value.unclaimed.noAddress}</span>
+            <span class="hint">{email ?? importExportWords.value.unclaimed.noAddress}</span>
             {errors.has(id) && (
               <span class="hint hint-error" lang="en">
                 {errors.get(id)}

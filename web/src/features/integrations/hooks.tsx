@@ -98,7 +98,7 @@ function NewHook({ onCreated }: { onCreated(hook: Created): void }) {
       <RoomField testid="hook-room" />
       <label class="check">
         <input name="calls_room" type="checkbox" data-testid="hook-calls-room" />
-        {text.callsRoom}
+        {text.notifiesRoom}
       </label>
       <div class="dialog-actions">
         <SubmitButton class="button-primary" testid="hook-create" isBusy={busy.value}>

@@ -17,12 +17,12 @@ import { useWorkspace } from "../../ui/use-workspace.ts";
 /** Fewer are found at a glance. */
 const FIND_MEMBERS_MIN = 10;
 
-export function GroupMention({ id, text, isCalled }: { id: number; text: string; isCalled: boolean }) {
+export function GroupMention({ id, text, isMentioned }: { id: number; text: string; isMentioned: boolean }) {
   const isOpen = useSignal(false);
   const group = groups.value?.find((one) => one.id === id);
   if (group === undefined) return <>{text}</>;
-  // The message may have called the user by another of its mentions.
-  const isOwn = isCalled && group.members.some((member) => member === ownId.value);
+  // The message may have notified the user by another of its mentions.
+  const isOwn = isMentioned && group.members.some((member) => member === ownId.value);
   const open = (event: Event) => {
     // The message would take the click or the key for opening its menu.
     event.stopPropagation();
@@ -60,7 +60,7 @@ function GroupMembers({ group, close }: { group: GroupEntry; close(): void }) {
   const text = mentionWords.value.card;
   const { compare } = new Intl.Collator(language.value);
   const members = group.members
-    .flatMap((id) => workspace.directory.get(id) ?? [])
+    .flatMap((id) => workspace.userCache.get(id) ?? [])
     .filter(({ active }) => active)
     .sort((a, b) => compare(a.name, b.name));
   const { typed, shown, hidden_count: hiddenCount, showMore } = useFind(members, ({ name }) => name);

@@ -75,23 +75,23 @@ async function check(
   find: (audience: Audience) => Unreached[],
 ) {
   // A message of the outbox may be committed before the page has these lists.
-  if (!workspace.directory.isLoaded) await workspace.loadPeople();
+  if (!workspace.userCache.isLoaded) await workspace.loadPeople();
   if (groups.peek() === undefined) await loadGroups(workspace).catch(() => {});
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     const room = workspace.room(id);
     if (room === undefined) break;
     try {
       const since = room.log.last;
-      await findNames(workspace.directory, mentionTexts(body));
+      await findNames(workspace.userCache, mentionTexts(body));
       const named = peopleNamedIn(body, { names: names.peek(), groups: groups.peek() ?? [] });
       const members = await membersWith(workspace, room, [...named, ...(message.mentions ?? [])]);
-      // Only the directory says who is deactivated.
-      await workspace.directory.require([...named, ...members]);
+      // Only the user cache says who is deactivated.
+      await workspace.userCache.require([...named, ...members]);
       if (workspace.engine.status.kind === "stopped") break;
       const notices = find({
         writer: workspace.user.id,
         names: names.peek(),
-        people: workspace.directory.byId.peek(),
+        people: workspace.userCache.byId.peek(),
         groups: groups.peek() ?? [],
         members,
         isDirect: room.kind === "direct",

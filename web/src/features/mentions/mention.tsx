@@ -12,17 +12,17 @@ import { onDemand } from "../../ui/on-demand.ts";
 
 const GroupMention = onDemand(() => import("./group-mention.tsx"), "GroupMention");
 
-/** Whether the message around a text has called the user. */
-export const CallsMe = createContext(false);
+/** Whether the message around a text has notified the user. */
+export const MentionsMe = createContext(false);
 
 /** Only the server knows who was online or in a group, so its `mentions` decide and never the text. */
-export function callsMe(author: UserId, mentions: readonly UserId[] = []): boolean {
+export function mentionsMe(author: UserId, mentions: readonly UserId[] = []): boolean {
   return author !== ownId.value && mentions.some((user) => user === ownId.value || user === ROOM_MENTION);
 }
 
 export function Mention({ text, user, group }: Extract<Part, { kind: "person" }>) {
-  const isCalled = useContext(CallsMe);
-  const isOwn = isCalled && (user ?? ownId.value) === ownId.value;
+  const isMentioned = useContext(MentionsMe);
+  const isOwn = isMentioned && (user ?? ownId.value) === ownId.value;
   const plain = (
     <span
       class={isOwn ? "mention mention-own" : "mention"}
@@ -38,7 +38,7 @@ export function Mention({ text, user, group }: Extract<Part, { kind: "person" }>
   if (group === undefined) return plain;
   return (
     <Suspense fallback={plain}>
-      <GroupMention id={group} text={text} isCalled={isCalled} />
+      <GroupMention id={group} text={text} isMentioned={isMentioned} />
     </Suspense>
   );
 }

@@ -6,7 +6,7 @@ import { mentions, type Names, type Part } from "../../core/markdown/mentions.ts
 const CODE = /```.*?```|(?<![\p{Lower}\p{Upper}`])`+[^`\n]+`+/gsu;
 
 /** A name counts in code too, but a keyword or a group does not. */
-export function calledIn(text: string, names: Names): Part[] {
+export function mentionedIn(text: string, names: Names): Part[] {
   const code = [...text.matchAll(CODE)];
   let end = 0;
   return mentions(text, names).filter((part) => {

@@ -82,7 +82,7 @@ function cameAfter({ log }: RoomSync, since: number): Set<UserId> {
 
 /** Guests are marked, so that nobody adds an outsider unawares. */
 function namesOf(workspace: Workspace, users: readonly UserId[]): string {
-  const people = users.flatMap((id) => workspace.directory.byId.value.get(id) ?? []);
+  const people = users.flatMap((id) => workspace.userCache.byId.value.get(id) ?? []);
   people.sort((a, b) => Number(b.role === "guest") - Number(a.role === "guest"));
   return listOf(
     people.map(({ name, role }) => (role === "guest" ? mentionWords.value.notice.guest(name) : name)),

@@ -75,21 +75,21 @@ function Notice({ room, notice, leave }: Omit<NoticesProps, "thread"> & { notice
   // Neither joining a room nor an edit notifies anyone, so a reply does it.
   const apply = async ({ people = [], mentions = [], addsMembers }: Remedy) => {
     const nameOf = (id: number) => workspace.named({ id, name: "" }).name;
-    const called = [...mentions];
+    const mentioned = [...mentions];
     const failed: number[] = [];
     let reason = "";
     for (const id of people) {
       try {
         if (addsMembers) await workspace.engine.addMember(room.id, id);
-        called.push(`@${nameOf(id)}`);
+        mentioned.push(`@${nameOf(id)}`);
       } catch (error) {
         failed.push(id);
         reason = text.notAdded(nameOf(id), reasonOf(error));
       }
     }
     repliedMs = Date.now();
-    if (called.length > 0)
-      await workspace.engine.send(room.id, text.reply(called.join(", ")), threadOf(notice.message));
+    if (mentioned.length > 0)
+      await workspace.engine.send(room.id, text.reply(mentioned.join(", ")), threadOf(notice.message));
     if (failed.length === 0) return dismiss();
     refuse(reason);
     // Another attempt must not notify the others twice.

@@ -3,7 +3,7 @@
 import { mentions } from "../../core/markdown/mentions.ts";
 import type { CurrentMessage } from "../../core/sync/current-message.ts";
 import type { MessageEvent } from "../../core/protocol/event.ts";
-import { type Directory, namedMentions } from "../../core/store/user-cache.ts";
+import { type UserCache, namedMentions } from "../../core/store/user-cache.ts";
 import { findNames, mentionTexts } from "../../core/store/find-names.ts";
 import { names } from "../../core/store/names.ts";
 
@@ -11,15 +11,15 @@ const searched = new WeakSet<MessageEvent>();
 /** One search at a time, so that a name in many messages is searched once. */
 let searches = Promise.resolve();
 
-export function loadMentioned(directory: Directory, event: MessageEvent, current: CurrentMessage): void {
-  if (!directory.isPartial.value) return;
-  for (const id of namedMentions(current.mentions)) directory.get(id);
+export function loadMentioned(userCache: UserCache, event: MessageEvent, current: CurrentMessage): void {
+  if (!userCache.isPartial.value) return;
+  for (const id of namedMentions(current.mentions)) userCache.get(id);
   // An imported message has notified no one, so only its text names them.
   if (!event.imported || searched.has(event)) return;
   searched.add(event);
   const isUnknown = (text: string) => mentions(`@${text}`, names.peek())[0]?.kind !== "person";
   searches = searches
-    .then(() => findNames(directory, mentionTexts(current.body).filter(isUnknown)))
+    .then(() => findNames(userCache, mentionTexts(current.body).filter(isUnknown)))
     .catch(() => {
       // The names stay plain text.
     });

@@ -4,7 +4,7 @@ import type { GroupEntry, PersonEntry, UserId } from "../../generated/api.ts";
 import type { Names } from "../../core/markdown/mentions.ts";
 import { ROOM_MENTION } from "../../core/sync/unread.ts";
 import { foldName } from "../../core/text/fold.ts";
-import { calledIn } from "./mentioned.ts";
+import { mentionedIn } from "./mentioned.ts";
 
 export type Unreached =
   /** Active people who are not in the room: named ones, or members of `group`. */
@@ -38,38 +38,41 @@ export interface Written {
   mentions?: readonly UserId[] | undefined;
 }
 
-type Call = { text: string } & ({ user: UserId } | { group: GroupEntry } | { keyword: "room" | "here" });
+type Target = { text: string } & ({ user: UserId } | { group: GroupEntry } | { keyword: "room" | "here" });
 
 export function unreachedByMessage(
-  { body, mentions: called = [] }: Written,
+  { body, mentions: notified = [] }: Written,
   audience: Audience,
 ): Unreached[] {
-  const calls = callsIn(body, audience);
-  const found = absent(calls, audience);
+  const targets = targetsIn(body, audience);
+  const found = absent(targets, audience);
   if (audience.isDirect) return found;
-  const named = calls.flatMap((call) => ("user" in call ? [call.user] : []));
-  const people = reachable(named, audience).filter((id) => audience.members.has(id) && !called.includes(id));
-  if (people.length > 0 && !called.includes(ROOM_MENTION)) found.push({ kind: "not-found", people });
-  const keywords = calls.filter((call) => "keyword" in call);
+  const named = targets.flatMap((target) => ("user" in target ? [target.user] : []));
+  const people = reachable(named, audience).filter(
+    (id) => audience.members.has(id) && !notified.includes(id),
+  );
+  if (people.length > 0 && !notified.includes(ROOM_MENTION)) found.push({ kind: "not-found", people });
+  const keywords = targets.filter((target) => "keyword" in target);
   if (keywords.length === 0) return found;
   const others = reachable([...audience.members], audience);
   if (others.length === 0) return [...found, { kind: "alone" }];
-  if (called.includes(ROOM_MENTION)) return found;
+  if (notified.includes(ROOM_MENTION)) return found;
   const forAll = keywords.find(({ keyword }) => keyword === "room");
   if (forAll !== undefined) return [...found, { kind: "unknown-keyword", keyword: forAll.text }];
-  // The server does not say which mention has called a member, so any member counts for `@here`.
-  return called.some((id) => audience.members.has(id)) ? found : [...found, { kind: "nobody-online" }];
+  // The server does not say which mention has notified a member, so any member counts for `@here`.
+  return notified.some((id) => audience.members.has(id)) ? found : [...found, { kind: "nobody-online" }];
 }
 
 /** Only mentions that the edit has added count: the writer was told about the others before. */
 export function unreachedByEdit(before: Written, body: string, audience: Audience): Unreached[] {
-  const earlier = new Set(callsIn(before.body, audience).map(keyOf));
-  const calls = callsIn(body, audience).filter((call) => !earlier.has(keyOf(call)));
-  const found = absent(calls, audience);
+  const earlier = new Set(targetsIn(before.body, audience).map(keyOf));
+  const targets = targetsIn(body, audience).filter((target) => !earlier.has(keyOf(target)));
+  const found = absent(targets, audience);
   const notified = new Set(before.mentions);
   if (notified.has(ROOM_MENTION)) return found;
-  const missed = calls.filter((call) => {
-    const meant = "user" in call ? [call.user] : "group" in call ? call.group.members : [...audience.members];
+  const missed = targets.filter((target) => {
+    const meant =
+      "user" in target ? [target.user] : "group" in target ? target.group.members : [...audience.members];
     return reachable(meant, audience).some((id) => audience.members.has(id) && !notified.has(id));
   });
   return missed.length === 0
@@ -79,27 +82,27 @@ export function unreachedByEdit(before: Written, body: string, audience: Audienc
 
 /** Whether a finding about a message is still about something in its edited text. */
 export function outlastsEdit(unreached: Unreached, body: string, audience: Audience): boolean {
-  const calls = callsIn(body, audience);
+  const targets = targetsIn(body, audience);
   if ("group" in unreached)
-    return calls.some((call) => "group" in call && call.group.name === unreached.group);
+    return targets.some((target) => "group" in target && target.group.name === unreached.group);
   if ("people" in unreached)
-    return calls.some((call) => "user" in call && unreached.people.includes(call.user));
-  if ("mentions" in unreached) return calls.some(({ text }) => unreached.mentions.includes(text));
-  return calls.some((call) => "keyword" in call);
+    return targets.some((target) => "user" in target && unreached.people.includes(target.user));
+  if ("mentions" in unreached) return targets.some(({ text }) => unreached.mentions.includes(text));
+  return targets.some((target) => "keyword" in target);
 }
 
 /** The people and groups that are mentioned, but not in the room. */
-function absent(calls: readonly Call[], audience: Audience): Unreached[] {
+function absent(targets: readonly Target[], audience: Audience): Unreached[] {
   const isOutside = (id: UserId) => !audience.members.has(id);
-  const named = calls.flatMap((call) => ("user" in call ? [call.user] : []));
+  const named = targets.flatMap((target) => ("user" in target ? [target.user] : []));
   const outside = reachable(named, audience).filter(isOutside);
   const deactivated = named.filter((id) => audience.people.get(id)?.active === false);
   const found: Unreached[] = [];
   if (outside.length > 0) found.push({ kind: "outside", people: outside });
   if (deactivated.length > 0) found.push({ kind: "deactivated", people: deactivated });
-  for (const call of calls) {
-    if (!("group" in call)) continue;
-    const { name: group, members } = call.group;
+  for (const target of targets) {
+    if (!("group" in target)) continue;
+    const { name: group, members } = target.group;
     const active = reachable(members, audience);
     const people = active.filter((id) => isOutside(id) && !named.includes(id));
     if (active.length === 0) found.push({ kind: "empty-group", group });
@@ -119,14 +122,14 @@ export function reachable(
 
 /** The people whom a text mentions by name or through a group. */
 export function peopleNamedIn(body: string, known: Pick<Audience, "names" | "groups">): UserId[] {
-  return callsIn(body, known).flatMap((call) =>
-    "user" in call ? [call.user] : "group" in call ? call.group.members : [],
+  return targetsIn(body, known).flatMap((target) =>
+    "user" in target ? [target.user] : "group" in target ? target.group.members : [],
   );
 }
 
 /** Each once. */
-function callsIn(body: string, { names, groups }: Pick<Audience, "names" | "groups">): Call[] {
-  const calls = calledIn(body, names).flatMap((part): Call[] => {
+function targetsIn(body: string, { names, groups }: Pick<Audience, "names" | "groups">): Target[] {
+  const targets = mentionedIn(body, names).flatMap((part): Target[] => {
     if (part.kind !== "person") return [];
     const { text, user } = part;
     if (user !== undefined) return [{ text, user }];
@@ -134,9 +137,13 @@ function callsIn(body: string, { names, groups }: Pick<Audience, "names" | "grou
     if (group !== undefined) return [{ text, group }];
     return [{ text, keyword: foldName(text.slice(1)) === "here" ? "here" : "room" }];
   });
-  return [...new Map(calls.map((call) => [keyOf(call), call])).values()];
+  return [...new Map(targets.map((target) => [keyOf(target), target])).values()];
 }
 
-function keyOf(call: Call): string {
-  return "user" in call ? `user ${call.user}` : "group" in call ? `group ${call.group.id}` : call.keyword;
+function keyOf(target: Target): string {
+  return "user" in target
+    ? `user ${target.user}`
+    : "group" in target
+      ? `group ${target.group.id}`
+      : target.keyword;
 }

@@ -17,7 +17,7 @@ import { Avatar } from "../../ui/avatar.tsx";
 import { fullDate, timeOfDay } from "../../ui/dates.ts";
 import { ActionBar, CallCard, EditBox, FailedMessage, LaterNote, MessageFiles, MissingFiles, UserStatus, WaitingFiles } from "./deferred-parts.ts";
 import { loadedLater } from "../later/loaded-store.ts";
-import { CallsMe, callsMe } from "../mentions/mention.tsx";
+import { MentionsMe, mentionsMe } from "../mentions/mention.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 import { Body } from "../message-body/message-body.tsx";
 import { Content } from "../blocks/message-content.tsx";
@@ -56,7 +56,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
   const { room, event, current, is_last_own, is_active, read } = props;
   const { seq, ts, cid } = event;
   const author = workspace.authorOf(event);
-  loadMentioned(workspace.directory, event, current);
+  loadMentioned(workspace.userCache, event, current);
   const is_own = author.id === workspace.user.id;
   const is_new = Date.now() - ts < FADING_MS_MAX;
   const of_message = { room: room.id, event, current };
@@ -72,7 +72,7 @@ export function storedMessage(workspace: Workspace, props: StoredMessageProps) {
       cid={cid}
       seq={seq}
       deleted={current}
-      isCalled={callsMe(author.id, current.mentions)}
+      isMentioned={mentionsMe(author.id, current.mentions)}
       remarks={remarksOf(current)}
       mark={
         is_own &&
@@ -205,7 +205,7 @@ interface MessageProps extends RowProps {
   cid: string;
   seq?: Seq;
   deleted?: Pick<CurrentMessage, "deleted" | "removed_by_moderator">;
-  isCalled?: boolean;
+  isMentioned?: boolean;
   /** Read after the text and the time. */
   remarks?: string;
   /** The delivery state, if it is shown. */
@@ -235,7 +235,7 @@ function Message({
   cid,
   seq,
   deleted,
-  isCalled = false,
+  isMentioned = false,
   remarks = "",
   mark,
   author_status,
@@ -263,7 +263,7 @@ function Message({
       data-cid={cid}
       data-state={state}
       data-own={is_own}
-      data-calls-me={isCalled}
+      data-calls-me={isMentioned}
       data-author={author.name}
       tabIndex={is_tab_stop ? 0 : -1}
       data-deleted={is_deleted}
@@ -302,9 +302,9 @@ function Message({
             (is_deleted ? (
               <p class="message-body message-tombstone">{shown}</p>
             ) : (
-              <CallsMe.Provider value={isCalled}>
+              <MentionsMe.Provider value={isMentioned}>
                 <Content body={body} blocks={blocks} origin={{ room: room.id, seq, bot: author.name }} />
-              </CallsMe.Provider>
+              </MentionsMe.Provider>
             ))}
           {!text && body.includes("https://") && <Suspense fallback={null}><CallCard body={body} /></Suspense>}
           {!text && after}

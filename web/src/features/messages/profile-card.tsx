@@ -31,7 +31,7 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
   const card = useRef<HTMLDivElement>(null);
   const text = allWords.value.profile;
   const { presence, account, accounts } = allWords.value.people;
-  const person = workspace.directory.get(id);
+  const person = workspace.userCache.get(id);
   const name = person?.name ?? knownPeople.value.get(id)?.name ?? "";
   const details = id === workspace.user.id ? workspace.me.value : person;
   const activity = workspace.activity.value;
@@ -42,7 +42,7 @@ export function ProfileCard({ id, at }: ProfileCardProps) {
   ];
   const is_known = person !== undefined;
   useEffect(() => {
-    // They have joined after the directory was loaded.
+    // They have joined after the user cache was loaded.
     if (!is_known) void workspace.loadPeople();
   }, [is_known]);
   const close = () => {

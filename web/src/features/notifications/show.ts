@@ -60,9 +60,9 @@ export function showNotifications(workspace: Workspace): () => void {
   const stop = effect(() => {
     void workspace.changes.value;
     void update(workspace);
-    const { calls } = workspace.overview.value;
+    const { alerts } = workspace.overview.value;
     // On the icon of an installed page.
-    void navigator.setAppBadge?.(calls).catch(() => {});
+    void navigator.setAppBadge?.(alerts).catch(() => {});
   });
   return () => {
     until.abort();

@@ -14,10 +14,10 @@ import { tell } from "../../ui/toast.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
 
 export function CloseSignUp({ hide }: { hide(): void }) {
-  const { directory } = useWorkspace();
-  const people = directory.people.value.filter(({ active, role }) => active && role !== "bot");
+  const { userCache } = useWorkspace();
+  const people = userCache.people.value.filter(({ active, role }) => active && role !== "bot");
   // A team of more than one page is past its first steps, and its size is not known here.
-  if (people.length < 2 || directory.isPartial.value || settings.value?.sign_up !== "open") return null;
+  if (people.length < 2 || userCache.isPartial.value || settings.value?.sign_up !== "open") return null;
   return <Offer count={people.length} hide={hide} />;
 }
 

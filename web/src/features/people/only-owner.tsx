@@ -7,7 +7,7 @@ import { useWorkspace } from "../../ui/use-workspace.ts";
 export function OnlyOwnerNote() {
   const workspace = useWorkspace();
   // A large team may have other owners who are not loaded.
-  if (workspace.directory.isPartial.value) return null;
+  if (workspace.userCache.isPartial.value) return null;
   const owners = workspace.people.value.filter(({ role, active }) => role === "owner" && active);
   if (owners.length !== 1 || owners[0]?.id !== workspace.user.id) return null;
   return (

@@ -27,7 +27,7 @@ import { useRequest } from "../../ui/use-request.ts";
 const PAGE_ROWS = 50;
 const MINUTE_MS = 60_000;
 
-export function Directory({ close }: { close(): void }) {
+export function PeopleBrowser({ close }: { close(): void }) {
   const workspace = useWorkspace();
   const text = teamWords.value.people;
   const typed = useSignal("");
@@ -67,7 +67,12 @@ export function Directory({ close }: { close(): void }) {
   const noList = isLoading.value || !hasEveryone ? allWords.value.loading : text.notLoaded;
   return (
     <Dialog title={allWords.value.sidebar.people} close={close}>
-      <div class="directory" data-testid="directory" tabIndex={-1} data-autofocus={isTouch() || undefined}>
+      <div
+        class="people-browser"
+        data-testid="directory"
+        tabIndex={-1}
+        data-autofocus={isTouch() || undefined}
+      >
         <FindField typed={typed} label={text.find} testid="directory-find" keeps_focus={isTouch()} />
         {everyone.some(({ role, active }) => role !== "bot" && !active) && (
           <label class="choice">
@@ -138,7 +143,7 @@ function Pages({ people, search, empty, write }: PagesProps) {
   );
   return (
     <>
-      <div class="directory-pages">
+      <div class="people-browser-pages">
         <p class="hint" role="status" data-testid="directory-count">
           {people.length === 0 ? empty : count}
         </p>
@@ -171,7 +176,7 @@ function Row({ person, nowMs, write }: { person: PersonEntry; nowMs: number; wri
     <li data-testid="directory-person" data-person={name}>
       <Avatar id={id} name={name} colour={person.colour} />
       <div>
-        <div class="directory-name">
+        <div class="people-browser-name">
           <strong dir="auto">{name}</strong>
           {active && <PresenceDot id={id} />}
         </div>

@@ -97,7 +97,7 @@ export function NewDirect({ close }: { close(): void }) {
       is_loaded.value = true;
     });
   }, []);
-  const activeCount = workspace.directory.isPartial.value
+  const activeCount = workspace.userCache.isPartial.value
     ? Infinity
     : workspace.people.value.filter(({ active }) => active).length;
   if (activeCount <= 1)

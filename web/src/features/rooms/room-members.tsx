@@ -93,7 +93,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
           <li key={one.id} data-person={one.name}>
             <Avatar id={one.id} name={one.name} colour={workspace.colourOf(one.id)} />
             <span class="people-name">{one.name}</span>
-            {workspace.directory.get(one.id)?.active === false ? (
+            {workspace.userCache.get(one.id)?.active === false ? (
               <span class="hint">{allWords.value.people.accounts.inactive}</span>
             ) : (
               <PresenceDot id={one.id} />

@@ -11,7 +11,7 @@ import { Avatar } from "../../ui/avatar.tsx";
 import { dayOf, fullDate, shortDate, timeOfDay } from "../../ui/dates.ts";
 import { MessageFiles, MissingFiles } from "../messages/deferred-parts.ts";
 import { panelCoversRoom } from "../../ui/widths.ts";
-import { CallsMe, callsMe } from "../mentions/mention.tsx";
+import { MentionsMe, mentionsMe } from "../mentions/mention.tsx";
 import { Content } from "../blocks/message-content.tsx";
 import { Edited, Extras, Links } from "../messages/message-extras.tsx";
 import { useWorkspace } from "../../ui/use-workspace.ts";
@@ -22,7 +22,7 @@ export function PanelMessage({ room, event }: { room: RoomSync; event: MessageEv
   const when = dayOf(event.ts) === dayOf(Date.now()) ? timeOfDay : shortDate;
   // Without replies, the message has no link to its thread.
   const current = { ...currentMessage(event, changesOf(room.log.pieces)), replies: 0 };
-  loadMentioned(workspace.directory, event, current);
+  loadMentioned(workspace.userCache, event, current);
   const text = words.value;
   return (
     <section class="panel-message" data-testid="panel-message" data-seq={event.seq}>
@@ -48,13 +48,13 @@ export function PanelMessage({ room, event }: { room: RoomSync; event: MessageEv
         {current.deleted ? (
           <i>{text.actions.deleted}</i>
         ) : (
-          <CallsMe.Provider value={callsMe(event.author.id, current.mentions)}>
+          <MentionsMe.Provider value={mentionsMe(event.author.id, current.mentions)}>
             <Content
               body={current.body}
               blocks={current.blocks}
               origin={{ room: room.id, seq: event.seq, bot: author.name }}
             />
-          </CallsMe.Provider>
+          </MentionsMe.Provider>
         )}
         <Edited current={current} />
       </div>

@@ -44,7 +44,7 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
   // On a phone the sidebar is a screen of its own.
   const Name = isPhone.value && open_id === undefined ? "h1" : "span";
   const list = useRef<HTMLDivElement>(null);
-  const { favourites, rooms, direct, mentions, unreadConversations, unreadThreads, threadCalls } =
+  const { favourites, rooms, direct, mentions, unreadConversations, unreadThreads, threadAlerts } =
     workspace.overview.value;
   return (
     <nav class="sidebar" data-region="rooms" aria-label={text.regions.rooms}>
@@ -85,7 +85,7 @@ export function Sidebar({ open_id }: { open_id: RoomId | undefined }) {
           </ListItem>
           <ListItem name="threads" icon={ThreadIcon} is_new={unreadThreads > 0}>
             {unreadThreads > 0 && <span class="hidden-visually">, {text.rooms.unread}</span>}
-            {threadCalls > 0 && <span class="call-count">{badge(threadCalls)}</span>}
+            {threadAlerts > 0 && <span class="call-count">{badge(threadAlerts)}</span>}
           </ListItem>
           <ListItem name="later" icon={BookmarkIcon}>
             <Suspense fallback={null}>

@@ -17,8 +17,8 @@ const TABS: readonly [ListName | "home", ComponentType][] = [
 
 export function Tabs() {
   const workspace = useWorkspace();
-  const { calls, mentions, unreadConversations } = workspace.overview.value;
-  const counts = { home: calls, mentions, unread: unreadConversations, threads: 0, later: 0, you: 0 };
+  const { alerts, mentions, unreadConversations } = workspace.overview.value;
+  const counts = { home: alerts, mentions, unread: unreadConversations, threads: 0, later: 0, you: 0 };
   const open = openList.value ?? "home";
   return (
     <nav class="tabs" aria-label={words.value.sidebar.tabs}>

@@ -21,13 +21,13 @@ export async function messagePerson({ workspace, draft, field }: Run, typed: str
   // With an old list, the message for a new Ann Lee would go to Ann.
   if (workspace.status.value.kind === "ready") await inTime(workspace.loadPeople());
   const isSearched = await inTime(
-    findNames(workspace.directory, [typed.replace(/^@/, "")]).then(
+    findNames(workspace.userCache, [typed.replace(/^@/, "")]).then(
       () => true,
       () => false,
     ),
   );
   const people = workspace.people.value;
-  if (!workspace.directory.isLoaded || !isSearched) throw new Refused(words.value.errors.internal);
+  if (!workspace.userCache.isLoaded || !isSearched) throw new Refused(words.value.errors.internal);
   const found = addresseeIn(typed, people);
   if ("ambiguous" in found) throw new Refused(text.ambiguousPerson(...found.ambiguous));
   const person = "user" in found ? people.find(({ id }) => id === found.user) : undefined;

@@ -4,7 +4,7 @@ import type { Signal } from "@preact/signals";
 import { useState } from "preact/hooks";
 
 import { threadWords } from "../../core/i18n/threads/words.ts";
-import { calledIn } from "../mentions/mentioned.ts";
+import { mentionedIn } from "../mentions/mentioned.ts";
 import { names } from "../../core/store/names.ts";
 import type { Seq } from "../../core/protocol/event.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
@@ -41,7 +41,7 @@ export function AlsoSend({ room, root, isTicked }: AlsoSendProps) {
 }
 
 function roomMentionIn(typed: string): string | undefined {
-  return calledIn(typed, names.value).find(
+  return mentionedIn(typed, names.value).find(
     (part) => part.kind === "person" && (part.user ?? part.group) === undefined && !/here$/i.test(part.text),
   )?.text;
 }

@@ -7,7 +7,7 @@ import test from "node:test";
 import fc from "fast-check";
 
 import { indexNames, indexRooms, mentions, type Names } from "../../../src/core/markdown/mentions.ts";
-import { calledIn } from "../../../src/features/mentions/mentioned.ts";
+import { mentionedIn } from "../../../src/features/mentions/mentioned.ts";
 import "../../fakes/seed.ts";
 
 const cases = JSON.parse(
@@ -44,7 +44,7 @@ test("finds people and @room like the state machine", () => {
 test("finds groups like the state machine", () => {
   const groups = Object.keys(cases.groups);
   for (const [text, wanted] of cases.group_mentions) {
-    const named = calledIn(text, { ...NAMES, groups: index(...groups) }).flatMap((part) => {
+    const named = mentionedIn(text, { ...NAMES, groups: index(...groups) }).flatMap((part) => {
       if (part.kind !== "person") return [];
       return part.group === undefined ? cases.people[(part.user ?? 0) - 1] : groups[part.group - 1];
     });

@@ -131,7 +131,7 @@ export const de: OnDemandWords = {
     name: "Name",
     example: "Monitoring",
     room: "Raum",
-    callsRoom: "Darf alle im Raum benachrichtigen",
+    notifiesRoom: "Darf alle im Raum benachrichtigen",
     create: "Webhook erstellen",
     done: (name) => `Webhook-URL für ${name}`,
     secret:

@@ -126,7 +126,7 @@ export const en = {
     name: "Name",
     example: "Monitoring",
     room: "Room",
-    callsRoom: "Can notify everyone in the room",
+    notifiesRoom: "Can notify everyone in the room",
     create: "Create webhook",
     done: (name: string) => `Webhook URL for ${name}`,
     secret: "Copy this URL now. It won't be shown again. Anyone with the URL can post to the room.",

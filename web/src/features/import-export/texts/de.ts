@@ -1,14 +1,14 @@
 // German texts of import, export, retention and erasure.
 
 import { counter } from "../../../core/i18n/counter.ts";
-import type { MovingWords } from "./en.ts";
+import type { ImportExportWords } from "./en.ts";
 
 const many = counter("de");
 const messages = (count: number): string => many(count, { one: "Nachricht", other: "Nachrichten" });
 const people = (count: number): string => many(count, { one: "Person", other: "Personen" });
 const willBe = (count: number): string => many(count, { one: "Nachricht wird", other: "Nachrichten werden" });
 
-export const de: MovingWords = {
+export const de: ImportExportWords = {
   importing: {
     lead: "Importiere Personen, Räume und den Nachrichtenverlauf aus Slack oder Mattermost. Importierte Nachrichten gelten als gelesen und lösen keine Benachrichtigungen aus. Ein erneuter Import erzeugt keine Duplikate.",
     onlyOwners: "Nur Hauptadmins können importieren.",

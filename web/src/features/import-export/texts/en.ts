@@ -227,4 +227,4 @@ export const en = {
   },
 };
 
-export type MovingWords = typeof en;
+export type ImportExportWords = typeof en;

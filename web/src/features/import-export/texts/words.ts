@@ -4,4 +4,4 @@ import { inLanguage } from "../../../core/i18n/language.ts";
 import { de } from "./de.ts";
 import { en } from "./en.ts";
 
-export const movingWords = inLanguage({ en, de });
+export const importExportWords = inLanguage({ en, de });

@@ -162,11 +162,11 @@ async function outsidersOf(workspace: Workspace, source: RoomId, target: Target)
   ]);
   const insiders = new Set(inside.items.map(({ id }) => id));
   const outsiders = readers.items.filter(({ id }) => !insiders.has(id));
-  const { directory } = workspace;
+  const { userCache } = workspace;
   // Beyond one page, the warning may also count bots and deactivated accounts.
-  await directory.require(outsiders.slice(0, LIST_PAGE).map(({ id }) => id));
+  await userCache.require(outsiders.slice(0, LIST_PAGE).map(({ id }) => id));
   return outsiders.filter(({ id }) => {
-    const person = directory.byId.peek().get(id);
+    const person = userCache.byId.peek().get(id);
     return person === undefined || (person.active && person.role !== "bot");
   });
 }

@@ -39,10 +39,10 @@ export function SyncButton({ entry, reload }: Pick<SyncProps, "entry" | "reload"
 
 export function SyncNotices({ entry, settings, isOwner, reload }: SyncProps) {
   const text = providerWords.value.sync;
-  const { directory } = useWorkspace();
+  const { userCache } = useWorkspace();
   const { busy, failure, send } = useRequest({ bad_request: text.changed });
   const { id, provider, held_sync: held, unchecked_accounts: unchecked = 0 } = entry;
-  const names = held?.users.flatMap((user) => directory.get(user)?.name ?? []) ?? [];
+  const names = held?.users.flatMap((user) => userCache.get(user)?.name ?? []) ?? [];
   const policy = { ...settings.policy, session_minutes: DAY };
   return (
     <>
