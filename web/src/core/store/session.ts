@@ -187,14 +187,6 @@ export function newCid(): string {
   return makeCid(Date.now(), browserRandomBytes);
 }
 
-/** 48 characters of `A-Z a-z 0-9 - _`. */
-export function makeSecret(): string {
-  const bytes = browserRandomBytes(36);
-  return btoa(String.fromCharCode(...bytes))
-    .replaceAll("+", "-")
-    .replaceAll("/", "_");
-}
-
 function sleep(delay_ms: number): Promise<void> {
   return new Promise((resolve) => browserClock.after(delay_ms, resolve));
 }

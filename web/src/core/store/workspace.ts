@@ -335,21 +335,6 @@ export class Workspace {
     return this.userCache.get(user)?.status;
   }
 
-  /**
-   * Whether to offer the management of a room: to moderators and to its creator. The creator is
-   * known only while the room's first event is loaded. The gateway checks the permission again.
-   */
-  mayManage(room: RoomSync): boolean {
-    const is_creator = room.log.pieces.some(
-      (piece) =>
-        piece.kind === "loaded" &&
-        piece.events.some(
-          (event) => event.kind === "created" && event.author.id === this.user.id,
-        ),
-    );
-    return is_creator || this.may_moderate;
-  }
-
   /** Can remove messages of others. */
   get may_moderate(): boolean {
     const { role } = this.me.value;

@@ -5,7 +5,8 @@ import { useRef } from "preact/hooks";
 
 import { createHook, hooks } from "./hooks-http.ts";
 import { allWords } from "../../core/i18n/on-demand/words.ts";
-import { makeSecret, newCid } from "../../core/store/session.ts";
+import { newCid } from "../../core/store/session.ts";
+import { makeSecret } from "../../core/store/secret.ts";
 import { SubmitButton } from "../../ui/buttons.tsx";
 import { entered, Field } from "../../ui/field.tsx";
 import { Failure } from "../../ui/failure.tsx";

@@ -4,8 +4,8 @@
 import type { InvitationEntry, UserId } from "../../generated/api.ts";
 import * as accounts from "../../core/http/accounts.ts";
 import { DEFAULT_TERMS, isFresh, mayBeUpgrading, requestFor, type Terms, UPGRADE_TERMS } from "./invitation-terms.ts";
-import { invitationAddress } from "../../ui/navigation/route.ts";
-import { makeSecret, newCid } from "../../core/store/session.ts";
+import { newCid } from "../../core/store/session.ts";
+import { makeSecret } from "../../core/store/secret.ts";
 import { accountName } from "../../core/store/stored-name.ts";
 
 export type OwnInvitation = Omit<InvitationEntry, "created_by" | "created_ms"> & { address: string };
@@ -64,4 +64,9 @@ function read(user: UserId): Stored | undefined {
 /** With the prefix of `DeviceStorage`, so that signing out deletes it. */
 function keyOf(user: UserId): string {
   return `chatterbox.account.${accountName(user)}.invitation`;
+}
+
+/** The secret follows `#`, so the browser never sends it to a server. */
+function invitationAddress(secret: string): string {
+  return `${location.origin}${location.pathname}#/invitation/${secret}`;
 }

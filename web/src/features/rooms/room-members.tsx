@@ -21,6 +21,7 @@ import { ChoosePerson } from "../people/people.tsx";
 import type { RoomDialogProps } from "./room-notifications.tsx";
 import { useCloseWithRoom } from "./use-close-with-room.ts";
 import { useRequest } from "../../ui/use-request.ts";
+import { mayManage } from "./may-manage.ts";
 
 /** Fewer are found at a glance. */
 const FIND_MEMBERS_MIN = 10;
@@ -45,7 +46,7 @@ export function RoomMembers({ room, close }: RoomDialogProps) {
   }, [version]);
 
   const may_change = room.kind !== "direct" && !room.is_system && workspace.me.value.role !== "guest";
-  const may_remove = may_change && workspace.mayManage(room);
+  const may_remove = may_change && mayManage(workspace, room);
   const title = workspace.titleOf(room);
   const remove = ({ id, name }: Person) =>
     send(

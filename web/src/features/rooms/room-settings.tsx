@@ -19,6 +19,7 @@ import { RoomName } from "./room-name.tsx";
 import type { RoomDialogProps } from "./room-notifications.tsx";
 import { useCloseWithRoom } from "./use-close-with-room.ts";
 import { useRequest } from "../../ui/use-request.ts";
+import { mayManage } from "./may-manage.ts";
 
 export function RoomSettings({ room, close }: RoomDialogProps) {
   const workspace = useWorkspace();
@@ -94,7 +95,7 @@ function Archive({ room }: { room: RoomSync }) {
       () => workspace.engine.archiveRoom(room.id, archived),
       () => tell(text.account.saved),
     );
-  if (!workspace.mayManage(room)) return null;
+  if (!mayManage(workspace, room)) return null;
   return (
     <section class="dialog-part">
       <Failure of={failure} />

@@ -4,7 +4,8 @@ import type { PasskeyAssertion, RequestPasskeyChallenge } from "../../generated/
 import * as routes from "./http.ts";
 import { signInWords } from "./texts/words.ts";
 import { assertionOf, attestationOf, creationOptions, requestOptions } from "./webauthn.ts";
-import { makeSecret, newCid } from "../../core/store/session.ts";
+import { newCid } from "../../core/store/session.ts";
+import { makeSecret } from "../../core/store/secret.ts";
 import { methods } from "./state.ts";
 
 /** `useRequest` shows an error of the browser as its text. */

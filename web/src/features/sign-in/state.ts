@@ -7,14 +7,8 @@ import * as api from "../../core/http/api.ts";
 import * as routes from "./http.ts";
 import { RequestFailed } from "../../core/protocol/history.ts";
 import { invitation } from "../../ui/navigation/route.ts";
-import {
-  createWorkspace,
-  enter,
-  makeSecret,
-  newCid,
-  openWorkspace,
-  session,
-} from "../../core/store/session.ts";
+import { createWorkspace, enter, newCid, openWorkspace, session } from "../../core/store/session.ts";
+import { makeSecret } from "../../core/store/secret.ts";
 import { storedName } from "../../core/store/stored-name.ts";
 
 const SIGN_UP_KEY = storedName("sign-up");

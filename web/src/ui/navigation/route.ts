@@ -42,11 +42,6 @@ export const invitation = secretOf("invitation");
 /** The secret of a link that sets a new password. */
 export const passwordLink = secretOf("password");
 
-/** The secret follows `#`, so the browser never sends it to a server. */
-export function invitationAddress(secret: string): string {
-  return `${location.origin}${location.pathname}#/invitation/${secret}`;
-}
-
 arrival.subscribe(({ place }) => {
   const route = parse(place);
   batch(() => {

@@ -1,0 +1,17 @@
+// Who may manage a room.
+
+import type { Workspace } from "../../core/store/workspace.ts";
+import type { RoomSync } from "../../core/sync/room-sync.ts";
+
+/**
+ * Whether to offer the management of a room: to moderators and to its creator. The creator is
+ * known only while the room's first event is loaded. The gateway checks the permission again.
+ */
+export function mayManage(workspace: Workspace, room: RoomSync): boolean {
+  const isCreator = room.log.pieces.some(
+    (piece) =>
+      piece.kind === "loaded" &&
+      piece.events.some((event) => event.kind === "created" && event.author.id === workspace.user.id),
+  );
+  return isCreator || workspace.may_moderate;
+}
