@@ -1,10 +1,10 @@
-// Who may manage a room.
+// Permission check for the room management controls.
 
 import type { Workspace } from "../../core/store/workspace.ts";
 import type { RoomSync } from "../../core/sync/room-sync.ts";
 
 /**
- * Whether to offer the management of a room: to moderators and to its creator. The creator is
+ * Returns true if the user is a moderator or created the room. The creator is
  * known only while the room's first event is loaded. The gateway checks the permission again.
  */
 export function mayManage(workspace: Workspace, room: RoomSync): boolean {
