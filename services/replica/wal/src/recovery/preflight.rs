@@ -134,7 +134,7 @@ struct Checksum(u32, u32);
 impl Checksum {
     /// Continues the checksum over `bytes`, whose length is a multiple of eight.
     fn over(mut self, big_endian: bool, bytes: &[u8]) -> Self {
-        debug_assert_eq!(bytes.len() % 8, 0, "checksums run over pairs of words");
+        assert_eq!(bytes.len() % 8, 0, "checksums run over pairs of words");
         let word = |at: &[u8; 4]| {
             if big_endian {
                 u32::from_be_bytes(*at)
