@@ -206,8 +206,7 @@ images: ## Build the container image chatterbox:local
 
 .PHONY: clean
 clean: ## Remove build output, but keep the cluster's data
-	rm -rf target web/dist web/node_modules tests/browser/node_modules tests/browser/output \
-		tests/bots/node_modules tests/lint/node_modules
+	rm -rf target web/dist web/node_modules tests/node_modules tests/browser/output tests/lint/node_modules
 
 .PHONY: wipe
 wipe: ## Stop the cluster and delete its data; asks for confirmation

@@ -11,10 +11,10 @@ import { cpus, totalmem } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { writeZip } from "./browser/src/exports/archive.mjs";
-import { Command } from "./browser/src/exports/command.mjs";
-import { largeSlack } from "./browser/src/exports/large.mjs";
-import { GENERAL, signUp, withCluster } from "./local-chat.mjs";
+import { writeZip } from "./support/exports/archive.mjs";
+import { Command } from "./support/command.mjs";
+import { largeSlack } from "./support/exports/large.mjs";
+import { GENERAL, signUp, withCluster } from "./support/local-chat.mjs";
 
 /** @typedef {Awaited<ReturnType<typeof signUp>>} User */
 

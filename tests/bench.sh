@@ -32,7 +32,7 @@ build_program() {
 measure_imports() {
     docker/cluster.sh need node npm || exit 1
     build_program
-    npm_packages tests/browser
+    npm_packages tests
     [ -z "${QUICK:-}" ] || MESSAGES=${MESSAGES:-10000,100000}
     # shellcheck disable=SC2046 # Each size is an argument.
     node --experimental-websocket tests/bench-import.mjs "$PROGRAM" "$OUT" \
@@ -42,7 +42,7 @@ measure_imports() {
 measure_team() {
     docker/cluster.sh need node npm || exit 1
     build_program
-    npm_packages tests/browser
+    npm_packages tests
     # A larger young generation saves the generator most of its garbage collections.
     node --max-semi-space-size=64 tests/team/bench.mjs "$PROGRAM" "$OUT"
 }

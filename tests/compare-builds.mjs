@@ -10,7 +10,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { GENERAL, signUp, withCluster } from "./local-chat.mjs";
+import { GENERAL, signUp, withCluster } from "./support/local-chat.mjs";
 
 const ROUNDS = Number(process.env.ROUNDS ?? 3);
 const LOADS = [

@@ -22,12 +22,12 @@ is_selected() {
 
 # Like `detect`, for the leak test. It prints `leak` only if a marker has leaked.
 detect_leak() {
-    npm_packages tests/browser >&2
-    ln -sfn "$PWD/tests/browser/node_modules" "$COPY/tests/browser/node_modules"
+    npm_packages tests >&2
+    ln -sfn "$PWD/tests/node_modules" "$COPY/tests/node_modules"
     cd "$COPY"
     cargo build -p chatterbox -p interpose --quiet >"$COPY/../log" 2>&1 || { echo unbuilt; return; }
     ln -sfn "$CARGO_TARGET_DIR" target
-    if npm run --prefix tests/browser leaks >"$COPY/../log" 2>&1; then return; fi
+    if node --test --test-concurrency=2 --test-timeout=600000 tests/api/leaks/*.test.mjs >"$COPY/../log" 2>&1; then return; fi
     if grep -q 'markers leaked' "$COPY/../log"; then echo leak; else echo failed; fi
 }
 

@@ -12,7 +12,14 @@ build() {
     suite "rust: build" build_tests
 }
 
-# in_chromium SCRIPT: runs a script of tests/browser/package.json.
+# api_suites PATH…: runs each of these folders or files in tests/api as a suite.
+api_suites() {
+    for api_path in "$@"; do
+        suite "api: $api_path" tests/api/run.sh "$api_path"
+    done
+}
+
+# in_chromium SCRIPT: runs a script of tests/package.json.
 in_chromium() {
     has_chromium || impossible "Chromium is missing (make setup)"
     in_node "$1"
@@ -20,8 +27,8 @@ in_chromium() {
 
 # in_node SCRIPT: the same without Chromium. The tests report a missing browser or server as not run.
 in_node() {
-    npm_packages tests/browser
-    in_directory tests/browser npm run "$1"
+    npm_packages tests
+    in_directory tests npm run "$1"
 }
 
 # `make test`: for every change.
@@ -30,13 +37,14 @@ tier_quick() {
     build
     suite "page: unit tests" in_directory web npm test
     suite "rust: services, protocol, storage and real clusters" cargo test --locked --no-fail-fast
-    suite "access: leaks" in_node leaks
+    api_suites leaks gateway
     suite "browser: walks" in_chromium walks
 }
 
 # `make test-browser`: after a change of the page or the gateway.
 tier_browser() {
     build
+    api_suites sign-in import-export
     suite "browser: all features" in_chromium test
     suite "browser: the core walk in Firefox and WebKit" in_node engines
 }
@@ -44,7 +52,7 @@ tier_browser() {
 # `make test-sso`: after a change to sign-in or to the sync with identity providers.
 tier_sso() {
     build
-    suite "sso: Samba and LemonLDAP::NG" in_node sso
+    suite "sso: Samba and LemonLDAP::NG" tests/api/run.sh sso
 }
 
 # The crates of the workspace that `cargo test` leaves out, with the options of Cargo that follow. The
@@ -70,7 +78,7 @@ tier_cluster() {
         FAULTS=kill-leader,pause,partition-one,partition-halves,loss,restart,replace,power-one,power-all,gateway \
         tests/chaos.sh
     suite "HTTP API: answers as described" tests/api.sh
-    suite "bots: the SDKs of Slack and MCP" tests/bots.sh
+    api_suites bots
 }
 
 # `make test-install`: after a change of packages, image, manifests or Cargo.lock.

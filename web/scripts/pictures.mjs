@@ -6,7 +6,7 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 
-import { Cluster } from "../../tests/browser/src/cluster.mjs";
+import { Cluster } from "../../tests/support/cluster.mjs";
 import { findChromium, launch, Person } from "../../tests/browser/src/page.mjs";
 
 const DOCS = path.resolve(import.meta.dirname, "../../docs");

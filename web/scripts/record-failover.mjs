@@ -8,7 +8,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { Cluster } from "../../tests/browser/src/cluster.mjs";
+import { Cluster } from "../../tests/support/cluster.mjs";
 import { findChromium, launch, Person } from "../../tests/browser/src/page.mjs";
 
 const OUTPUT = path.resolve(import.meta.dirname, "../../docs/images/failover.webp");

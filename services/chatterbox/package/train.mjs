@@ -5,7 +5,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { GENERAL, signUp, withCluster } from "../../../tests/local-chat.mjs";
+import { GENERAL, signUp, withCluster } from "../../../tests/support/local-chat.mjs";
 
 const USERS = 10;
 /** Messages with pauses and without, since they take different paths through the same functions. */

@@ -3,7 +3,7 @@
 //! In: an export of Slack or Mattermost, and a [`Cluster`]. Out: the steps of import.proto; or an archive in
 //! Mattermost's bulk format. Everything here blocks, so callers give it a thread.
 //! Must hold: memory grows with the number of people, rooms and files, but not with that of messages. An export
-//! is read to its end before the first step is submitted. Tests: tests/browser/moving, and below.
+//! is read to its end before the first step is submitted. Tests: tests/api/import-export, and below.
 
 mod cluster;
 mod error;

@@ -2,7 +2,7 @@
 
 import { test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { cluster, users } = await setUp({ users: ["ann"] });

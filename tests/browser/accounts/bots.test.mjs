@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { activate, moveTo } from "../src/keys.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
-import { startProxy } from "../src/proxy.mjs";
+import { startProxy } from "../../support/servers/proxy.mjs";
 import { numbered } from "../src/requests.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
-import { MailServer } from "../src/mail-server.mjs";
+import { expect } from "../../support/expect.mjs";
+import { MailServer } from "../../support/servers/mail-server.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { devices } from "@playwright/test";
 
 import { findings } from "../src/axe.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
 

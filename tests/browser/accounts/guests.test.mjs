@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { request } from "../src/requests.mjs";
 import { checkScreen } from "../src/screens.mjs";

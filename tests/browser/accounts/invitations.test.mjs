@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { before, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { checkScreen } from "../src/screens.mjs";

@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { before, test } from "node:test";
 
-import { CHATTERBOX } from "../src/cluster.mjs";
-import { expect } from "../src/expect.mjs";
-import { Command } from "../src/exports/command.mjs";
-import { SlackExport } from "../src/exports/slack.mjs";
+import { CHATTERBOX } from "../../support/cluster.mjs";
+import { expect } from "../../support/expect.mjs";
+import { Command } from "../../support/command.mjs";
+import { SlackExport } from "../../support/exports/slack.mjs";
 import { Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -5,7 +5,7 @@ import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { promisify } from "node:util";
 
-import { CHATTERBOX } from "../src/cluster.mjs";
+import { CHATTERBOX } from "../../support/cluster.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { cluster, users } = await setUp({ users: ["ann"] });

@@ -2,7 +2,7 @@
 
 import { beforeEach, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -5,7 +5,7 @@ import { before, beforeEach, test } from "node:test";
 
 import { devices } from "@playwright/test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";

@@ -8,8 +8,8 @@ import path from "node:path";
 
 import { Key } from "selenium-webdriver";
 
-import { Cluster } from "../src/cluster.mjs";
-import { testWith } from "../src/not-run.mjs";
+import { Cluster } from "../../support/cluster.mjs";
+import { testWith } from "../../support/not-run.mjs";
 import { PASSWORD } from "../src/page.mjs";
 import { ScriptedUser } from "../src/scripted-user.mjs";
 import { Browser } from "../src/webdriver/browser.mjs";

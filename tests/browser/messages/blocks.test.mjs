@@ -7,7 +7,7 @@ import { after, afterEach, before, test } from "node:test";
 
 import { devices } from "@playwright/test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
 import { expectColours, stripes } from "../src/pictures.mjs";
 import { numbered, request, sendAll } from "../src/requests.mjs";

@@ -10,7 +10,7 @@ import { pathToFileURL } from "node:url";
 import { IncomingWebhook } from "@slack/webhook";
 import { Upload } from "tus-js-client";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { cluster, users } = await setUp({ users: ["ann"] });

@@ -6,7 +6,7 @@ import { beforeEach, test } from "node:test";
 import { devices } from "@playwright/test";
 
 import { findings } from "../src/axe.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { callLater, loseNextAnswer, openRoomId, scheduleForTomorrow } from "../src/later.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { numbered, request, sendAll } from "../src/requests.mjs";

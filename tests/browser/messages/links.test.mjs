@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { after, test } from "node:test";
 
 import { findings } from "../src/axe.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { expectColours, stripes } from "../src/pictures.mjs";
 import { numbered, request, sendAll } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";

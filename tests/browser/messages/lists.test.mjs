@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { before, test } from "node:test";
 
 import { findings } from "../src/axe.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { callLater, loseNextAnswer, scheduleForTomorrow } from "../src/later.mjs";
 import { deviceAt, idOf, post, roomWith } from "../src/lists.mjs";
 import { PASSWORD } from "../src/page.mjs";

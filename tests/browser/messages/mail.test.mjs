@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { MailServer } from "../src/mail-server.mjs";
+import { MailServer } from "../../support/servers/mail-server.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const server = await MailServer.start();

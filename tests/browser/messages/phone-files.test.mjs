@@ -6,7 +6,7 @@ import { test } from "node:test";
 
 import { devices } from "@playwright/test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { defaultBrowserType: _, ...phone } = devices["Pixel 7"];

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { findings } from "../src/axe.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { expectColours, redTiff, stripes, upright } from "../src/pictures.mjs";
 import { newCid } from "../src/scripted-user.mjs";
 import { settle } from "../src/settle.mjs";

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { PASSWORD } from "../src/page.mjs";
-import { Program } from "../src/program.mjs";
+import { Program } from "../../support/servers/program.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const PAGE = "http://chat.example.org/team";

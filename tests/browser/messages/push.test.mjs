@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { expect } from "../src/expect.mjs";
-import { PushService, signUp } from "../src/push-service.mjs";
+import { expect } from "../../support/expect.mjs";
+import { PushService, signUp } from "../../support/servers/push-service.mjs";
 import { notificationsOf, ServiceWorker } from "../src/service-worker.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -5,7 +5,7 @@ import { readdir, rm } from "node:fs/promises";
 import path from "node:path";
 import { test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { numbered, sendAll } from "../src/requests.mjs";
 import { finds, search } from "../src/search.mjs";
 import { setUp } from "../src/setup.mjs";

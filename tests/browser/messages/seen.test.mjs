@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { findings } from "../src/axe.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { numbered, request, sendAll } from "../src/requests.mjs";
 import { finds } from "../src/search.mjs";
 import { settle } from "../src/settle.mjs";

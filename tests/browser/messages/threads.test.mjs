@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { before, test } from "node:test";
 
 import { findings } from "../src/axe.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { numbered, request, sendAll } from "../src/requests.mjs";
 import { checkScreen } from "../src/screens.mjs";

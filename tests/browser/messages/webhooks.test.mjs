@@ -12,8 +12,8 @@ import path from "node:path";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { expect } from "../src/expect.mjs";
-import { testWith } from "../src/not-run.mjs";
+import { expect } from "../../support/expect.mjs";
+import { testWith } from "../../support/not-run.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const ROOT = path.resolve(import.meta.dirname, "../../..");

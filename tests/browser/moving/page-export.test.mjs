@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { before, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
-import { readZip } from "../src/exports/archive.mjs";
+import { expect } from "../../support/expect.mjs";
+import { readZip } from "../../support/exports/archive.mjs";
 import { closeDialog, downloaded, makeAdmin, SIZES } from "../src/moving-page.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";

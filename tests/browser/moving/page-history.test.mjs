@@ -5,10 +5,10 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { before, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
-import { pdf } from "../src/exports/contents.mjs";
-import { slackSample } from "../src/exports/samples.mjs";
-import { SlackExport, ts } from "../src/exports/slack.mjs";
+import { expect } from "../../support/expect.mjs";
+import { pdf } from "../../support/exports/contents.mjs";
+import { slackSample } from "../../support/exports/samples.mjs";
+import { SlackExport, ts } from "../../support/exports/slack.mjs";
 import { importSlack, SIZES } from "../src/moving-page.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";

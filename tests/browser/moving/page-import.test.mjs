@@ -5,12 +5,12 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { after, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
-import { writeZip } from "../src/exports/archive.mjs";
-import { largeSlack } from "../src/exports/large.mjs";
-import { MattermostExport } from "../src/exports/mattermost.mjs";
-import { SLACK_COUNTS, slackSample } from "../src/exports/samples.mjs";
-import { MailServer } from "../src/mail-server.mjs";
+import { expect } from "../../support/expect.mjs";
+import { writeZip } from "../../support/exports/archive.mjs";
+import { largeSlack } from "../../support/exports/large.mjs";
+import { MattermostExport } from "../../support/exports/mattermost.mjs";
+import { SLACK_COUNTS, slackSample } from "../../support/exports/samples.mjs";
+import { MailServer } from "../../support/servers/mail-server.mjs";
 import { closeDialog, downloaded, makeAdmin, SIZES } from "../src/moving-page.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { checkScreen } from "../src/screens.mjs";

@@ -5,8 +5,8 @@ import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { before, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
-import { SlackExport, START, ts } from "../src/exports/slack.mjs";
+import { expect } from "../../support/expect.mjs";
+import { SlackExport, START, ts } from "../../support/exports/slack.mjs";
 import { closeDialog, importSlack, makeAdmin, SIZES } from "../src/moving-page.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";

@@ -6,10 +6,10 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 
-import { FileServer } from "../src/exports/file-server.mjs";
-import { slackSample } from "../src/exports/samples.mjs";
-import { MovingTeam } from "../src/exports/team.mjs";
-import { skipFile } from "../src/not-run.mjs";
+import { FileServer } from "../../support/servers/file-server.mjs";
+import { slackSample } from "../../support/exports/samples.mjs";
+import { MovingTeam } from "../../support/exports/team.mjs";
+import { skipFile } from "../../support/not-run.mjs";
 import { findChromium, launch } from "../src/page.mjs";
 
 const browser = await launch(

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { users } = await setUp({ users: ["alice", "bob"] });

@@ -3,7 +3,7 @@
 import { rm } from "node:fs/promises";
 import { before, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
 import { callLater } from "../src/later.mjs";
 import { deviceAt, idOf, post, roomWith } from "../src/lists.mjs";

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
-import { Program } from "../src/program.mjs";
+import { expect } from "../../support/expect.mjs";
+import { Program } from "../../support/servers/program.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const SECRET = "a secret of the team";

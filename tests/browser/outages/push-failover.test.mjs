@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { PushService, signUp } from "../src/push-service.mjs";
+import { PushService, signUp } from "../../support/servers/push-service.mjs";
 import { ServiceWorker } from "../src/service-worker.mjs";
 import { setUp } from "../src/setup.mjs";
 

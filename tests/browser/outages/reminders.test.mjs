@@ -3,7 +3,7 @@
 
 import { test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { callLater, scheduleForTomorrow } from "../src/later.mjs";
 import { setUp } from "../src/setup.mjs";
 

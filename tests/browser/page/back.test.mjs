@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { before, beforeEach, test } from "node:test";
 
 import { findings } from "../src/axe.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { PASSWORD } from "../src/page.mjs";
 import { request, sendAll } from "../src/requests.mjs";
 import { finds } from "../src/search.mjs";

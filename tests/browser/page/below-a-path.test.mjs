@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
 import { Person } from "../src/page.mjs";
-import { startProxy } from "../src/proxy.mjs";
+import { startProxy } from "../../support/servers/proxy.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { browser, cluster, users } = await setUp({ users: ["alice"] });

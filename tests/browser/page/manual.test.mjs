@@ -10,7 +10,7 @@ import { test } from "node:test";
 import { promisify } from "node:util";
 
 import { findings } from "../src/axe.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { findings } from "../src/axe.mjs";
 import { meet } from "../src/conversation.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { request } from "../src/requests.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { DIRECTORY_PASSWORD, Directory, needDirectory } from "../src/directory.mjs";
-import { expect } from "../src/expect.mjs";
+import { DIRECTORY_PASSWORD, Directory, needDirectory } from "../../support/servers/directory.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
 import { Person } from "../src/page.mjs";
 import { PHONE_AND_DESKTOP, ProviderForm } from "../src/provider-form.mjs";

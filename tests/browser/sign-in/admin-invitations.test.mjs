@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
-import { MailServer } from "../src/mail-server.mjs";
+import { MailServer } from "../../support/servers/mail-server.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { PHONE_AND_DESKTOP } from "../src/provider-form.mjs";
 import { checkScreen } from "../src/screens.mjs";

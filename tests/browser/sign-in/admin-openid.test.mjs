@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { after, afterEach, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
 import { activate, focused, hears, listen, moveTo } from "../src/keys.mjs";
-import { OpenIdProvider } from "../src/openid-provider.mjs";
+import { OpenIdProvider } from "../../support/servers/openid-provider.mjs";
 import { Person } from "../src/page.mjs";
 import { PHONE_AND_DESKTOP, ProviderForm } from "../src/provider-form.mjs";
 import { checkScreen } from "../src/screens.mjs";

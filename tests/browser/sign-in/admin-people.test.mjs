@@ -5,17 +5,17 @@ import { execFile } from "node:child_process";
 import { test } from "node:test";
 import { promisify } from "node:util";
 
-import { CHATTERBOX } from "../src/cluster.mjs";
-import { expect } from "../src/expect.mjs";
+import { CHATTERBOX } from "../../support/cluster.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
 import { activate, focused } from "../src/keys.mjs";
-import { findProgram, skipFile } from "../src/not-run.mjs";
-import { OpenIdProvider } from "../src/openid-provider.mjs";
+import { findProgram, skipFile } from "../../support/not-run.mjs";
+import { OpenIdProvider } from "../../support/servers/openid-provider.mjs";
 import { PASSWORD, Person } from "../src/page.mjs";
 import { PHONE_AND_DESKTOP, ProviderForm } from "../src/provider-form.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { setUp } from "../src/setup.mjs";
-import { TotpApp } from "../src/totp.mjs";
+import { TotpApp } from "../../support/totp.mjs";
 
 if (findProgram("oathtool") === undefined) await skipFile("oathtool is not installed");
 const { browser, cluster, users } = await setUp({ users: ["Olga"] });

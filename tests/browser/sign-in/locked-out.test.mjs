@@ -7,8 +7,8 @@ import path from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
 
-import { CHATTERBOX } from "../src/cluster.mjs";
-import { expect } from "../src/expect.mjs";
+import { CHATTERBOX } from "../../support/cluster.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
 import { Person } from "../src/page.mjs";
 import { setUp } from "../src/setup.mjs";

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { text } from "node:stream/consumers";
 
 import { Authenticator } from "../src/authenticator.mjs";
-import { expect } from "../src/expect.mjs";
-import { testWith } from "../src/not-run.mjs";
+import { expect } from "../../support/expect.mjs";
+import { testWith } from "../../support/not-run.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import {
   addApp,
@@ -17,7 +17,7 @@ import {
   takeRecoveryCodes,
 } from "../src/sign-in-steps.mjs";
 import { PHONE, setUpTeam } from "../src/sign-in-team.mjs";
-import { TotpApp } from "../src/totp.mjs";
+import { TotpApp } from "../../support/totp.mjs";
 
 const team = await setUpTeam();
 

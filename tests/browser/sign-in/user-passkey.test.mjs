@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Authenticator } from "../src/authenticator.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import {
   addPasskey,

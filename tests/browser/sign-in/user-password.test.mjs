@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
-import { testWith } from "../src/not-run.mjs";
+import { testWith } from "../../support/not-run.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import {
   addApp,

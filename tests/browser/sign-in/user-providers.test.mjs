@@ -2,11 +2,11 @@
 
 import { after, before, test } from "node:test";
 
-import { DIRECTORY_PASSWORD, Directory, needDirectory } from "../src/directory.mjs";
-import { expect } from "../src/expect.mjs";
+import { DIRECTORY_PASSWORD, Directory, needDirectory } from "../../support/servers/directory.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
-import { testWith } from "../src/not-run.mjs";
-import { OpenIdProvider } from "../src/openid-provider.mjs";
+import { testWith } from "../../support/not-run.mjs";
+import { OpenIdProvider } from "../../support/servers/openid-provider.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import { addApp, enterCode, enterPassword, expectSignedIn, signOut } from "../src/sign-in-steps.mjs";
 import { PHONE, setUpTeam } from "../src/sign-in-team.mjs";

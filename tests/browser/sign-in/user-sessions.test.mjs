@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
-import { MovedClock } from "../src/moved-clock.mjs";
-import { testWith } from "../src/not-run.mjs";
-import { OpenIdProvider } from "../src/openid-provider.mjs";
+import { MovedClock } from "../../support/moved-clock.mjs";
+import { testWith } from "../../support/not-run.mjs";
+import { OpenIdProvider } from "../../support/servers/openid-provider.mjs";
 import { PASSWORD } from "../src/page.mjs";
 import { checkScreen } from "../src/screens.mjs";
 import {

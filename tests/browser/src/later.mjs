@@ -2,7 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 
-import { expect } from "./expect.mjs";
+import { expect } from "../../support/expect.mjs";
 
 function newCid() {
   const ms = Date.now().toString(16).padStart(12, "0");

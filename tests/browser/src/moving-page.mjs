@@ -5,11 +5,11 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
 
-import { CHATTERBOX } from "./cluster.mjs";
-import { expect } from "./expect.mjs";
+import { CHATTERBOX } from "../../support/cluster.mjs";
+import { expect } from "../../support/expect.mjs";
 
 /** @typedef {import("./page.mjs").Person} Person */
-/** @typedef {import("./cluster.mjs").Cluster} Cluster */
+/** @typedef {import("../../support/cluster.mjs").Cluster} Cluster */
 
 export const SIZES = { phone: [360, 740], desktop: [1280, 800] };
 

@@ -23,7 +23,7 @@ import path from "node:path";
 
 import { chromium } from "@playwright/test";
 
-import { findProgram } from "./not-run.mjs";
+import { findProgram } from "../../support/not-run.mjs";
 
 const FLAGS = [
   "--headless",

@@ -1,6 +1,6 @@
 // Makes pictures for tests, and reads what a picture on the page shows.
 
-import { expect } from "./expect.mjs";
+import { expect } from "../../support/expect.mjs";
 
 /** A file for an input, with one vertical stripe per colour. */
 export async function stripes({ page }, name, colours, { width = 300, height = 100 } = {}) {

@@ -1,6 +1,6 @@
 // An owner at the form of a provider or directory.
 
-import { expect } from "./expect.mjs";
+import { expect } from "../../support/expect.mjs";
 
 /** For `checkScreen`. */
 export const PHONE_AND_DESKTOP = { phone: [360, 740], desktop: [1280, 800] };

@@ -5,7 +5,7 @@ import { randomUUID } from "node:crypto";
 
 import { WebSocket } from "ws";
 
-import { expect } from "./expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { PASSWORD } from "./page.mjs";
 
 /** A UUIDv7. */

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { expect } from "./expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { settle } from "./settle.mjs";
 
 export async function search(person, query) {

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { after, afterEach } from "node:test";
 
-import { Cluster } from "./cluster.mjs";
-import { skipFile, TEST_FILE } from "./not-run.mjs";
+import { Cluster } from "../../support/cluster.mjs";
+import { skipFile, TEST_FILE } from "../../support/not-run.mjs";
 import { findChromium, launch, OUTPUT, Person } from "./page.mjs";
 
 /**

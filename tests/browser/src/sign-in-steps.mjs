@@ -1,9 +1,9 @@
 // What people do on the sign-in screens, and in the section "Sign-in" of their settings.
 
 import { Authenticator } from "./authenticator.mjs";
-import { expect } from "./expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { PASSWORD } from "./page.mjs";
-import { TotpApp } from "./totp.mjs";
+import { TotpApp } from "../../support/totp.mjs";
 
 /** @typedef {import("./page.mjs").Person} Person */
 

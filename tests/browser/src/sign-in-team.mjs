@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 
-import { expect } from "./expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "./http.mjs";
-import { MailServer } from "./mail-server.mjs";
+import { MailServer } from "../../support/servers/mail-server.mjs";
 import { PASSWORD, Person } from "./page.mjs";
-import { startProxy } from "./proxy.mjs";
+import { startProxy } from "../../support/servers/proxy.mjs";
 import { setUp } from "./setup.mjs";
 
 /** @typedef {import("node:test").TestContext} TestContext */

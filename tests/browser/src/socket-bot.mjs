@@ -6,7 +6,7 @@ import { once } from "node:events";
 
 import { WebSocket } from "ws";
 
-import { expect } from "./expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { api } from "./http.mjs";
 
 export const plain = (text) => ({ type: "plain_text", text });

@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { devices } from "@playwright/test";
 
 import { checkMessages, meet } from "../src/conversation.mjs";
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { finds } from "../src/search.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
+import { expect } from "../../support/expect.mjs";
 import { firstVisit } from "../src/first-visit.mjs";
 import { api } from "../src/http.mjs";
 import { setUp } from "../src/setup.mjs";

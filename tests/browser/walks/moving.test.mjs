@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { test } from "node:test";
 
-import { expect } from "../src/expect.mjs";
-import { readZip } from "../src/exports/archive.mjs";
-import { SlackExport, START, ts } from "../src/exports/slack.mjs";
+import { expect } from "../../support/expect.mjs";
+import { readZip } from "../../support/exports/archive.mjs";
+import { SlackExport, START, ts } from "../../support/exports/slack.mjs";
 import { closeDialog, downloaded } from "../src/moving-page.mjs";
 import { setUp } from "../src/setup.mjs";
 

@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { DIRECTORY_PASSWORD, Directory } from "../src/directory.mjs";
+import { DIRECTORY_PASSWORD, Directory } from "../../support/servers/directory.mjs";
 import { api } from "../src/http.mjs";
-import { testWith } from "../src/not-run.mjs";
-import { OpenIdProvider } from "../src/openid-provider.mjs";
+import { testWith } from "../../support/not-run.mjs";
+import { OpenIdProvider } from "../../support/servers/openid-provider.mjs";
 import {
   addApp,
   addPasskey,

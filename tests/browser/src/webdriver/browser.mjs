@@ -15,8 +15,8 @@ import { Capabilities, WebDriver } from "selenium-webdriver";
 import { Executor, HttpClient } from "selenium-webdriver/http/index.js";
 import { findFreePort } from "selenium-webdriver/net/portprober.js";
 
-import { expect } from "../expect.mjs";
-import { findProgram } from "../not-run.mjs";
+import { expect } from "../../../support/expect.mjs";
+import { findProgram } from "../../../support/not-run.mjs";
 
 const SCREEN = { width: 1440, height: 1000 };
 

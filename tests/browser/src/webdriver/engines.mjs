@@ -1,6 +1,6 @@
 // What Firefox and WebKit need to start under WebDriver: programs, capabilities and environment.
 
-import { findProgram } from "../not-run.mjs";
+import { findProgram } from "../../../support/not-run.mjs";
 
 /** Turns off what Firefox fetches and reports in the background. */
 const FIREFOX_OFFLINE = {

@@ -6,7 +6,7 @@ import path from "node:path";
 
 import { By, Key } from "selenium-webdriver";
 
-import { expect } from "../expect.mjs";
+import { expect } from "../../../support/expect.mjs";
 import { IN_MENU, OUTPUT } from "../page.mjs";
 
 /** The selector of a `data-testid`. */

@@ -3,7 +3,7 @@
 // WebKit's driver neither reports them nor runs a script before those of the page. So a proxy adds
 // such a script to the page, and leaves the headers with the policy as they are.
 
-import { startProxy } from "../proxy.mjs";
+import { startProxy } from "../../../support/servers/proxy.mjs";
 
 const SCRIPT = "/watch.js";
 const REPORT = "/watch";

@@ -1,4 +1,4 @@
-//! `chatterbox import` and `chatterbox export` on a running cluster. tests/browser has the formats' details.
+//! `chatterbox import` and `chatterbox export` on a running cluster. tests/api has the formats' details.
 
 use std::path::Path;
 

@@ -1,5 +1,5 @@
 //! The Model Context Protocol over plain HTTP: who is admitted, and the rules of the transport. The official
-//! SDKs try the tools in tests/bots.
+//! SDKs try the tools in tests/api/bots.
 
 use anyhow::{Context as _, Result};
 use reqwest::{Method, RequestBuilder};

@@ -1,5 +1,5 @@
 //! What sign-in promises to programs, and against the reader of a backup. The ways in themselves are
-//! tested in a browser, in tests/browser/sign-in.
+//! tested in tests/api/sign-in and tests/browser/sign-in.
 
 use anyhow::{Context as _, Result, anyhow};
 use base64::Engine as _;

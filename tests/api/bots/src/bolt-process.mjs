@@ -1,0 +1,65 @@
+// Runs an app on one of Slack's SDKs, which gets nothing but three environment variables.
+
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { createInterface } from "node:readline";
+
+import { PYTHON } from "./python.mjs";
+import { eventually } from "../../../support/waiting.mjs";
+
+const SUITE = path.resolve(import.meta.dirname, "..");
+
+export const SDKS = [
+  { name: "Bolt for Python", extension: "py" },
+  { name: "Bolt for JavaScript", extension: "mjs" },
+];
+
+/** Node.js looks for packages beside a file, and the examples of the manual have none there. */
+const command = (file) =>
+  file.endsWith(".py")
+    ? [PYTHON, ["-u", file]]
+    : [process.execPath, ["--input-type=module", "--eval", readFileSync(file, "utf8")]];
+
+export class BoltProcess {
+  /** The lines of its output that are JSON objects. */
+  records = [];
+  /** Its other lines. */
+  log = [];
+
+  /** Returns once the app has opened its socket. It is killed at the end of the test. `file`: from tests/api/bots. */
+  static async start(t, team, bot, file) {
+    // Without this address an SDK would call Slack.
+    assert.match(bot.api, /^http:\/\/localhost:\d+\/slack\/api\/$/);
+    const env = {
+      SLACK_API_URL: bot.api,
+      SLACK_BOT_TOKEN: `xoxb-${bot.token}`,
+      SLACK_APP_TOKEN: `xapp-${bot.token}`,
+    };
+    const before = (await team.entry(bot)).socket_opened_ms;
+    const app = new BoltProcess();
+    app.child = spawn(...command(path.resolve(SUITE, file)), { cwd: SUITE, env });
+    app.ended = once(app.child, "close");
+    for (const input of [app.child.stdout, app.child.stderr]) {
+      createInterface({ input }).on("line", (line) => {
+        if (line.startsWith('{"')) app.records.push(JSON.parse(line));
+        else app.log.push(line);
+      });
+    }
+    t.after(async () => {
+      await app.kill();
+      for (const line of app.log.filter((one) => /error|exception|failed/i.test(one))) t.diagnostic(line);
+    });
+    await eventually(async () => {
+      assert.notEqual((await team.entry(bot)).socket_opened_ms, before, app.log.join("\n"));
+    });
+    return app;
+  }
+
+  async kill() {
+    this.child.kill("SIGKILL");
+    await this.ended;
+  }
+}

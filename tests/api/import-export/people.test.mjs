@@ -1,0 +1,287 @@
+// People find their account, by address, by a mapping file or by a link, and gain no right by an import.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+
+import { signInSettings } from "../../support/api-team.mjs";
+import { MattermostExport } from "../../support/exports/mattermost.mjs";
+import { SlackExport } from "../../support/exports/slack.mjs";
+import { MovingTeam, pick } from "../../support/exports/team.mjs";
+import { MailServer } from "../../support/servers/mail-server.mjs";
+import { newCid } from "../../browser/src/http.mjs";
+import { PASSWORD } from "../../browser/src/page.mjs";
+
+const mail = await MailServer.start();
+after(() => mail.stop());
+const team = await MovingTeam.start({ env: ({ url }) => signInSettings(url, mail) });
+const { owner } = team;
+
+/** Returns the link that confirms the address. @type {(member: typeof owner, email: string) => Promise<string>} */
+async function setAddress(member, email) {
+  await member.ok("PUT", "/me/email", { email, language: "en" });
+  return /^http\S+$/m.exec(await mail.next())[0];
+}
+
+/** @type {(member: typeof owner, email: string) => Promise<void>} */
+async function confirmAddress(member, email) {
+  assert.equal((await fetch(await setAddress(member, email), { method: "POST" })).status, 200);
+}
+
+/** @param {string} room */
+const authors = async (room) => (await owner.history(room)).map((one) => one.author);
+
+/** @type {(text: string) => string} */
+const secretIn = (text) => /#\/password\/([\w-]+)/.exec(text)[1];
+
+/** The status of setting a password. @param {string} link */
+const useLink = async (link) =>
+  (await team.visitor().send("POST", "/sign-in/password", { link, password: PASSWORD })).status;
+
+test("matches a confirmed address, and neither an unconfirmed one nor a name", async () => {
+  await confirmAddress(owner, "boss@example.org");
+  await setAddress(await team.signUp("Hopeful"), "victim@example.org");
+  await team.signUp("Namesake");
+  const slack = new SlackExport("matching");
+  const people = [
+    slack.user("Chief", {
+      email: "Boss@Example.org",
+      is_restricted: true,
+      deleted: true,
+      profile: { title: "Guest" },
+    }),
+    slack.user("Victim", { email: "victim@example.org" }),
+    slack.user("Namesake"),
+  ];
+  const room = slack.channel("matching", people);
+  for (const person of people) slack.post(room, person, "Mine");
+  const before = await owner.me();
+  const report = await team.move(slack, "--keep-roles");
+  assert.deepEqual([report.matched, report.added.people], [[{ from: "Chief", to: "Owner" }], 2]);
+  assert.deepEqual(await authors("matching"), ["Owner", "Victim", "Namesake 2"]);
+  assert.deepEqual(await owner.me(), before);
+  assert.equal(await team.visitor().signIn("Owner", PASSWORD), "signed_in");
+});
+
+test("reads a mapping file as spreadsheets save it", async (t) => {
+  await team.signUp("Jörg Müller");
+  await team.signUp("Lee, Ann");
+  const slack = new SlackExport("spreadsheets");
+  const [first, second] = [slack.user("Jürgen"), slack.user("annie", { email: "annie@old.example" })];
+  const zip = await slack.writeZip(team.path());
+  const plain = `${first.id},Jörg Müller\n${second.id},"Lee, Ann"\n`;
+  const files = {
+    "ids without a heading": plain,
+    "names and addresses under a heading":
+      'Slack,Chatterbox\nJürgen,Jörg Müller\nANNIE@old.example,"Lee, Ann"',
+    "UTF-8 with a mark, and CRLF": `\ufeff${plain.replaceAll("\n", "\r\n")}`,
+    "semicolons in Windows-1252": Buffer.from(
+      "Früher;Künftig\r\nJürgen;Jörg Müller\r\nannie;Lee, Ann\r\n",
+      "latin1",
+    ),
+    "tabs in UTF-16": Buffer.from("\ufeffJürgen\tJörg Müller\r\nannie\tLee, Ann\r\n", "utf16le"),
+    "a line that names the separator": "sep=;\r\nJürgen;Jörg Müller\r\nannie;Lee, Ann\r\n",
+    "empty rows and columns, spaces and quotes": ',,\n Jürgen , Jörg Müller ,\n\n"annie","Lee, Ann",""\n,,\n',
+    "the line ends of an old Mac": plain.replaceAll("\n", "\r"),
+    "no-break spaces": 'Jürgen,Jörg\u00a0Müller\nannie,"Lee, Ann"\u00a0\n',
+    "decomposed accents": 'Jürgen,Jörg Müller\nannie,"Lee, Ann"\n'.normalize("NFD"),
+  };
+  for (const [name, content] of Object.entries(files)) {
+    await t.test(name, async () => {
+      const flags = ["--dry-run", "--json", "--map", await team.write("people.csv", content)];
+      const { matched } = await team.run("import", "slack", zip, ...flags).report();
+      assert.deepEqual(matched.map(({ from, to }) => `${from} is ${to}`).sort(), [
+        "Jürgen is Jörg Müller",
+        "annie is Lee, Ann",
+      ]);
+    });
+  }
+});
+
+test("the mapping file comes before an address, and a later run remembers it", async () => {
+  await confirmAddress(await team.signUp("Shared"), "office@example.org");
+  await confirmAddress(await team.signUp("Meant"), "meant@example.org");
+  const slack = new SlackExport("mapped");
+  const person = slack.user("Clerk", { email: "office@example.org" });
+  const room = slack.channel("mapped", [person]);
+  slack.post(room, person, "First");
+  await team.move(slack, "--map", await team.write("people.csv", "Clerk,meant@example.org\n"));
+  slack.post(room, person, "Second");
+  await team.move(slack);
+  assert.deepEqual(await authors("mapped"), ["Meant", "Meant"]);
+});
+
+test("a mapping with an unknown or an ambiguous value names its line, and changes nothing", async () => {
+  const slack = new SlackExport("mistakes");
+  for (const name of ["Ida", "Ivo"]) slack.user(name);
+  for (const name of ["one", "two"])
+    slack.user(name, { profile: { display_name: "Twin", real_name: "Twin" } });
+  const before = await team.fingerprint();
+  for (const [line, value] of [
+    ["Ivo,Nobody", "Nobody"],
+    ["Nemo,Owner", "Nemo"],
+    ["Twin,Owner", "Twin"],
+  ]) {
+    const file = await team.write("people.csv", `from,to\nIda,Owner\n${line}\n`);
+    const error = await (await team.begin(slack, "--map", file)).error();
+    assert.ok(/line 3\b/.test(error) && error.includes(value), error);
+  }
+  assert.deepEqual(await team.fingerprint(), before);
+});
+
+test("makes admins and lets creators manage rooms only with --keep-roles, and never an owner", async () => {
+  for (const [name, flags] of [
+    ["plain", []],
+    ["kept", ["--keep-roles"]],
+  ]) {
+    const slack = new SlackExport(name);
+    slack.user(`${name}-owner`, { is_primary_owner: true, is_owner: true, is_admin: true });
+    slack.user(`${name}-admin`, { is_admin: true });
+    slack.user(`${name}-guest`, { is_restricted: true, is_ultra_restricted: true });
+    slack.channel(name, [slack.user(`${name}-creator`)]);
+    await team.move(slack, ...flags);
+    const source = new MattermostExport(name);
+    source.user(`${name}-system`, { roles: "system_admin system_user" });
+    await team.move(source, ...flags);
+    const roleOf = async (kind) => (await owner.person(`${name}-${kind}`)).role;
+    const high = name === "kept" ? "admin" : "member";
+    const roles = await Promise.all(["owner", "admin", "system", "guest", "creator"].map(roleOf));
+    assert.deepEqual(roles, [high, high, high, "guest", "member"]);
+    const creator = await team.claim(`${name}-creator`);
+    const answer = await creator.ask({
+      t: "rename",
+      room: (await creator.room(name)).id,
+      name: `${name}-renamed`,
+    });
+    assert.equal(answer.code, name === "kept" ? undefined : "forbidden");
+  }
+});
+
+test("takes over no password, and raises no account that exists", async () => {
+  await confirmAddress(await team.signUp("Humble"), "humble@example.org");
+  const source = new MattermostExport("passwords");
+  const password = "from the other server";
+  source.user("pat", { password });
+  source.user("humble", { password, roles: "system_admin system_user" });
+  await team.move(source, "--keep-roles");
+  for (const name of ["pat", "Humble"])
+    assert.equal(await team.visitor().signIn(name, password), "wrong_credentials");
+  assert.equal((await owner.person("Humble")).role, "member");
+  assert.equal((await team.visitor().send("POST", "/sign-up", { name: "pat", password })).code, "name_taken");
+  assert.ok(!(await team.cluster.ctl("log", "r1")).includes(password));
+});
+
+test("after an import into an empty cluster, the next to sign up is the owner", async (t) => {
+  const empty = await MovingTeam.start({ t, owner: null });
+  const slack = new SlackExport("founding");
+  const fred = slack.user("Fred", {
+    is_primary_owner: true,
+    is_owner: true,
+    is_admin: true,
+    email: "fred@example.org",
+  });
+  slack.post(slack.channel("general", [fred]), fred, "The first word");
+  slack.user("Fritz, the Second");
+  slack.user("=1+1");
+  slack.user("Gone", { deleted: true });
+  slack.bot("Robot");
+  await empty.move(slack);
+  const [first, second] = [await empty.signUp("First"), await empty.signUp("Second")];
+  assert.deepEqual([(await first.me()).role, (await second.me()).role], ["owner", "member"]);
+  assert.deepEqual(await first.texts("general"), ["The first word"]);
+
+  await t.test("and the command lists a link for each person who can claim an account", async () => {
+    const list = async () =>
+      (await empty.run("import", "links", "--url", "https://chat.example.org/team/").output())
+        .trim()
+        .split(/\r?\n/);
+    const lines = await list();
+    const shown = lines.map((line) =>
+      line.replace(/https:\/\/chat\.example\.org\/team\/#\/password\/[\w-]+/, "LINK"),
+    );
+    // A spreadsheet must not take a name for a formula.
+    assert.deepEqual(
+      shown.sort(),
+      [
+        "name,email,link",
+        '"Fred","fred@example.org","LINK"',
+        '"Fritz, the Second","","LINK"',
+        `"'=1+1","","LINK"`,
+      ].sort(),
+    );
+    const link = secretIn(lines.find((line) => line.startsWith('"Fred"')));
+    const visitor = empty.visitor();
+    await visitor.ok("POST", "/sign-in/password", { link, password: PASSWORD });
+    assert.equal(await visitor.signIn("Fred", PASSWORD), "signed_in");
+    assert.equal((await visitor.me()).role, "member");
+    assert.deepEqual(
+      (await list()).filter((line) => line.startsWith('"Fred"')),
+      [],
+    );
+  });
+});
+
+test("a link by mail or from the list claims an account once, and a new one replaces it", async () => {
+  const slack = new SlackExport("claims");
+  slack.user("Mailed", { email: "mailed@example.org" });
+  slack.user("Listed");
+  await team.move(slack);
+  const unclaimed = async () =>
+    (await owner.ok("GET", "/unclaimed")).people.filter((one) => /^(Mailed|Listed)$/.test(one.name));
+  const people = await unclaimed();
+  const makeLinks = async (list) =>
+    (
+      await owner.ok("POST", "/unclaimed/links", {
+        people: list.map((one) => one.id),
+        mail: true,
+        language: "en",
+      })
+    ).links;
+  const links = Object.fromEntries((await makeLinks(people)).map((link) => [link.name, link]));
+  assert.deepEqual(pick(links.Mailed, "mailed", "secret", "email"), {
+    mailed: true,
+    secret: undefined,
+    email: "mailed@example.org",
+  });
+  const letter = await mail.next();
+  assert.match(letter, /^To: .*mailed@example\.org/m);
+  const [newer] = await makeLinks([links.Listed]);
+  assert.equal(await useLink(links.Listed.secret), 404);
+  for (const secret of [secretIn(letter), newer.secret])
+    assert.deepEqual([await useLink(secret), await useLink(secret)], [200, 404]);
+  assert.equal(await team.visitor().signIn("mailed@example.org", PASSWORD), "signed_in");
+  assert.deepEqual(await unclaimed(), []);
+});
+
+test("a person with an address claims the account alone, as if the password were forgotten", async () => {
+  const slack = new SlackExport("forgotten");
+  slack.user("Solo", { email: "solo@example.org" });
+  await team.move(slack);
+  await team.visitor().ok("POST", "/sign-in/forgot", { name: "solo@example.org" });
+  assert.equal(await useLink(secretIn(await mail.next())), 200);
+  assert.equal(await team.visitor().signIn("Solo", PASSWORD), "signed_in");
+});
+
+test("a later export ends the access that has ended in Slack, before newer messages arrive", async () => {
+  const slack = new SlackExport("leaving");
+  const [stays, removed, gone] = ["Stays", "Removed", "Gone"].map((name) => slack.user(name));
+  const board = slack.group("board-of-leaving", [stays, removed, gone]);
+  slack.post(board, stays, `before, <@${gone.id}>`);
+  await team.import(slack);
+  const reader = await team.claim("Removed");
+  const room = await reader.room("board-of-leaving");
+
+  board.members = [stays.id, gone.id];
+  gone.deleted = true;
+  slack.post(board, stays, "after");
+  const changes = ({ findings }) => findings.filter((one) => one.reason === "access").map((one) => one.entry);
+  assert.deepEqual(changes(await team.import(slack, "--dry-run")), ["Gone", "Removed"]);
+  assert.deepEqual(await reader.texts(room), ["before, @Gone"]);
+  assert.deepEqual(changes(await team.import(slack)), ["Gone", "Removed"]);
+  assert.notEqual((await reader.send("GET", `/rooms/${room.id}/events`)).status, 200);
+  const unclaimed = (await owner.ok("GET", "/unclaimed")).people.map((one) => one.name);
+  assert.deepEqual([unclaimed.includes("Stays"), unclaimed.includes("Gone")], [true, false]);
+
+  await owner.ok("POST", `/people/${(await owner.person("Gone")).id}/erase`, { cid: newCid() });
+  const checked = await team.import(slack, "--check");
+  assert.deepEqual([checked.missing, changes(checked)], [0, []]);
+});

@@ -1,0 +1,450 @@
+// Every way in which a reader loses access.
+
+import assert from "node:assert/strict";
+
+import { ApiClient } from "../../support/client.mjs";
+import { MattermostExport } from "../../support/exports/mattermost.mjs";
+import { SlackExport } from "../../support/exports/slack.mjs";
+import { PASSWORD, until } from "./client.mjs";
+import { BLOCKS, EVERYTHING, KEYWORD, MESSAGES, ROOM, SCHEDULED } from "./markers.mjs";
+import { DAY_MS } from "./scene.mjs";
+
+/** @typedef {import("./client.mjs").Json} Json */
+/** @typedef {import("./scene.mjs").Scene} Scene */
+/** @typedef {import("./team.mjs").Team} Team */
+/**
+ * @typedef {object} Loss
+ * @property {string} name
+ * @property {("session" | "token" | "email" | "bot" | "webhook")[]} readers who lose access; the first three are one person
+ * @property {string[]} hidden the kinds of markers that they must no longer get
+ * @property {string} [role] of that person. An admin is also the creator of the webhook.
+ * @property {boolean} [isOutsider] the person has access through the role, without being in the room
+ * @property {boolean} [isPublic]
+ * @property {(scene: Scene) => Promise<unknown>} [prepare] may set the scene's `person`, `room` and `clients`
+ * @property {(scene: Scene) => Promise<unknown>} [lose] returns when access has ended
+ */
+/**
+ * Losses that can share a cluster.
+ * @typedef {object} Round
+ * @property {string} name
+ * @property {Loss["readers"]} witnesses readers who keep access. Their deliveries show that the queues have run.
+ * @property {(team: Team) => Promise<unknown>} [change] affects the whole team, before each loss's own step
+ * @property {Loss[]} losses
+ */
+
+const PERSON = ["session", "token", "email"];
+const ALL = [...PERSON, "bot", "webhook"];
+
+/** @type {(scene: Scene) => number[]} */
+const accountIds = ({ person, clients, webhook }) => [person.id, clients.bot.id, webhook.id];
+
+/** @type {(scene: Scene) => Promise<unknown>} */
+const signedOut = ({ person, loss }) =>
+  until(`the sign-out (${loss.name})`, async () => !(await person.isAccepted()));
+
+/** @type {(scene: Scene) => Promise<unknown>} */
+const messagesExpired = ({ team, room, author }) =>
+  until("messages to expire", async () => {
+    const { events } = await team.token.api("GET", `/rooms/${room}/events`);
+    return events.every((one) => one.kind !== "message" || one.author.id !== author.id || one.deleted);
+  });
+
+/**
+ * Revokes a session or token from another device.
+ * @type {(scene: Scene, client: import("./client.mjs").Client) => Promise<void>}
+ */
+async function revoke({ team, person }, client) {
+  const { sessions } = await client.api("GET", "/me/sessions");
+  await (await team.signIn(person)).api("DELETE", `/me/sessions/${sessions.find((one) => one.current).id}`);
+}
+
+/** @param {Scene} scene */
+async function signInWithSso(scene) {
+  const { team } = scene;
+  scene.provider = await team.addProvider({ allowed_groups: ["staff"] });
+  scene.provider.server.accounts.reader = { name: team.newName("employee"), groups: ["staff"] };
+  scene.person = await team.session((browser) => browser.visit(scene.provider, "reader"));
+}
+
+/** @param {Scene} scene */
+async function inviteOwner(scene) {
+  const socket = await scene.origin.hostSession.connect();
+  await scene.request({ t: "invite", user: scene.team.owner.id }, socket);
+  await socket.close();
+}
+
+/**
+ * @typedef {(scene: Scene) => {source: SlackExport | MattermostExport, host: Json, reader: Json, room: Json}} Export
+ */
+
+/** `fields` are the reader's. @type {(kind: "channel" | "group", fields?: Json) => Export} */
+const slack =
+  (kind, fields) =>
+  ({ team, markers, loss }) => {
+    const source = new SlackExport(team.newName("workspace"));
+    const [host, reader] = [source.user(team.newName("host")), source.user(team.newName("reader"), fields)];
+    return {
+      source,
+      host,
+      reader,
+      room: source[kind](markers.of("name"), loss.isOutsider ? [host] : [host, reader]),
+    };
+  };
+
+/** The room is in an open Mattermost team, and the reader in another team. @type {Export} */
+function twoTeams({ team, markers }) {
+  const source = new MattermostExport();
+  const [host, reader] = [source.user(team.newName("host")), source.user(team.newName("reader"))];
+  source.channel("lobby", [reader], { team: source.team("other").name });
+  return { source, host, reader, room: source.channel(markers.of("name"), [host]) };
+}
+
+/** Imports the room and the reader. @type {(build: Export) => Loss["prepare"]} */
+const imported = (build) => async (scene) => {
+  const { team, markers } = scene;
+  scene.origin = build(scene);
+  const { source, host, reader, room } = scene.origin;
+  source.post(room, host, `${KEYWORD} ${markers.of("imported")}`);
+  await team.import(source);
+  scene.person = await team.claim(reader.name ?? reader.username);
+  const { rooms } = await scene.person.api("GET", "/rooms");
+  scene.room = rooms.find((one) => one.name.includes(room.name)).id;
+  scene.origin.hostSession = await team.claim(host.name ?? host.username);
+  await inviteOwner(scene);
+};
+
+/** @type {(change: (origin: ReturnType<Export>, scene: Scene) => unknown) => Loss["lose"]} */
+const importAgain = (change) => async (scene) => {
+  const { source, room, host } = scene.origin;
+  await change(scene.origin, scene);
+  source.post(room, host, `${KEYWORD} ${scene.markers.of("laterimport")}`);
+  await scene.team.import(source);
+  // The import may have removed the owner too, who writes the later messages.
+  await inviteOwner(scene);
+  const found = await scene.origin.hostSession.api("GET", "/rooms");
+  const histories = found.rooms
+    .filter((one) => one.joined)
+    .map(({ id }) => scene.origin.hostSession.api("GET", `/rooms/${id}/events`));
+  assert.match(JSON.stringify(await Promise.all(histories)), new RegExp(scene.markers.of("laterimport")));
+};
+
+/** @type {Round[]} */
+export const ROUNDS = [
+  {
+    name: "rooms and accounts",
+    witnesses: ALL,
+    losses: [
+      {
+        name: "removal from the room",
+        readers: ALL,
+        hidden: ROOM,
+        lose: (scene) => Promise.all(accountIds(scene).map((user) => scene.request({ t: "remove", user }))),
+      },
+      {
+        name: "an admin leaves the room",
+        role: "admin",
+        readers: ["session", "email", "webhook"],
+        hidden: ROOM,
+        lose: (scene) => scene.request({ t: "leave" }, scene.sockets.session),
+      },
+      {
+        name: "deactivation",
+        readers: ALL,
+        hidden: EVERYTHING,
+        lose: (scene) =>
+          Promise.all(accountIds(scene).map((id) => scene.changePerson({ active: false }, id))),
+      },
+      {
+        name: "self-deactivation, then reactivation",
+        readers: ["session", "token"],
+        hidden: EVERYTHING,
+        async lose(scene) {
+          await scene.person.api("POST", "/me/deactivate", { current: PASSWORD });
+          await scene.changePerson({ active: true });
+        },
+      },
+      {
+        name: "erasure of the reader",
+        role: "admin",
+        readers: [...PERSON, "webhook"],
+        hidden: EVERYTHING,
+        lose: ({ team, person }) => team.owner.api("POST", `/people/${person.id}/erase`, {}),
+      },
+      {
+        name: "demotion of an owner who could export the room",
+        role: "owner",
+        isOutsider: true,
+        readers: ["session"],
+        hidden: ROOM,
+        lose: (scene) => scene.changePerson({ role: "admin" }),
+      },
+      {
+        name: "demotion of the admin who created a webhook",
+        role: "admin",
+        readers: ["webhook"],
+        hidden: EVERYTHING,
+        lose: (scene) => scene.changePerson({ role: "member" }),
+      },
+      {
+        name: "demotion of a member who could join the room",
+        isOutsider: true,
+        isPublic: true,
+        readers: ["token"],
+        hidden: ROOM,
+        lose: (scene) => scene.changePerson({ role: "guest" }),
+      },
+      {
+        name: "sign-out",
+        readers: ["session"],
+        hidden: EVERYTHING,
+        lose: ({ person }) => person.api("POST", "/sign-out"),
+      },
+      {
+        name: "a revoked session",
+        readers: ["session"],
+        hidden: EVERYTHING,
+        lose: (scene) => revoke(scene, scene.person),
+      },
+      {
+        name: "a revoked token, and the bot that it created",
+        readers: ["token", "bot"],
+        hidden: EVERYTHING,
+        async prepare(scene) {
+          scene.person = await scene.team.signUp();
+          await scene.changePerson({ role: "admin" });
+          scene.clients.token = await scene.team.newToken(scene.person);
+          scene.clients.bot = await scene.team.newBot(scene.clients.token);
+        },
+        lose: (scene) => revoke(scene, scene.clients.token),
+      },
+      {
+        name: "a deleted webhook",
+        readers: ["webhook"],
+        hidden: EVERYTHING,
+        lose: ({ team, webhook }) => team.owner.api("DELETE", `/hooks/${webhook.id}`),
+      },
+      {
+        name: "a password change",
+        readers: ["session", "token"],
+        hidden: EVERYTHING,
+        lose: async ({ team, person }) =>
+          (await team.signIn(person)).api("POST", "/me/password", {
+            current: PASSWORD,
+            password: "another horse",
+          }),
+      },
+      {
+        name: "a password reset",
+        readers: PERSON,
+        hidden: EVERYTHING,
+        lose: ({ team, person }) =>
+          team.owner.api("POST", `/people/${person.id}/password`, { password: "another horse" }),
+      },
+      {
+        name: "a 2FA reset",
+        readers: ["session"],
+        hidden: EVERYTHING,
+        async lose({ team, person }) {
+          await team.addSecondFactor(person);
+          await team.owner.api("DELETE", `/people/${person.id}/second-factor`);
+        },
+      },
+      {
+        name: "deletion by the author and by a moderator",
+        role: "owner",
+        readers: ALL,
+        hidden: [...MESSAGES, ...BLOCKS, ...SCHEDULED],
+        async lose(scene) {
+          for (const seq of scene.messages) await scene.request({ t: "delete", seq }, scene.authorSocket);
+          await scene.request({ t: "take_away", seq: scene.blocks.seq });
+        },
+      },
+      {
+        name: "erasure of the author",
+        role: "owner",
+        readers: ALL,
+        hidden: [...MESSAGES, ...SCHEDULED, "author"],
+        async lose(scene) {
+          await scene.team.owner.api("POST", `/people/${scene.author.id}/erase`, { messages: true });
+          await messagesExpired(scene);
+        },
+      },
+    ],
+  },
+  {
+    name: "a later import",
+    witnesses: ["token", "email"],
+    losses: [
+      {
+        name: "an import removes a member of a private channel",
+        readers: ["token", "email"],
+        hidden: ROOM,
+        prepare: imported(slack("group")),
+        lose: importAgain(({ room }) => room.members.pop()),
+      },
+      {
+        name: "an import removes a guest of a public channel",
+        readers: ["token", "email"],
+        hidden: ROOM,
+        prepare: imported(slack("channel", { is_restricted: true })),
+        lose: importAgain(({ room }) => room.members.pop()),
+      },
+      {
+        name: "an import demotes a member who could join the room",
+        isOutsider: true,
+        isPublic: true,
+        readers: ["token"],
+        hidden: ROOM,
+        prepare: imported(slack("channel")),
+        lose: importAgain(({ reader }) => Object.assign(reader, { is_restricted: true })),
+      },
+      {
+        name: "an import closes a team that the reader is not in",
+        role: "admin",
+        readers: ["token", "webhook"],
+        hidden: ROOM,
+        prepare: imported(twoTeams),
+        lose: importAgain(({ source }) =>
+          Object.assign(source.lists.team[0], { type: "I", allow_open_invite: false }),
+        ),
+      },
+      {
+        name: "an import deactivates the reader",
+        readers: PERSON,
+        hidden: EVERYTHING,
+        prepare: imported(slack("group")),
+        lose: importAgain(({ reader }) => Object.assign(reader, { deleted: true })),
+      },
+      {
+        name: "deletion, then an import in which the channel is private",
+        readers: ["token"],
+        hidden: ["imported"],
+        prepare: imported(slack("channel")),
+        lose: importAgain(async ({ source }, scene) => {
+          const { events } = await scene.person.api("GET", `/rooms/${scene.room}/events`);
+          await scene.request({ t: "take_away", seq: events.find((one) => one.imported && one.body).seq });
+          source.lists.groups.push(source.lists.channels.pop());
+        }),
+      },
+    ],
+  },
+  {
+    name: "the identity provider",
+    witnesses: ["token", "email"],
+    losses: [
+      {
+        name: "the provider disables the reader",
+        readers: ["session", "token"],
+        hidden: EVERYTHING,
+        prepare: signInWithSso,
+        async lose(scene) {
+          scene.provider.server.disabled.add("reader");
+          await scene.team.owner.api("POST", `/providers/${scene.provider.id}/sync`, {});
+          await signedOut(scene);
+        },
+      },
+      {
+        name: "back-channel logout",
+        readers: ["session"],
+        hidden: EVERYTHING,
+        prepare: signInWithSso,
+        lose: ({ team, provider }) => provider.server.logOut(team.cluster.url, provider.id, "reader"),
+      },
+      {
+        name: "the reader leaves the allowed groups",
+        readers: PERSON,
+        hidden: EVERYTHING,
+        prepare: signInWithSso,
+        async lose({ team, provider }) {
+          provider.server.accounts.reader.groups = ["alumni"];
+          assert.equal(await new ApiClient(team.cluster.url, []).visit(provider, "reader"), "not_admitted");
+        },
+      },
+    ],
+  },
+  {
+    name: "required 2FA",
+    witnesses: ["token"],
+    async change(team) {
+      await team.addSecondFactor(team.owner);
+      await team.setPolicy({ second_factor: "all" });
+      await team.setPolicy({ second_factor: "admins" });
+    },
+    losses: [
+      {
+        name: "2FA is required, and the session has skipped it",
+        role: "admin",
+        readers: ["session"],
+        hidden: EVERYTHING,
+        prepare: skipSecondFactor,
+      },
+      {
+        name: "2FA was required, and is optional again",
+        readers: ["session"],
+        hidden: EVERYTHING,
+        prepare: skipSecondFactor,
+      },
+      {
+        name: "2FA is required, and the account has none",
+        role: "admin",
+        readers: ["session"],
+        hidden: EVERYTHING,
+      },
+    ],
+  },
+  {
+    name: "time limits",
+    witnesses: ["token"],
+    async change(team) {
+      await team.advance(120);
+      await team.setPolicy({ session_minutes: 60 });
+      await team.setPolicy({ session_minutes: 0 });
+    },
+    losses: [
+      { name: "a session limit that is lifted again", readers: ["session"], hidden: EVERYTHING },
+      {
+        name: "an expired token",
+        readers: ["token"],
+        hidden: EVERYTHING,
+        async prepare(scene) {
+          scene.person = await scene.team.signUp();
+          scene.clients.token = await scene.team.newToken(scene.person, {
+            until_ms: scene.team.now() + DAY_MS / 24,
+          });
+        },
+      },
+    ],
+  },
+  {
+    name: "two days later",
+    witnesses: ["email", "bot"],
+    async change(team) {
+      await team.setPolicy({ idle_minutes: 60 });
+      await team.advance(2 * 24 * 60);
+    },
+    losses: [
+      { name: "an idle session", readers: ["session"], hidden: EVERYTHING, lose: signedOut },
+      {
+        name: "retention",
+        role: "owner",
+        readers: ["token", "email", "bot", "webhook"],
+        hidden: [...MESSAGES, ...BLOCKS, ...SCHEDULED],
+        async lose(scene) {
+          // The jump of the clock starts a retry, which must not be in flight when the messages expire.
+          const attempts = () =>
+            scene.markers.sightings.filter(({ reader, kind }) => reader === "email" && kind === "queued");
+          await until("the second attempt of the email", () => attempts().length > 1);
+          await scene.team.owner.api("PUT", `/rooms/${scene.room}/retention`, { days: 1 });
+          await messagesExpired(scene);
+          scene.clients.session = await scene.team.signIn(scene.person);
+        },
+      },
+    ],
+  },
+];
+
+/** The reader sets up 2FA on another device. @param {Scene} scene */
+async function skipSecondFactor(scene) {
+  scene.person = await scene.team.signUp();
+  await scene.team.addSecondFactor(await scene.team.signIn(scene.person));
+}

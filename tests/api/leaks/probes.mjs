@@ -1,0 +1,95 @@
+// Calls operations as a reader, and scans all that comes back for markers.
+
+import assert from "node:assert/strict";
+
+import { readZip } from "../../support/exports/archive.mjs";
+import { png } from "../../support/exports/contents.mjs";
+import { argumentsFor } from "./arguments.mjs";
+import { imageKind } from "./receivers.mjs";
+
+/** @typedef {import("./client.mjs").Client} Client */
+/** @typedef {import("./client.mjs").Json} Json */
+/** @typedef {import("./client.mjs").Reply} Reply */
+/** @typedef {import("./scene.mjs").Scene} Scene */
+/** @typedef {import("./surface.mjs").Operation} Operation */
+
+/** These would hide a leak from the probes after them. */
+const DESTRUCTIVE = /^DELETE |\b(delete|remove|take_away|leave|erase|deactivate|password|sign-out)$/;
+const LAST = ["frame remove", "frame leave", "POST /sign-out"];
+
+/** @type {(client: Client, operation: Operation, values: Json) => Promise<Reply>} */
+function call(client, { name, parameters, prefix, mediaType }, values) {
+  const [method, target] = name.split(" ");
+  if (method === "slack") return client.send("POST", `/slack/api/${target}`, values);
+  if (method === "mcp") return client.mcp("tools/call", { name: target, arguments: values });
+  const part = (place) => {
+    const given = parameters.filter((one) => one.in === place && one.name in values);
+    return Object.fromEntries(given.map((one) => [one.name, values[one.name]]));
+  };
+  const path = `${prefix}${target.replace(/\{(.+?)\}/g, (_, key) => values[key])}?${new URLSearchParams(part("query"))}`;
+  const body = mediaType && (mediaType === "application/json" ? part("body") : png("red", 1));
+  const headers = { ...part("header"), ...(mediaType && { "content-type": mediaType }) };
+  return client.send(method, path, body, { headers });
+}
+
+/** The headers and the unpacked body. @type {(reply: Reply, scene: Scene) => Promise<string>} */
+async function textOf({ headers, bytes }, { markers }) {
+  const files = headers["content-type"] === "application/zip" ? [...(await readZip(bytes))].flat() : [bytes];
+  const image = imageKind(bytes);
+  return [...Object.values(headers), ...files, image && markers.of(image)].join("\n");
+}
+
+/** Undefined for a success. @type {(reply: Reply) => string | undefined} */
+function errorOf({ status, json, bytes }) {
+  if (status >= 400 || json?.error || json?.result?.isError) return `${status} ${bytes}`;
+}
+
+/**
+ * Returns the errors of the operations for which no request succeeded.
+ * @type {(scene: Scene, reader: string, operations: Operation[]) => Promise<Map<string, string>>}
+ */
+export async function probe(scene, reader, operations) {
+  const client = scene.clients[reader];
+  const errors = new Map();
+  const scanFrame = (text) => scene.markers.scan(reader, "new WebSocket", text);
+  let socket;
+  for (const operation of operations) {
+    const results = [];
+    for (const values of argumentsFor(operation, scene)) {
+      if (operation.name === "frame start") {
+        await socket?.close();
+        socket = await client.connect(scanFrame, values);
+        results.push(socket.isClosed && "closed");
+      } else if (operation.name.startsWith("frame ")) {
+        socket ??= await client.connect(scanFrame);
+        const reply = await socket.ask(values);
+        results.push(reply?.t === "err" && JSON.stringify(reply));
+      } else {
+        const reply = await call(client, operation, values);
+        assert.notEqual(reply.status, 500, `${operation.name}: ${reply.bytes}`);
+        scene.markers.scan(reader, operation.name, await textOf(reply, scene));
+        results.push(errorOf(reply));
+      }
+    }
+    if (results.every(Boolean)) errors.set(operation.name, results[0]);
+  }
+  assert.equal(
+    socket?.frames.find((frame) => frame.t === "err" && !frame.ref),
+    undefined,
+    "a probe sent a malformed frame",
+  );
+  await socket?.close();
+  return errors;
+}
+
+/** Splits the operations into the groups that are probed one after the other. @param {Operation[]} operations */
+export function phasesOf(operations) {
+  const others = operations.filter((one) => !one.reads);
+  return {
+    reads: operations.filter((one) => one.reads),
+    writes: others.filter(({ name }) => !DESTRUCTIVE.test(name)),
+    destructive: others
+      .filter(({ name }) => DESTRUCTIVE.test(name))
+      .sort((a, b) => LAST.indexOf(a.name) - LAST.indexOf(b.name)),
+  };
+}

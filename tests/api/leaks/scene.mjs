@@ -1,0 +1,191 @@
+// One room with markers, and the readers who are about to lose it.
+
+import assert from "node:assert/strict";
+
+import { newCid } from "../../browser/src/http.mjs";
+import { slackId } from "./arguments.mjs";
+import { newSecret, until } from "./client.mjs";
+import { KEYWORD, Markers } from "./markers.mjs";
+import { SlowBot } from "./slow-bot.mjs";
+
+/** @typedef {import("./client.mjs").Json} Json */
+/** @typedef {import("./team.mjs").Account} Account */
+
+export const DAY_MS = 86_400_000;
+
+export class Scene {
+  markers = new Markers();
+  /** The readers that can make requests: `session`, `token` and `bot`. @type {Record<string, Account>} */
+  clients = {};
+  /** Their WebSockets, opened while they had access. @type {Record<string, import("./client.mjs").Socket>} */
+  sockets = {};
+  /** Where the gateway sends messages by itself. @type {{reader: string, channel: string}[]} */
+  deliveries = [];
+  /** The `seq` of each message by the author. @type {number[]} */
+  messages = [];
+
+  /** @type {(team: import("./team.mjs").Team, loss: import("./losses.mjs").Loss) => Scene} */
+  constructor(team, loss) {
+    this.team = team;
+    this.loss = loss;
+  }
+
+  /** Creates the room and the accounts, unless the loss brings its own. */
+  async create() {
+    const { team, loss, markers } = this;
+    await loss.prepare?.(this);
+    this.person ??= await team.signUp();
+    if (loss.role) await this.changePerson({ role: loss.role });
+    this.author = await team.signUp(markers.of("author"));
+    // Unlike the session, a token outlives the sign-in policies.
+    this.author = await team.newToken(this.author);
+    this.authorSocket = await this.author.connect();
+    this.room ??= (
+      await team.socket.request({ t: "create", name: markers.of("name"), private: !loss.isPublic })
+    ).room;
+    if (this.has("session")) this.clients.session = this.person;
+    if (this.has("token")) this.clients.token ??= await team.newToken(this.person);
+    if (this.has("bot")) this.clients.bot ??= await team.newBot(team.owner);
+    for (const member of [this.author, team.poster, !loss.isOutsider && this.person, this.clients.bot])
+      if (member) await this.request({ t: "invite", user: member.id });
+  }
+
+  /** @param {string} reader */
+  has(reader) {
+    return this.loss.readers.includes(reader);
+  }
+
+  /** Sends a frame about the room, by default as the owner. @param {Json} frame */
+  request(frame, socket = this.team.socket) {
+    return socket.request({ room: this.room, ...frame });
+  }
+
+  /** @param {Json} changes */
+  changePerson(changes, id = this.person.id) {
+    return this.team.owner.api("PATCH", `/people/${id}`, changes);
+  }
+
+  /** A text with a marker, which mentions the reader. @param {string} kind */
+  text(kind) {
+    return `${KEYWORD} ${this.markers.of(kind)} @${this.person.name}`;
+  }
+
+  /** Posts as the author. @type {(body: string, fields?: Json) => Promise<Json>} */
+  async post(body, fields) {
+    const ack = await this.request({ t: "send", body, ...fields }, this.authorSocket);
+    this.messages.push(ack.seq);
+    return ack;
+  }
+
+  /** Uploads as the author. @type {(name: string, content: string | Buffer) => Promise<string>} */
+  async upload(name, content) {
+    return (await this.author.api("PUT", `/files/${name}.txt`, Buffer.from(content))).file.id;
+  }
+
+  async plant() {
+    const { team, markers, author, person, room } = this;
+    this.newsPosition = (await author.mcp("tools/call", { name: "news" })).json.result.structuredContent.next;
+    await this.request({ t: "topic", topic: markers.of("topic") });
+    this.file = await this.upload(markers.of("filename"), markers.of("file"));
+    const link = team.receivers.pageUrl(markers.of("preview"));
+    const { seq, slot, ts } = await this.post(`${this.text("original")} ${link}`, { files: [this.file] });
+    Object.assign(this, { root: seq, slot, ts: `${Math.floor(ts / 1000)}.${String(seq).padStart(6, "0")}` });
+    await this.request({ t: "edit", seq, body: `${this.text("message")} ${link}` }, this.authorSocket);
+    await this.request({ t: "pin", seq, on: true });
+    await this.post(this.text("reply"), { reply_to: seq });
+    await this.#plantBlocks();
+    const at_ms = team.now() + 30 * DAY_MS;
+    this.scheduled = newCid();
+    this.scheduledFile = await this.upload("plan", markers.of("scheduledfile"));
+    await author.api("POST", "/later/scheduled", {
+      cid: this.scheduled,
+      room,
+      at_ms,
+      body: this.text("scheduled"),
+      files: [this.scheduledFile],
+    });
+    if (!this.loss.isOutsider) {
+      await person.api("POST", "/later/scheduled", { room, at_ms, body: markers.of("draft"), reply_to: seq });
+      await person.api("PUT", `/later/saved/${room}/${seq}`);
+      await person.api("POST", "/later/reminders", { room, seq, at_ms });
+    }
+    this.previewImage = await until("the link preview", async () => {
+      const { previews } = await author.api("GET", `/rooms/${room}/messages/${seq}/previews`);
+      return previews[0]?.picture.id;
+    });
+  }
+
+  async #plantBlocks() {
+    const { team, room } = this;
+    const text = { type: "plain_text", text: this.markers.of("blocks") };
+    const blocks = [
+      { type: "section", text, accessory: { type: "button", text, action_id: "go" } },
+      { type: "image", image_url: `${team.receivers.url}/blockimage`, alt_text: "chart" },
+    ];
+    const posted = await team.poster.slack("chat.postMessage", { channel: slackId("C", room), blocks });
+    assert.ok(posted.ok, posted.error);
+    const { events } = await this.author.api("GET", `/rooms/${room}/events`);
+    const {
+      seq,
+      blocks: [section, { image }],
+    } = events.find((event) => event.blocks);
+    this.blocks = { seq, button: section.accessory.id, image: image.id };
+  }
+
+  /** Opens the readers' sockets, and registers their push subscriptions, email address and webhook. */
+  async subscribe() {
+    const { team, markers, person, room } = this;
+    const listen = (reader, channel) => {
+      if (!this.loss.isOutsider) this.deliveries.push({ reader, channel });
+      return (text) => markers.scan(reader, channel, text);
+    };
+    for (const [reader, client] of Object.entries(this.clients)) {
+      this.sockets[reader] = await client.connect(listen(reader, "open WebSocket"));
+      if (reader === "bot")
+        this.slowBot = new SlowBot(client, (text) => markers.scan(reader, "Socket Mode", text));
+      else await client.api("PUT", "/me/push", team.receivers.subscription(listen(reader, "push")));
+    }
+    // Otherwise a push for an older message could still be ahead of the one that `queue` causes.
+    await this.post(this.text("subscribed"));
+    await this.waitForDeliveries("subscribed");
+    if (this.has("email")) {
+      let link;
+      const scan = listen("email", "notification");
+      const email = team.receivers.emailAddress((text) => {
+        scan(text);
+        link = /\/api\/v1\/mail\/([\w.-]+)$/m.exec(text)?.[1];
+      });
+      await person.api("PUT", "/me/email", { email });
+      await person.api("POST", `/mail/${await until("the confirmation email", () => link)}`);
+    }
+    if (this.has("webhook")) {
+      const [name, url] = [team.newName("hook"), team.receivers.webhookUrl(listen("webhook", "request"))];
+      const creator = this.loss.role === "admin" ? person : team.owner;
+      await creator.api("POST", "/outgoing-hooks", { name, url, room, secret: newSecret() });
+      const { members } = await this.author.api("GET", `/rooms/${room}/members`);
+      this.webhook = members.find((one) => one.name === name);
+    }
+  }
+
+  /** Posts a message while the receivers are down. */
+  async queue() {
+    await this.post(this.text("queued"));
+  }
+
+  /** @param {string} kind */
+  async waitForDeliveries(kind, deliveries = this.deliveries) {
+    for (const { reader, channel } of deliveries)
+      await until(`"${kind}" at ${reader}, ${channel} (${this.loss.name})`, () =>
+        this.markers.has({ reader, channel, kind }),
+      );
+  }
+
+  /** The room carries on without the readers. */
+  async continueConversation() {
+    const { team, markers, room } = this;
+    await this.request({ t: "rename", name: markers.of("newname") });
+    const [channel, user] = [slackId("C", room), slackId("U", this.person.id)];
+    await team.poster.slack("chat.postEphemeral", { channel, user, text: markers.of("ephemeral") });
+    await this.request({ t: "send", body: this.text("later") });
+  }
+}

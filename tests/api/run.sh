@@ -1,0 +1,30 @@
+#!/bin/sh
+# Runs API tests against real clusters of target/debug/chatterbox.
+#
+#   run.sh PATH…     folders or files in tests/api, such as leaks or bots/bolt.test.mjs
+#
+# Installs the npm packages, and for the bot tests the Python SDKs. With WHERE_POSSIBLE=1 it succeeds with a
+# message if Python or PyPI is missing.
+set -eu
+
+cd "$(dirname "$0")/../.."
+. tests/tools.sh
+
+[ $# -gt 0 ] || fail "name a folder or file in tests/api, or run 'make test-api'"
+for selected in "$@"; do
+    [ -e "tests/api/$selected" ] || fail "tests/api/$selected does not exist"
+done
+program=target/${CHATTERBOX_PROFILE:-debug}/chatterbox
+[ -x "$program" ] || fail "$program is missing: cargo test --no-run"
+npm_packages tests
+# Each line is a word.
+# shellcheck disable=SC2046
+case $* in *bots*) python_venv target/bots-venv $(cat tests/api/bots/requirements.txt) ;; esac
+
+cd tests/api
+files=$(for selected in "$@"; do
+    if [ -d "$selected" ]; then find "$selected" -name '*.test.mjs' | sort; else print "$selected"; fi
+done)
+[ -n "$files" ] || fail "there are no tests in $*"
+# shellcheck disable=SC2086
+exec node --test --test-concurrency=2 --test-timeout=900000 $files

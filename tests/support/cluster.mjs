@@ -1,0 +1,207 @@
+// A local cluster for one test file, controlled with `chatterbox`.
+
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { promisify } from "node:util";
+import { setTimeout as sleep } from "node:timers/promises";
+
+const run = promisify(execFile);
+const root = path.resolve(import.meta.dirname, "../..");
+const profile = process.env.CHATTERBOX_PROFILE ?? "debug";
+export const CHATTERBOX = path.join(root, "target", profile, "chatterbox");
+
+const SETTINGS = {
+  // In a debug build a normal password hash takes a second.
+  CHATTERBOX_GATEWAY_ARGON2_MEMORY_KIB: "8",
+  CHATTERBOX_GATEWAY_ARGON2_PASSES: "1",
+  // Tests fill rooms faster than people do.
+  CHATTERBOX_GATEWAY_SENDS_PER_SECOND: "100000",
+  CHATTERBOX_GATEWAY_SENDS_BURST: "100000",
+};
+
+/** Listens on a port; undefined if another process does. */
+function listen(port) {
+  return new Promise((resolve) => {
+    const server = createServer();
+    server.once("error", () => resolve(undefined));
+    server.listen(port, "127.0.0.1", () => resolve(server));
+  });
+}
+
+async function isFree(port) {
+  const server = await listen(port);
+  if (server === undefined) return false;
+  await new Promise((closed) => server.close(closed));
+  return true;
+}
+
+/**
+ * Returns the first of 20 consecutive free ports. The next one stays taken until this process ends, so
+ * that no other test uses the ports while the cluster is down: its pages would find a foreign cluster.
+ */
+export async function reservePorts() {
+  for (let first = 21_000; first < 31_000; first += 21) {
+    const guard = await listen(first + 20);
+    if (guard === undefined) continue;
+    guard.unref();
+    const free = await Promise.all(Array.from({ length: 20 }, (_, index) => isFree(first + index)));
+    if (free.every(Boolean)) return first;
+    guard.close();
+  }
+  throw new Error("no 20 free ports in a row between 21000 and 31000");
+}
+
+export class Cluster {
+  /**
+   * Three replicas are for tests that break one, or that look at the cluster. `deepCheck: false` is for
+   * tests that leave a disk damaged on purpose. `env` may be a function of the cluster, for its `url`.
+   */
+  static async start({ replicas = 1, gateways = 1, env = {}, deepCheck = true } = {}) {
+    const cluster = new Cluster();
+    cluster.deepCheck = deepCheck;
+    cluster.data = await mkdtemp(path.join(tmpdir(), "chatterbox-browser-"));
+    cluster.port = await reservePorts();
+    cluster.url = `http://localhost:${cluster.port}`;
+    // `chatterbox up` gives the port after the first gateway to the membership service.
+    cluster.urls = Array.from({ length: gateways }, (_, index) =>
+      index === 0 ? cluster.url : `http://localhost:${cluster.port + index + 1}`,
+    );
+    cluster.env = typeof env === "function" ? env(cluster) : env;
+    cluster.replicas = Array.from({ length: replicas }, (_, index) => `r${index + 1}`);
+    const sizes = ["--replicas", String(replicas), "--gateways", String(gateways)];
+    await cluster.ctl("up", ...sizes, "--port", String(cluster.port));
+    return cluster;
+  }
+
+  /** Runs a command of `chatterbox` on this cluster and returns its output. */
+  async ctl(command, ...args) {
+    const { stdout } = await run(CHATTERBOX, [command, "--data", this.data, ...args], {
+      timeout: 60_000,
+      env: { ...process.env, ...SETTINGS, ...this.env },
+    });
+    return stdout;
+  }
+
+  /** Runs `chatterbox node`. */
+  async node(command, ...args) {
+    await run(CHATTERBOX, ["node", command, "--data", this.data, ...args], { timeout: 60_000 });
+  }
+
+  /** Fills the cluster with sample data and returns the output. `home`: a separate home folder. */
+  async demo(home = "home") {
+    const env = { ...process.env, XDG_STATE_HOME: path.join(this.data, home) };
+    const { stdout } = await run(CHATTERBOX, ["demo", "--url", this.url], { timeout: 60_000, env });
+    return stdout;
+  }
+
+  async status() {
+    try {
+      return JSON.parse(await this.ctl("status", "--json"));
+    } catch (error) {
+      // Without a quorum, `status` prints the state and exits with 1.
+      if (error.stdout) return JSON.parse(error.stdout);
+      throw error;
+    }
+  }
+
+  /** Waits for a leader and returns its name, such as `r1`. */
+  async leader() {
+    for (let attempt = 0; attempt < 200; attempt += 1) {
+      const status = await this.status();
+      const leader = status.replicas.find((replica) => replica.role === "leader");
+      if (leader && status.quorum) return leader.name;
+      await sleep(50);
+    }
+    throw new Error("no leader within 10 s");
+  }
+
+  /** The replicas that do not lead. */
+  async followers() {
+    if (this.replicas.length === 1) throw new Error("no followers: start the cluster with `replicas: 3`");
+    const leader = await this.leader();
+    return this.replicas.filter((name) => name !== leader);
+  }
+
+  /** Kills a process, which the supervisor restarts. */
+  kill(name) {
+    return this.ctl("kill", name);
+  }
+
+  /** Pauses the supervisor, so that killed processes are not restarted until `resumeRestarts`. */
+  async pauseRestarts() {
+    this.paused_supervisor = (await this.state()).supervisor;
+    process.kill(this.paused_supervisor, "SIGSTOP");
+  }
+
+  resumeRestarts() {
+    if (this.paused_supervisor !== undefined) process.kill(this.paused_supervisor, "SIGCONT");
+    this.paused_supervisor = undefined;
+  }
+
+  /** The processes of the cluster, from the supervisor's state file. */
+  async state() {
+    return JSON.parse(await readFile(path.join(this.data, "cluster.json"), "utf8"));
+  }
+
+  /** Makes a process hang until `resume`. */
+  pause(name) {
+    return this.ctl("pause", name);
+  }
+
+  resume(name) {
+    return this.ctl("resume", name);
+  }
+
+  /** Starts one more replica, which joins as a standby. */
+  async addStandby() {
+    const { membership } = await this.state();
+    const listen = `127.0.0.1:${this.port + 19}`;
+    this.standby = spawn(CHATTERBOX, ["replica"], {
+      env: {
+        ...process.env,
+        CHATTERBOX_REPLICA_LISTEN: listen,
+        CHATTERBOX_REPLICA_ADVERTISE: listen,
+        CHATTERBOX_REPLICA_DATA: path.join(this.data, "standby"),
+        CHATTERBOX_REPLICA_MEMBERSHIP: `http://${membership}`,
+        // `chatterbox up` creates one certificate for all replicas.
+        CHATTERBOX_REPLICA_TLS: path.join(this.data, "tls", "replica"),
+      },
+      stdio: "ignore",
+    });
+  }
+
+  /** Stops the cluster and deletes its data. Fails if the deep check finds damage or a difference. */
+  async stop() {
+    this.resumeRestarts();
+    if (this.standby !== undefined) {
+      const ended = once(this.standby, "exit");
+      this.standby.kill();
+      await ended;
+    }
+    await this.ctl("down").catch(() => undefined);
+    try {
+      if (this.deepCheck) await this.checkFiles();
+    } finally {
+      await rm(this.data, { recursive: true, force: true });
+    }
+  }
+
+  /** Runs the deep check on the files of the stopped replicas, which needs no quorum. */
+  async checkFiles() {
+    const directories = [...this.replicas, "standby"].map((name) => path.join(this.data, name));
+    // A replica that was removed from the cluster has no log.
+    const disks = directories.filter((directory) => existsSync(path.join(directory, "log.db")));
+    if (disks.length === 0) throw new Error(`the deep check finds no replica in ${this.data}`);
+    try {
+      await this.ctl("verify", "--deep", ...disks.flatMap((directory) => ["--stopped", directory]));
+    } catch (error) {
+      const output = `${error.stdout}${error.message}`;
+      throw new Error(`the deep check at the end of the cluster failed:\n${output}`, { cause: error });
+    }
+  }
+}
