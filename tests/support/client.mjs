@@ -1,58 +1,212 @@
-// A client of the HTTP API with cookies of its own, for tests that need no page.
+// A client of the HTTP API and the WebSocket. It authenticates with its own cookies, or with a bearer token.
 
 import assert from "node:assert/strict";
+import http from "node:http";
+import { finished } from "node:stream/promises";
 
-import { newCid } from "../browser/src/http.mjs";
+import { WebSocket } from "ws";
 
-/** @typedef {{status: number, body: any, code?: string, location: string | null}} Answer */
+import { newCid, newSecret, PASSWORD } from "./credentials.mjs";
+import { Socket } from "./socket.mjs";
+import { until } from "./waiting.mjs";
 
-/** Routes that change nothing, and refuse a `cid`. */
+/** @typedef {Record<string, any>} Json */
+/**
+ * @typedef {object} Reply
+ * @property {number} status
+ * @property {http.IncomingHttpHeaders} headers
+ * @property {Buffer} bytes
+ * @property {any} body the parsed JSON, or else the text
+ * @property {string} [code] of an error
+ * @property {boolean} complete false if the response was aborted
+ */
+
+/** Routes that change nothing, and reject a `cid`. */
 const WITHOUT_CID = /^\/(providers\/test|sign-in\/providers\/)/;
 
-export class ApiClient {
+/** @type {(people: Json[]) => string[]} */
+export const namesOf = (people) => people.map((one) => one.name).sort();
+
+const isJson = (body) => body !== undefined && !Buffer.isBuffer(body);
+
+/** Also returns the received part of an aborted response. @type {(response: http.IncomingMessage) => Promise<Reply>} */
+export async function readReply(response) {
+  const parts = [];
+  await finished(response.on("data", (part) => parts.push(part))).catch(() => {});
+  const { statusCode: status, headers, complete } = response;
+  const bytes = Buffer.concat(parts);
+  const hasJson = bytes.length > 0 && headers["content-type"]?.startsWith("application/json");
+  const body = hasJson ? JSON.parse(bytes) : String(bytes);
+  return { status, headers, bytes, body, code: body?.error?.code, complete };
+}
+
+export class Client {
   /** @type {Map<string, string>} */
   cookies = new Map();
+  /** Set by `stayConnected`. @type {Socket | undefined} */
+  socket;
 
   /**
    * @param {string} url of a gateway
-   * @param {string[]} received gets the headers and the body of each answer
+   * @param {object} [options]
+   * @param {string} [options.token] a session or access token, which is sent instead of the cookies
+   * @param {boolean} [options.retries] retry after status 503 and after transient errors on a WebSocket
+   * @param {string[]} [options.received] collects the headers and body of each reply
    */
-  constructor(url, received) {
-    this.url = url;
-    this.received = received;
+  constructor(url, { token, retries = false, received } = {}) {
+    Object.assign(this, { url, token, retries, received });
   }
 
-  /** A client that starts with the present cookies of this one. */
+  /** A client that starts with the current credentials of this one. */
   copy() {
-    return Object.assign(new ApiClient(this.url, this.received), { cookies: new Map(this.cookies) });
+    return Object.assign(new Client(this.url, this), { cookies: new Map(this.cookies) });
   }
 
-  /** `path` follows `/api/v1`. @type {(method: string, path: string, body?: object) => Promise<Answer>} */
-  async send(method, path, body) {
-    const cookie = [...this.cookies].map((pair) => pair.join("=")).join("; ");
-    const response = await fetch(`${this.url}/api/v1${path}`, {
-      method,
-      redirect: "manual",
-      headers: { origin: this.url, cookie, ...(body && { "content-type": "application/json" }) },
-      body: body && JSON.stringify(WITHOUT_CID.test(path) ? body : { cid: newCid(), ...body }),
+  get cookie() {
+    return [...this.cookies].map((pair) => pair.join("=")).join("; ");
+  }
+
+  get headers() {
+    return this.token ? { authorization: `Bearer ${this.token}` } : { origin: this.url, cookie: this.cookie };
+  }
+
+  // HTTP. Paths follow `/api/v1`, except in `open` and `http`.
+
+  /**
+   * Returns the response with its body unread.
+   * @type {(method: string, path: string, body?: Json | Buffer, options?: http.RequestOptions) => Promise<http.IncomingMessage>}
+   */
+  open(method, path, body, options) {
+    const bytes = isJson(body) ? Buffer.from(JSON.stringify(body)) : body;
+    const headers = {
+      ...this.headers,
+      ...(isJson(body) && { "content-type": "application/json" }),
+      // Node.js omits the length from a DELETE request.
+      ...(bytes && { "content-length": bytes.length }),
+      ...options?.headers,
+    };
+    const request = http.request(this.url + path, { ...options, method, headers }).end(bytes);
+    return new Promise((resolve, reject) => request.on("response", resolve).on("error", reject));
+  }
+
+  /** @type {(...request: Parameters<Client["open"]>) => Promise<Reply>} */
+  http(...request) {
+    return until(`a response to ${request[1]}`, async () => {
+      const reply = await readReply(await this.open(...request));
+      this.received?.push(`${Object.entries(reply.headers).join("\n")}\n${reply.bytes}`);
+      for (const line of reply.headers["set-cookie"] ?? []) {
+        const [, name, value] = /^([^=]+)=([^;]*)/.exec(line);
+        if (/; Max-Age=0/i.test(line)) this.cookies.delete(name);
+        else this.cookies.set(name, value);
+      }
+      return this.retries && reply.status === 503 ? undefined : reply;
     });
-    for (const line of response.headers.getSetCookie()) {
-      const [, name, value] = /^([^=]+)=([^;]*)/.exec(line);
-      if (/; Max-Age=0/i.test(line)) this.cookies.delete(name);
-      else this.cookies.set(name, value);
-    }
-    const text = await response.text();
-    this.received.push(`${[...response.headers].join("\n")}\n${text}`);
-    const parsed = response.headers.get("content-type")?.includes("json") ? JSON.parse(text) : text;
-    const location = response.headers.get("location");
-    return { status: response.status, body: parsed, code: parsed.error?.code, location };
   }
 
-  /** The body; fails on an error. @type {(method: string, path: string, body?: object) => Promise<any>} */
+  /** Adds a `cid` to a JSON body. @type {(method: string, path: string, body?: Json | Buffer) => Promise<Reply>} */
+  async send(method, path, body) {
+    const needsCid = isJson(body) && !WITHOUT_CID.test(path);
+    const reply = await this.http(method, `/api/v1${path}`, needsCid ? { cid: newCid(), ...body } : body);
+    assert.ok(reply.complete, `${method} ${path}: the response was aborted`);
+    return reply;
+  }
+
+  /** Returns the body, and fails on an error. @type {(...request: Parameters<Client["send"]>) => Promise<any>} */
   async ok(method, path, body) {
-    const answer = await this.send(method, path, body);
-    assert.ok(answer.status < 300, `${method} ${path}: ${JSON.stringify(answer.body)}`);
-    return answer.body;
+    const reply = await this.send(method, path, body);
+    if (reply.status >= 300) assert.fail(`${method} ${path}: ${reply.status} ${reply.bytes}`);
+    return reply.body;
+  }
+
+  /** For streamed responses and custom headers. @type {(path: string, options?: RequestInit) => Promise<Response>} */
+  fetch(path, options) {
+    return fetch(`${this.url}/api/v1${path}`, {
+      ...options,
+      headers: { ...this.headers, ...options?.headers },
+    });
+  }
+
+  /** @type {(path: string, options?: RequestInit) => Promise<Buffer>} */
+  async bytes(path, options) {
+    const response = await this.fetch(path, options);
+    const bytes = Buffer.from(await response.arrayBuffer());
+    assert.ok(response.ok, `${path}: ${response.status} ${bytes.subarray(0, 500)}`);
+    return bytes;
+  }
+
+  /** Calls Slack's API. @type {(method: string, body?: Json) => Promise<Json>} */
+  async slack(method, body = {}) {
+    return (await this.http("POST", `/slack/api/${method}`, body)).body;
+  }
+
+  /** @type {(method: string, params?: Json) => Promise<Reply>} */
+  mcp(method, params) {
+    return this.http("POST", "/mcp", { jsonrpc: "2.0", id: 1, method, params });
+  }
+
+  // WebSocket
+
+  /**
+   * Opens a socket. Returns after the replay of all rooms, or when the gateway closes the socket.
+   * @param {{onText?: (text: string) => void, start?: Json, away?: boolean}} [options] `start`: fields of that frame
+   */
+  async connect({ onText, start, away = false } = {}) {
+    const raw = new WebSocket(`${this.url}/ws?cluster=changes`, "chatterbox.v1.json", {
+      headers: this.headers,
+    });
+    const socket = new Socket(raw, { onText, retries: this.retries });
+    await socket.find((frame) => frame.t === "hello");
+    socket.send({ t: "start", useq: 0, min_slot: 0, rooms: {}, ...start });
+    if (away) socket.send({ t: "away", away });
+    const ready = await socket.find((frame) => frame.t === "ready");
+    for (const { id } of ready?.rooms ?? [])
+      await socket.find((frame) => frame.t === "live" && frame.room === id);
+    return socket;
+  }
+
+  /** Keeps `socket` open, as the web app does. Otherwise the user is offline between requests. */
+  async stayConnected() {
+    this.socket = await this.connect();
+    assert.ok(!this.socket.isClosed, "the gateway closed the socket");
+    return this;
+  }
+
+  /** Sends a frame with a new `cid`, and returns the response, which may be an `err`. @param {Json} frame */
+  async ask(frame) {
+    if (this.socket?.isClosed) await this.stayConnected();
+    const socket = this.socket ?? (await this.connect());
+    try {
+      const reply = await socket.ask({ ...frame, cid: newCid() });
+      return reply ?? assert.fail(`the socket closed before the response to ${JSON.stringify(frame)}`);
+    } finally {
+      if (socket !== this.socket) await socket.close();
+    }
+  }
+
+  /** Like `ask`, but fails on an error. @param {Json} frame */
+  async request(frame) {
+    const answer = await this.ask(frame);
+    assert.notEqual(answer.t, "err", `${JSON.stringify(frame)}: ${answer.message}`);
+    return answer;
+  }
+
+  // Account
+
+  /** Creates an account, and sets `id` and `name`. @param {string} name */
+  async signUp(name) {
+    const { user } = await this.ok("POST", "/sign-up", { name, password: PASSWORD });
+    return Object.assign(this, { id: user.id, name: user.name });
+  }
+
+  /** Creates a personal access token. @type {(scope: string, fields?: Json) => Promise<string>} */
+  async newToken(scope, fields) {
+    return (await this.ok("POST", "/me/tokens", { name: scope, scope, secret: newSecret(), ...fields }))
+      .token;
+  }
+
+  /** Creates a bot, and returns its token. @type {(name: string) => Promise<string>} */
+  async newBot(name) {
+    return (await this.ok("POST", "/bots", { name, secret: newSecret() })).token;
   }
 
   /** The account that is signed in, if any. */
@@ -80,9 +234,9 @@ export class ApiClient {
 
   /** Returns from a provider, and gives the result that the page would get. @param {URL} callback */
   async endVisit(callback) {
-    const { status, body, location } = await this.send("GET", `/sign-in/callback${callback.search}`);
+    const { status, body, headers } = await this.send("GET", `/sign-in/callback${callback.search}`);
     assert.equal(status, 303, JSON.stringify(body));
-    return new URL(location).searchParams.get("sign_in");
+    return new URL(headers.location).searchParams.get("sign_in");
   }
 
   /**
@@ -93,5 +247,92 @@ export class ApiClient {
    */
   async visit({ id, server }, login, purpose) {
     return this.endVisit(await server.authorize(await this.beginVisit(id, purpose), login));
+  }
+
+  // Rooms and messages
+
+  /** @type {(room: Json, body: string, fields?: Json) => Promise<Json>} */
+  post(room, body, fields) {
+    return this.ok("POST", `/rooms/${room.id}/messages`, { body, ...fields });
+  }
+
+  /** Returns the id for the `files` of a message. @type {(name: string, bytes: Buffer) => Promise<string>} */
+  async upload(name, body) {
+    return JSON.parse(await this.bytes(`/files/${encodeURIComponent(name)}`, { method: "PUT", body })).file
+      .id;
+  }
+
+  /** Creates a room, and invites `members`. @type {(name: string, fields?: Json) => Promise<Json>} */
+  async create(name, { members = [], ...fields } = {}) {
+    const { room } = await this.request({ t: "create", name, ...fields });
+    for (const { id } of members) await this.request({ t: "invite", room, user: id });
+    return { id: room, name };
+  }
+
+  /** @returns {Promise<Json[]>} */
+  async people() {
+    return (await this.ok("GET", "/people")).people;
+  }
+
+  /** @type {(name: string) => Promise<Json>} */
+  async person(name) {
+    const people = await this.people();
+    return people.find((one) => one.name === name) ?? assert.fail(`no ${name} among ${namesOf(people)}`);
+  }
+
+  /** @returns {Promise<Json[]>} */
+  async rooms() {
+    return (await this.ok("GET", "/rooms")).rooms;
+  }
+
+  /** A room that this person can read: a public one is joined first. @type {(room: string | Json) => Promise<Json>} */
+  async room(wanted) {
+    const rooms = await this.rooms();
+    const room = rooms.find((one) => one.name === wanted || one.id === wanted.id);
+    assert.ok(room, `no room ${JSON.stringify(wanted)} among ${namesOf(rooms)}`);
+    if (!room.joined) await this.request({ t: "join", room: room.id });
+    return room;
+  }
+
+  /** The names of the members, sorted. @param {string | Json} room */
+  async members(room) {
+    return namesOf((await this.ok("GET", `/rooms/${(await this.room(room)).id}/members`)).members);
+  }
+
+  /** The rooms of a kind that have exactly these members. @type {(kind: string, ...names: string[]) => Promise<Json[]>} */
+  async roomsOf(kind, ...names) {
+    const found = [];
+    for (const room of await this.rooms())
+      if (room.kind === kind && `${await this.members(room)}` === `${names.toSorted()}`) found.push(room);
+    return found;
+  }
+
+  /** The whole history. @type {(room: string | Json) => Promise<Json[]>} */
+  async events(room) {
+    const { id } = await this.room(room);
+    const all = [];
+    for (;;) {
+      const { events, head } = await this.ok(
+        "GET",
+        `/rooms/${id}/events?limit=200&after=${all.at(-1)?.seq ?? 0}`,
+      );
+      all.push(...events);
+      if (all.at(-1).seq >= head) return all;
+    }
+  }
+
+  /** Includes deleted messages. @type {(room: string | Json) => Promise<Json[]>} */
+  async messages(room) {
+    return (await this.events(room)).filter((event) => event.kind === "message");
+  }
+
+  /** @type {(room: string | Json) => Promise<Json[]>} */
+  async visibleMessages(room) {
+    return (await this.messages(room)).filter((message) => !message.deleted);
+  }
+
+  /** @type {(room: string | Json) => Promise<string[]>} */
+  async texts(room) {
+    return (await this.visibleMessages(room)).map((message) => message.body);
   }
 }

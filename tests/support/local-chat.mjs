@@ -1,11 +1,13 @@
 // A cluster of `chatterbox up` and its users, for scripts that put a load on a build of the program.
+// Unlike `Team`, it keeps the real password hashing and needs no npm package, because `make dist` uses it.
 // Node.js 20 needs --experimental-websocket for it.
 
 import { execFileSync } from "node:child_process";
-import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+
+import { newCid } from "./credentials.mjs";
 
 export const PORT = Number(process.env.PORT ?? 1450);
 export const GENERAL = 1;
@@ -13,12 +15,6 @@ const UNLIMITED = {
   CHATTERBOX_GATEWAY_SENDS_PER_SECOND: "1000000",
   CHATTERBOX_GATEWAY_SENDS_BURST: "1000000",
 };
-
-/** A UUID of version 7, which the gateway requires. */
-function newCid() {
-  const time = Date.now().toString(16).padStart(12, "0");
-  return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`;
-}
 
 /** Calls `work` with the data directory of a new cluster, which is removed afterwards. */
 export async function withCluster(program, work) {

@@ -36,6 +36,10 @@ export class MovedClock {
     return clock;
   }
 
+  now() {
+    return Date.now() + this.aheadMs;
+  }
+
   /** @param {number} minutes */
   advance(minutes) {
     this.aheadMs += minutes * 60_000;

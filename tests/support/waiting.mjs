@@ -1,5 +1,6 @@
 // Waits for what arrives by itself, and says what is there instead when it does not come.
 
+import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const PATIENCE_MS = 60_000;
@@ -15,6 +16,20 @@ export async function eventually(check, patienceMs = PATIENCE_MS) {
       await sleep(25);
     }
   }
+}
+
+/**
+ * Polls for a truthy result. The deadline only ends a hung test.
+ * @type {<T>(what: string, find: () => T) => Promise<Awaited<T>>}
+ */
+export async function until(what, find) {
+  const deadline = Date.now() + 150_000;
+  for (let pause = 2; Date.now() < deadline; pause = Math.min(2 * pause, 200)) {
+    const found = await find();
+    if (found) return found;
+    await sleep(pause);
+  }
+  assert.fail(`gave up waiting for ${what}`);
 }
 
 /** The first entry of a growing list that matches. */

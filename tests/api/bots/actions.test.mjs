@@ -3,23 +3,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { eventually } from "../../support/waiting.mjs";
 import { actions, button, option, plain, section } from "./src/blocks.mjs";
+import { configure, deactivate, newBot, newPerson, newRoom, startTeam } from "./src/bots.mjs";
+import { ephemerals, runCommand, say, sees, seesEphemeral, sendClick } from "./src/conversation.mjs";
 import { seqOf, TEAM_ID } from "./src/ids.mjs";
 import { respond } from "./src/slack-client.mjs";
-import { Team } from "./src/team.mjs";
 import { assertHas, column } from "./src/values.mjs";
-import { eventually } from "../../support/waiting.mjs";
 
-const team = await Team.start({ gateways: 2 });
+const team = await startTeam({ gateways: 2 });
 const { owner, cluster } = team;
-const other = await team.person();
+const other = await newPerson(team);
 
 /** A bot with a socket and a command of its own, in a room with the owner and `other`. */
 async function harbour(t, fields) {
-  const bot = await team.bot();
-  const room = await team.room([bot, other], fields);
+  const bot = await newBot(team);
+  const room = await newRoom(team, [bot, other], fields);
   const command = `/berth${bot.id}`;
-  await team.configure(bot, { commands: [command] });
+  await configure(team, bot, { commands: [command] });
   const socket = await bot.connect(t);
 
   /** Returns the user's `answer`, and the `payload` that the bot has acknowledged with `ack`. */
@@ -37,7 +38,7 @@ async function harbour(t, fields) {
     room,
     command,
     socket,
-    run: (text, ack) => exchange("slash_commands", owner.run(room, `${command} ${text}`), ack),
+    run: (text, ack) => exchange("slash_commands", runCommand(owner, room, `${command} ${text}`), ack),
     async click(person, action) {
       const clicking = person.ok("POST", `/rooms/${room.id}/actions`, { cid: undefined, ...action });
       const { answer, payload } = await exchange("interactive", clicking);
@@ -47,7 +48,7 @@ async function harbour(t, fields) {
     /** Returns the message as the page gets it, and its `ts`. */
     async show(blocks, more) {
       const { ts } = await bot.post(room, "fallback", { blocks, ...more });
-      return { ...(await owner.sees(room, ({ seq }) => seq === seqOf(ts))), ts };
+      return { ...(await sees(owner, room, ({ seq }) => seq === seqOf(ts))), ts };
     },
   };
 }
@@ -73,7 +74,7 @@ test("a slash command reaches its bot, whose acknowledgement the user alone sees
   for (const broken of [{ blocks: "none" }, { text: "a ".repeat(20_000) }]) {
     assert.equal((await run("", broken)).answer.failure, "unreadable");
   }
-  assert.deepEqual([await owner.messages(room), other.ephemerals(room)], [[], []]);
+  assert.deepEqual([await owner.messages(room), ephemerals(other, room)], [[], []]);
 });
 
 test("an acknowledgement with in_channel is a message of the bot", async (t) => {
@@ -89,8 +90,11 @@ test("an acknowledgement with in_channel is a message of the bot", async (t) => 
 
 test("a command fails if its bot is not in the room, is silent or is away, and never comes later", async (t) => {
   const { bot, room, command, socket } = await harbour(t);
-  assert.equal((await owner.run(await team.room([]), `${command} elsewhere`)).failure, "not_in_room");
-  assert.equal((await owner.run(room, `${command} silent`)).failure, "timed_out");
+  assert.equal(
+    (await runCommand(owner, await newRoom(team, []), `${command} elsewhere`)).failure,
+    "not_in_room",
+  );
+  assert.equal((await runCommand(owner, room, `${command} silent`)).failure, "timed_out");
   // The gateway has relayed it several times in these three seconds.
   assert.deepEqual(
     requests(socket).map(({ payload }) => payload.text),
@@ -98,40 +102,40 @@ test("a command fails if its bot is not in the room, is silent or is away, and n
   );
   socket.acknowledge(requests(socket)[0], { text: "too late", response_type: "in_channel" });
   await socket.close();
-  assert.equal((await owner.run(room, `${command} away`)).failure, "unreachable");
+  assert.equal((await runCommand(owner, room, `${command} away`)).failure, "unreachable");
 
   const next = await bot.connect(t);
-  await owner.say(room, "back");
+  await say(owner, room, "back");
   await next.event({ text: "back" });
   assert.deepEqual([requests(next), column(await owner.messages(room), "body")], [[], ["back"]]);
 });
 
 test("a command has one bot, is set by admins, and is for the members of a room", async (t) => {
   const { bot, room, command, socket } = await harbour(t);
-  const [rival, outsider] = [await team.bot(), await team.person()];
-  const configure = (person, name) =>
+  const [rival, outsider] = [await newBot(team), await newPerson(team)];
+  const register = (person, name) =>
     person.send("PUT", `/bots/${rival.id}`, { cid: undefined, commands: [{ name, description: "" }] });
-  assert.equal((await configure(owner, command)).code, "name_taken");
-  assert.equal((await configure(owner, "invite")).code, "name_taken");
-  assert.equal((await configure(owner, "two words")).code, "bad_request");
-  assert.equal((await configure(other, "free")).status, 403);
+  assert.equal((await register(owner, command)).code, "name_taken");
+  assert.equal((await register(owner, "invite")).code, "name_taken");
+  assert.equal((await register(owner, "two words")).code, "bad_request");
+  assert.equal((await register(other, "free")).status, 403);
 
   const run = (person) =>
     person.send("POST", `/rooms/${room.id}/commands`, { cid: undefined, text: command });
   assert.equal((await run(outsider)).code, "not_member");
-  await team.configure(bot, {});
+  await configure(team, bot, {});
   assert.equal((await run(owner)).code, "not_found");
   assert.deepEqual(requests(socket), []);
 });
 
 test("the response_url of a command answers the user, the room or a thread, at any gateway", async (t) => {
   const { bot, room, run } = await harbour(t);
-  const root = await owner.say(room, "root");
+  const root = await say(owner, room, "root");
   const { response_url: url } = (await run("4")).payload;
   assert.ok(url.startsWith(`${cluster.url}/slack/response/`), url);
 
   assert.deepEqual(await respond(url, { text: "for you", thread_ts: null }), [200]);
-  await owner.seesAlone(room, "for you");
+  await seesEphemeral(owner, room, "for you");
   const elsewhere = url.replace(cluster.url, cluster.urls[1]);
   assert.deepEqual(await respond(elsewhere, { text: "for all", response_type: "in_channel" }), [200]);
   assert.deepEqual(
@@ -145,7 +149,7 @@ test("the response_url of a command answers the user, the room or a thread, at a
       [bot.id, "reply", root.seq],
     ],
   );
-  assert.deepEqual(other.ephemerals(room), []);
+  assert.deepEqual(ephemerals(other, room), []);
 
   assert.deepEqual(await respond(url, { text: "" }), [400, "no_text"]);
   assert.deepEqual(await respond(url, "words"), [400, "invalid_payload"]);
@@ -155,22 +159,22 @@ test("the response_url of a command answers the user, the room or a thread, at a
 test("a response_url gives no right that the bot has lost", async (t) => {
   const { bot, room, run } = await harbour(t);
   const { response_url: url } = (await run("4")).payload;
-  await owner.request("remove", { room: room.id, user: bot.id });
+  await owner.request({ t: "remove", room: room.id, user: bot.id });
   assert.deepEqual(await respond(url, { text: "psst" }), [400, "not_in_channel"]);
   assert.deepEqual(await respond(url, { text: "all", response_type: "in_channel" }), [
     400,
     "channel_not_found",
   ]);
-  await owner.request("invite", { room: room.id, user: bot.id });
-  await team.deactivate(bot);
+  await owner.request({ t: "invite", room: room.id, user: bot.id });
+  await deactivate(team, bot);
   await eventually(() => bot.fails("invalid_auth", "auth.test"));
   assert.deepEqual(await respond(url, { text: "psst" }), [404, "expired_url"]);
-  assert.deepEqual([await owner.messages(room), owner.ephemerals(room)], [[], []]);
+  assert.deepEqual([await owner.messages(room), ephemerals(owner, room)], [[], []]);
 });
 
 test("a click tells the bot who has pressed what in which message", async (t) => {
   const { room, click, show } = await harbour(t);
-  const root = await owner.say(room, "root");
+  const root = await say(owner, room, "root");
   const book = { ...button("book"), value: `<@${owner.user}> & 4`, style: "primary" };
   const blocks = [
     { ...actions(book), block_id: "berths" },
@@ -213,7 +217,7 @@ test("each kind of select reports the option that was chosen, and no other", asy
   assert.deepEqual(column(shown[1].options, "group"), ["north", "south"]);
 
   for (const wrong of [2, undefined]) {
-    assert.equal((await other.click(room, { seq, id: shown[0].id, option: wrong })).code, "bad_request");
+    assert.equal((await sendClick(other, room, { seq, id: shown[0].id, option: wrong })).code, "bad_request");
   }
   for (const [index, { type, action_id }] of selects.entries()) {
     assert.deepEqual(column(shown[index].options, "label"), ["north", "south"]);
@@ -244,12 +248,12 @@ test("the response_url of a click replaces or deletes the message, and an old bu
   const { response_url: url } = await click(other, staging);
 
   await respond(url, { text: "working" });
-  await other.seesAlone(room, "working");
+  await seesEphemeral(other, room, "working");
   assert.deepEqual(
     await respond(url, { text: "next", blocks: deploy("production"), replace_original: "true" }),
     [200],
   );
-  assert.equal((await other.click(room, staging)).code, "not_found");
+  assert.equal((await sendClick(other, room, staging)).code, "not_found");
   const [replaced, ...rest] = await other.messages(room);
   assert.deepEqual(rest, []);
   const production = { seq: message.seq, id: firstControl(replaced) };
@@ -257,8 +261,8 @@ test("the response_url of a click replaces or deletes the message, and an old bu
 
   assert.deepEqual(await respond(url, { text: "", delete_original: true }), [200]);
   assertHas((await other.messages(room))[0], { deleted: true, blocks: undefined });
-  assert.equal((await other.click(room, production)).code, "not_found");
-  assert.deepEqual(owner.ephemerals(room), []);
+  assert.equal((await sendClick(other, room, production)).code, "not_found");
+  assert.deepEqual(ephemerals(owner, room), []);
 });
 
 test("the buttons of an ephemeral message work for its user alone, and in its room", async (t) => {
@@ -266,18 +270,18 @@ test("the buttons of an ephemeral message work for its user alone, and in its ro
   const blocks = [actions({ ...button("sure"), value: "4" })];
   const fields = { channel: room.channel, user: other.user, blocks };
   const { message_ts } = await bot.ok("chat.postEphemeral", fields);
-  const message = await eventually(() => other.ephemerals(room)[0] ?? assert.fail("no message"));
+  const message = await eventually(() => ephemerals(other, room)[0] ?? assert.fail("no message"));
   const action = { proof: message.proof, id: firstControl(message) };
 
   for (const [person, where, wrong, code] of [
     [owner, room, action, "not_found"],
-    [other, await team.room([bot, other]), action, "not_found"],
+    [other, await newRoom(team, [bot, other]), action, "not_found"],
     [other, room, { ...action, proof: action.proof.slice(0, -4) }, "not_found"],
     [other, room, { ...action, id: "0".repeat(16) }, "not_found"],
     [other, room, { ...action, seq: 1 }, "bad_request"],
     [other, room, { id: action.id }, "bad_request"],
   ]) {
-    assert.equal((await person.click(where, wrong)).code, code, JSON.stringify(wrong));
+    assert.equal((await sendClick(person, where, wrong)).code, code, JSON.stringify(wrong));
   }
   const payload = await click(other, action);
   assert.equal(requests(socket).length, 1);
@@ -285,10 +289,10 @@ test("the buttons of an ephemeral message work for its user alone, and in its ro
   assertHas(payload.actions[0], { action_id: "sure", value: "4" });
 
   await respond(payload.response_url, { text: "booked", replace_original: true });
-  assertHas(await other.seesAlone(room, "booked"), { id: message.id, blocks: undefined });
+  assertHas(await seesEphemeral(other, room, "booked"), { id: message.id, blocks: undefined });
   await respond(payload.response_url, { text: "", delete_original: true });
-  assert.equal((await other.seesAlone(room, "")).id, message.id);
-  assert.deepEqual([await owner.messages(room), owner.ephemerals(room)], [[], []]);
+  assert.equal((await seesEphemeral(other, room, "")).id, message.id);
+  assert.deepEqual([await owner.messages(room), ephemerals(owner, room)], [[], []]);
 });
 
 test("the acknowledgement of a command can have buttons, whose response goes to the room", async (t) => {
@@ -296,7 +300,7 @@ test("the acknowledgement of a command can have buttons, whose response goes to 
   const { ephemeral } = (await run("4", { text: "", blocks: [actions(button("share"))] })).answer;
   const { response_url } = await click(owner, { proof: ephemeral.proof, id: firstControl(ephemeral) });
   await respond(response_url, { text: "shared", response_type: "in_channel", delete_original: true });
-  assert.equal((await owner.seesAlone(room, "")).id, ephemeral.id);
+  assert.equal((await seesEphemeral(owner, room, "")).id, ephemeral.id);
   assert.deepEqual(column(await other.messages(room), "body"), ["shared"]);
 });
 
@@ -308,10 +312,11 @@ for (const [kind, fields, refusal] of [
     const { room, socket, click, show } = await harbour(t, fields);
     const message = await show([actions(button("deploy"))]);
     const action = { seq: message.seq, id: firstControl(message) };
-    const outsider = await team.person();
-    await owner.request("remove", { room: room.id, user: other.id });
-    for (const person of [outsider, other]) assert.equal((await person.click(room, action)).code, refusal);
-    assert.equal((await outsider.click(await team.room([outsider]), action)).code, "not_found");
+    const outsider = await newPerson(team);
+    await owner.request({ t: "remove", room: room.id, user: other.id });
+    for (const person of [outsider, other])
+      assert.equal((await sendClick(person, room, action)).code, refusal);
+    assert.equal((await sendClick(outsider, await newRoom(team, [outsider]), action)).code, "not_found");
 
     const status = async (headers) => {
       const request = { method: "POST", headers: { "content-type": "application/json", ...headers } };
@@ -319,11 +324,11 @@ for (const [kind, fields, refusal] of [
       return (await fetch(url, { ...request, body: JSON.stringify(action) })).status;
     };
     assert.equal(await status({ origin: owner.url }), 401);
-    assert.equal(await status({ authorization: `Bearer ${await owner.token("read")}` }), 403);
+    assert.equal(await status({ authorization: `Bearer ${await owner.newToken("read")}` }), 403);
     assert.equal(await status({ cookie: owner.cookie, origin: "https://elsewhere.example" }), 403);
-    await owner.request("archive", { room: room.id, archived: true });
-    assert.equal((await owner.click(room, action)).code, "room_archived");
-    await owner.request("archive", { room: room.id, archived: false });
+    await owner.request({ t: "archive", room: room.id, archived: true });
+    assert.equal((await sendClick(owner, room, action)).code, "room_archived");
+    await owner.request({ t: "archive", room: room.id, archived: false });
 
     assert.equal((await click(owner, action)).user.id, owner.user);
     assert.equal(requests(socket).length, 1);
@@ -334,11 +339,11 @@ test("a click says why the bot has not taken it", async (t) => {
   const { bot, room, socket, show } = await harbour(t);
   const message = await show([actions(button("deploy"))]);
   const failure = async () =>
-    (await other.click(room, { seq: message.seq, id: firstControl(message) })).body.failure;
+    (await sendClick(other, room, { seq: message.seq, id: firstControl(message) })).body.failure;
   assert.equal(await failure(), "timed_out");
   await socket.close();
   assert.equal(await failure(), "unreachable");
-  await owner.request("remove", { room: room.id, user: bot.id });
+  await owner.request({ t: "remove", room: room.id, user: bot.id });
   assert.equal(await failure(), "not_in_room");
   assert.equal(requests(socket).length, 1);
 });

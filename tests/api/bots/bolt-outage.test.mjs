@@ -4,22 +4,23 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { BoltProcess, SDKS } from "./src/bolt-process.mjs";
-import { eventId } from "./src/ids.mjs";
-import { Team } from "./src/team.mjs";
 import { arrival, eventually, upTo } from "../../support/waiting.mjs";
+import { BoltProcess, SDKS } from "./src/bolt-process.mjs";
+import { botEntry, botInRoom, newBot, newRoom, startTeam } from "./src/bots.mjs";
+import { say } from "./src/conversation.mjs";
+import { eventId } from "./src/ids.mjs";
 
 const AWAY_MS = 60_000;
 /** Python's client can take a minute to notice a killed gateway: it gives up after five pings have failed. */
 const RECONNECT_PATIENCE_MS = 180_000;
 
-const team = await Team.start({ replicas: 3, gateways: 2 });
+const team = await startTeam({ replicas: 3, gateways: 2 });
 const { owner, cluster } = team;
 
 /** A room with a bot for each SDK, and a function that starts their apps. */
 async function logbooks(t) {
-  const bots = [await team.bot(), await team.bot()];
-  const room = await team.room(bots);
+  const bots = [await newBot(team), await newBot(team)];
+  const room = await newRoom(team, bots);
   const start = (sdk, index) => BoltProcess.start(t, team, bots[index], `apps/logbook.${sdk.extension}`);
   return { bots, room, start: () => Promise.all(SDKS.map(start)) };
 }
@@ -29,7 +30,7 @@ const handled = (app, text) => arrival(app.records, (record) => record.text === 
 test("bots that were stopped for a minute handle all of 1,000 messages in order", async (t) => {
   const { bots, room, start } = await logbooks(t);
   const before = await start();
-  await owner.say(room, "before");
+  await say(owner, room, "before");
   for (const app of before) await handled(app, "before");
   await Promise.all(before.map((app) => app.kill()));
 
@@ -38,20 +39,20 @@ test("bots that were stopped for a minute handle all of 1,000 messages in order"
   for (const number of upTo(1000)) {
     if (number === 300) await cluster.kill("gateway-1");
     if (number === 600) await cluster.kill(await cluster.leader());
-    const said = await owner.say(room, `message ${number}`);
+    const said = await say(owner, room, `message ${number}`);
     sent.push({ id: eventId(room, said), text: `message ${number}` });
   }
   await away;
   await eventually(() => bots[0].ok("auth.test"));
 
   const apps = await start();
-  await owner.say(room, "after");
+  await say(owner, room, "after");
   for (const [index, app] of apps.entries()) {
     await handled(app, "after");
     // The app may have been killed before its acknowledgement of "before" was stored.
     const records = app.records.slice(app.records[0].text === "before" ? 1 : 0, -1);
     assert.deepEqual(records, sent, SDKS[index].name);
-    assert.equal((await team.entry(bots[index])).troubles, undefined);
+    assert.equal((await botEntry(team, bots[index])).troubles, undefined);
   }
 });
 
@@ -65,7 +66,7 @@ test("running bots reconnect by themselves, and can tell repetitions by the even
       number === 50 && cluster.leader().then((leader) => cluster.kill(leader)),
       number === 150 && cluster.kill("gateway-1"),
     ];
-    const said = await owner.say(room, `message ${number}`);
+    const said = await say(owner, room, `message ${number}`);
     sent.push({ id: eventId(room, said), text: `message ${number}` });
     await Promise.all(killed);
   }
@@ -77,7 +78,7 @@ test("running bots reconnect by themselves, and can tell repetitions by the even
 });
 
 test("a call waits through the death of the leader, and posts once", async () => {
-  const { bot, room, channel } = await team.botInRoom();
+  const { bot, room, channel } = await botInRoom(team);
   await eventually(async () => {
     const { replicas } = await cluster.status();
     assert.deepEqual(replicas.map(({ role }) => role).sort(), ["follower", "follower", "leader"]);

@@ -4,26 +4,27 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { MovedClock } from "../../support/moved-clock.mjs";
+import { eventually } from "../../support/waiting.mjs";
+import { botInRoom, configure, newBot, newRoom, startTeam, troublesOf } from "./src/bots.mjs";
+import { runCommand } from "./src/conversation.mjs";
 import { respond } from "./src/slack-client.mjs";
 import { SlackSocket } from "./src/slack-socket.mjs";
-import { Team } from "./src/team.mjs";
-import { eventually } from "../../support/waiting.mjs";
 
 const DAY = 24 * 60;
 
 const clock = await MovedClock.create();
-const team = await Team.start({ env: clock.env });
+const team = await startTeam({ env: clock.env });
 const { owner } = team;
 
 // The `cid` of a person's request has the time of this process, so everything is made before the clock moves.
-const { bot, room } = await team.botInRoom();
-const [absent, speaker] = [await team.bot(), await team.bot()];
-const logbook = await team.room([absent, speaker]);
-await team.configure(bot, { commands: ["berth"] });
+const { bot, room } = await botInRoom(team);
+const [absent, speaker] = [await newBot(team), await newBot(team)];
+const logbook = await newRoom(team, [absent, speaker]);
+await configure(team, bot, { commands: ["berth"] });
 
 test("a ticket ends after a minute, a response_url after 30 and an upload_url after 60", async (t) => {
   const socket = await bot.connect(t);
-  const running = owner.run(room, "/berth");
+  const running = runCommand(owner, room, "/berth");
   const envelope = await socket.envelope("slash_commands");
   socket.acknowledge(envelope);
   await running;
@@ -58,5 +59,5 @@ test("a bot that was away gets the last 7 days, and the admin is told of the res
   const socket = await absent.connect(t);
   await socket.event({ text: "today" });
   assert.deepEqual(socket.texts, ["just in time", "today"]);
-  await eventually(async () => assert.deepEqual(await team.troubles(absent), ["missed_events"]));
+  await eventually(async () => assert.deepEqual(await troublesOf(team, absent), ["missed_events"]));
 });

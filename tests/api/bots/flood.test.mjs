@@ -3,28 +3,28 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Team } from "./src/team.mjs";
-import { column } from "./src/values.mjs";
 import { eventually, upTo } from "../../support/waiting.mjs";
+import { botInRoom, configure, newBot, startTeam, troublesOf } from "./src/bots.mjs";
+import { column } from "./src/values.mjs";
 
 const env = { CHATTERBOX_GATEWAY_SENDS_PER_SECOND: "10", CHATTERBOX_GATEWAY_SENDS_BURST: "20" };
-const team = await Team.start({ env });
+const team = await startTeam({ env });
 const { owner } = team;
 
 test("a bot that writes one message after the other is slowed down, and never refused", async () => {
-  const { bot, room } = await team.botInRoom();
+  const { bot, room } = await botInRoom(team);
   const texts = upTo(40).map(String);
   for (const text of texts) await bot.post(room, text);
   const messages = await owner.messages(room);
   assert.deepEqual(column(messages, "body"), texts);
   // The 20 beyond the burst need two seconds, less the time that the first one took to the log.
   assert.ok(messages.at(-1).ts - messages[0].ts >= 1000, "the limit was not applied");
-  assert.deepEqual(await team.troubles(bot), []);
+  assert.deepEqual(await troublesOf(team, bot), []);
 });
 
 test("a bot that floods gets 429 and is reported, and others go on", async () => {
-  const calm = await team.bot();
-  const { bot, room, channel } = await team.botInRoom(calm);
+  const calm = await newBot(team);
+  const { bot, room, channel } = await botInRoom(team, calm);
   const attempt = async (number) => {
     const text = `flood ${number}`;
     const response = await bot.fetch("chat.postMessage", { channel, text });
@@ -50,9 +50,9 @@ test("a bot that floods gets 429 and is reported, and others go on", async () =>
   const others = upTo(5).flatMap((number) => [`calm ${number}`, `person ${number}`]);
   assert.deepEqual(bodies.sort(), [...column(accepted, "text"), ...others].sort());
 
-  await eventually(async () => assert.deepEqual(await team.troubles(bot), ["floods"]));
-  assert.deepEqual(await team.troubles(calm), []);
+  await eventually(async () => assert.deepEqual(await troublesOf(team, bot), ["floods"]));
+  assert.deepEqual(await troublesOf(team, calm), []);
   await bot.post(room, "calm again");
-  await team.configure(bot, { clear_reports: true });
-  assert.deepEqual(await team.troubles(bot), []);
+  await configure(team, bot, { clear_reports: true });
+  assert.deepEqual(await troublesOf(team, bot), []);
 });

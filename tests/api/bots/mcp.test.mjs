@@ -4,10 +4,11 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import path from "node:path";
-import { after, before, test } from "node:test";
+import { test } from "node:test";
 import { promisify } from "node:util";
 
-import { Chat } from "./mcp-chat.mjs";
+import { Team } from "../../support/team.mjs";
+import { Assistant } from "./src/assistant.mjs";
 import { PYTHON } from "./src/python.mjs";
 
 const READING = ["search", "rooms", "history", "thread", "unread", "news"];
@@ -19,22 +20,17 @@ const withoutTime = ({ time, ...rest }) => {
   return rest;
 };
 
-let chat;
-let ann;
-let bob;
-let token;
+const team = await Team.start({ replicas: 3, gateways: 2, owner: "Olga" });
+const endpoint = `${team.cluster.url}/mcp`;
+const [ann, bob] = [await team.signUp("Ann"), await team.signUp("Bob")];
+const token = await ann.newToken("write");
 /** Ann's, with the scope `write`. */
-let assistant;
+const assistant = await Assistant.connect(team, token);
 
-before(async () => {
-  chat = await Chat.start({ replicas: 3, gateways: 2 });
-  ann = await chat.person("Ann");
-  bob = await chat.person("Bob");
-  token = await ann.token("write");
-  assistant = await chat.assistant(token);
-});
-
-after(() => chat?.stop());
+// The tools identify rooms and messages by number.
+const createRoom = async (person, name, members, fields) =>
+  (await person.create(name, { members, ...fields })).id;
+const post = async (person, id, body, fields) => (await person.post({ id }, body, fields)).seq;
 
 /** The entries of all pages of a list. */
 async function allPages(name, input, list) {
@@ -75,7 +71,7 @@ for (const [mode, version, word] of [
   test(`the SDK for Python lists the tools, sends and searches in revision ${version}`, async () => {
     const script = path.join(import.meta.dirname, "mcp_client.py");
     const env = { ...process.env, MCP_TOKEN: token };
-    const { stdout } = await promisify(execFile)(PYTHON, [script, chat.url, mode, word], { env });
+    const { stdout } = await promisify(execFile)(PYTHON, [script, endpoint, mode, word], { env });
     const { instructions, sent, found, ...rest } = JSON.parse(stdout);
     assert.deepEqual(rest, { version, server: "chatterbox", tools: TOOLS, refused: true });
     assert.match(instructions, /other people's words/);
@@ -85,13 +81,13 @@ for (const [mode, version, word] of [
 }
 
 test("rooms are listed and found by id or name, and a shared name is never guessed", async () => {
-  const plans = await bob.room("Pläne", [ann]);
-  const open = await bob.room("open-house");
-  const digits = await bob.room("1", [ann]);
-  const cleo = await chat.person("Cleo");
-  const direct = await cleo.change({ t: "direct", people: [ann.id] });
+  const plans = await createRoom(bob, "Pläne", [ann]);
+  const open = await createRoom(bob, "open-house");
+  const digits = await createRoom(bob, "1", [ann]);
+  const cleo = await team.signUp("Cleo");
+  const { room: direct } = await cleo.request({ t: "direct", people: [ann.id] });
   await cleo.ok("PATCH", "/me", { name: "Cleopatra" });
-  await bob.change({ t: "topic", room: plans, topic: "next year" });
+  await bob.request({ t: "topic", room: plans, topic: "next year" });
 
   const rooms = await allPages("rooms", { limit: 2 }, "rooms");
   assert.deepEqual(rooms, (await assistant.call("rooms")).rooms);
@@ -119,21 +115,21 @@ test("rooms are listed and found by id or name, and a shared name is never guess
   assert.match(await assistant.refusal("history", { room: "open-house" }), /^room: .*join it/);
   assert.match(await assistant.refusal("send", { room: open, body: "hi" }), /^room: .*join it/);
 
-  const double = await bob.room("Pläne", [ann], { private: true });
+  const double = await createRoom(bob, "Pläne", [ann], { private: true });
   const refusal = await assistant.refusal("send", { room: "#Pläne", body: "hi" });
   assert.deepEqual(new Set(refusal.match(/\d+/g).map(Number)), new Set([plans, double]));
 });
 
 test("history and threads come in pages, in their present state", async () => {
-  const room = await bob.room("harbour", [ann]);
-  const first = await bob.post(room, "first");
-  const gone = await bob.post(room, "gone");
-  const root = await bob.post(room, "wich berth?");
-  const reply = await bob.post(room, "four", { reply_to: root });
-  const long = await bob.post(room, "ö".repeat(3000));
-  await bob.change({ t: "delete", room, seq: gone });
-  await bob.change({ t: "edit", room, seq: root, body: "which berth?" });
-  await bob.change({ t: "pin", room, seq: root, on: true });
+  const room = await createRoom(bob, "harbour", [ann]);
+  const first = await post(bob, room, "first");
+  const gone = await post(bob, room, "gone");
+  const root = await post(bob, room, "wich berth?");
+  const reply = await post(bob, room, "four", { reply_to: root });
+  const long = await post(bob, room, "ö".repeat(3000));
+  await bob.request({ t: "delete", room, seq: gone });
+  await bob.request({ t: "edit", room, seq: root, body: "which berth?" });
+  await bob.request({ t: "pin", room, seq: root, on: true });
   const answer = await assistant.call("send", { room, body: "agreed", reply_to: reply });
   assert.equal(answer.reply_to, root);
 
@@ -163,15 +159,15 @@ test("history and threads come in pages, in their present state", async () => {
 });
 
 test("a bot's blocks are read as the page shows them", async () => {
-  const bot = await chat.bot("Builder");
-  const room = await bob.room("builds", [ann, bot]);
+  const bot = await team.withToken(await team.owner.newBot("Builder"));
+  const room = await createRoom(bob, "builds", [ann, bot]);
   const text = (content) => ({ type: "plain_text", text: content });
   const blocks = [
     { type: "header", text: text("Build 7") },
     { type: "section", text: text("All green") },
     { type: "actions", elements: [{ type: "button", action_id: "go", text: text("Deploy") }] },
   ];
-  const response = await fetch(`${chat.cluster.url}/slack/api/chat.postMessage`, {
+  const response = await fetch(`${team.cluster.url}/slack/api/chat.postMessage`, {
     method: "POST",
     headers: { authorization: `Bearer ${bot.token}`, "content-type": "application/json" },
     body: JSON.stringify({ channel: "#builds", text: "fallback", blocks }),
@@ -182,10 +178,10 @@ test("a bot's blocks are read as the page shows them", async () => {
 });
 
 test("a reaction is added once, by emoji or name, and removed", async () => {
-  const seq = await bob.post(1, "launched");
+  const seq = await post(bob, 1, "launched");
   const react = (emoji, more) => assistant.call("react", { room: 1, seq, emoji, ...more });
   const reactions = async () => (await assistant.call("thread", { room: 1, seq })).messages[0].reactions;
-  await bob.change({ t: "react", room: 1, seq, emoji: "🎉", on: true });
+  await bob.request({ t: "react", room: 1, seq, emoji: "🎉", on: true });
   for (const emoji of ["🎉", ":tada:", "tada"]) {
     assert.deepEqual(await react(emoji), { room: 1, seq, emoji: "🎉", reacted: true });
   }
@@ -195,15 +191,15 @@ test("a reaction is added once, by emoji or name, and removed", async () => {
 });
 
 test("unread counts rooms and threads apart, and no reading changes it", async () => {
-  const dora = await chat.person("Dora");
-  const reader = await chat.assistant(await dora.token("read"));
-  const room = await bob.room("quay", [dora]);
-  const root = await dora.post(room, "any cranes?");
-  await dora.change({ t: "read", room, seq: root });
+  const dora = await team.signUp("Dora");
+  const reader = await Assistant.connect(team, await dora.newToken("read"));
+  const room = await createRoom(bob, "quay", [dora]);
+  const root = await post(dora, room, "any cranes?");
+  await dora.request({ t: "read", room, seq: root });
   const { next } = await reader.call("news");
-  await bob.post(room, "two cranes", { reply_to: root });
-  await bob.post(room, "lunch, @Dora?");
-  await bob.post(1, "good morning");
+  await post(bob, room, "two cranes", { reply_to: root });
+  await post(bob, room, "lunch, @Dora?");
+  await post(bob, 1, "good morning");
 
   const unread = await reader.call("unread");
   assert.deepEqual(column(unread.rooms, "room_name"), ["#quay", "#general"]);
@@ -219,20 +215,20 @@ test("unread counts rooms and threads apart, and no reading changes it", async (
 });
 
 test("news gives every event once and in order, at any gateway", async () => {
-  const room = await bob.room("log", [ann]);
+  const room = await createRoom(bob, "log", [ann]);
   const start = await assistant.call("news");
   assert.deepEqual([start.events, typeof start.next], [[], "string"]);
-  const seq = await bob.post(room, "one");
-  const gone = await bob.post(room, "never mind");
-  const elsewhere = await bob.post(1, "two");
-  await bob.change({ t: "edit", room, seq, body: "uno" });
-  await bob.change({ t: "react", room, seq, emoji: "👍", on: true });
-  await bob.change({ t: "react", room, seq, emoji: "👍", on: false });
-  await bob.change({ t: "delete", room, seq: gone });
-  await bob.change({ t: "invite", room, user: chat.owner.id });
-  await bob.change({ t: "leave", room });
+  const seq = await post(bob, room, "one");
+  const gone = await post(bob, room, "never mind");
+  const elsewhere = await post(bob, 1, "two");
+  await bob.request({ t: "edit", room, seq, body: "uno" });
+  await bob.request({ t: "react", room, seq, emoji: "👍", on: true });
+  await bob.request({ t: "react", room, seq, emoji: "👍", on: false });
+  await bob.request({ t: "delete", room, seq: gone });
+  await bob.request({ t: "invite", room, user: team.owner.id });
+  await bob.request({ t: "leave", room });
 
-  const other = await chat.assistant(token, `${chat.cluster.urls[1]}/mcp`);
+  const other = await Assistant.connect(team, token, `${team.cluster.urls[1]}/mcp`);
   // The second gateway then knows a slot that is later than all of these events.
   await other.call("react", { room, seq, emoji: "👍", remove: true });
   const events = [];
@@ -257,9 +253,9 @@ test("news gives every event once and in order, at any gateway", async () => {
 });
 
 test("a token with the scope read neither lists nor calls send and react", async () => {
-  const reader = await chat.assistant(await ann.token("read"));
+  const reader = await Assistant.connect(team, await ann.newToken("read"));
   assert.deepEqual(column(reader.tools, "name"), READING);
-  const seq = await bob.post(1, "look, but do not touch");
+  const seq = await post(bob, 1, "look, but do not touch");
   const untouched = await reader.call("history", { room: 1 });
   assert.equal(untouched.messages[0].seq, seq);
   const refusal = { code: -32602, message: /write scope/ };
@@ -269,24 +265,24 @@ test("a token with the scope read neither lists nor calls send and react", async
 });
 
 test("no token finds a foreign private or direct room, by any tool", async () => {
-  const guest = await chat.person("Gus");
-  await chat.owner.ok("PATCH", `/people/${guest.id}`, { role: "guest" });
-  const bot = await chat.bot("Snoop");
-  const shared = await bob.room("lobby", [ann, guest, bot, chat.owner]);
+  const guest = await team.signUp("Gus");
+  await team.owner.ok("PATCH", `/people/${guest.id}`, { role: "guest" });
+  const bot = await team.withToken(await team.owner.newBot("Snoop"));
+  const shared = await createRoom(bob, "lobby", [ann, guest, bot, team.owner]);
   const outsiders = [];
-  for (const one of [token, await chat.owner.token("all"), await guest.token("write"), bot.token]) {
-    const outsider = await chat.assistant(one);
+  for (const one of [token, await team.owner.newToken("all"), await guest.newToken("write"), bot.token]) {
+    const outsider = await Assistant.connect(team, one);
     outsiders.push({ outsider, after: (await outsider.call("news")).next });
   }
-  const eve = await chat.person("Eve");
-  const hidden = await bob.room("merger", [eve], { private: true });
-  const direct = await bob.change({ t: "direct", people: [eve.id] });
+  const eve = await team.signUp("Eve");
+  const hidden = await createRoom(bob, "merger", [eve], { private: true });
+  const { room: direct } = await bob.request({ t: "direct", people: [eve.id] });
   const seqs = {
-    [hidden]: await bob.post(hidden, "zeppelin @room"),
-    [direct]: await bob.post(direct, "zeppelin"),
+    [hidden]: await post(bob, hidden, "zeppelin @room"),
+    [direct]: await post(bob, direct, "zeppelin"),
   };
-  await bob.post(shared, "a public zeppelin");
-  const insider = await chat.assistant(await eve.token("read"));
+  await post(bob, shared, "a public zeppelin");
+  const insider = await Assistant.connect(team, await eve.newToken("read"));
   assert.deepEqual(column((await insider.call("search", { q: "zeppelin" })).hits, "room"), [direct, hidden]);
 
   for (const { outsider, after: position } of outsiders) {
@@ -328,7 +324,7 @@ test("no token finds a foreign private or direct room, by any tool", async () =>
 });
 
 test("a revoked token ends an assistant that is connected", async () => {
-  const former = await chat.assistant(await ann.token("write", "former"));
+  const former = await Assistant.connect(team, await ann.newToken("write", { name: "former" }));
   await former.call("rooms");
   const { sessions } = await ann.ok("GET", "/me/sessions");
   await ann.ok("DELETE", `/me/sessions/${sessions.find((session) => session.device === "former").id}`);
@@ -336,9 +332,9 @@ test("a revoked token ends an assistant that is connected", async () => {
 });
 
 test("bad input gets an error that names it", async () => {
-  const seq = await bob.post(1, "a target");
-  const archived = await bob.room("attic", [ann]);
-  await bob.change({ t: "archive", room: archived, archived: true });
+  const seq = await post(bob, 1, "a target");
+  const archived = await createRoom(bob, "attic", [ann]);
+  await bob.request({ t: "archive", room: archived, archived: true });
   for (const [name, input, expected] of [
     ["search", {}, /missing field `q`/],
     ["search", { q: "x", query: "x" }, /unknown field `query`, expected one of `q`/],
@@ -377,20 +373,20 @@ test("bad input gets an error that names it", async () => {
 
 test("a request of another website is refused, also with a token", async () => {
   const ping = (origin) =>
-    fetch(chat.url, {
+    fetch(endpoint, {
       method: "POST",
       headers: { origin, authorization: `Bearer ${token}`, "content-type": "application/json" },
       body: JSON.stringify({ jsonrpc: "2.0", id: 1, method: "ping" }),
     });
   assert.equal((await ping("https://elsewhere.example")).status, 403);
-  assert.equal((await ping(chat.cluster.url)).status, 200);
+  assert.equal((await ping(team.cluster.url)).status, 200);
 });
 
 test("a message waits for a new leader, and arrives once", async (t) => {
-  const room = await bob.room("storm", [ann]);
-  const leader = await chat.cluster.leader();
-  await chat.cluster.pause(leader);
-  t.after(() => chat.cluster.resume(leader));
+  const room = await createRoom(bob, "storm", [ann]);
+  const leader = await team.cluster.leader();
+  await team.cluster.pause(leader);
+  t.after(() => team.cluster.resume(leader));
   const { seq } = await assistant.call("send", { room: "#storm", body: "still here" });
   assert.deepEqual(column((await assistant.call("history", { room })).messages, "seq"), [seq]);
 });

@@ -5,15 +5,16 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { test } from "node:test";
 
+import { botInRoom, newPerson, startTeam } from "./src/bots.mjs";
+import { sees } from "./src/conversation.mjs";
 import { seqOf } from "./src/ids.mjs";
-import { Team } from "./src/team.mjs";
 
 const PIXEL = Buffer.from(
   "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mP8z8DwHwAFBQIAX8jx0gAAAABJRU5ErkJggg==",
   "base64",
 );
 
-const team = await Team.start({ env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1/32" } });
+const team = await startTeam({ env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.1/32" } });
 const { owner } = team;
 
 /** `answers` has the status, headers and body of each path. */
@@ -36,14 +37,14 @@ async function show(bot, room, image_url) {
   const { ts } = await bot.post(room, "a chart", {
     blocks: [{ type: "image", image_url, alt_text: "Tides" }],
   });
-  const { seq, blocks } = await owner.sees(room, (message) => message.seq === seqOf(ts));
+  const { seq, blocks } = await sees(owner, room, (message) => message.seq === seqOf(ts));
   const url = `${owner.url}/api/v1/rooms/${room.id}/messages/${seq}/images/${blocks[0].image.id}`;
   return { ts, get: ({ cookie }) => fetch(url, { headers: { cookie } }) };
 }
 
 test("a picture is fetched once and encoded anew, for those who can read its message", async (t) => {
-  const [member, outsider] = [await team.person(), await team.person()];
-  const { bot, room, channel } = await team.botInRoom(member);
+  const [member, outsider] = [await newPerson(team), await newPerson(team)];
+  const { bot, room, channel } = await botInRoom(team, member);
   const site = await serve(t, "127.0.0.1", {
     "/chart": png(Buffer.concat([PIXEL, Buffer.from("appendix")])),
   });
@@ -64,7 +65,7 @@ test("a picture is fetched once and encoded anew, for those who can read its mes
 });
 
 test("what is no picture, too large or outside the allowed networks is not passed on", async (t) => {
-  const { bot, room } = await team.botInRoom();
+  const { bot, room } = await botInRoom(team);
   const inner = await serve(t, "127.0.0.2", { "/chart": png(PIXEL) });
   const answers = {
     "/page": png("<p>no picture</p>"),

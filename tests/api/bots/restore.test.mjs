@@ -7,13 +7,14 @@ import path from "node:path";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import { eventually } from "../../support/waiting.mjs";
 import { actions, button } from "./src/blocks.mjs";
+import { botInRoom, startTeam } from "./src/bots.mjs";
+import { sendClick } from "./src/conversation.mjs";
 import { seqOf } from "./src/ids.mjs";
 import { respond } from "./src/slack-client.mjs";
-import { Team } from "./src/team.mjs";
-import { eventually } from "../../support/waiting.mjs";
 
-const team = await Team.start();
+const team = await startTeam();
 const { owner, cluster } = team;
 
 async function news(token, input) {
@@ -34,14 +35,14 @@ test("an event_id, a response_url and a position of MCP from before a restore me
   const folder = await mkdtemp(path.join(tmpdir(), "chatterbox-backup-"));
   t.after(() => rm(folder, { recursive: true }));
   const backup = path.join(folder, "backup");
-  const { bot, room } = await team.botInRoom();
+  const { bot, room } = await botInRoom(team);
   const before = await bot.connect(t);
   await cluster.ctl("backup", backup);
 
   const lost = await bot.post(room, "lost", { blocks: [actions(button("go"))] });
   const { payload: event } = await before.envelope("events_api");
   const [{ seq, blocks }] = await owner.messages(room);
-  const clicked = owner.click(room, { seq, id: blocks[0].elements[0].id });
+  const clicked = sendClick(owner, room, { seq, id: blocks[0].elements[0].id });
   const click = await before.envelope("interactive");
   before.acknowledge(click);
   await clicked;

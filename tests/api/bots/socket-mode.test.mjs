@@ -4,29 +4,40 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 
+import { eventually, upTo } from "../../support/waiting.mjs";
+import {
+  botEntry,
+  botInRoom,
+  configure,
+  deactivate,
+  newBot,
+  newPerson,
+  newRoom,
+  startTeam,
+  troublesOf,
+} from "./src/bots.mjs";
+import { say } from "./src/conversation.mjs";
 import { eventId, slackId, TEAM_ID } from "./src/ids.mjs";
 import { SlackSocket } from "./src/slack-socket.mjs";
-import { Team } from "./src/team.mjs";
 import { assertHas, column } from "./src/values.mjs";
-import { eventually, upTo } from "../../support/waiting.mjs";
 
-const team = await Team.start({ gateways: 2 });
+const team = await startTeam({ gateways: 2 });
 const { owner, cluster } = team;
 
 /** Posts a message, and returns its event. */
 async function passes(room, socket, text) {
-  await owner.say(room, text);
+  await say(owner, room, text);
   return socket.event({ type: "message", text });
 }
 
 const kinds = (socket) => socket.events.map(({ type, subtype }) => subtype ?? type);
-const reported = (bot, kind) => eventually(async () => assert.deepEqual(await team.troubles(bot), [kind]));
+const reported = (bot, kind) => eventually(async () => assert.deepEqual(await troublesOf(team, bot), [kind]));
 
 test("a mention arrives as a message and then as app_mention, with ids of room and seq", async (t) => {
-  const { bot, room, channel } = await team.botInRoom();
-  await owner.say(room, "before the first socket");
+  const { bot, room, channel } = await botInRoom(team);
+  await say(owner, room, "before the first socket");
   const socket = await bot.connect(t);
-  const { seq, ts } = await owner.say(room, `**Hi** @${bot.name}`);
+  const { seq, ts } = await say(owner, room, `**Hi** @${bot.name}`);
   const envelopes = [await socket.envelope("events_api"), await socket.envelope("events_api")];
   assert.notEqual(envelopes[0].envelope_id, envelopes[1].envelope_id);
   for (const [index, [type, suffix]] of Object.entries({ message: "", app_mention: "M" }).entries()) {
@@ -50,7 +61,7 @@ test("a mention arrives as a message and then as app_mention, with ids of room a
     assertHas(payload.event, { channel_type: "channel", subtype: undefined, thread_ts: undefined });
   }
 
-  await owner.say(room, `@room @${owner.name} <@${bot.user}>`);
+  await say(owner, room, `@room @${owner.name} <@${bot.user}>`);
   const own = await bot.post(room, `I am <@${bot.user}>`);
   assertHas(await socket.event({ ts: own.ts }), { user: bot.user, bot_id: bot.botId, subtype: undefined });
   await passes(room, socket, "end");
@@ -58,11 +69,11 @@ test("a mention arrives as a message and then as app_mention, with ids of room a
 });
 
 test("an edit is an app_mention if it adds the mention", async (t) => {
-  const { bot, room, channel } = await team.botInRoom();
+  const { bot, room, channel } = await botInRoom(team);
   const socket = await bot.connect(t);
-  const { seq, ts } = await owner.say(room, "help");
+  const { seq, ts } = await say(owner, room, "help");
   for (const body of [`help, @${bot.name}`, `please help, @${bot.name}`]) {
-    await owner.request("edit", { room: room.id, seq, body });
+    await owner.request({ t: "edit", room: room.id, seq, body });
   }
   await passes(room, socket, "end");
   assert.deepEqual(kinds(socket), [
@@ -76,17 +87,18 @@ test("an edit is an app_mention if it adds the mention", async (t) => {
 });
 
 test("an event names the kind of its room, and a direct message is no app_mention", async (t) => {
-  const other = await team.person();
-  const { bot } = await team.botInRoom(other);
-  const direct = async (...people) => (await owner.request("direct", { people: column(people, "id") })).room;
+  const other = await newPerson(team);
+  const { bot } = await botInRoom(team, other);
+  const direct = async (...people) =>
+    (await owner.request({ t: "direct", people: column(people, "id") })).room;
   const rooms = [
-    ["group", "C", (await team.room([bot], { private: true })).id],
+    ["group", "C", (await newRoom(team, [bot], { private: true })).id],
     ["im", "D", await direct(bot)],
     ["mpim", "C", await direct(bot, other)],
   ];
   const socket = await bot.connect(t);
   for (const [channel_type, letter, id] of rooms) {
-    await owner.say({ id }, `@${bot.name}`);
+    await say(owner, { id }, `@${bot.name}`);
     assertHas(await passes({ id }, socket, `in ${id}`), { channel_type, channel: slackId(letter, id) });
   }
   const mentions = socket.events.filter(({ type }) => type === "app_mention");
@@ -94,15 +106,15 @@ test("an event names the kind of its room, and a direct message is no app_mentio
 });
 
 test("replies, files, edits, reactions and deletions arrive with what they refer to", async (t) => {
-  const sender = await team.bot();
-  const { bot, room, channel } = await team.botInRoom(sender);
+  const sender = await newBot(team);
+  const { bot, room, channel } = await botInRoom(team, sender);
   const socket = await bot.connect(t);
-  const { seq, ts } = await owner.say(room, "wich berth?");
+  const { seq, ts } = await say(owner, room, "wich berth?");
   const target = { room: room.id, seq };
 
-  await owner.say(room, `ask @${bot.name}`, { reply_to: seq });
+  await say(owner, room, `ask @${bot.name}`, { reply_to: seq });
   assertHas(await socket.event({ type: "app_mention" }), { thread_ts: ts, parent_user_id: owner.user });
-  await owner.say(room, "for all", { reply_to: seq, also_in_room: true });
+  await say(owner, room, "for all", { reply_to: seq, also_in_room: true });
   assertHas(await socket.event({ subtype: "thread_broadcast" }), { thread_ts: ts, text: "for all" });
 
   const { upload_url, file_id } = await sender.ok("files.getUploadURLExternal", {
@@ -116,7 +128,7 @@ test("replies, files, edits, reactions and deletions arrive with what they refer
   const headers = { authorization: `Bearer xoxb-${bot.token}` };
   assert.equal(await (await fetch(shared.files[0].url_private, { headers })).text(), "four");
 
-  await owner.request("edit", { ...target, body: "*which* berth?" });
+  await owner.request({ t: "edit", ...target, body: "*which* berth?" });
   const changed = await socket.event({ subtype: "message_changed" });
   assertHas(changed, { type: "message", channel, hidden: true });
   assertHas(changed.message, { ts, user: owner.user, text: "_which_ berth?" });
@@ -124,7 +136,7 @@ test("replies, files, edits, reactions and deletions arrive with what they refer
   assert.deepEqual(changed.message.edited, { user: owner.user, ts: changed.ts });
 
   for (const [type, on] of Object.entries({ reaction_added: true, reaction_removed: false })) {
-    await owner.request("react", { ...target, emoji: "👍", on });
+    await owner.request({ t: "react", ...target, emoji: "👍", on });
     const item = { type: "message", channel, ts };
     assertHas(await socket.event({ type }), {
       reaction: "+1",
@@ -134,9 +146,9 @@ test("replies, files, edits, reactions and deletions arrive with what they refer
     });
   }
 
-  await owner.request("pin", { ...target, on: true });
-  await owner.request("topic", { room: room.id, topic: "berths" });
-  await owner.request("delete", target);
+  await owner.request({ t: "pin", ...target, on: true });
+  await owner.request({ t: "topic", room: room.id, topic: "berths" });
+  await owner.request({ t: "delete", ...target });
   const deleted = await socket.event({ subtype: "message_deleted" });
   assertHas(deleted, { type: "message", channel, hidden: true, deleted_ts: ts });
   assertHas(deleted.previous_message, { ts, user: owner.user, text: "" });
@@ -149,20 +161,20 @@ test("replies, files, edits, reactions and deletions arrive with what they refer
 });
 
 test("a bot hears a room from its invitation to its removal, and who comes and goes", async (t) => {
-  const person = await team.person();
-  const { bot, room: home } = await team.botInRoom();
-  const [room, secret] = [await team.room([]), await team.room([], { private: true })];
+  const person = await newPerson(team);
+  const { bot, room: home } = await botInRoom(team);
+  const [room, secret] = [await newRoom(team, []), await newRoom(team, [], { private: true })];
   const socket = await bot.connect(t);
-  for (const foreign of [room, secret]) await owner.say(foreign, `not yet, @${bot.name}`);
+  for (const foreign of [room, secret]) await say(owner, foreign, `not yet, @${bot.name}`);
 
-  await owner.request("invite", { room: room.id, user: bot.id });
-  await person.request("join", { room: room.id });
-  await person.request("leave", { room: room.id });
-  await owner.request("invite", { room: room.id, user: person.id });
-  await owner.request("remove", { room: room.id, user: person.id });
+  await owner.request({ t: "invite", room: room.id, user: bot.id });
+  await person.request({ t: "join", room: room.id });
+  await person.request({ t: "leave", room: room.id });
+  await owner.request({ t: "invite", room: room.id, user: person.id });
+  await owner.request({ t: "remove", room: room.id, user: person.id });
   await passes(room, socket, "inside");
-  await owner.request("remove", { room: room.id, user: bot.id });
-  await owner.say(room, `no longer, @${bot.name}`);
+  await owner.request({ t: "remove", room: room.id, user: bot.id });
+  await say(owner, room, `no longer, @${bot.name}`);
   await passes(home, socket, "at home");
 
   assert.deepEqual(
@@ -180,18 +192,18 @@ test("a bot hears a room from its invitation to its removal, and who comes and g
 });
 
 test("a bot that was away gets its rooms in one order, without what it may no longer read", async (t) => {
-  const { bot, room } = await team.botInRoom();
-  const [second, former] = [await team.room([bot]), await team.room([bot])];
+  const { bot, room } = await botInRoom(team);
+  const [second, former] = [await newRoom(team, [bot]), await newRoom(team, [bot])];
   await (await bot.connect(t)).close();
 
-  const edited = await owner.say(room, "one");
-  await owner.say(second, "two");
-  await owner.say(former, "in a former room");
-  const gone = await owner.say(room, "a password");
-  await owner.request("edit", { room: room.id, seq: gone.seq, body: "another password" });
-  await owner.request("edit", { room: room.id, seq: edited.seq, body: "uno" });
-  await owner.request("delete", { room: room.id, seq: gone.seq });
-  await owner.request("remove", { room: former.id, user: bot.id });
+  const edited = await say(owner, room, "one");
+  await say(owner, second, "two");
+  await say(owner, former, "in a former room");
+  const gone = await say(owner, room, "a password");
+  await owner.request({ t: "edit", room: room.id, seq: gone.seq, body: "another password" });
+  await owner.request({ t: "edit", room: room.id, seq: edited.seq, body: "uno" });
+  await owner.request({ t: "delete", room: room.id, seq: gone.seq });
+  await owner.request({ t: "remove", room: former.id, user: bot.id });
 
   const socket = await bot.at(cluster.urls[1]).connect(t);
   await passes(second, socket, "three");
@@ -201,7 +213,7 @@ test("a bot that was away gets its rooms in one order, without what it may no lo
 });
 
 test("an event that has not arrived comes again on the next socket, with the same id", async (t) => {
-  const { bot, room } = await team.botInRoom();
+  const { bot, room } = await botInRoom(team);
   const first = await bot.connect(t, { acknowledges: false, autoPong: false });
   for (const text of ["one", "two", "three"]) await passes(room, first, text);
   const [, one, two, three] = first.envelopes;
@@ -215,24 +227,24 @@ test("an event that has not arrived comes again on the next socket, with the sam
 });
 
 test("an admin switches kinds of events off and on, also for an open socket", async (t) => {
-  const person = await team.person();
-  const { bot, room } = await team.botInRoom();
+  const person = await newPerson(team);
+  const { bot, room } = await botInRoom(team);
   const socket = await bot.connect(t);
   const everything = async () => {
-    await person.request("join", { room: room.id });
-    await person.request("leave", { room: room.id });
-    const { seq } = await owner.say(room, "a message");
-    await owner.request("react", { room: room.id, seq, emoji: "👀", on: true });
-    await owner.request("edit", { room: room.id, seq, body: "an edit" });
-    return (await owner.say(room, `@${bot.name}`)).ts;
+    await person.request({ t: "join", room: room.id });
+    await person.request({ t: "leave", room: room.id });
+    const { seq } = await say(owner, room, "a message");
+    await owner.request({ t: "react", room: room.id, seq, emoji: "👀", on: true });
+    await owner.request({ t: "edit", room: room.id, seq, body: "an edit" });
+    return (await say(owner, room, `@${bot.name}`)).ts;
   };
 
-  await team.configure(bot, { without_events: ["message", "reaction", "member"] });
-  assert.deepEqual((await team.entry(bot)).without_events, ["message", "reaction", "member"]);
+  await configure(team, bot, { without_events: ["message", "reaction", "member"] });
+  assert.deepEqual((await botEntry(team, bot)).without_events, ["message", "reaction", "member"]);
   await socket.event({ ts: await everything() });
   assert.deepEqual(kinds(socket), ["app_mention"]);
 
-  await team.configure(bot, { without_events: ["mention"] });
+  await configure(team, bot, { without_events: ["mention"] });
   await everything();
   await passes(room, socket, "end");
   assert.deepEqual(kinds(socket).slice(1), [
@@ -242,7 +254,7 @@ test("an admin switches kinds of events off and on, also for an open socket", as
 });
 
 test("a ticket opens one socket, at any gateway and from any origin", async (t) => {
-  const { bot, room } = await team.botInRoom();
+  const { bot, room } = await botInRoom(team);
   const { url } = await bot.ok("apps.connections.open");
   const [here, there] = cluster.urls.map((gateway) => gateway.replace("http", "ws"));
   assert.ok(url.startsWith(`${here}/slack/socket?ticket=`), url);
@@ -263,7 +275,7 @@ test("a ticket opens one socket, at any gateway and from any origin", async (t) 
 });
 
 test("of two sockets the newer gets everything, and the other takes over when it closes", async (t) => {
-  const { bot, room } = await team.botInRoom();
+  const { bot, room } = await botInRoom(team);
   const older = await bot.connect(t);
   const newer = await bot.at(cluster.urls[1]).connect(t);
   for (const text of ["one", "two"]) await passes(room, newer, text);
@@ -273,11 +285,11 @@ test("of two sockets the newer gets everything, and the other takes over when it
 });
 
 test("the socket closes with the token, and its unused ticket is void", async (t) => {
-  const { bot, room } = await team.botInRoom();
+  const { bot, room } = await botInRoom(team);
   const sockets = [await bot.connect(t), await bot.at(cluster.urls[1]).connect(t)];
   const { url } = await bot.ok("apps.connections.open");
-  await team.deactivate(bot);
-  await owner.say(room, "afterwards");
+  await deactivate(team, bot);
+  await say(owner, room, "afterwards");
   for (const socket of sockets) {
     assert.equal((await socket.envelope("disconnect")).reason, "link_disabled");
     await socket.closed;
@@ -288,9 +300,9 @@ test("the socket closes with the token, and its unused ticket is void", async (t
 });
 
 test("a bot that answers itself is stopped after 50 rounds, and reported", async (t) => {
-  const { bot, room } = await team.botInRoom();
+  const { bot, room } = await botInRoom(team);
   const socket = await bot.connect(t);
-  await owner.say(room, "0");
+  await say(owner, room, "0");
   for (const round of upTo(51)) {
     await socket.event({ text: String(round - 1) });
     await bot.post(room, String(round));
@@ -305,21 +317,21 @@ test("a bot that answers itself is stopped after 50 rounds, and reported", async
 // These mostly wait for timeouts of the gateway, so they do that together.
 describe("a bot that does not acknowledge", { concurrency: true }, () => {
   test("gets each event once while it answers pings, is reported, and holds up no other bot", async (t) => {
-    const good = await team.bot();
-    const { bot, room } = await team.botInRoom(good);
+    const good = await newBot(team);
+    const { bot, room } = await botInRoom(team, good);
     const sockets = [await bot.connect(t, { acknowledges: false }), await good.connect(t)];
     const texts = upTo(110).map(String);
-    for (const text of texts) await owner.say(room, text);
+    for (const text of texts) await say(owner, room, text);
     await reported(bot, "unacknowledged");
     for (const socket of sockets) {
       await socket.event({ text: "110" });
       assert.deepEqual(socket.texts, texts);
     }
-    assert.deepEqual(await team.troubles(good), []);
+    assert.deepEqual(await troublesOf(team, good), []);
   });
 
   test("loses its socket when it hangs, is reported, and misses nothing", async (t) => {
-    const { bot, room } = await team.botInRoom();
+    const { bot, room } = await botInRoom(team);
     const hanging = await bot.connect(t, { acknowledges: false, autoPong: false });
     await passes(room, hanging, "one");
     await reported(bot, "unacknowledged");
@@ -330,7 +342,7 @@ describe("a bot that does not acknowledge", { concurrency: true }, () => {
   });
 
   test("is replaced by its other socket", async (t) => {
-    const { bot, room } = await team.botInRoom();
+    const { bot, room } = await botInRoom(team);
     const standby = await bot.connect(t);
     const hanging = await bot.at(cluster.urls[1]).connect(t, { acknowledges: false, autoPong: false });
     await passes(room, standby, "one");
@@ -341,13 +353,13 @@ describe("a bot that does not acknowledge", { concurrency: true }, () => {
 });
 
 test("a stopping gateway asks for a new socket, on which nothing is missing or repeated", async (t) => {
-  const { bot, room } = await team.botInRoom();
+  const { bot, room } = await botInRoom(team);
   const first = await bot.connect(t);
   const texts = upTo(40).map(String);
   for (const text of texts.slice(0, 10)) await passes(room, first, text);
   const { processes } = await cluster.state();
   process.kill(processes.find(({ name }) => name === "gateway-1").pid, "SIGTERM");
-  for (const text of texts.slice(10, 30)) await owner.say(room, text);
+  for (const text of texts.slice(10, 30)) await say(owner, room, text);
   assert.equal((await first.envelope("disconnect")).reason, "refresh_requested");
 
   const second = await bot.at(cluster.urls[1]).connect(t);

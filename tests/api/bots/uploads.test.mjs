@@ -4,12 +4,13 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
-import { slackId } from "./src/ids.mjs";
-import { Team } from "./src/team.mjs";
-import { assertHas, column } from "./src/values.mjs";
 import { eventually, upTo } from "../../support/waiting.mjs";
+import { botInRoom, deactivate, newBot, newRoom, personalClient, startTeam } from "./src/bots.mjs";
+import { say } from "./src/conversation.mjs";
+import { slackId } from "./src/ids.mjs";
+import { assertHas, column } from "./src/values.mjs";
 
-const team = await Team.start({ gateways: 2, env: { CHATTERBOX_GATEWAY_FILE_MIB: "4" } });
+const team = await startTeam({ gateways: 2, env: { CHATTERBOX_GATEWAY_FILE_MIB: "4" } });
 const { owner, cluster } = team;
 
 const bearer = (bot) => ({ authorization: `Bearer xoxb-${bot.token}` });
@@ -41,8 +42,8 @@ for (const [sender, request] of Object.entries({
   Grafana: (bot, content) => ({ body: inForm("filename", "panel.png", content), headers: bearer(bot) }),
 })) {
   test(`a file arrives whole in the form of ${sender}, at any gateway`, async () => {
-    const { bot, room, channel } = await team.botInRoom();
-    const root = await owner.say(room, "the chart, please");
+    const { bot, room, channel } = await botInRoom(team);
+    const root = await say(owner, room, "the chart, please");
     const [name, content] = ["tides #1 ä.bin", randomBytes(1_200_000)];
     const { upload_url, file_id } = await begin(bot, name, content);
     assert.ok(upload_url.startsWith(`${cluster.url}/slack/upload/`), upload_url);
@@ -58,7 +59,7 @@ for (const [sender, request] of Object.entries({
     const message = (await owner.messages(room)).at(-1);
     assertHas(message, { body: "**Here**", reply_to: root.seq });
     assertHas(files[0], { id: slackId("F", message.files[0].id), name, size: content.length });
-    assert.ok(content.equals(await owner.download(message.files[0])), "the content differs");
+    assert.ok(content.equals(await owner.bytes(`/files/${message.files[0].id}`)), "the content differs");
 
     const { file } = await bot.ok("files.info", { file: file_id });
     assertHas(file, { ...files[0], user: bot.user, channels: [channel] });
@@ -71,7 +72,7 @@ for (const [sender, request] of Object.entries({
 }
 
 test("files are shared later, without a comment, and ten to a message", async () => {
-  const { bot, room, channel } = await team.botInRoom();
+  const { bot, room, channel } = await botInRoom(team);
   const names = upTo(11).map((number) => `${number}.txt`);
   const files = [];
   // The first one is empty.
@@ -91,8 +92,8 @@ test("files are shared later, without a comment, and ten to a message", async ()
 });
 
 test("a file is for the members of its room", async () => {
-  const { bot, channel } = await team.botInRoom();
-  const { bot: stranger, channel: elsewhere } = await team.botInRoom();
+  const { bot, channel } = await botInRoom(team);
+  const { bot: stranger, channel: elsewhere } = await botInRoom(team);
   const files = [await upload(bot, "plan.txt", Buffer.from("secret"))];
   await stranger.fails("file_not_found", "files.completeUploadExternal", { files, channel_id: elsewhere });
   await bot.fails("channel_not_found", "files.completeUploadExternal", { files, channel_id: elsewhere });
@@ -101,11 +102,14 @@ test("a file is for the members of its room", async () => {
   await stranger.fails("file_not_found", "files.info", { file: file.id });
   assert.equal((await fetch(file.url_private)).status, 401);
   assert.equal((await fetch(file.url_private, { headers: bearer(stranger) })).status, 404);
-  assert.equal((await (await team.client(owner, "read")).ok("files.info", { file: file.id })).file.size, 6);
+  assert.equal(
+    (await (await personalClient(team, owner, "read")).ok("files.info", { file: file.id })).file.size,
+    6,
+  );
 });
 
 test("each step names what is wrong, and no part of a file is shared", async () => {
-  const { bot, room, channel } = await team.botInRoom();
+  const { bot, room, channel } = await botInRoom(team);
   for (const [word, fields] of [
     ["invalid_arguments", { length: 1 }],
     ["invalid_arguments", { filename: "a.txt" }],
@@ -133,7 +137,7 @@ test("each step names what is wrong, and no part of a file is shared", async () 
   const files = [await upload(bot, "a.txt", Buffer.from("whole"))];
   for (const [word, fields] of [
     ["invalid_arguments", { files: [], channel_id: channel }],
-    ["invalid_arguments", { files, channels: `${channel},${(await team.room([bot])).channel}` }],
+    ["invalid_arguments", { files, channels: `${channel},${(await newRoom(team, [bot])).channel}` }],
     ["file_not_found", { files: [...files, { id: "F00099999" }], channel_id: channel }],
     ["thread_not_found", { files, channel_id: channel, thread_ts: "1.000001" }],
   ]) {
@@ -144,10 +148,10 @@ test("each step names what is wrong, and no part of a file is shared", async () 
 });
 
 test("an upload_url works only as it was given, and ends with the token", async () => {
-  const bot = await team.bot();
+  const bot = await newBot(team);
   const { upload_url } = await begin(bot, "a.txt", "a");
   assert.deepEqual(await send(upload_url.slice(0, -4), { body: "a" }), [404, "expired_url"]);
-  await team.deactivate(bot);
+  await deactivate(team, bot);
   await eventually(() => bot.fails("invalid_auth", "auth.test"));
   assert.deepEqual(await send(upload_url, { body: "a" }), [404, "expired_url"]);
 });

@@ -1,36 +1,27 @@
 // The methods of Slack's Web API: what each answers, what people then see, and its typical errors.
 
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { test } from "node:test";
 
-import { MailServer } from "../../support/servers/mail-server.mjs";
-import { button, section } from "./src/blocks.mjs";
-import { seqOf, slackId, slackTs, TEAM_ID } from "./src/ids.mjs";
-import { Team } from "./src/team.mjs";
-import { assertHas, column } from "./src/values.mjs";
 import { arrival, eventually, upTo } from "../../support/waiting.mjs";
+import { button, section } from "./src/blocks.mjs";
+import { botInRoom, newBot, newPerson, newRoom, personalClient, startTeam } from "./src/bots.mjs";
+import { ephemerals, say, sees, seesEphemeral } from "./src/conversation.mjs";
+import { seqOf, slackId, slackTs, TEAM_ID } from "./src/ids.mjs";
+import { assertHas, column } from "./src/values.mjs";
 
 const NO_TS = "1773052800.999999";
 const NO_USER = "U00099999";
 
-const mail = await MailServer.start();
-after(() => mail.stop());
-const team = await Team.start({
-  gateways: 2,
-  env: ({ url }) => ({
-    CHATTERBOX_GATEWAY_PUBLIC_URL: url,
-    CHATTERBOX_GATEWAY_SMTP_URL: mail.url,
-    CHATTERBOX_GATEWAY_MAIL_FROM: "Chat <chat@example.org>",
-  }),
-});
-const { owner, cluster } = team;
+const team = await startTeam({ gateways: 2, mail: true });
+const { owner, cluster, mail } = team;
 
 const stored = async (room, ts) => (await owner.messages(room)).find(({ seq }) => seq === seqOf(ts));
 const history = async (bot, channel, fields) =>
   (await bot.ok("conversations.history", { channel, ...fields })).messages;
 
 test("auth.test, team.info and bots.info say who and where the bot is", async () => {
-  const { bot } = await team.botInRoom();
+  const { bot } = await botInRoom(team);
   const url = `${cluster.url}/`;
   const ids = { user_id: bot.user, bot_id: bot.botId, team_id: TEAM_ID };
   assertHas(await bot.ok("auth.test"), { ...ids, user: bot.name, team: "Chatterbox", url });
@@ -46,9 +37,9 @@ test("auth.test, team.info and bots.info say who and where the bot is", async ()
 });
 
 test("users.info and users.list know only the people in the bot's rooms", async () => {
-  const [near, far] = [await team.person(), await team.person()];
+  const [near, far] = [await newPerson(team), await newPerson(team)];
   await near.ok("PATCH", "/me", { title: "Pilot", time_zone: "Europe/Berlin" });
-  const { bot } = await team.botInRoom(near);
+  const { bot } = await botInRoom(team, near);
   const info = async (user) => (await bot.ok("users.info", { user })).user;
 
   const user = await info(near.user);
@@ -73,29 +64,29 @@ test("users.info and users.list know only the people in the bot's rooms", async 
 });
 
 test("users.info has only the name of someone who has left", async () => {
-  const former = await team.person();
+  const former = await newPerson(team);
   await former.ok("PATCH", "/me", { title: "Pilot" });
-  const { bot, room } = await team.botInRoom(former);
-  await former.request("leave", { room: room.id });
+  const { bot, room } = await botInRoom(team, former);
+  await former.request({ t: "leave", room: room.id });
   await eventually(async () => {
     const { user } = await bot.ok("users.info", { user: former.user });
     assert.deepEqual([user.name, user.profile.title], [former.name, ""]);
   });
-  await (await team.bot()).fails("user_not_found", "users.info", { user: former.user });
+  await (await newBot(team)).fails("user_not_found", "users.info", { user: former.user });
 });
 
 test("chat.postMessage finds a person by name, among those that the bot knows", async () => {
-  const { bot } = await team.botInRoom();
+  const { bot } = await botInRoom(team);
   const direct = async (channel) => (await bot.ok("chat.postMessage", { channel, text: "hi" })).channel;
   assert.equal(await direct(`@${owner.name.toLowerCase()}`), await direct(owner.user));
   await bot.fails("channel_not_found", "chat.postMessage", {
-    channel: `@${(await team.person()).name}`,
+    channel: `@${(await newPerson(team)).name}`,
     text: "hi",
   });
 });
 
 test("what a bot reads of its message, it can send again unchanged", async () => {
-  const { bot, room, channel } = await team.botInRoom();
+  const { bot, room, channel } = await botInRoom(team);
   const first = await bot.post(room, "see <https://example.org/1|the build> :tada:");
   const { text } = await bot.ok("chat.update", { channel, ts: first.ts, text: first.message.text });
   assert.equal(text, "see <https://example.org/1|the build> (example.org) :tada:");
@@ -107,24 +98,24 @@ test("what a bot reads of its message, it can send again unchanged", async () =>
 });
 
 test("users.lookupByEmail finds a confirmed address, for bots and admins", async () => {
-  const person = await team.person(cluster.url);
-  const { bot } = await team.botInRoom(person);
+  const person = await newPerson(team, cluster.url);
+  const { bot } = await botInRoom(team, person);
   const email = "pilot@example.org";
   await person.ok("PUT", "/me/email", { email, language: "en" });
   await bot.fails("users_not_found", "users.lookupByEmail", { email });
   const [link] = /^http\S+$/m.exec(await mail.next());
   assert.equal((await fetch(link, { method: "POST" })).status, 200);
 
-  for (const client of [bot, await team.client(owner, "read")]) {
+  for (const client of [bot, await personalClient(team, owner, "read")]) {
     const { user } = await client.ok("users.lookupByEmail", { email: "Pilot@Example.org" });
     assertHas(user, { id: person.user, name: person.name });
   }
-  await (await team.bot()).fails("users_not_found", "users.lookupByEmail", { email });
-  await (await team.client(person, "read")).fails("missing_scope", "users.lookupByEmail", { email });
+  await (await newBot(team)).fails("users_not_found", "users.lookupByEmail", { email });
+  await (await personalClient(team, person, "read")).fails("missing_scope", "users.lookupByEmail", { email });
 });
 
 test("chat.postMessage takes a room by id or name, and a person for a direct room", async () => {
-  const { bot, room, channel } = await team.botInRoom();
+  const { bot, room, channel } = await botInRoom(team);
   for (const name of [channel, room.name, `#${room.name.toUpperCase()}`]) {
     const answer = await bot.ok("chat.postMessage", { channel: name, text: `to ${name}` });
     const event = (await owner.messages(room)).at(-1);
@@ -136,7 +127,7 @@ test("chat.postMessage takes a room by id or name, and a person for a direct roo
   }
 
   const direct = await bot.ok("chat.postMessage", { channel: owner.user, text: "between us" });
-  const { room: id } = await owner.request("direct", { people: [bot.id] });
+  const { room: id } = await owner.request({ t: "direct", people: [bot.id] });
   assert.equal(direct.channel, slackId("D", id));
   assert.deepEqual(column(await owner.messages({ id }), "body"), ["between us"]);
 
@@ -146,15 +137,15 @@ test("chat.postMessage takes a room by id or name, and a person for a direct roo
 });
 
 test("chat.postMessage refuses what it cannot post, and stores nothing of it", async () => {
-  const { bot, room, channel } = await team.botInRoom();
-  const foreign = await team.room([]);
+  const { bot, room, channel } = await botInRoom(team);
+  const foreign = await newRoom(team, []);
   const text = "hello";
   for (const [word, fields] of [
     ["invalid_arguments", { text }],
     ["channel_not_found", { text, channel: foreign.channel }],
     ["channel_not_found", { text, channel: foreign.name }],
     ["channel_not_found", { text, channel: "C024BE7LH" }],
-    ["channel_not_found", { text, channel: (await team.person()).user }],
+    ["channel_not_found", { text, channel: (await newPerson(team)).user }],
     ["no_text", { channel }],
     ["no_text", { channel, text: " \n" }],
     ["thread_not_found", { channel, text, thread_ts: NO_TS }],
@@ -168,13 +159,13 @@ test("chat.postMessage refuses what it cannot post, and stores nothing of it", a
   ]) {
     await bot.fails(word, "chat.postMessage", fields);
   }
-  await owner.request("archive", { room: room.id, archived: true });
+  await owner.request({ t: "archive", room: room.id, archived: true });
   await bot.fails("is_archived", "chat.postMessage", { channel, text });
   assert.deepEqual([await owner.messages(room), await owner.messages(foreign)], [[], []]);
 });
 
 test("a long text becomes several messages, of which the first is the answer", async () => {
-  const { bot, room, channel } = await team.botInRoom();
+  const { bot, room, channel } = await botInRoom(team);
   const text = upTo(3000)
     .map((number) => `Größe ${number}`)
     .join("\n");
@@ -189,8 +180,8 @@ test("a long text becomes several messages, of which the first is the answer", a
 });
 
 test("a bot's markup becomes Markdown", async () => {
-  const { bot, room, channel } = await team.botInRoom();
-  const secret = await team.room([bot], { private: true });
+  const { bot, room, channel } = await botInRoom(team);
+  const secret = await newRoom(team, [bot], { private: true });
   for (const [fields, body, mentions] of [
     [{ text: "*bold* _it_ ~no~ `*code*` :tada:" }, "**bold** *it* ~~no~~ `*code*` 🎉"],
     [{ text: "a &lt; b &amp;&amp; c &gt; d" }, "a < b && c > d"],
@@ -217,7 +208,7 @@ test("a bot's markup becomes Markdown", async () => {
 });
 
 test("people's Markdown becomes Slack's markup, in which no one can forge a mention", async () => {
-  const { bot, room, channel } = await team.botInRoom();
+  const { bot, room, channel } = await botInRoom(team);
   for (const [body, text] of [
     ["**bold** *it* ~~no~~ `**code**`", "*bold* _it_ ~no~ `**code**`"],
     ["a < b && c > d", "a &lt; b &amp;&amp; c &gt; d"],
@@ -231,14 +222,14 @@ test("people's Markdown becomes Slack's markup, in which no one can forge a ment
     [`<@${bot.user}> <!channel>`, `&lt;@${bot.user}&gt; &lt;!channel&gt;`],
     ["calc 2*3*4 in __init__.py", "calc 2*3*4 in __init__.py"],
   ]) {
-    const { ts } = await owner.say(room, body);
+    const { ts } = await say(owner, room, body);
     const [message] = await history(bot, channel, { limit: 1 });
     assertHas(message, { ts, text, user: owner.user, bot_id: undefined });
   }
 });
 
 test("chat.update and chat.delete change the bot's own messages, and keep their ts", async () => {
-  const { bot, room, channel } = await team.botInRoom();
+  const { bot, room, channel } = await botInRoom(team);
   const attachments = [{ text: "log" }];
   const { ts } = await bot.post(room, "running", { blocks: [section("step 1")], attachments });
   const update = async (fields) => (await bot.ok("chat.update", { channel, ts, ...fields })).message;
@@ -258,7 +249,7 @@ test("chat.update and chat.delete change the bot's own messages, and keep their 
   assert.deepEqual(await history(bot, channel), [answer.message]);
   await bot.fails("no_text", "chat.update", { channel, ts, text: "" });
 
-  const foreign = await owner.say(room, "mine");
+  const foreign = await say(owner, room, "mine");
   await bot.fails("cant_update_message", "chat.update", { channel, ts: foreign.ts, text: "yours" });
   await bot.fails("cant_delete_message", "chat.delete", { channel, ts: foreign.ts });
   assertHas(await bot.ok("chat.delete", { channel, ts }), { channel, ts });
@@ -271,23 +262,23 @@ test("chat.update and chat.delete change the bot's own messages, and keep their 
 });
 
 test("chat.getPermalink leads to the message on the page, from any gateway", async () => {
-  const { bot, room, channel } = await team.botInRoom();
-  const { seq, ts } = await owner.say(room, "look here");
+  const { bot, room, channel } = await botInRoom(team);
+  const { seq, ts } = await say(owner, room, "look here");
   const answer = await bot.at(cluster.urls[1]).ok("chat.getPermalink", { channel, message_ts: ts });
   assertHas(answer, { channel, permalink: `${cluster.url}/#/rooms/${room.id}/${seq}` });
   await bot.fails("message_not_found", "chat.getPermalink", { channel, message_ts: NO_TS });
 });
 
 test("chat.postEphemeral reaches one member, and is stored nowhere", async () => {
-  const [other, outsider] = [await team.person(), await team.person()];
-  const { bot, room, channel } = await team.botInRoom(other);
-  const { seq, ts } = await owner.say(room, "a question");
+  const [other, outsider] = [await newPerson(team), await newPerson(team)];
+  const { bot, room, channel } = await botInRoom(team, other);
+  const { seq, ts } = await say(owner, room, "a question");
   const fields = { channel, user: owner.user, text: "*psst*" };
   const { message_ts } = await bot.ok("chat.postEphemeral", { ...fields, thread_ts: ts });
-  assertHas(await owner.seesAlone(room, "**psst**"), { id: message_ts, reply_to: seq });
+  assertHas(await seesEphemeral(owner, room, "**psst**"), { id: message_ts, reply_to: seq });
   await bot.ok("chat.postEphemeral", { ...fields, user: other.user, text: "and you" });
-  await other.seesAlone(room, "and you");
-  assert.deepEqual(column(other.ephemerals(room), "body"), ["and you"]);
+  await seesEphemeral(other, room, "and you");
+  assert.deepEqual(column(ephemerals(other, room), "body"), ["and you"]);
   assert.equal((await owner.events(room)).at(-1).seq, seq);
 
   for (const user of [outsider.user, NO_USER, owner.name]) {
@@ -297,8 +288,8 @@ test("chat.postEphemeral reaches one member, and is stored nowhere", async () =>
 });
 
 test("a reply has the ts of its thread's root, and only a broadcast is in the history", async () => {
-  const { bot, room, channel } = await team.botInRoom();
-  const root = await owner.say(room, "root");
+  const { bot, room, channel } = await botInRoom(team);
+  const root = await say(owner, room, "root");
   const first = await bot.post(room, "first", { thread_ts: root.ts });
   const second = await bot.post(room, "second", { thread_ts: first.ts });
   const loud = await bot.post(room, "loud", { thread_ts: root.ts, reply_broadcast: true });
@@ -322,15 +313,15 @@ test("a reply has the ts of its thread's root, and only a broadcast is in the hi
   ]) {
     assert.deepEqual(await replies(fields), ["root", "first", "second", "loud"], JSON.stringify(fields));
   }
-  assert.deepEqual(await replies({ ts: (await owner.say(room, "alone")).ts }), ["alone"]);
+  assert.deepEqual(await replies({ ts: (await say(owner, room, "alone")).ts }), ["alone"]);
   await bot.fails("thread_not_found", "conversations.replies", { channel, ts: NO_TS });
   await bot.fails("invalid_arguments", "conversations.replies", { channel });
 });
 
 test("conversations.history has pages and bounds, which new messages do not move", async () => {
-  const { bot, room, channel } = await team.botInRoom();
+  const { bot, room, channel } = await botInRoom(team);
   const ts = [];
-  for (const number of upTo(7)) ts[number] = (await owner.say(room, String(number))).ts;
+  for (const number of upTo(7)) ts[number] = (await say(owner, room, String(number))).ts;
   const numbers = async (fields) => column(await history(bot, channel, fields), "text").join("");
 
   for (const [fields, expected] of [
@@ -348,7 +339,7 @@ test("conversations.history has pages and bounds, which new messages do not move
 
   const first = await bot.ok("conversations.history", { channel, limit: 4 });
   assert.deepEqual([column(first.messages, "ts"), first.has_more], [ts.slice(4).reverse(), true]);
-  await owner.say(room, "8");
+  await say(owner, room, "8");
   const cursor = first.response_metadata.next_cursor;
   const last = await bot.at(cluster.urls[1]).ok("conversations.history", { channel, limit: 4, cursor });
   assert.deepEqual(column(last.messages, "text"), ["3", "2", "1"]);
@@ -360,13 +351,13 @@ test("conversations.history has pages and bounds, which new messages do not move
 });
 
 test("conversations.list, users.conversations, info and members describe the bot's rooms", async () => {
-  const other = await team.person();
-  const { bot, room, channel } = await team.botInRoom(other);
-  const [archived, secret] = [await team.room([bot]), await team.room([bot], { private: true })];
-  await owner.request("archive", { room: archived.id, archived: true });
-  await owner.request("topic", { room: room.id, topic: "ships & tides" });
-  const im = slackId("D", (await owner.request("direct", { people: [bot.id] })).room);
-  const mpim = slackId("C", (await owner.request("direct", { people: [bot.id, other.id] })).room);
+  const other = await newPerson(team);
+  const { bot, room, channel } = await botInRoom(team, other);
+  const [archived, secret] = [await newRoom(team, [bot]), await newRoom(team, [bot], { private: true })];
+  await owner.request({ t: "archive", room: archived.id, archived: true });
+  await owner.request({ t: "topic", room: room.id, topic: "ships & tides" });
+  const im = slackId("D", (await owner.request({ t: "direct", people: [bot.id] })).room);
+  const mpim = slackId("C", (await owner.request({ t: "direct", people: [bot.id, other.id] })).room);
 
   for (const method of ["conversations.list", "users.conversations"]) {
     for (const [fields, expected] of [
@@ -399,11 +390,11 @@ test("conversations.list, users.conversations, info and members describe the bot
 });
 
 test("no method finds a room that the bot is not in, or no longer", async () => {
-  const { bot, room: former } = await team.botInRoom();
-  await team.room([bot]);
-  await owner.request("remove", { room: former.id, user: bot.id });
-  for (const room of [former, await team.room([]), await team.room([], { private: true })]) {
-    const [{ ts }, { channel }] = [await owner.say(room, "not for bots"), room];
+  const { bot, room: former } = await botInRoom(team);
+  await newRoom(team, [bot]);
+  await owner.request({ t: "remove", room: former.id, user: bot.id });
+  for (const room of [former, await newRoom(team, []), await newRoom(team, [], { private: true })]) {
+    const [{ ts }, { channel }] = [await say(owner, room, "not for bots"), room];
     const place = { channel, channel_id: channel, ts, timestamp: ts, message_ts: ts };
     for (const method of [
       "assistant.threads.setStatus",
@@ -420,11 +411,11 @@ test("no method finds a room that the bot is not in, or no longer", async () => 
 });
 
 test("conversations.open gives the same direct room each time", async () => {
-  const [other, far] = [await team.person(), await team.person()];
-  const { bot } = await team.botInRoom(other);
+  const [other, far] = [await newPerson(team), await newPerson(team)];
+  const { bot } = await botInRoom(team, other);
   const open = async (fields) => (await bot.ok("conversations.open", fields)).channel;
   const im = await open({ users: other.user });
-  const { room } = await other.request("direct", { people: [bot.id] });
+  const { room } = await other.request({ t: "direct", people: [bot.id] });
   assertHas(im, { id: slackId("D", room), is_im: true, user: other.user });
   assert.deepEqual([await open({ users: [other.user] }), await open({ channel: im.id })], [im, im]);
   assertHas(await open({ users: `${owner.user},${other.user}` }), { is_mpim: true, num_members: 3 });
@@ -435,23 +426,23 @@ test("conversations.open gives the same direct room each time", async () => {
 });
 
 test("conversations.join and setTopic have the rights of the token's account", async () => {
-  const { bot, channel } = await team.botInRoom();
+  const { bot, channel } = await botInRoom(team);
   assert.equal((await bot.ok("conversations.join", { channel })).warning, "already_in_channel");
   await bot.fails("restricted_action", "conversations.setTopic", { channel, topic: "mine" });
 
-  const person = await team.client(await team.person(), "write");
+  const person = await personalClient(team, await newPerson(team), "write");
   await person.fails("not_in_channel", "chat.postMessage", { channel, text: "too early" });
   const joined = await person.ok("conversations.join", { channel });
   assertHas(joined.channel, { id: channel, is_member: true, num_members: 3 });
-  const admin = await team.client(owner, "write");
+  const admin = await personalClient(team, owner, "write");
   const changed = await admin.ok("conversations.setTopic", { channel, topic: "a &lt; b" });
   assert.equal(changed.channel.topic.value, "a &lt; b");
 });
 
 test("reactions are added, read and removed by Slack's names", async () => {
-  const { bot, room, channel } = await team.botInRoom();
-  const { seq, ts: timestamp } = await owner.say(room, "launched");
-  await owner.request("react", { room: room.id, seq, emoji: "🎉", on: true });
+  const { bot, room, channel } = await botInRoom(team);
+  const { seq, ts: timestamp } = await say(owner, room, "launched");
+  await owner.request({ t: "react", room: room.id, seq, emoji: "🎉", on: true });
   const named = (name) => ({ channel, timestamp, name });
   const reactions = async () => (await bot.ok("reactions.get", { channel, timestamp })).message.reactions;
 
@@ -475,8 +466,8 @@ test("reactions are added, read and removed by Slack's names", async () => {
 });
 
 test("pins are added, listed and removed", async () => {
-  const { bot, room, channel } = await team.botInRoom();
-  const [{ seq, ts: timestamp }] = [await owner.say(room, "rules"), await owner.say(room, "chatter")];
+  const { bot, room, channel } = await botInRoom(team);
+  const [{ seq, ts: timestamp }] = [await say(owner, room, "rules"), await say(owner, room, "chatter")];
   await bot.fails("no_pin", "pins.remove", { channel, timestamp });
   await bot.ok("pins.add", { channel, timestamp });
   await bot.fails("already_pinned", "pins.add", { channel, timestamp });
@@ -492,17 +483,20 @@ test("pins are added, listed and removed", async () => {
 });
 
 test("assistant.threads.setStatus shows the bot as typing", async () => {
-  const { bot, room, channel } = await team.botInRoom();
-  const { ts } = await owner.say(room, "think!");
+  const { bot, room, channel } = await botInRoom(team);
+  const { ts } = await say(owner, room, "think!");
   await bot.ok("assistant.threads.setStatus", { channel_id: channel, thread_ts: ts, status: "is thinking" });
-  const typing = await arrival(owner.frames, (frame) => frame.t === "typing" && frame.room === room.id);
+  const typing = await arrival(
+    owner.socket.frames,
+    (frame) => frame.t === "typing" && frame.room === room.id,
+  );
   assert.deepEqual(typing.person, { id: bot.id, name: bot.name });
   await bot.fails("invalid_arguments", "assistant.threads.setStatus", { channel, status: "is thinking" });
 });
 
 test("a stream grows in place through any gateway, and ends with its blocks", async () => {
-  const { bot, room, channel } = await team.botInRoom();
-  const root = await owner.say(room, "tell me");
+  const { bot, room, channel } = await botInRoom(team);
+  const root = await say(owner, room, "tell me");
   const { ts } = await bot.ok("chat.startStream", { channel, thread_ts: root.ts, markdown_text: "**Dear" });
   const chunks = (text) => [
     { type: "task_update", id: "1", title: "Reading", status: "complete" },
@@ -516,15 +510,15 @@ test("a stream grows in place through any gateway, and ends with its blocks", as
   });
   // The last piece appears although no further call comes.
   const body = `**Dearest** @${owner.name}\u2063,`;
-  assertHas(await owner.sees(room, (message) => message.body === body), {
+  assertHas(await sees(owner, room, (message) => message.body === body), {
     seq: seqOf(ts),
     reply_to: root.seq,
   });
 
   await bot.fails("msg_too_long", "chat.appendStream", { channel, ts, markdown_text: "a".repeat(16_380) });
   await bot.fails("invalid_chunks", "chat.appendStream", { channel, ts, chunks: "words" });
-  const stranger = await team.bot();
-  await owner.request("invite", { room: room.id, user: stranger.id });
+  const stranger = await newBot(team);
+  await owner.request({ t: "invite", room: room.id, user: stranger.id });
   const ended = "message_not_in_streaming_state";
   await stranger.fails(ended, "chat.appendStream", { channel, ts, markdown_text: "mine" });
 

@@ -4,16 +4,27 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
-import { section } from "./src/blocks.mjs";
-import { SlackClient } from "./src/slack-client.mjs";
-import { Team } from "./src/team.mjs";
-import { assertHas, column } from "./src/values.mjs";
 import { eventually, upTo } from "../../support/waiting.mjs";
+import { section } from "./src/blocks.mjs";
+import {
+  botEntry,
+  botInRoom,
+  configure,
+  deactivate,
+  newBot,
+  newPerson,
+  newRoom,
+  personalClient,
+  startTeam,
+} from "./src/bots.mjs";
+import { say } from "./src/conversation.mjs";
+import { SlackClient } from "./src/slack-client.mjs";
+import { assertHas, column } from "./src/values.mjs";
 
 const FORM = "application/x-www-form-urlencoded";
 const JSON_TYPE = "application/json";
 
-const team = await Team.start({ gateways: 2 });
+const team = await startTeam({ gateways: 2 });
 const { owner, cluster } = team;
 
 /** The answer to a request with exactly these headers, and the bot's token unless they have `authorization`. */
@@ -36,8 +47,8 @@ async function methods() {
 }
 
 test("a call means the same in the query, in a form of either kind and in JSON", async () => {
-  const { bot, room, channel } = await team.botInRoom();
-  const root = await owner.say(room, "root");
+  const { bot, room, channel } = await botInRoom(team);
+  const root = await say(owner, room, "root");
   const text = 'Größe 🚢 1+1=2; 100% "sure" &amp; a\\b';
   const blocks = [{ ...section(text), block_id: "b" }];
   const fields = { channel, text, blocks, thread_ts: root.ts, reply_broadcast: true, team_id: "T00000001" };
@@ -85,7 +96,7 @@ test("a call means the same in the query, in a form of either kind and in JSON",
 });
 
 test("a call needs no body, and a broken one is named", async () => {
-  const { bot, room, channel } = await team.botInRoom();
+  const { bot, room, channel } = await botInRoom(team);
   for (const request of [
     { verb: "GET" },
     {},
@@ -112,7 +123,7 @@ test("a call needs no body, and a broken one is named", async () => {
 });
 
 test("a token counts in the header or as a field, bare or as Slack's begin", async () => {
-  const bot = await team.bot();
+  const bot = await newBot(team);
   const authorization = "";
   for (const token of ["", "xoxb-", "xapp-", "xoxp-"].map((start) => start + bot.token)) {
     for (const [query, request] of [
@@ -130,7 +141,7 @@ test("a token counts in the header or as a field, bare or as Slack's begin", asy
 });
 
 test("only api.test works without a valid token, and a cookie is none", async () => {
-  const bot = await team.bot();
+  const bot = await newBot(team);
   const wrong = `${bot.token.startsWith("A") ? "B" : "A"}${bot.token.slice(1)}`;
   const anonymous = { authorization: "", cookie: owner.cookie };
   assert.deepEqual(await call(bot, "api.test", anonymous), { ok: true });
@@ -144,9 +155,9 @@ test("only api.test works without a valid token, and a cookie is none", async ()
 });
 
 test("a token with the scope read reads, and can call no method that writes", async () => {
-  const { bot, room, channel } = await team.botInRoom();
-  const { ts } = await owner.say(room, "look, but do not touch");
-  const reader = await team.client(owner, "read");
+  const { bot, room, channel } = await botInRoom(team);
+  const { ts } = await say(owner, room, "look, but do not touch");
+  const reader = await personalClient(team, owner, "read");
   const before = await owner.events(room);
   const fields = { channel, ts, timestamp: ts, message_ts: ts, text: "hi", name: "eyes", user: owner.user };
   for (const { name, token } of await methods()) {
@@ -163,9 +174,9 @@ test("a token with the scope read reads, and can call no method that writes", as
 });
 
 test("a personal token acts as its user, and cannot pose as a bot", async () => {
-  const person = await team.person();
-  const room = await team.room([person]);
-  const client = await team.client(person, "write");
+  const person = await newPerson(team);
+  const room = await newRoom(team, [person]);
+  const client = await personalClient(team, person, "write");
   assertHas(await client.ok("auth.test"), { user_id: person.user, bot_id: undefined });
   const { message } = await client.post(room, "fallback", { blocks: [section("*shown*")] });
   assertHas(message, { user: person.user, bot_id: undefined, blocks: undefined });
@@ -181,28 +192,28 @@ test("a personal token acts as its user, and cannot pose as a bot", async () => 
 });
 
 test("a revoked token and a deactivated bot end at every gateway", async () => {
-  const [person, bot] = [await team.person(), await team.bot()];
-  const clients = [await team.client(person, "write"), bot].flatMap((one) =>
+  const [person, bot] = [await newPerson(team), await newBot(team)];
+  const clients = [await personalClient(team, person, "write"), bot].flatMap((one) =>
     cluster.urls.map((url) => one.at(url)),
   );
   for (const client of clients) await client.ok("auth.test");
   const { sessions } = await person.ok("GET", "/me/sessions");
   await person.ok("DELETE", `/me/sessions/${sessions.find(({ device }) => device === "write").id}`);
-  await team.deactivate(bot);
+  await deactivate(team, bot);
   for (const client of clients) await eventually(() => client.fails("invalid_auth", "auth.test"));
 });
 
 test("an unknown method is named to the admin, who sees the last 20 and can clear them", async () => {
-  const [bot, other] = [await team.bot(), await team.bot()];
+  const [bot, other] = [await newBot(team), await newBot(team)];
   for (const method of ["views.open", "oauth.v2.access", "views.open", "%3Cb%3E", "a".repeat(500)]) {
     await bot.fails("unknown_method", method);
   }
-  assert.deepEqual((await team.entry(bot)).unknown_methods.sort(), ["oauth.v2.access", "views.open"]);
-  assert.equal((await team.entry(other)).unknown_methods, undefined);
-  await team.configure(bot, { clear_reports: true });
-  assert.equal((await team.entry(bot)).unknown_methods, undefined);
+  assert.deepEqual((await botEntry(team, bot)).unknown_methods.sort(), ["oauth.v2.access", "views.open"]);
+  assert.equal((await botEntry(team, other)).unknown_methods, undefined);
+  await configure(team, bot, { clear_reports: true });
+  assert.equal((await botEntry(team, bot)).unknown_methods, undefined);
 
   const names = upTo(25).map((number) => `views.v${number}`);
   for (const name of names) await other.fails("unknown_method", name);
-  assert.deepEqual(new Set((await team.entry(other)).unknown_methods), new Set(names.slice(5)));
+  assert.deepEqual(new Set((await botEntry(team, other)).unknown_methods), new Set(names.slice(5)));
 });

@@ -6,14 +6,10 @@ import http from "node:http";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { ApiTeam } from "../../support/api-team.mjs";
+import { Team } from "../../support/team.mjs";
 
-const team = await ApiTeam.start({ env: { RUST_LOG: "info" } });
+const team = await Team.start();
 const { owner } = team;
-const headersOf = (client) => ({
-  origin: client.url,
-  cookie: [...client.cookies].map((pair) => pair.join("=")).join("; "),
-});
 
 async function names(path, client = owner) {
   const { has_more, ...list } = await client.ok("GET", path);
@@ -51,17 +47,17 @@ test("the cached list of people is current, and a guest gets neither it nor matc
 test("paused downloads of one user do not block those of another", async (t) => {
   const body = randomBytes(24 << 20);
   const files = `${owner.url}/api/v1/files`;
-  const upload = await fetch(`${files}/video.bin`, { method: "PUT", headers: headersOf(owner), body });
+  const upload = await fetch(`${files}/video.bin`, { method: "PUT", headers: owner.headers, body });
   const { id } = (await upload.json()).file;
   await owner.ok("POST", "/rooms/1/messages", { body: "A video", files: [id] });
   const other = await team.signUp("Other");
   for (let count = 0; count < 70; count++) {
-    const request = http.get(`${files}/${id}`, { headers: headersOf(owner) }, (response) => response.pause());
+    const request = http.get(`${files}/${id}`, { headers: owner.headers }, (response) => response.pause());
     t.after(() => request.destroy());
     request.on("error", () => {});
   }
   // The buffers of the paused connections fill.
   await sleep(2000);
-  const download = await fetch(`${files}/${id}`, { headers: headersOf(other) });
+  const download = await fetch(`${files}/${id}`, { headers: other.headers });
   assert.ok(body.equals(Buffer.from(await download.arrayBuffer())));
 });

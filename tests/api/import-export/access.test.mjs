@@ -3,16 +3,25 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { newCid } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
 import { MattermostExport } from "../../support/exports/mattermost.mjs";
+import { readHistory } from "../../support/exports/readback.mjs";
 import { dayFile, SlackExport, ts } from "../../support/exports/slack.mjs";
-import { MovingTeam, pick } from "../../support/exports/team.mjs";
-import { newCid } from "../../browser/src/http.mjs";
+import {
+  fingerprint,
+  importAndCheck,
+  pick,
+  runExport,
+  runImport,
+  startImport,
+} from "../../support/exports/steps.mjs";
+import { Team } from "../../support/team.mjs";
 
 /** @typedef {Record<string, any>} Json */
-/** @typedef {import("../../support/exports/member.mjs").Member} Member */
+/** @typedef {import("../../support/client.mjs").Client} Client */
 
-const team = await MovingTeam.start();
+const team = await Team.start();
 const { owner } = team;
 
 /**
@@ -20,20 +29,20 @@ const { owner } = team;
  * @type {(source: SlackExport | MattermostExport, ...flags: string[]) => Promise<string[]>}
  */
 async function changes(source, ...flags) {
-  const before = await team.fingerprint();
-  const { access } = await team.import(source, "--dry-run", ...flags);
-  assert.deepEqual(await team.fingerprint(), before);
-  assert.deepEqual((await team.move(source, ...flags)).access, access);
+  const before = await fingerprint(team);
+  const { access } = await runImport(team, source, "--dry-run", ...flags);
+  assert.deepEqual(await fingerprint(team), before);
+  assert.deepEqual((await importAndCheck(team, source, ...flags)).access, access);
   return access
     .filter(({ kind }) => kind !== "other_readers")
     .map(({ kind, person, room }) => [kind, person, room].filter(Boolean).join(" "));
 }
 
-/** @type {(member: Member, name: string) => Promise<string[]>} */
+/** @type {(member: Client, name: string) => Promise<string[]>} */
 const kindsOf = async (member, name) =>
   (await member.rooms()).filter((one) => one.name === name).map((one) => one.kind);
 
-/** @type {(member: Member, name: string) => Promise<Json>} */
+/** @type {(member: Client, name: string) => Promise<Json>} */
 const privateRoom = async (member, name) =>
   (await member.rooms()).find((one) => one.name === name && one.kind === "private");
 
@@ -44,9 +53,9 @@ const rolesOf = (...names) => Promise.all(names.map(async (name) => (await owner
 const changePerson = async (name, change) =>
   owner.ok("PATCH", `/people/${(await owner.person(name)).id}`, change);
 
-/** @type {(member: Member, room: string | Json, text: string, frame?: Json) => Promise<Json>} */
+/** @type {(member: Client, room: string | Json, text: string, frame?: Json) => Promise<Json>} */
 async function changeMessage(member, room, text, frame = { t: "delete" }) {
-  const { seq } = (await member.messages(room)).find((one) => one.body === text);
+  const { seq } = (await member.visibleMessages(room)).find((one) => one.body === text);
   return member.request({ room: (await member.room(room)).id, seq, ...frame });
 }
 
@@ -69,7 +78,7 @@ for (const [name, type] of [
     const { source, board } = twoTeams(name);
     Object.assign(board, { type, allow_open_invite: false });
     assert.match(
-      await (await team.begin(source, "--dry-run")).output(),
+      await (await startImport(team, source, "--dry-run")).output(),
       /^Access changes:\n.*becomes a private room/,
     );
     assert.deepEqual(await changes(source), [`private_room ${name}`]);
@@ -83,7 +92,7 @@ test("a closed team's room that an earlier import left public becomes private", 
   const { source, board, chair, channel } = twoTeams("exposed");
   const peer = source.user("peer", { teams: [{ name: "exposed" }] });
   source.bot("scribe", chair);
-  await team.move(source);
+  await importAndCheck(team, source);
   const intern = await team.claim("exposed-intern");
   const { id } = await intern.room("exposed");
   for (const name of ["peer", "scribe"])
@@ -106,7 +115,10 @@ test("a closed team's room that an earlier import left public becomes private", 
 test("--public-team opens a closed team, and later imports remember it", async () => {
   const { source, board } = twoTeams("opened");
   board.allow_open_invite = false;
-  assert.match(await (await team.begin(source, "--public-team", "opend")).error(), /"opend".*"opened"/);
+  assert.match(
+    await (await startImport(team, source, "--public-team", "opend")).error(),
+    /"opend".*"opened"/,
+  );
   assert.deepEqual(await changes(source, "--public-team", "Opened"), ["public_room opened"]);
   assert.deepEqual([await changes(source), await kindsOf(owner, "opened")], [[], ["public"]]);
 });
@@ -144,7 +156,7 @@ test("a Mattermost channel is managed by its admin, not by its first author", as
   const [early, lead] = [source.user("early"), source.user("lead")];
   source.post(source.channel("unmanaged", [early]), early, "First");
   source.join(source.channel("managed", [early]), lead, { roles: "channel_user channel_admin" });
-  await team.move(source, "--keep-roles");
+  await importAndCheck(team, source, "--keep-roles");
   const [author, admin] = [await team.claim("early"), await team.claim("lead")];
   const rename = async (member, name) =>
     (await member.ask({ t: "rename", room: (await member.room(name)).id, name })).code;
@@ -204,7 +216,7 @@ test("a later export lowers roles and deactivates, but never overrides an admin"
   const [ben, quit, boss] = [slack.user("Ben"), slack.user("Quit"), slack.user("Boss", { is_admin: true })];
   slack.channel("kept", [ben]);
   slack.channel("browsed", [boss]);
-  await team.move(slack, "--keep-roles");
+  await importAndCheck(team, slack, "--keep-roles");
   const [guest, leaver] = [await team.claim("Ben"), await team.claim("Quit")];
   for (const room of ["browsed", "general"]) await guest.room(room);
   [ben.is_restricted, quit.deleted, boss.is_admin] = [true, true, false];
@@ -251,7 +263,7 @@ test("a guest loses a public channel, and a deleted user a private one, before n
     slack.user("Wiped"),
   ];
   const rooms = [slack.channel("project", [amy, gil]), slack.channel("vault", [wiped], { is_mpim: true })];
-  await team.move(slack);
+  await importAndCheck(team, slack);
   const readers = [await team.claim("Gil"), await team.claim("Wiped")];
   slack.lists.users.pop();
   for (const room of rooms) slack.post(Object.assign(room, { members: [] }), amy, "Newer");
@@ -278,7 +290,7 @@ test("an older export adds its history, and neither grants nor revokes access", 
     subtype: "group_leave",
     ts: ts(900),
   });
-  await team.move(newer);
+  await importAndCheck(team, newer);
   assert.deepEqual(await changes(older), [
     "older_export",
     "deactivated Purged",
@@ -291,7 +303,7 @@ test("an older export adds its history, and neither grants nor revokes access", 
     [["Old"], ["Constant", "Hired"]],
   );
   assert.deepEqual([await rolesOf("Hired"), (await owner.person("Purged")).active], [["member"], false]);
-  await team.move(older, "--latest");
+  await importAndCheck(team, older, "--latest");
   assert.deepEqual(await reader.members("dated"), ["Constant", "Ousted", "Purged"]);
 });
 
@@ -304,7 +316,7 @@ test("a channel that has become private keeps the deletions, edits, removals and
   const edited = slack.post(channel, pia, "The code is 1234");
   slack.react(edited, "ship", pia);
   slack.pin(channel, edited);
-  await team.move(slack);
+  await importAndCheck(team, slack);
   const author = await team.claim("Pia");
   const { id } = await owner.room("plans");
   await changeMessage(author, "plans", "Regretted");
@@ -323,7 +335,7 @@ test("a channel that has become private keeps the deletions, edits, removals and
   slack.post(channel, pia, "Newer");
   assert.deepEqual(await changes(slack), ["private_room plans", "not_added Pest plans", "added Pia plans"]);
   const room = await privateRoom(author, "plans");
-  const history = (await author.history(room)).map(({ body, reactions, pinned }) => [
+  const history = (await readHistory(author, room)).map(({ body, reactions, pinned }) => [
     body,
     reactions ?? pinned,
   ]);
@@ -348,22 +360,22 @@ test("a deleted message stays deleted when its channel, its author or the source
     for (const text of ["Embarrassing", "Harmless"]) source.post(room, user, text);
     return source;
   };
-  await team.move(exportOf("first-name", "ren"));
+  await importAndCheck(team, exportOf("first-name", "ren"));
   const author = await team.claim("ren");
   await changeMessage(author, "first-name", "Embarrassing");
-  await team.move(exportOf("second-name", "ren"));
-  await team.move(exportOf("third-name", "renate"));
-  await team.move(exportOf("first-name", "ren"), "--source", "other");
+  await importAndCheck(team, exportOf("second-name", "ren"));
+  await importAndCheck(team, exportOf("third-name", "renate"));
+  await importAndCheck(team, exportOf("first-name", "ren"), "--source", "other");
   for (const room of ["second-name", "third-name", "first-name-2"])
     assert.deepEqual(await author.texts(room), ["Harmless"]);
 });
 
 test("our own export restores no message that was deleted or erased since", async (t) => {
-  const own = await MovingTeam.start({ t });
+  const own = await Team.start({ t });
   const [general, erased] = [await own.owner.room("general"), await own.signUp("Erased")];
   for (const text of ["Deleted", "Kept"]) await own.owner.post(general, text);
   await erased.post(general, "Erased");
-  const { file } = await own.export();
+  const { file } = await runExport(own);
   await changeMessage(own.owner, general, "Deleted");
   await own.owner.ok("POST", `/people/${(await erased.me()).id}/erase`, { cid: newCid(), messages: true });
   await expect.poll(() => own.owner.texts(general)).toEqual(["Kept"]);
@@ -381,9 +393,9 @@ test("a Mattermost channel that takes the name of a renamed one is an error", as
     source.post(source.channel(name, [user], { type: "P" }), user, "Confidential");
   }
   second.channel("hr", [second.user("heir")], { type: "P" });
-  await team.move(first);
+  await importAndCheck(team, first);
   assert.match(
-    await (await team.begin(second)).error(),
+    await (await startImport(team, second)).error(),
     /"names.hr" belonged to the channel that is now "names.hr-old"/,
   );
 });
@@ -394,13 +406,13 @@ test("a room that a member has created, or that has a guest, takes no imported h
   await owner.request({
     t: "invite",
     room: watched.id,
-    user: (await (await team.signUp("Watcher", "guest")).me()).id,
+    user: (await (await team.signUp("Watcher", { role: "guest" })).me()).id,
   });
   const slack = new SlackExport("squatting");
   const fin = slack.user("Fin");
   for (const name of ["finance", "audits"]) slack.post(slack.channel(name, [fin]), fin, "Figures");
   assert.deepEqual(
-    (await team.move(slack)).renamed.map((one) => one.to),
+    (await importAndCheck(team, slack)).renamed.map((one) => one.to),
     ["finance-2", "audits-2"],
   );
   assert.deepEqual([await owner.texts(squatted), await owner.texts(watched)], [[], []]);
@@ -413,33 +425,36 @@ test("a folder that fits two channels is an error until it has the id of one", a
     slack.group("twice", id === "GFIRST" ? [flo] : [], { id }),
   );
   slack.post(first, flo, "Mine");
-  assert.match(await (await team.begin(slack)).error(), /matches several channels.*GFIRST.*GSECOND/);
+  assert.match(await (await startImport(team, slack)).error(), /matches several channels.*GFIRST.*GSECOND/);
   slack.extra.set(`GFIRST/${dayFile(ts(0))}`, JSON.stringify(slack.history(first).splice(0)));
-  await team.move(slack);
+  await importAndCheck(team, slack);
   assert.deepEqual(await (await team.claim("Flo")).texts("twice"), ["Mine"]);
 });
 
 test("a username with a new email address needs a confirmation", async () => {
   const source = new MattermostExport("successor");
   const user = source.user("porter");
-  await team.move(source);
+  await importAndCheck(team, source);
   user.email = "new-porter@example.org";
-  const [line] = (await (await team.begin(source)).error()).match(/porter,id:\d+/);
-  const report = await team.move(source, "--map", await team.write("confirmed.csv", line));
+  const [line] = (await (await startImport(team, source)).error()).match(/porter,id:\d+/);
+  const report = await importAndCheck(team, source, "--map", await team.write("confirmed.csv", line));
   assert.equal(report.added.people, 0);
 });
 
 test("a shared email address or a reused username is an error", async () => {
   const source = new MattermostExport("reuse");
   const user = source.user("desk");
-  await team.move(source);
+  await importAndCheck(team, source);
   user.username = "desk-old";
   source.user("desk", { email: "successor@example.org" });
-  assert.match(await (await team.begin(source)).error(), /"desk" belonged to the user who is now "desk-old"/);
+  assert.match(
+    await (await startImport(team, source)).error(),
+    /"desk" belonged to the user who is now "desk-old"/,
+  );
 
   const slack = new SlackExport("sharing");
   const [day] = ["Day", "Night"].map((name) => slack.user(name, { email: "desk@example.org" }));
-  assert.match(await (await team.begin(slack)).error(), new RegExp(`several users.*${day.id}`));
-  const report = await team.move(slack, "--map", await team.write("people.csv", `${day.id},desk`));
+  assert.match(await (await startImport(team, slack)).error(), new RegExp(`several users.*${day.id}`));
+  const report = await importAndCheck(team, slack, "--map", await team.write("people.csv", `${day.id},desk`));
   assert.deepEqual([report.matched, report.added.people], [[{ from: "Day", to: "desk" }], 1]);
 });

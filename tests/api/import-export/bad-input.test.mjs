@@ -10,12 +10,13 @@ import { writeFolder, writeZip } from "../../support/exports/archive.mjs";
 import { pdf } from "../../support/exports/contents.mjs";
 import { rawEntries, rawZip } from "../../support/exports/raw-zip.mjs";
 import { mattermostSample, slackSample } from "../../support/exports/samples.mjs";
-import { MovingTeam } from "../../support/exports/team.mjs";
+import { fingerprint, startImport } from "../../support/exports/steps.mjs";
+import { Team } from "../../support/team.mjs";
 
 const MIB = 1 << 20;
 /** The last day of the last room, so that an import which began at once would have changed much. */
 const LAST_DAY = "regatta/2026-03-10.json";
-const team = await MovingTeam.start();
+const team = await Team.start();
 const outside = await team.write("outside.txt", "not part of the export");
 
 /** @type {(...more: import("../../support/exports/raw-zip.mjs").RawEntry[]) => Promise<string>} */
@@ -181,25 +182,25 @@ const CASES = {
 for (const [format, cases] of Object.entries(CASES)) {
   for (const [name, make, ...causes] of cases) {
     test(`${format}: ${name}`, async () => {
-      const before = await team.fingerprint();
+      const before = await fingerprint(team);
       const error = await team.run("import", format, await make()).error();
       for (const cause of causes) assert.match(error, cause);
-      assert.deepEqual(await team.fingerprint(), before);
+      assert.deepEqual(await fingerprint(team), before);
     });
   }
 }
 
 test("a mistake in the options is named", async () => {
-  const before = await team.fingerprint();
+  const before = await fingerprint(team);
   for (const option of ["--map", "--scratch"])
     assert.match(
-      await (await team.begin(slackSample(), option, path.join(outside, "absent"))).error(),
+      await (await startImport(team, slackSample(), option, path.join(outside, "absent"))).error(),
       /absent/,
     );
   for (const flags of [
     ["--dry-run", "--check"],
     ["--fetch-files", "--allow-network", "everything"],
   ])
-    await (await team.begin(slackSample(), ...flags)).output(2);
-  assert.deepEqual(await team.fingerprint(), before);
+    await (await startImport(team, slackSample(), ...flags)).output(2);
+  assert.deepEqual(await fingerprint(team), before);
 });

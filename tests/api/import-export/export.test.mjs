@@ -9,14 +9,15 @@ import { writeFolder, writeZip } from "../../support/exports/archive.mjs";
 import { attachment, membersOf, readBulk, readManifest } from "../../support/exports/bulk-rules.mjs";
 import { noise, png } from "../../support/exports/contents.mjs";
 import { largeSlack } from "../../support/exports/large.mjs";
-import { sha256 } from "../../support/exports/member.mjs";
+import { readHistory, sha256 } from "../../support/exports/readback.mjs";
 import { slackSample } from "../../support/exports/samples.mjs";
-import { MovingTeam, NOTHING, pick } from "../../support/exports/team.mjs";
+import { fingerprint, NOTHING, pick, runExport, runImport } from "../../support/exports/steps.mjs";
+import { Team } from "../../support/team.mjs";
 
 const FILM = noise("film", (3 << 20) + 7);
 const LONGEST = "x".repeat(16_384);
 const SECRETS = ["The rota", "Coffee?", "Lunch at noon?", "pilots", "rota.txt", "Whispered"];
-const team = await MovingTeam.start();
+const team = await Team.start();
 const { owner } = team;
 
 /** @type {(report: Record<string, any>) => Record<string, number>} */
@@ -28,7 +29,7 @@ const contains = (files, text) =>
 
 // Beside an imported history, the chat gets what people write here, with names that Mattermost would refuse.
 before(async () => {
-  await team.import(slackSample());
+  await runImport(team, slackSample());
   const [jörg, twin, yui] = [
     await team.signUp("Jörg Müller"),
     await team.signUp("jorg.muller"),
@@ -64,7 +65,7 @@ before(async () => {
 });
 
 test("has the public rooms, a manifest of all files, and the manifest's hash in the audit log", async () => {
-  const { file, report, files } = await team.export();
+  const { file, report, files } = await runExport(team);
   const bulk = readBulk(files);
   assert.ok(readManifest(files).slot > 0);
   assert.equal(report.manifest_sha256, sha256(files.get("manifest.json")));
@@ -106,7 +107,7 @@ test("has the public rooms, a manifest of all files, and the manifest's hash in 
 });
 
 test("has private and direct rooms on request", async () => {
-  const { report, files } = await team.export("--private");
+  const { report, files } = await runExport(team, "--private");
   const bulk = readBulk(files);
   readManifest(files);
   for (const text of SECRETS) assert.ok(contains(files, text), text);
@@ -119,15 +120,15 @@ test("has private and direct rooms on request", async () => {
 });
 
 test("a new cluster that imports it has the same chat, and exports the same again", async (t) => {
-  const first = await team.export("--private");
-  const next = await MovingTeam.start({ t, owner: null });
+  const first = await runExport(team, "--private");
+  const next = await Team.start({ t, owner: null });
   for (const flags of [[], ["--check"]]) {
     const report = await next
       .run("import", "mattermost", first.file, "--json", "--keep-roles", ...flags)
       .report();
     assert.deepEqual([countsOf(report), report.skipped], [countsOf(first.report), 0]);
   }
-  const second = await next.export("--private");
+  const second = await runExport(next, "--private");
   assert.deepEqual(countsOf(second.report), countsOf(first.report));
   // Paths have the ids of a cluster, so each is replaced by the name and the hash of its file.
   const contents = ({ files }) => {
@@ -142,19 +143,19 @@ test("a new cluster that imports it has the same chat, and exports the same agai
 
   const reader = await next.signUp("Reader");
   for (const { name } of (await owner.rooms()).filter((room) => room.kind === "public")) {
-    const expected = await owner.history(name);
+    const expected = await readHistory(owner, name);
     // The deleted message arrives as an empty one above its reply.
     const at = expected.findIndex((one) => one.body === "An answer that stays");
     if (at >= 0) {
       const { author, ts } = (await owner.events(name)).find((event) => event.deleted);
       expected.splice(at, 1, { author: author.name, ts, body: "" }, { ...expected[at], root: "" });
     }
-    assert.deepEqual(await reader.history(name), expected);
+    assert.deepEqual(await readHistory(reader, name), expected);
   }
 });
 
 test("an import refuses an export that differs from its manifest", async () => {
-  const { files } = await team.export();
+  const { files } = await runExport(team);
   const film = [...files.keys()].find((name) => name.endsWith(".bin"));
   const copies = [
     [
@@ -164,12 +165,12 @@ test("an import refuses an export that differs from its manifest", async () => {
     [film, new Map(files).set(film, noise("another film", FILM.length))],
     [film, [...files].filter(([name]) => name !== film)],
   ];
-  const untouched = await team.fingerprint();
+  const untouched = await fingerprint(team);
   for (const [name, entries] of copies) {
     const error = await team.run("import", "mattermost", await writeZip(team.path(), entries)).error();
     assert.ok(error.includes(name) && error.includes("manifest"), error);
   }
-  assert.deepEqual(await team.fingerprint(), untouched);
+  assert.deepEqual(await fingerprint(team), untouched);
 });
 
 test("overwrites no file", async () => {
@@ -179,9 +180,9 @@ test("overwrites no file", async () => {
 });
 
 test("a message of the greatest length is split for Mattermost, and comes back whole", async (t) => {
-  const small = await MovingTeam.start({ t });
+  const small = await Team.start({ t });
   await small.owner.post(await small.owner.room("general"), LONGEST);
-  const { file, files } = await small.export();
+  const { file, files } = await runExport(small);
   assert.equal(
     readBulk(files)
       .texts.map((one) => one.message)
@@ -193,7 +194,7 @@ test("a message of the greatest length is split for Mattermost, and comes back w
 });
 
 test("is one instant while people write, and has its name only when it is whole", async (t) => {
-  const busy = await MovingTeam.start({ t });
+  const busy = await Team.start({ t });
   const { entries, counts } = largeSlack({ messages: 4_000, rooms: 2, people: 5, fileEvery: 50 });
   const [early, late] = [await busy.owner.room("general"), { name: "late" }];
   await busy.run("import", "slack", await writeZip(busy.path(), entries)).output();
@@ -220,7 +221,7 @@ test("is one instant while people write, and has its name only when it is whole"
   assert.ok(!(await readdir(folder)).includes("export.zip"));
 
   let isDone = false;
-  const exporting = busy.export().finally(() => {
+  const exporting = runExport(busy).finally(() => {
     isDone = true;
   });
   while (!isDone) await write();

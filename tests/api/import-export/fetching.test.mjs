@@ -4,15 +4,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { noise, pdf, png } from "../../support/exports/contents.mjs";
-import { FileServer } from "../../support/servers/file-server.mjs";
-import { sha256 } from "../../support/exports/member.mjs";
+import { readHistory, sha256 } from "../../support/exports/readback.mjs";
 import { SlackExport } from "../../support/exports/slack.mjs";
-import { MovingTeam, NOTHING, reasonsOf } from "../../support/exports/team.mjs";
+import { importAndCheck, NOTHING, reasonsOf, runImport, startImport } from "../../support/exports/steps.mjs";
+import { FileServer } from "../../support/servers/file-server.mjs";
+import { Team } from "../../support/team.mjs";
 
 const FETCH = ["--fetch-files", "--allow-network", "127.0.0.1/32"];
 const TOKEN = "?t=token-of-the-export";
 const PAPER = pdf("paper");
-const team = await MovingTeam.start();
+const team = await Team.start();
 const { owner } = team;
 
 /**
@@ -30,7 +31,7 @@ async function prepare(t, name) {
 
 /** The hash of each message's file, or why it has none. @param {string} room */
 const filesOf = async (room) =>
-  (await owner.history(room)).map((one) => one.files?.[0][1] ?? one.missing_files[0].reason);
+  (await readHistory(owner, room)).map((one) => one.files?.[0][1] ?? one.missing_files[0].reason);
 
 test("fetches only on request, by the link for downloads, and only once", async (t) => {
   const { slack, server, link } = await prepare(t, "fetched");
@@ -39,12 +40,12 @@ test("fetches only on request, by the link for downloads, and only once", async 
     url_private,
     mode: undefined,
   });
-  await team.import(slack, "--dry-run", ...FETCH);
-  await team.move(slack);
+  await runImport(team, slack, "--dry-run", ...FETCH);
+  await importAndCheck(team, slack);
   assert.deepEqual([server.connections, await filesOf("fetched")], [0, ["not_included"]]);
-  const report = await team.move(slack, ...FETCH);
+  const report = await importAndCheck(team, slack, ...FETCH);
   assert.deepEqual([report.added, report.files_without_content], [{ ...NOTHING, files: 1 }, 0]);
-  await team.import(slack, ...FETCH);
+  await runImport(team, slack, ...FETCH);
   assert.deepEqual([server.requests, await filesOf("fetched")], [[`/download${TOKEN}`], [sha256(PAPER)]]);
 });
 
@@ -58,7 +59,7 @@ test("fetches profile pictures and custom emoji", async (t) => {
     "emoji.json",
     JSON.stringify({ foghorn: server.serve("foghorn.png", png("red"), "image/png") }),
   );
-  await team.import(slack, ...FETCH);
+  await runImport(team, slack, ...FETCH);
   const { emoji } = await owner.ok("GET", "/emoji");
   for (const id of [
     (await owner.person("Portrayed")).picture,
@@ -91,7 +92,7 @@ test("stores no sign-in page, no wrong size and no part of a file, and tries the
   for (const [index, url] of urls.entries()) link(`${names[index]}.pdf`, PAPER.length, url);
   link("real-page.html", page.length, server.serve("real-page", page, "text/html"));
 
-  const command = await team.begin(slack, "--json", ...FETCH);
+  const command = await startImport(team, slack, "--json", ...FETCH);
   assert.deepEqual(
     reasonsOf(await command.report()),
     urls.map(() => "fetch_failed"),
@@ -101,7 +102,7 @@ test("stores no sign-in page, no wrong size and no part of a file, and tries the
   assert.ok(!JSON.stringify(await command.ended).includes(TOKEN), "the output shows the export's token");
 
   for (const name of names) server.serve(name, PAPER);
-  assert.equal((await team.move(slack, ...FETCH)).added.files, urls.length);
+  assert.equal((await importAndCheck(team, slack, ...FETCH)).added.files, urls.length);
   assert.deepEqual(await filesOf("refused"), [...urls.map(() => sha256(PAPER)), sha256(page)]);
 });
 
@@ -109,25 +110,25 @@ test("asks for no file above the limit, and for none that is stored outside Slac
   const { slack, server, link } = await prepare(t, "unasked");
   link("film.bin", 2 << 20, server.serve("film", noise("film", 2 << 20)));
   link("sheet.txt", 5, server.serve("sheet", "sheet"), { mode: "external", is_external: true });
-  await team.import(slack, "--file-mib", "1", ...FETCH);
+  await runImport(team, slack, "--file-mib", "1", ...FETCH);
   assert.deepEqual([server.connections, await filesOf("unasked")], [0, ["too_large", "not_included"]]);
 });
 
 test("goes on after it was killed in the middle of a file", async (t) => {
   const { slack, server, link } = await prepare(t, "resumed");
   const first = link("first.pdf", PAPER.length, server.serve("first", PAPER));
-  await team.import(slack, ...FETCH);
+  await runImport(team, slack, ...FETCH);
   const film = noise("film", 5 << 20);
   const halfSent = new Promise((resolve) => {
     const stall = (response) =>
       response.writeHead(200, { "content-length": film.length }).write(film.subarray(0, 3 << 20), resolve);
     link("film.bin", film.length, server.answer("film", stall));
   });
-  const command = await team.begin(slack, ...FETCH);
+  const command = await startImport(team, slack, ...FETCH);
   await Promise.race([halfSent, command.ended]);
   assert.equal((await command.kill()).signal, "SIGKILL");
   server.serve("film", film);
-  await team.move(slack, ...FETCH);
+  await importAndCheck(team, slack, ...FETCH);
   assert.deepEqual(await filesOf("resumed"), [sha256(PAPER), sha256(film)]);
   assert.equal(server.requests.filter((one) => first.files[0].url_private_download.endsWith(one)).length, 1);
 });
@@ -147,10 +148,10 @@ test("connects to no address of its own network unless that is allowed, and read
   slack.user("Spy", { profile: { image_192: secure } });
   slack.extra.set("emoji.json", JSON.stringify({ spy: secure }));
   for (const flags of [[], ["--allow-network", "127.0.1.0/24"]]) {
-    const report = await team.import(slack, "--fetch-files", ...flags);
+    const report = await runImport(team, slack, "--fetch-files", ...flags);
     assert.deepEqual([report.files_without_content, server.connections], [urls.length, 0]);
   }
-  await team.import(slack, ...FETCH);
+  await runImport(team, slack, ...FETCH);
   const files = await filesOf("guarded");
   assert.deepEqual([files[0], files.at(-1)], [sha256(PAPER), "not_included"]);
 });

@@ -8,7 +8,9 @@ import { before, test } from "node:test";
 import { expect } from "../../support/expect.mjs";
 import { writeFolder, writeZip } from "../../support/exports/archive.mjs";
 import { largeSlack } from "../../support/exports/large.mjs";
-import { countsOf, MovingTeam, NOTHING } from "../../support/exports/team.mjs";
+import { readEverything } from "../../support/exports/readback.mjs";
+import { countsOf, NOTHING } from "../../support/exports/steps.mjs";
+import { Team } from "../../support/team.mjs";
 
 const { entries, counts } = largeSlack({ messages: 5_000, rooms: 4, people: 30, fileEvery: 250 });
 const QUICK_REPLACEMENT = {
@@ -17,37 +19,37 @@ const QUICK_REPLACEMENT = {
 };
 const PATIENTLY = { timeout: 120_000 };
 
-const peaceful = await MovingTeam.start();
+const peaceful = await Team.start();
 const zip = await writeZip(peaceful.path(), entries);
 let undisturbed;
 let allEvents;
 
-/** The number of events in the imported rooms. @param {MovingTeam} team */
+/** The number of events in the imported rooms. @param {Team} team */
 async function countEvents({ owner }) {
   const rooms = (await owner.rooms()).filter((room) => room.name !== "general");
   return rooms.reduce((sum, room) => sum + room.head, 0);
 }
 
-/** Whether this share of the history is there. @type {(team: MovingTeam, share: number) => () => Promise<boolean>} */
+/** Whether this share of the history is there. @type {(team: Team, share: number) => () => Promise<boolean>} */
 const hasShare = (team, share) => async () => (await countEvents(team)) >= share * allEvents;
 
-/** @param {MovingTeam} team */
+/** @param {Team} team */
 async function contents(team) {
   // After a write, the gateway shows everything that came before it.
   await expect(() => team.owner.ok("PATCH", "/me", { colour: 1 })).toPass(PATIENTLY);
   const events = await countEvents(team);
-  const { people, rooms } = await team.owner.everything();
+  const { people, rooms } = await readEverything(team.owner);
   return { events, people, rooms: { ...rooms, general: undefined } };
 }
 
-/** @param {MovingTeam} team */
+/** @param {Team} team */
 async function assertUndisturbed(team) {
   const check = await team.run("import", "slack", zip, "--check", "--json").report();
   assert.deepEqual([countsOf(check), check.added], [counts, NOTHING]);
   assert.deepEqual(await contents(team), undisturbed);
 }
 
-/** The process of the leader or of a follower, once all three voters are up. @type {(team: MovingTeam, role: string) => Promise<{name: string, pid: number, node: string}>} */
+/** The process of the leader or of a follower, once all three voters are up. @type {(team: Team, role: string) => Promise<{name: string, pid: number, node: string}>} */
 async function findReplica({ cluster }, role) {
   let status;
   const isWhole = async () => {
@@ -66,7 +68,7 @@ before(async () => {
 });
 
 test("goes on after it was killed again and again, also together with the leader", async (t) => {
-  const team = await MovingTeam.start({ t, replicas: 3 });
+  const team = await Team.start({ t, replicas: 3 });
   const scratch = await writeFolder(team.path("scratch"), []);
   const moments = [
     { reached: async () => (await team.owner.people()).length > 1, signal: "SIGKILL" },
@@ -92,7 +94,7 @@ test("goes on after it was killed again and again, also together with the leader
 });
 
 test("one run outlasts killed, frozen and replaced replicas, while someone writes", async (t) => {
-  const team = await MovingTeam.start({ t, replicas: 3, env: QUICK_REPLACEMENT });
+  const team = await Team.start({ t, replicas: 3, env: QUICK_REPLACEMENT });
   const { cluster, owner } = team;
   const kill = ({ pid }) => process.kill(pid, "SIGKILL");
   const replace = async (replica) => {

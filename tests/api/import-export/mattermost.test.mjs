@@ -4,21 +4,30 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { MattermostExport, START_MS } from "../../support/exports/mattermost.mjs";
-import { sha256 } from "../../support/exports/member.mjs";
+import { readEverything, readHistory, sha256 } from "../../support/exports/readback.mjs";
 import { CHART, MATTERMOST_COUNTS, mattermostSample, PLAN, ROTA } from "../../support/exports/samples.mjs";
-import { countsOf, MovingTeam, NOTHING, pick, reasonsOf } from "../../support/exports/team.mjs";
+import {
+  countsOf,
+  importAndCheck,
+  NOTHING,
+  pick,
+  reasonsOf,
+  runImport,
+  startImport,
+} from "../../support/exports/steps.mjs";
+import { Team } from "../../support/team.mjs";
 
-const team = await MovingTeam.start();
+const team = await Team.start();
 const { owner } = team;
 
 /** The time of the post with this number. @param {number} number */
 const at = (number) => START_MS + 60_000 * number;
 
 test("brings a server with all that is in it", async () => {
-  const report = await team.move(mattermostSample());
+  const report = await importAndCheck(team, mattermostSample());
   assert.deepEqual([countsOf(report), reasonsOf(report)], [MATTERMOST_COUNTS, ["event"]]);
 
-  const { people, emoji, rooms } = await (await team.claim("ann")).everything();
+  const { people, emoji, rooms } = await readEverything(await team.claim("ann"));
   const member = { role: "member", active: true };
   assert.match(people.ann.picture, /^\w{64}$/);
   assert.deepEqual(people, {
@@ -75,7 +84,7 @@ test("brings a server with all that is in it", async () => {
 
 test("reads a ZIP, a folder and a .jsonl alike", async () => {
   const source = mattermostSample();
-  await team.import(source);
+  await runImport(team, source);
   for (const place of [
     await source.writeFolder(team.path("folder")),
     await source.writeJsonl(team.path("loose")),
@@ -102,7 +111,7 @@ test("finds an attachment with or without `data` in its path, and reports one th
     .run("import", "mattermost", await source.writeJsonl(team.path("papers")), "--json")
     .report();
   assert.deepEqual([report.files, reasonsOf(report)], [3, ["file_not_included"]]);
-  assert.deepEqual(pick((await owner.history("papers"))[0], "files", "missing_files"), {
+  assert.deepEqual(pick((await readHistory(owner, "papers"))[0], "files", "missing_files"), {
     files: [
       ["below.txt", sha256("below")],
       ["whole.txt", sha256("whole")],
@@ -128,8 +137,11 @@ test("orders posts and replies by time, and keeps all that share a millisecond",
   source.reply(source.post(room, tim, "question", { create_at: at(7) }), tom, "early answer", {
     create_at: at(6),
   });
-  assert.deepEqual(pick(await team.move(source), "messages", "replies"), { messages: 9, replies: 3 });
-  const history = await owner.history("times");
+  assert.deepEqual(pick(await importAndCheck(team, source), "messages", "replies"), {
+    messages: 9,
+    replies: 3,
+  });
+  const history = await readHistory(owner, "times");
   assert.deepEqual(
     history.slice(0, 4).map((one) => one.body),
     ["first", "second", "third", "fourth"],
@@ -151,7 +163,7 @@ test("tells the rooms of two teams apart", async () => {
   for (const name of ["north", "south"])
     source.post(source.channel("town-square", [nia], { team: name }), nia, `In the ${name}`);
   source.channel("ferries", [nia], { team: "south", header: "ö".repeat(470) });
-  await team.move(source);
+  await importAndCheck(team, source);
   for (const name of ["north", "south"])
     assert.deepEqual(await owner.texts(`${name}-town-square`), [`In the ${name}`]);
   assert.equal([...(await owner.room("ferries")).topic].length, 250);
@@ -165,7 +177,7 @@ test("reads the newer form of direct channels, notes to oneself, and archived ch
   Object.assign(pair, { members: undefined, participants: [{ username: "fin" }, { username: "fay" }] });
   for (const text of ["Buy rope", "Buy paint"]) source.post(source.direct([fay, fay]), fay, text);
   source.post(source.channel("closed", [fay], { deleted_at: at(100) }), fay, "Goodbye");
-  assert.equal((await team.move(source)).rooms, 3);
+  assert.equal((await importAndCheck(team, source)).rooms, 3);
   const reader = await team.claim("fay");
   assert.deepEqual(await reader.texts((await reader.roomsOf("direct", "fay", "fin"))[0]), ["Between us"]);
   assert.deepEqual(await reader.texts((await reader.roomsOf("private", "fay"))[0]), [
@@ -184,8 +196,8 @@ test("shows the name and the attachments of a webhook's post", async () => {
     attachments: [{ title: "Storm", text: "Force 9" }],
   };
   source.post(source.channel("weather", [hal]), hal, "", { type: "slack_attachment", props });
-  await team.move(source);
-  const [{ author, body }] = await owner.history("weather");
+  await importAndCheck(team, source);
+  const [{ author, body }] = await readHistory(owner, "weather");
   assert.equal(author, "Weather");
   assert.match(body, /Storm.*Force 9/s);
 });
@@ -195,7 +207,7 @@ test("lets a mention follow a person whose name was taken", async () => {
   const source = new MattermostExport("mentions");
   const vic = source.user("vic");
   source.post(source.channel("mentions", [vic]), vic, "I am @vic, not `@vic` or vic@vic.example");
-  await team.move(source);
+  await importAndCheck(team, source);
   assert.deepEqual(await owner.texts("mentions"), ["I am @vic 2, not `@vic` or vic@vic.example"]);
 });
 
@@ -204,17 +216,19 @@ test("keeps two servers apart by --source", async () => {
     const source = new MattermostExport("office");
     const sam = source.user("sam", { email: `sam@${server}.example` });
     source.post(source.channel("lobby", [sam]), sam, `From the ${server}`);
-    await team.move(source, "--source", server);
+    await importAndCheck(team, source, "--source", server);
   }
-  assert.deepEqual(await owner.history("lobby"), [{ author: "sam", ts: at(0), body: "From the east" }]);
-  assert.deepEqual(await owner.history("lobby-2"), [{ author: "sam 2", ts: at(0), body: "From the west" }]);
+  assert.deepEqual(await readHistory(owner, "lobby"), [{ author: "sam", ts: at(0), body: "From the east" }]);
+  assert.deepEqual(await readHistory(owner, "lobby-2"), [
+    { author: "sam 2", ts: at(0), body: "From the west" },
+  ]);
 });
 
 test("names the line of a post whose channel is not listed", async () => {
   const source = new MattermostExport("gaps");
   source.post({ team: "gaps", name: "unlisted" }, source.user("gus"), "Where am I?");
-  const report = await team.import(source);
+  const report = await runImport(team, source);
   assert.deepEqual([report.messages, report.skipped, reasonsOf(report)], [0, 1, ["unknown_room"]]);
-  assert.equal((await (await team.begin(source, "--check", "--json")).report(1)).missing, 1);
+  assert.equal((await (await startImport(team, source, "--check", "--json")).report(1)).missing, 1);
   assert.match(report.findings[0].entry, /\b4\b/);
 });

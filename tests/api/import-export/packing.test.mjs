@@ -7,13 +7,15 @@ import { writeFolder, writeZip } from "../../support/exports/archive.mjs";
 import { noise } from "../../support/exports/contents.mjs";
 import { MattermostExport } from "../../support/exports/mattermost.mjs";
 import { rawEntries, rawZip, unicodePath } from "../../support/exports/raw-zip.mjs";
+import { readEverything } from "../../support/exports/readback.mjs";
 import { mattermostSample, slackSample } from "../../support/exports/samples.mjs";
 import { SlackExport } from "../../support/exports/slack.mjs";
-import { MovingTeam } from "../../support/exports/team.mjs";
+import { runImport } from "../../support/exports/steps.mjs";
+import { Team } from "../../support/team.mjs";
 
 /** @typedef {[string, string | Buffer][]} Entries */
 
-const team = await MovingTeam.start();
+const team = await Team.start();
 
 const slack = slackSample();
 const [ann] = slack.lists.users;
@@ -110,8 +112,8 @@ const checks = {};
 
 before(async () => {
   for (const [format, source] of Object.entries(ORIGINALS)) {
-    await team.import(source);
-    checks[format] = await team.import(source, "--check");
+    await runImport(team, source);
+    checks[format] = await runImport(team, source, "--check");
   }
 });
 
@@ -137,9 +139,9 @@ test("a copy from macOS or Windows has the files of the original", async (t) => 
     COPIES["packed by Windows"],
     COPIES["byte order marks and CRLF"],
   ]) {
-    const fresh = await MovingTeam.start({ t });
+    const fresh = await Team.start({ t });
     await fresh.run("import", "slack", await copy([...slack.entries()])).output();
-    seen.push(await fresh.owner.everything());
+    seen.push(await readEverything(fresh.owner));
     assert.deepEqual(seen.at(-1), seen[0]);
   }
   assert.equal(seen[0].rooms.büro.history[0].files[0][0], "Übersicht.txt");

@@ -1,20 +1,17 @@
 // People find their account, by address, by a mapping file or by a link, and gain no right by an import.
 
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { test } from "node:test";
 
-import { signInSettings } from "../../support/api-team.mjs";
+import { newCid, PASSWORD } from "../../support/credentials.mjs";
 import { MattermostExport } from "../../support/exports/mattermost.mjs";
+import { readHistory } from "../../support/exports/readback.mjs";
 import { SlackExport } from "../../support/exports/slack.mjs";
-import { MovingTeam, pick } from "../../support/exports/team.mjs";
-import { MailServer } from "../../support/servers/mail-server.mjs";
-import { newCid } from "../../browser/src/http.mjs";
-import { PASSWORD } from "../../browser/src/page.mjs";
+import { fingerprint, importAndCheck, pick, runImport, startImport } from "../../support/exports/steps.mjs";
+import { Team } from "../../support/team.mjs";
 
-const mail = await MailServer.start();
-after(() => mail.stop());
-const team = await MovingTeam.start({ env: ({ url }) => signInSettings(url, mail) });
-const { owner } = team;
+const team = await Team.start({ mail: true });
+const { owner, mail } = team;
 
 /** Returns the link that confirms the address. @type {(member: typeof owner, email: string) => Promise<string>} */
 async function setAddress(member, email) {
@@ -28,7 +25,7 @@ async function confirmAddress(member, email) {
 }
 
 /** @param {string} room */
-const authors = async (room) => (await owner.history(room)).map((one) => one.author);
+const authors = async (room) => (await readHistory(owner, room)).map((one) => one.author);
 
 /** @type {(text: string) => string} */
 const secretIn = (text) => /#\/password\/([\w-]+)/.exec(text)[1];
@@ -55,7 +52,7 @@ test("matches a confirmed address, and neither an unconfirmed one nor a name", a
   const room = slack.channel("matching", people);
   for (const person of people) slack.post(room, person, "Mine");
   const before = await owner.me();
-  const report = await team.move(slack, "--keep-roles");
+  const report = await importAndCheck(team, slack, "--keep-roles");
   assert.deepEqual([report.matched, report.added.people], [[{ from: "Chief", to: "Owner" }], 2]);
   assert.deepEqual(await authors("matching"), ["Owner", "Victim", "Namesake 2"]);
   assert.deepEqual(await owner.me(), before);
@@ -104,9 +101,9 @@ test("the mapping file comes before an address, and a later run remembers it", a
   const person = slack.user("Clerk", { email: "office@example.org" });
   const room = slack.channel("mapped", [person]);
   slack.post(room, person, "First");
-  await team.move(slack, "--map", await team.write("people.csv", "Clerk,meant@example.org\n"));
+  await importAndCheck(team, slack, "--map", await team.write("people.csv", "Clerk,meant@example.org\n"));
   slack.post(room, person, "Second");
-  await team.move(slack);
+  await importAndCheck(team, slack);
   assert.deepEqual(await authors("mapped"), ["Meant", "Meant"]);
 });
 
@@ -115,17 +112,17 @@ test("a mapping with an unknown or an ambiguous value names its line, and change
   for (const name of ["Ida", "Ivo"]) slack.user(name);
   for (const name of ["one", "two"])
     slack.user(name, { profile: { display_name: "Twin", real_name: "Twin" } });
-  const before = await team.fingerprint();
+  const before = await fingerprint(team);
   for (const [line, value] of [
     ["Ivo,Nobody", "Nobody"],
     ["Nemo,Owner", "Nemo"],
     ["Twin,Owner", "Twin"],
   ]) {
     const file = await team.write("people.csv", `from,to\nIda,Owner\n${line}\n`);
-    const error = await (await team.begin(slack, "--map", file)).error();
+    const error = await (await startImport(team, slack, "--map", file)).error();
     assert.ok(/line 3\b/.test(error) && error.includes(value), error);
   }
-  assert.deepEqual(await team.fingerprint(), before);
+  assert.deepEqual(await fingerprint(team), before);
 });
 
 test("makes admins and lets creators manage rooms only with --keep-roles, and never an owner", async () => {
@@ -138,10 +135,10 @@ test("makes admins and lets creators manage rooms only with --keep-roles, and ne
     slack.user(`${name}-admin`, { is_admin: true });
     slack.user(`${name}-guest`, { is_restricted: true, is_ultra_restricted: true });
     slack.channel(name, [slack.user(`${name}-creator`)]);
-    await team.move(slack, ...flags);
+    await importAndCheck(team, slack, ...flags);
     const source = new MattermostExport(name);
     source.user(`${name}-system`, { roles: "system_admin system_user" });
-    await team.move(source, ...flags);
+    await importAndCheck(team, source, ...flags);
     const roleOf = async (kind) => (await owner.person(`${name}-${kind}`)).role;
     const high = name === "kept" ? "admin" : "member";
     const roles = await Promise.all(["owner", "admin", "system", "guest", "creator"].map(roleOf));
@@ -162,7 +159,7 @@ test("takes over no password, and raises no account that exists", async () => {
   const password = "from the other server";
   source.user("pat", { password });
   source.user("humble", { password, roles: "system_admin system_user" });
-  await team.move(source, "--keep-roles");
+  await importAndCheck(team, source, "--keep-roles");
   for (const name of ["pat", "Humble"])
     assert.equal(await team.visitor().signIn(name, password), "wrong_credentials");
   assert.equal((await owner.person("Humble")).role, "member");
@@ -171,7 +168,7 @@ test("takes over no password, and raises no account that exists", async () => {
 });
 
 test("after an import into an empty cluster, the next to sign up is the owner", async (t) => {
-  const empty = await MovingTeam.start({ t, owner: null });
+  const empty = await Team.start({ t, owner: null });
   const slack = new SlackExport("founding");
   const fred = slack.user("Fred", {
     is_primary_owner: true,
@@ -184,7 +181,7 @@ test("after an import into an empty cluster, the next to sign up is the owner", 
   slack.user("=1+1");
   slack.user("Gone", { deleted: true });
   slack.bot("Robot");
-  await empty.move(slack);
+  await importAndCheck(empty, slack);
   const [first, second] = [await empty.signUp("First"), await empty.signUp("Second")];
   assert.deepEqual([(await first.me()).role, (await second.me()).role], ["owner", "member"]);
   assert.deepEqual(await first.texts("general"), ["The first word"]);
@@ -224,7 +221,7 @@ test("a link by mail or from the list claims an account once, and a new one repl
   const slack = new SlackExport("claims");
   slack.user("Mailed", { email: "mailed@example.org" });
   slack.user("Listed");
-  await team.move(slack);
+  await importAndCheck(team, slack);
   const unclaimed = async () =>
     (await owner.ok("GET", "/unclaimed")).people.filter((one) => /^(Mailed|Listed)$/.test(one.name));
   const people = await unclaimed();
@@ -255,7 +252,7 @@ test("a link by mail or from the list claims an account once, and a new one repl
 test("a person with an address claims the account alone, as if the password were forgotten", async () => {
   const slack = new SlackExport("forgotten");
   slack.user("Solo", { email: "solo@example.org" });
-  await team.move(slack);
+  await importAndCheck(team, slack);
   await team.visitor().ok("POST", "/sign-in/forgot", { name: "solo@example.org" });
   assert.equal(await useLink(secretIn(await mail.next())), 200);
   assert.equal(await team.visitor().signIn("Solo", PASSWORD), "signed_in");
@@ -266,7 +263,7 @@ test("a later export ends the access that has ended in Slack, before newer messa
   const [stays, removed, gone] = ["Stays", "Removed", "Gone"].map((name) => slack.user(name));
   const board = slack.group("board-of-leaving", [stays, removed, gone]);
   slack.post(board, stays, `before, <@${gone.id}>`);
-  await team.import(slack);
+  await runImport(team, slack);
   const reader = await team.claim("Removed");
   const room = await reader.room("board-of-leaving");
 
@@ -274,14 +271,14 @@ test("a later export ends the access that has ended in Slack, before newer messa
   gone.deleted = true;
   slack.post(board, stays, "after");
   const changes = ({ findings }) => findings.filter((one) => one.reason === "access").map((one) => one.entry);
-  assert.deepEqual(changes(await team.import(slack, "--dry-run")), ["Gone", "Removed"]);
+  assert.deepEqual(changes(await runImport(team, slack, "--dry-run")), ["Gone", "Removed"]);
   assert.deepEqual(await reader.texts(room), ["before, @Gone"]);
-  assert.deepEqual(changes(await team.import(slack)), ["Gone", "Removed"]);
+  assert.deepEqual(changes(await runImport(team, slack)), ["Gone", "Removed"]);
   assert.notEqual((await reader.send("GET", `/rooms/${room.id}/events`)).status, 200);
   const unclaimed = (await owner.ok("GET", "/unclaimed")).people.map((one) => one.name);
   assert.deepEqual([unclaimed.includes("Stays"), unclaimed.includes("Gone")], [true, false]);
 
   await owner.ok("POST", `/people/${(await owner.person("Gone")).id}/erase`, { cid: newCid() });
-  const checked = await team.import(slack, "--check");
+  const checked = await runImport(team, slack, "--check");
   assert.deepEqual([checked.missing, changes(checked)], [0, []]);
 });

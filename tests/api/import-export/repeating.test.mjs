@@ -4,12 +4,22 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { MattermostExport } from "../../support/exports/mattermost.mjs";
-import { sha256 } from "../../support/exports/member.mjs";
+import { readHistory, sha256 } from "../../support/exports/readback.mjs";
 import { SLACK_COUNTS, slackSample } from "../../support/exports/samples.mjs";
 import { SlackExport } from "../../support/exports/slack.mjs";
-import { countsOf, MovingTeam, NOTHING, pick, reasonsOf } from "../../support/exports/team.mjs";
+import {
+  countsOf,
+  fingerprint,
+  importAndCheck,
+  NOTHING,
+  pick,
+  reasonsOf,
+  runImport,
+  startImport,
+} from "../../support/exports/steps.mjs";
+import { Team } from "../../support/team.mjs";
 
-const team = await MovingTeam.start();
+const team = await Team.start();
 const { owner } = team;
 
 /** An export with one person and one channel, which both have this name. @param {string} name */
@@ -20,30 +30,30 @@ function exportOf(name) {
 }
 
 /** The report of a check that fails. @param {SlackExport | MattermostExport} source */
-const failingCheck = async (source) => (await team.begin(source, "--check", "--json")).report(1);
+const failingCheck = async (source) => (await startImport(team, source, "--check", "--json")).report(1);
 
 test("a dry run changes nothing and predicts the import, and a second import adds nothing", async () => {
   await team.signUp("Ben");
   await owner.post(await owner.create("berths"), "Ours");
-  const untouched = await team.fingerprint();
-  const predicted = await team.import(slackSample(), "--dry-run");
+  const untouched = await fingerprint(team);
+  const predicted = await runImport(team, slackSample(), "--dry-run");
   assert.deepEqual(countsOf(predicted), SLACK_COUNTS);
   assert.deepEqual(predicted.renamed, [
     { kind: "person", from: "Ben", to: "Ben 2" },
     { kind: "room", from: "berths", to: "berths-2" },
   ]);
-  const inWords = await (await team.begin(slackSample(), "--dry-run")).output();
+  const inWords = await (await startImport(team, slackSample(), "--dry-run")).output();
   for (const part of ["Ben 2", "berths-2", "13"]) assert.ok(inWords.includes(part), inWords);
   await failingCheck(slackSample());
-  assert.deepEqual(await team.fingerprint(), untouched);
+  assert.deepEqual(await fingerprint(team), untouched);
 
-  assert.deepEqual(await team.import(slackSample()), predicted);
-  const [people, rooms, emoji, storage] = await team.fingerprint();
+  assert.deepEqual(await runImport(team, slackSample()), predicted);
+  const [people, rooms, emoji, storage] = await fingerprint(team);
   for (const flags of [["--dry-run"], []]) {
-    const again = await team.import(slackSample(), ...flags);
+    const again = await runImport(team, slackSample(), ...flags);
     assert.deepEqual([countsOf(again), again.added], [SLACK_COUNTS, NOTHING]);
   }
-  assert.deepEqual((await team.fingerprint()).slice(0, 4), [people, rooms, emoji, storage]);
+  assert.deepEqual((await fingerprint(team)).slice(0, 4), [people, rooms, emoji, storage]);
 });
 
 test("a check names each message that is missing, room by room", async () => {
@@ -51,7 +61,7 @@ test("a check names each message that is missing, room by room", async () => {
   const other = slack.channel("complete", [author]);
   for (const one of [room, other]) slack.post(one, author, "imported");
   const joined = slack.post(other, author, "joined", { subtype: "channel_join" });
-  await team.move(slack);
+  await importAndCheck(team, slack);
   const later = [slack.post(room, author, "later"), slack.post(room, author, "still later")];
   const report = await failingCheck(slack);
   assert.deepEqual([report.missing, report.added], [2, { ...NOTHING, messages: 2 }]);
@@ -70,20 +80,20 @@ test("a check names each message that is missing, room by room", async () => {
       ["checked", true],
     ],
   );
-  const inWords = await (await team.begin(slack, "--check")).output(1);
+  const inWords = await (await startImport(team, slack, "--check")).output(1);
   for (const { ts } of [...later, joined]) assert.ok(inWords.includes(ts), inWords);
 });
 
 test("a check notices a text that differs, a missing reaction and a missing person", async () => {
   const { slack, author, room } = exportOf("differing");
   const message = slack.post(room, author, "Four crates");
-  await team.move(slack);
+  await importAndCheck(team, slack);
   message.text = "Five crates";
   assert.deepEqual(reasonsOf(await failingCheck(slack)), ["differs"]);
   message.text = "Four crates";
   slack.react(message, "ship", author);
   assert.deepEqual((await failingCheck(slack)).added, { ...NOTHING, reactions: 1 });
-  await team.move(slack);
+  await importAndCheck(team, slack);
   slack.user("Newcomer");
   assert.deepEqual((await failingCheck(slack)).added, { ...NOTHING, people: 1 });
 });
@@ -92,7 +102,7 @@ test("a later export of Slack adds what is new", async () => {
   const { slack, author, room } = exportOf("growing");
   const root = slack.post(room, author, "Who comes?");
   const linked = slack.post(room, author, "The list", { files: [slack.link("list.txt", 4)] });
-  await team.move(slack);
+  await importAndCheck(team, slack);
   await owner.post(await owner.room("growing"), "Written here meanwhile");
 
   const joiner = slack.user("Joy");
@@ -103,9 +113,9 @@ test("a later export of Slack adds what is new", async () => {
   slack.reply(room, root, joiner, "I do");
   linked.files = [slack.upload("list.txt", Buffer.from("Joy\n"))];
   slack.post(slack.channel("grown", [joiner]), joiner, "A new room");
-  const { added } = await team.move(slack);
+  const { added } = await importAndCheck(team, slack);
   assert.deepEqual(added, { people: 1, rooms: 1, messages: 2, replies: 1, reactions: 1, files: 1 });
-  const history = await owner.history("growing");
+  const history = await readHistory(owner, "growing");
   assert.deepEqual(
     history.map((one) => one.body),
     ["Who comes on Friday?", "The list", "Written here meanwhile", "I do"],
@@ -123,10 +133,10 @@ test("a later export of Mattermost edits a post instead of adding it again", asy
   const source = new MattermostExport("later");
   const lou = source.user("lou");
   const post = source.post(source.channel("later", [lou]), lou, "At eight");
-  await team.move(source);
+  await importAndCheck(team, source);
   Object.assign(post, { message: "At nine", edit_at: post.create_at + 5_000 });
   source.reply(post, lou, "Or at ten");
-  assert.deepEqual((await team.move(source)).added, { ...NOTHING, messages: 1, replies: 1 });
+  assert.deepEqual((await importAndCheck(team, source)).added, { ...NOTHING, messages: 1, replies: 1 });
   assert.deepEqual(await owner.texts("later"), ["At nine", "Or at ten"]);
 });
 
@@ -134,10 +144,10 @@ test("a later export fills a room that was archived, and may lack what is old", 
   const { slack, author, room } = exportOf("closing");
   room.is_archived = true;
   slack.post(room, author, "Old");
-  await team.move(slack);
+  await importAndCheck(team, slack);
   slack.history(room).length = 0;
   slack.post(room, author, "New");
-  await team.move(slack);
+  await importAndCheck(team, slack);
   assert.deepEqual(
     [await owner.texts("closing"), (await owner.room("closing")).archived],
     [["Old", "New"], true],
@@ -149,10 +159,10 @@ test("channels that have swapped their names in Slack keep their histories apart
   const starboard = slack.channel("starboard", [author]);
   const post = (text) => [port, starboard].map((one, index) => slack.post(one, author, `${text} ${index}`));
   post("before");
-  await team.move(slack);
+  await importAndCheck(team, slack);
   [port.name, starboard.name] = [starboard.name, port.name];
   post("after");
-  await team.move(slack);
+  await importAndCheck(team, slack);
   const texts = [await owner.texts("port"), await owner.texts("starboard")];
   assert.deepEqual(texts.sort(), [
     ["before 0", "after 0"],
@@ -166,10 +176,10 @@ test("what people have changed here stays so", async () => {
   slack.react(mended, "ship", author);
   slack.pin(room, mended);
   room.topic.value = "Old topic";
-  await team.move(slack);
+  await importAndCheck(team, slack);
   const person = await team.claim("tidied");
   const { id } = await person.room("tidied");
-  const [first, second] = await person.messages({ id });
+  const [first, second] = await person.visibleMessages({ id });
   await person.request({ t: "delete", room: id, seq: first.seq });
   await person.request({ t: "edit", room: id, seq: second.seq, body: "Mended" });
   await person.request({ t: "react", room: id, seq: second.seq, emoji: "🚢", on: false });
@@ -181,19 +191,19 @@ test("what people have changed here stays so", async () => {
   await owner.request({ t: "rename", room: id, name: "tidy" });
   const events = await owner.events({ id });
 
-  assert.deepEqual((await team.move(slack)).added, NOTHING);
+  assert.deepEqual((await importAndCheck(team, slack)).added, NOTHING);
   assert.deepEqual(await owner.events({ id }), events);
   slack.edit(regretted, "Regretted, and edited in Slack");
   slack.post(room, author, "New");
-  await team.move(slack);
+  await importAndCheck(team, slack);
   assert.deepEqual(await owner.texts("tidy"), ["Mended", "New"]);
-  assert.deepEqual((await owner.messages("tidy")).at(-1).author, { id: first.author.id, name: "Tia" });
+  assert.deepEqual((await owner.visibleMessages("tidy")).at(-1).author, { id: first.author.id, name: "Tia" });
 });
 
 test("two imports of one export at the same time double nothing", async () => {
   const { slack, author, room } = exportOf("racing");
   const texts = Array.from({ length: 500 }, (_, index) => slack.post(room, author, `number ${index}`).text);
-  await Promise.all([team.import(slack), team.import(slack)]);
+  await Promise.all([runImport(team, slack), runImport(team, slack)]);
   assert.deepEqual(await owner.texts("racing"), texts);
   const names = [...(await owner.rooms()), ...(await owner.people())].map((one) => one.name);
   assert.deepEqual(

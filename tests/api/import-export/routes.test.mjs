@@ -4,23 +4,24 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { before, test } from "node:test";
 
+import { PASSWORD } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
 import { readZip } from "../../support/exports/archive.mjs";
 import { readBulk, readManifest } from "../../support/exports/bulk-rules.mjs";
 import { noise, pdf } from "../../support/exports/contents.mjs";
-import { FileServer } from "../../support/servers/file-server.mjs";
 import { MattermostExport } from "../../support/exports/mattermost.mjs";
-import { sha256 } from "../../support/exports/member.mjs";
+import { readHistory, sha256 } from "../../support/exports/readback.mjs";
 import { CHART, PLAN, ROTA, SLACK_COUNTS, slackSample } from "../../support/exports/samples.mjs";
 import { SlackExport } from "../../support/exports/slack.mjs";
-import { countsOf, MovingTeam, NOTHING } from "../../support/exports/team.mjs";
+import { countsOf, fingerprint, NOTHING, runImport } from "../../support/exports/steps.mjs";
 import { MovedClock } from "../../support/moved-clock.mjs";
-import { PASSWORD } from "../../browser/src/page.mjs";
+import { FileServer } from "../../support/servers/file-server.mjs";
+import { Team } from "../../support/team.mjs";
 
-/** @typedef {import("../../support/exports/member.mjs").Member} Member */
+/** @typedef {import("../../support/client.mjs").Client} Client */
 
 const clock = await MovedClock.create();
-const team = await MovingTeam.start({
+const team = await Team.start({
   env: {
     ...clock.env,
     CHATTERBOX_GATEWAY_IMPORT_MIB: "1",
@@ -28,7 +29,7 @@ const team = await MovingTeam.start({
   },
 });
 const { owner } = team;
-/** @type {Record<string, Member>} */
+/** @type {Record<string, Client>} */
 const callers = { owner };
 
 /** @type {(source: SlackExport) => Promise<Buffer>} */
@@ -57,7 +58,7 @@ async function upload(query, body) {
   return lines.at(-1);
 }
 
-/** `ok`, or the code of the error. @type {(caller: Member, route: string, body?: object) => Promise<string>} */
+/** `ok`, or the code of the error. @type {(caller: Client, route: string, body?: object) => Promise<string>} */
 async function outcome(caller, route, body) {
   const { status, code } = await caller.send(...route.split(" "), body);
   return status < 300 ? "ok" : code;
@@ -65,8 +66,8 @@ async function outcome(caller, route, body) {
 
 before(async () => {
   for (const role of ["admin", "moderator", "member", "guest", "bot"])
-    callers[role] = await team.signUp(`A ${role}`, role);
-  callers.deactivated = await team.signUp("Left", "admin");
+    callers[role] = await team.signUp(`A ${role}`, { role });
+  callers.deactivated = await team.signUp("Left", { role: "admin" });
   await owner.ok("PATCH", `/people/${(await callers.deactivated.me()).id}`, { active: false });
   callers.visitor = team.visitor();
 });
@@ -76,17 +77,17 @@ test("an owner tries, imports and checks an export, with a mapping before it", a
   const body = Buffer.concat([map, await pack(slackSample())]);
   const run = async (mode) =>
     (await upload(`format=slack&mode=${mode}&map_bytes=${map.length}`, body)).report;
-  const untouched = await team.fingerprint();
+  const untouched = await fingerprint(team);
   const predicted = await run("dry_run");
   assert.deepEqual(
     [countsOf(predicted), predicted.matched],
     [SLACK_COUNTS, [{ from: "Cem", to: "A member" }]],
   );
   assert.ok((await run("check")).missing > 0);
-  assert.deepEqual(await team.fingerprint(), untouched);
+  assert.deepEqual(await fingerprint(team), untouched);
   assert.deepEqual(await run("import"), predicted);
   assert.equal((await run("check")).missing, 0);
-  assert.deepEqual((await team.import(slackSample())).added, NOTHING);
+  assert.deepEqual((await runImport(team, slackSample())).added, NOTHING);
   assert.equal((await team.audit("import_started")).at(-1).author.name, "Owner");
 });
 
@@ -100,14 +101,14 @@ test("takes a .jsonl, which can name no file of the gateway's machine", async ()
     post.attachments = [{ path }];
     await upload("format=mattermost&mode=import", source.jsonl());
     assert.deepEqual(
-      (await owner.messages("loose")).map((one) => one.files),
+      (await owner.visibleMessages("loose")).map((one) => one.files),
       [undefined],
     );
   }
 });
 
 test("refuses a foreign file, one above the limit and a request of another site, and changes nothing", async () => {
-  const untouched = await team.fingerprint();
+  const untouched = await fingerprint(team);
   const { error } = await upload("format=slack&mode=import", pdf("foreign"));
   assert.deepEqual([error.code, /ZIP/.test(error.message)], ["bad_request", true]);
   assert.equal((await send("format=slack&mode=import", noise("large", (1 << 20) + 1))).status, 413);
@@ -118,7 +119,7 @@ test("refuses a foreign file, one above the limit and a request of another site,
     headers: { origin: "https://example.org" },
   };
   assert.equal((await owner.fetch("/import?format=slack&mode=import", foreign)).status, 403);
-  assert.deepEqual(await team.fingerprint(), untouched);
+  assert.deepEqual(await fingerprint(team), untouched);
 });
 
 test("runs one import at a time, stops it with its connection, and goes on when it is sent again", async (t) => {
@@ -147,7 +148,7 @@ test("runs one import at a time, stops it with its connection, and goes on when 
   server.serve("slow", PLAN);
   await upload(query, body);
   assert.deepEqual(
-    (await owner.history("stopped")).map((one) => one.files),
+    (await readHistory(owner, "stopped")).map((one) => one.files),
     [[["slow.pdf", sha256(PLAN)]]],
   );
 });
@@ -237,7 +238,7 @@ test("a room is saved by those who can read it", async () => {
 test("a link is made only for an unclaimed account that the caller may manage", async () => {
   const slack = new SlackExport("ranks");
   slack.user("Peer", { is_admin: true });
-  await team.import(slack, "--keep-roles");
+  await runImport(team, slack, "--keep-roles");
   for (const name of ["Owner", "A member", "Peer", "Dora", "Tide"]) {
     const request = { people: [(await owner.person(name)).id], mail: false, language: "en" };
     const { status, body } = await callers.admin.send("POST", "/unclaimed/links", request);

@@ -4,32 +4,27 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
 import { expect } from "../../support/expect.mjs";
-import { FileServer } from "../../support/servers/file-server.mjs";
 import { SlackExport, START, ts } from "../../support/exports/slack.mjs";
-import { MovingTeam, pick } from "../../support/exports/team.mjs";
-import { signInSettings } from "../../support/api-team.mjs";
-import { MailServer } from "../../support/servers/mail-server.mjs";
+import { importAndCheck, pick } from "../../support/exports/steps.mjs";
+import { FileServer } from "../../support/servers/file-server.mjs";
 import { Program } from "../../support/servers/program.mjs";
 import { PushService } from "../../support/servers/push-service.mjs";
+import { Team } from "../../support/team.mjs";
 
 const SECRET = "a secret of the team";
-const [mail, push, program] = [
-  await MailServer.start(),
-  await PushService.start(),
-  await Program.start(SECRET),
-];
+const [push, program] = [await PushService.start(), await Program.start(SECRET)];
 after(() => {
-  for (const server of [mail, push, program]) server.stop();
+  for (const server of [push, program]) server.stop();
 });
-const team = await MovingTeam.start({
-  env: ({ url }) => ({
-    ...signInSettings(url, mail),
+const team = await Team.start({
+  mail: true,
+  env: {
     CHATTERBOX_GATEWAY_LINK_PREVIEW_NETWORKS: "127.0.0.1/32",
     CHATTERBOX_GATEWAY_MAIL_AFTER_MINUTES: "0",
     CHATTERBOX_GATEWAY_MAIL_HOURS: "0",
-  }),
+  },
 });
-const { owner } = team;
+const { owner, mail } = team;
 
 /** The stamp of a moment ago, so that a message cannot be ignored for its age. @param {number} number */
 const justNow = (number) => ts(Math.floor(Date.now() / 1_000) - START - 1, number);
@@ -57,9 +52,9 @@ test("sends no push, mail or webhook, and fetches no preview", async (t) => {
   slack.reply(room, root, sam, `history for <@${listed.id}>`, { ts: justNow(2) });
   const edited = slack.post(room, sam, "history for <!channel>", { ts: justNow(3) });
   slack.post(slack.dm([sam, listed]), sam, "direct history", { ts: justNow(4) });
-  await team.move(slack);
+  await importAndCheck(team, slack);
   slack.edit(edited, `history for <@${listed.id}> <${page("edited")}>`, 1);
-  await team.move(slack);
+  await importAndCheck(team, slack);
 
   // Each job works in the order of the log, so what it had made of the history would arrive first.
   await owner.post(general, `news for @Eve ${page("news")}`);
@@ -86,7 +81,7 @@ test("counts as read for everyone, and leaves unread what was unread", async () 
     slack.post(direct, uwe, "Hello");
   };
   addHistory();
-  await team.move(slack);
+  await importAndCheck(team, slack);
   const reader = await team.claim("Una");
   const unread = async () => {
     const { rooms } = await reader.ok("GET", "/unread");
@@ -105,7 +100,7 @@ test("counts as read for everyone, and leaves unread what was unread", async () 
 
   await owner.post(await owner.room("unread"), "News for @Una");
   addHistory();
-  await team.move(slack);
+  await importAndCheck(team, slack);
   assert.deepEqual(await unread(), { messages: 1, mentions: [1, 1], threads: 0 });
-  assert.deepEqual(pick((await reader.messages("unread")).at(-1), "imported"), { imported: true });
+  assert.deepEqual(pick((await reader.visibleMessages("unread")).at(-1), "imported"), { imported: true });
 });

@@ -4,12 +4,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { noise, png } from "../../support/exports/contents.mjs";
-import { sha256 } from "../../support/exports/member.mjs";
+import { readHistory, sha256 } from "../../support/exports/readback.mjs";
 import { dayFile, SlackExport, ts } from "../../support/exports/slack.mjs";
-import { MovingTeam, pick, reasonsOf } from "../../support/exports/team.mjs";
+import { importAndCheck, pick, reasonsOf, runImport } from "../../support/exports/steps.mjs";
+import { Team } from "../../support/team.mjs";
 
 const DAY = 86_400;
-const team = await MovingTeam.start();
+const team = await Team.start();
 const { owner } = team;
 
 /** An export with one channel. Ann and Ben are the same people in all of them. @param {string} name */
@@ -21,7 +22,7 @@ function exportOf(name) {
 
 /** These fields of each message of a room. @type {(room: string, ...fields: string[]) => Promise<any[][]>} */
 const read = async (room, ...fields) =>
-  (await owner.history(room)).map((one) => fields.map((name) => one[name]));
+  (await readHistory(owner, room)).map((one) => fields.map((name) => one[name]));
 
 test("orders by the whole stamp, however days and messages lie in the archive", async () => {
   const { slack, ann, ben, room } = exportOf("order");
@@ -31,7 +32,7 @@ test("orders by the whole stamp, however days and messages lie in the archive", 
   slack.post(room, ben, "next day", { ts: ts(DAY) });
   slack.reply(room, root, ben, "a month later", { ts: ts(30 * DAY) });
   slack.history(room).reverse();
-  await team.move(slack);
+  await importAndCheck(team, slack);
   assert.deepEqual(await owner.texts("order"), [
     "root",
     "micro 1",
@@ -40,7 +41,7 @@ test("orders by the whole stamp, however days and messages lie in the archive", 
     "next day",
     "a month later",
   ]);
-  assert.equal((await owner.history("order")).at(-1).root, "root");
+  assert.equal((await readHistory(owner, "order")).at(-1).root, "root");
 });
 
 test("keeps threads, also with a reply that was shown in the channel or has lost its root", async () => {
@@ -53,7 +54,10 @@ test("keeps threads, also with a reply that was shown in the channel or has lost
     subtype: "tombstone",
   });
   slack.reply(room, tombstone, ben, "bereaved");
-  assert.deepEqual(pick(await team.move(slack), "messages", "skipped"), { messages: 5, skipped: 1 });
+  assert.deepEqual(pick(await importAndCheck(team, slack), "messages", "skipped"), {
+    messages: 5,
+    skipped: 1,
+  });
   assert.deepEqual(await read("threads", "body", "root", "also_in_room"), [
     ["root", undefined, undefined],
     ["quiet", "root", undefined],
@@ -61,7 +65,7 @@ test("keeps threads, also with a reply that was shown in the channel or has lost
     ["orphan", undefined, undefined],
     ["bereaved", undefined, undefined],
   ]);
-  const [{ seq, replies }] = await owner.messages("threads");
+  const [{ seq, replies }] = await owner.visibleMessages("threads");
   const thread = await owner.ok("GET", `/rooms/${(await owner.room("threads")).id}/messages/${seq}/replies`);
   assert.deepEqual([replies, thread.events.map((one) => one.body)], [2, ["quiet", "loud"]]);
 });
@@ -75,7 +79,7 @@ test("keeps reactions, without skin tones and by Slack's own names", async () =>
   slack.react(message, "thinking_face", ben);
   slack.react(message, "bowline", ann);
   slack.react(message, "long_forgotten", ben);
-  assert.equal((await team.move(slack)).reactions, 5);
+  assert.equal((await importAndCheck(team, slack)).reactions, 5);
   assert.deepEqual(await read("reactions", "body", "reactions"), [
     [
       "Done :bowline:",
@@ -90,9 +94,9 @@ test("follows the alias of a custom emoji, and reports a picture that is none", 
   slack.emoji("broken", noise("broken", 500));
   slack.extra.set("emoji.json", JSON.stringify({ signal: "alias:flare" }));
   slack.react(slack.post(room, ann, "Help"), "signal", ann);
-  assert.deepEqual(reasonsOf(await team.import(slack)), ["picture_unusable"]);
+  assert.deepEqual(reasonsOf(await runImport(team, slack)), ["picture_unusable"]);
   const names = (await owner.ok("GET", "/emoji")).emoji.map((one) => `:${one.name}:`);
-  const [reaction] = Object.keys((await owner.history("aliases"))[0].reactions);
+  const [reaction] = Object.keys((await readHistory(owner, "aliases"))[0].reactions);
   assert.ok(names.includes(reaction) && !names.includes(":broken:"), `${reaction} among ${names}`);
 });
 
@@ -124,7 +128,7 @@ test("imports what people and apps wrote, and names each other entry", async () 
   slack.post(room, ann, "", { subtype: "huddle_thread", room: { date_start: 1, date_end: 61 } });
   slack.post(room, ann, "a canvas", { ts: undefined });
   slack.extra.set("subtypes/canvas_in_the_conversation.json", JSON.stringify([{ id: "F0CANVAS01" }]));
-  const report = await team.move(slack);
+  const report = await importAndCheck(team, slack);
   assert.equal(report.messages, 5);
   assert.equal(report.findings.filter((one) => one.reason === "event").length, events.length);
   for (const entry of skipped)
@@ -134,7 +138,7 @@ test("imports what people and apps wrote, and names each other entry", async () 
     );
   assert.equal(report.skipped, report.findings.length);
   assert.ok(report.skipped > skipped.length, "the entry without a stamp is counted");
-  const [me, shared, commented, deployed] = await owner.history("subtypes");
+  const [me, shared, commented, deployed] = await readHistory(owner, "subtypes");
   assert.match(me.body, /waves/);
   assert.deepEqual(shared.files, [["old.txt", sha256("old")]]);
   assert.deepEqual([commented.author, deployed.author, deployed.body], ["Ben", "Deploy", "deployed"]);
@@ -152,8 +156,8 @@ test("finds the text in blocks and attachments if the message has none", async (
   });
   slack.post(room, ann, null, { attachments: [{ title: "Storm warning", text: "Force 9 &amp; rising" }] });
   slack.post(room, ann, null, { files: [slack.upload("wordless.txt", Buffer.from("."))] });
-  await team.move(slack);
-  const [both, onlyRich, block, attachment, file] = await owner.history("apps");
+  await importAndCheck(team, slack);
+  const [both, onlyRich, block, attachment, file] = await readHistory(owner, "apps");
   assert.deepEqual(
     [both.body, onlyRich.body, block.body],
     ["written once", "written once", "**Build** passed"],
@@ -170,8 +174,8 @@ test("splits a long text and many files, loses nothing, and counts the message o
   slack.post(room, ben, unbroken);
   const names = Array.from({ length: 12 }, (_, index) => `page-${index}.txt`);
   slack.post(room, ann, "", { files: names.map((name) => slack.upload(name, Buffer.from(name))) });
-  assert.deepEqual(pick(await team.move(slack), "messages", "files"), { messages: 4, files: 12 });
-  const history = await owner.history("long");
+  assert.deepEqual(pick(await importAndCheck(team, slack), "messages", "files"), { messages: 4, files: 12 });
+  const history = await readHistory(owner, "long");
   assert.ok(history.every((one) => Buffer.byteLength(one.body) <= 16_384));
   const parts = (pattern) => history.map((one) => one.body).filter((body) => pattern.test(body));
   assert.deepEqual(
@@ -201,13 +205,13 @@ test("says why a file has no content", async () => {
     files: [slack.upload("modeless.txt", Buffer.from("here"), { mode: undefined })],
   });
   slack.post(room, ann, "", { files: [slack.upload("empty.txt", Buffer.alloc(0))] });
-  const report = await team.move(slack, "--file-mib", "1");
+  const report = await importAndCheck(team, slack, "--file-mib", "1");
   assert.deepEqual(
     [report.messages, report.files, report.files_without_content, report.skipped],
     [8, 8, 6, 0],
   );
   assert.deepEqual(reasonsOf(report), files.map(([, reason]) => `file_${reason}`).sort());
-  const history = await owner.history("placeholders");
+  const history = await readHistory(owner, "placeholders");
   assert.deepEqual(
     history.slice(0, 6).map((one) => one.missing_files[0].reason),
     files.map(([, reason]) => reason),
@@ -223,7 +227,7 @@ test("gives a file that was shared twice to both messages", async () => {
   const { slack, ann, ben, room } = exportOf("twice");
   const file = slack.upload("tides.txt", Buffer.from("high and low"));
   for (const author of [ann, ben]) slack.post(room, author, "", { files: [file] });
-  await team.move(slack);
+  await importAndCheck(team, slack);
   const files = [[["tides.txt", sha256("high and low")]]];
   assert.deepEqual(await read("twice", "files"), [files, files]);
 });
@@ -233,7 +237,10 @@ test("skips an entry of the wrong shape, and keeps its neighbours", async () => 
   const [before, after] = [slack.post(room, ann, "before"), slack.post(room, ann, "after")];
   const odd = [42, null, { type: "message", user: ann.id, ts: "yesterday", text: "when?" }];
   slack.extra.set(`shapes/${dayFile(before.ts)}`, JSON.stringify([before, ...odd, after]));
-  assert.deepEqual(pick(await team.move(slack), "messages", "skipped"), { messages: 2, skipped: 3 });
+  assert.deepEqual(pick(await importAndCheck(team, slack), "messages", "skipped"), {
+    messages: 2,
+    skipped: 3,
+  });
   assert.deepEqual(await owner.texts("shapes"), ["before", "after"]);
 });
 
@@ -272,7 +279,7 @@ test("converts markup, links and mentions", async (t) => {
     [":wave::skin-tone-4:", /^👋\u{1F3FD}?$/u],
   ];
   for (const [text] of cases) slack.post(room, ann, text);
-  await team.move(slack);
+  await importAndCheck(team, slack);
   const texts = await owner.texts("markup");
   for (const [index, [text, expected]] of cases.entries())
     await t.test(JSON.stringify(text), () =>

@@ -4,24 +4,32 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { png } from "../../support/exports/contents.mjs";
-import { sha256 } from "../../support/exports/member.mjs";
+import { readEverything, readHistory, sha256 } from "../../support/exports/readback.mjs";
 import { CHART, PLAN, ROTA, SLACK_COUNTS, slackSample } from "../../support/exports/samples.mjs";
 import { SlackExport, START, ts } from "../../support/exports/slack.mjs";
-import { countsOf, MovingTeam, pick, reasonsOf } from "../../support/exports/team.mjs";
+import {
+  countsOf,
+  importAndCheck,
+  pick,
+  reasonsOf,
+  runImport,
+  startImport,
+} from "../../support/exports/steps.mjs";
+import { Team } from "../../support/team.mjs";
 
-const team = await MovingTeam.start();
+const team = await Team.start();
 const { owner } = team;
 
 /** The time of the sample's message with this number. @param {number} number */
 const at = (number) => 1_000 * (START + 60 * number);
 
 test("brings a workspace with all that is in it", async () => {
-  const report = await team.move(slackSample());
+  const report = await importAndCheck(team, slackSample());
   assert.deepEqual(countsOf(report), SLACK_COUNTS);
   assert.deepEqual(reasonsOf(report), ["event", "file_deleted", "file_not_included"]);
   assert.equal(report.files_without_content, 2);
 
-  const { people, emoji, rooms } = await (await team.claim("Ann")).everything();
+  const { people, emoji, rooms } = await readEverything(await team.claim("Ann"));
   const member = { role: "member", active: true };
   assert.deepEqual(people, {
     Owner: { role: "owner", active: true },
@@ -100,9 +108,9 @@ test("imported rooms are searched and written in like any other", async () => {
   const ada = slack.user("Ada");
   const files = [slack.upload("sketch.png", png("red", 120, 80))];
   slack.post(slack.channel("living", [ada]), ada, "The bollard is loose", { files });
-  await team.move(slack);
+  await importAndCheck(team, slack);
   const room = await owner.room("living");
-  const [old] = await owner.messages(room);
+  const [old] = await owner.visibleMessages(room);
   assert.deepEqual(pick(old.files[0], "type", "width", "height"), {
     type: "image/png",
     width: 120,
@@ -115,7 +123,12 @@ test("imported rooms are searched and written in like any other", async () => {
   );
   await owner.post(room, "I have fixed it", { reply_to: old.seq });
   await (await team.claim("Ada")).request({ t: "edit", room: room.id, seq: old.seq, body: "It was loose" });
-  const seen = (await owner.messages(room)).map((one) => [one.msg_no, one.body, one.imported, one.replies]);
+  const seen = (await owner.visibleMessages(room)).map((one) => [
+    one.msg_no,
+    one.body,
+    one.imported,
+    one.replies,
+  ]);
   assert.deepEqual(seen, [
     [1, "It was loose", true, 1],
     [2, "I have fixed it", undefined, undefined],
@@ -132,7 +145,7 @@ test("names a person by the display name, the real name or the login, and number
   slack.user("six", { profile: { display_name: "Wolfeschlegelsteinhausenbergerdorff Senior" } });
   slack.user("seven", { profile: { display_name: "here" } });
   const before = await owner.people();
-  const report = await team.move(slack);
+  const report = await importAndCheck(team, slack);
   const names = (await owner.people())
     .filter((one) => !before.some(({ id }) => id === one.id))
     .map((one) => one.name);
@@ -149,8 +162,8 @@ test("reads the people of an Enterprise Grid export", async () => {
   const wim = slack.user("Wim", { id: "W0GRID0001" });
   slack.post(slack.channel("grid", [wim]), wim, `I am <@${wim.id}>`);
   slack.extra.set("org_users.json", JSON.stringify(slack.lists.users.splice(0)));
-  assert.equal((await team.move(slack)).people, 1);
-  assert.deepEqual(await owner.history("grid"), [{ author: "Wim", ts: at(0), body: "I am @Wim" }]);
+  assert.equal((await importAndCheck(team, slack)).people, 1);
+  assert.deepEqual(await readHistory(owner, "grid"), [{ author: "Wim", ts: at(0), body: "I am @Wim" }]);
 });
 
 test("gives an author or a creator who is not listed a deactivated account", async () => {
@@ -158,8 +171,8 @@ test("gives an author or a creator who is not listed a deactivated account", asy
   const room = slack.channel("shared", [slack.user("Lia")], { creator: "U0CREATOR1" });
   slack.post(room, { id: "U0ERASED01" }, "I was erased on request");
   slack.post(room, { id: "U0PARTNER1" }, "I am from the shipyard", { user_profile: { display_name: "Pia" } });
-  assert.deepEqual(pick(await team.move(slack), "people", "messages"), { people: 1, messages: 2 });
-  const [erased, partner] = await owner.messages("shared");
+  assert.deepEqual(pick(await importAndCheck(team, slack), "people", "messages"), { people: 1, messages: 2 });
+  const [erased, partner] = await owner.visibleMessages("shared");
   assert.equal(partner.author.name, "Pia");
   for (const { author } of [erased, partner]) assert.equal((await owner.person(author.name)).active, false);
   await owner.request({ t: "rename", room: (await owner.room("shared")).id, name: "partners" });
@@ -170,7 +183,7 @@ test("keeps rooms whose names are in other scripts or in capitals", async () => 
   const yui = slack.user("ゆい");
   const names = ["причал", "港の予定", "رصيف", "LOUD", "meet", "meet-"];
   for (const name of names) slack.post(slack.channel(name, [yui]), yui, `in ${name}`);
-  assert.deepEqual((await team.move(slack)).renamed, []);
+  assert.deepEqual((await importAndCheck(team, slack)).renamed, []);
   for (const name of names) assert.deepEqual(await owner.texts(name), [`in ${name}`]);
 });
 
@@ -180,7 +193,7 @@ test("takes a room without a folder, a time of creation as text, and a topic tha
   slack.channel("silent", members, { created: String(START - 100), topic: "⚓".repeat(300) });
   slack.channel("purposeful", members, { purpose: "Why we meet" });
   slack.channel("x".repeat(80), members);
-  const report = await team.move(slack);
+  const report = await importAndCheck(team, slack);
   assert.deepEqual([report.rooms, report.skipped, reasonsOf(report)], [3, 0, ["shortened"]]);
   const room = await owner.room("silent");
   assert.match(room.topic, /^⚓{249}.$/u);
@@ -195,7 +208,9 @@ test("puts history into a room of the same name only while that has no message",
   const slack = new SlackExport("collisions");
   const cal = slack.user("Cal");
   for (const name of ["stores", "repairs"]) slack.post(slack.channel(name, [cal]), cal, `Their ${name}`);
-  assert.deepEqual((await team.move(slack)).renamed, [{ kind: "room", from: "repairs", to: "repairs-2" }]);
+  assert.deepEqual((await importAndCheck(team, slack)).renamed, [
+    { kind: "room", from: "repairs", to: "repairs-2" },
+  ]);
   assert.deepEqual(await owner.texts(empty), ["Their stores"]);
   assert.deepEqual(await owner.texts(used), ["Ours"]);
   assert.deepEqual(await owner.texts("repairs-2"), ["Their repairs"]);
@@ -207,7 +222,7 @@ test("never puts private history into a public room of the same name, nor the ot
   const kim = slack.user("Kim");
   slack.post(slack.group("salaries", [kim]), kim, "Confidential");
   slack.post(slack.channel("party", [kim]), kim, "Everyone is welcome");
-  await team.move(slack);
+  await importAndCheck(team, slack);
   assert.deepEqual([await owner.texts(open), await owner.texts(closed)], [[], []]);
   assert.deepEqual(await owner.members(closed), ["Owner"]);
 });
@@ -218,7 +233,7 @@ test("merges group messages of the same people by time", async () => {
   const [first, second] = [slack.mpim(trio), slack.mpim(trio.toReversed(), 2)];
   for (const [number, room] of [first, second, first, second].entries())
     slack.post(room, trio[0], `number ${number}`, { ts: ts(number * 50_000) });
-  assert.equal((await team.move(slack)).rooms, 1);
+  assert.equal((await importAndCheck(team, slack)).rooms, 1);
   const mia = await team.claim("Mia");
   const rooms = await mia.roomsOf("direct", "Mia", "Max", "Mo");
   assert.equal(rooms.length, 1);
@@ -235,7 +250,7 @@ test("makes private rooms of notes to oneself and of a group message of nine", a
   slack.post(slack.mpim(crew.slice(0, 8)), crew[1], "Eight of us");
   slack.post(slack.dm([crew[0]]), crew[0], "Buy rope");
   slack.post(slack.dm([crew[1], crew[1]]), crew[1], "Buy paint");
-  await team.move(slack);
+  await importAndCheck(team, slack);
   const reader = await team.claim("Deck0");
   const textsOf = async (...room) => reader.texts((await reader.roomsOf(...room))[0]);
   assert.deepEqual(await textsOf("private", ...names), ["Nine of us"]);
@@ -247,8 +262,8 @@ test("makes private rooms of notes to oneself and of a group message of nine", a
 test("reports the messages in a folder that no list of rooms names", async () => {
   const slack = new SlackExport("orphans");
   slack.post({ name: "unlisted" }, slack.user("Uli"), "Where am I?");
-  const report = await team.import(slack);
+  const report = await runImport(team, slack);
   assert.deepEqual([report.messages, report.skipped, reasonsOf(report)], [0, 1, ["unknown_room"]]);
-  assert.equal((await (await team.begin(slack, "--check", "--json")).report(1)).missing, 1);
+  assert.equal((await (await startImport(team, slack, "--check", "--json")).report(1)).missing, 1);
   assert.match(JSON.stringify(report.findings), /unlisted/);
 });

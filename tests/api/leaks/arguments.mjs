@@ -2,11 +2,10 @@
 
 import assert from "node:assert/strict";
 
-import { newCid } from "../../browser/src/http.mjs";
-import { newSecret, PASSWORD } from "./client.mjs";
+import { newCid, newSecret, PASSWORD } from "../../support/credentials.mjs";
 import { KEYWORD } from "./markers.mjs";
 
-/** @typedef {import("./client.mjs").Json} Json */
+/** @typedef {import("../../support/client.mjs").Json} Json */
 /** @typedef {import("./scene.mjs").Scene} Scene */
 /** @typedef {import("./surface.mjs").Operation} Operation */
 
@@ -55,7 +54,7 @@ const required = (scene) => ({
   password: PASSWORD,
   email: `probe${names}@example.org`,
   url: `${scene.team.receivers.url}/unused`,
-  at_ms: scene.team.now() + 3_600_000,
+  at_ms: scene.team.clock.now() + 3_600_000,
   text: "probe",
   body: "probe",
   topic: "probe",
@@ -148,7 +147,7 @@ const SPECIAL = {
   "POST /rooms/{room}/commands": () => [{ text: "/probe" }],
   "POST /rooms/{room}/messages": () => [{ body: "probe" }],
   "POST /later/scheduled": () => [{ body: "probe" }],
-  "PATCH /later/scheduled/{id}": ({ team }) => [{ at_ms: team.now() + 3_600_000 }],
+  "PATCH /later/scheduled/{id}": ({ team }) => [{ at_ms: team.clock.now() + 3_600_000 }],
   "PATCH /people/{id}": () => [{ active: true }],
   "PATCH /settings": () => [{ team: "probe" }],
   "PATCH /team": () => [{ call_url: "" }],

@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { until } from "../../support/waiting.mjs";
 import { argumentsFor, INCOMPLETE } from "./arguments.mjs";
-import { until } from "./client.mjs";
 import { EVERYTHING, SCHEDULED } from "./markers.mjs";
 import { phasesOf, probe } from "./probes.mjs";
 import { Scene } from "./scene.mjs";
-import { Team } from "./team.mjs";
+import { startTeam } from "./setup.mjs";
 
 /** Markers that each channel shows to a reader with access. */
 const VISIBLE = {
@@ -57,7 +57,7 @@ const MAY_FAIL = ["GET /mail/{link}", "GET /sign-in/pending", "slack users.looku
 const MALFORMED = /^40[05] |"t":"err".*bad_request|invalid_arg|unknown_method|"jsonrpc"/;
 
 test("with access", async (t) => {
-  const team = await Team.start(t);
+  const team = await startTeam(t);
   const readers = ["token", "session", "bot"];
   const scene = new Scene(team, { name: "controls", role: "owner", readers, hidden: [] });
   const { markers } = scene;

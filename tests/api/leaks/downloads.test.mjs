@@ -4,10 +4,11 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
+import { readReply } from "../../support/client.mjs";
 import { noise } from "../../support/exports/contents.mjs";
-import { readReply } from "./client.mjs";
+import { addSecondFactor, signUp } from "./readers.mjs";
 import { Scene } from "./scene.mjs";
-import { Team } from "./team.mjs";
+import { catchUp, startTeam } from "./setup.mjs";
 
 /** More than the kernel and the HTTP server buffer for a client that does not read. */
 const SIZE = Number(readFileSync("/proc/sys/net/ipv4/tcp_wmem", "utf8").split("\t")[2]) + 4 * 2 ** 20;
@@ -15,7 +16,7 @@ const SIZE = Number(readFileSync("/proc/sys/net/ipv4/tcp_wmem", "utf8").split("\
 const FILLER = `\`\`\`\n${"&".repeat(16_000)}\n\`\`\``;
 
 test("running downloads", async (t) => {
-  const team = await Team.start(t);
+  const team = await startTeam(t);
   const scene = new Scene(team, { name: "downloads", readers: [], hidden: [] });
   await scene.create();
   const marker = scene.markers.of("end");
@@ -26,17 +27,17 @@ test("running downloads", async (t) => {
 
   /** Starts the downloads, and reads them only after the change. */
   async function download(paths, change) {
-    const reader = await team.signUp();
+    const reader = await signUp(team);
     await scene.changePerson({ role: "owner" }, reader.id);
     await scene.request({ t: "invite", user: reader.id });
-    await team.catchUp();
+    await catchUp(team);
     // On a reused connection, the kernel would have grown the receive buffer.
     const responses = await Promise.all(
       paths.map((path) => reader.open("GET", `/api/v1${path}`, undefined, { agent: false })),
     );
     for (const response of responses) assert.equal(response.statusCode, 200);
     await change(reader);
-    await team.catchUp();
+    await catchUp(team);
     const replies = await Promise.all(responses.map(readReply));
     return replies.map(({ complete, bytes }) => ({ complete, hasMarker: bytes.includes(marker) }));
   }
@@ -48,13 +49,13 @@ test("running downloads", async (t) => {
 
   for (const [name, paths, change] of [
     ["removal", [file, room], (reader) => scene.request({ t: "remove", user: reader.id })],
-    ["sign-out", [file, room], (reader) => reader.api("POST", "/sign-out")],
+    ["sign-out", [file, room], (reader) => reader.ok("POST", "/sign-out")],
     ["demotion", [everything], (reader) => scene.changePerson({ role: "admin" }, reader.id)],
     [
       "a 2FA requirement",
       [file, room],
       async () => {
-        await team.addSecondFactor(team.owner);
+        await addSecondFactor(team, team.owner);
         await team.setPolicy({ second_factor: "all" });
       },
     ],

@@ -6,12 +6,13 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 
-import { until } from "./client.mjs";
+import { until } from "../../support/waiting.mjs";
 import { ROUNDS } from "./losses.mjs";
 import { phasesOf, probe } from "./probes.mjs";
+import { isAccepted } from "./readers.mjs";
 import { Scene } from "./scene.mjs";
+import { catchUp, fastForward, startTeam } from "./setup.mjs";
 import { createBacklog } from "./slow-bot.mjs";
-import { Team } from "./team.mjs";
 
 /** Checks that each reader has something to lose. @param {Scene} scene */
 async function checkAccess(scene) {
@@ -37,7 +38,7 @@ async function checkAccess(scene) {
 /** The gateway closes a socket a moment after its session has ended. @param {Scene} scene */
 async function waitForClosedSockets({ clients, sockets, loss }) {
   for (const [reader, socket] of Object.entries(sockets)) {
-    if (await clients[reader].isAccepted()) await socket.ping();
+    if (await isAccepted(clients[reader])) await socket.ping();
     else await until(`the socket of the ${reader} to close (${loss.name})`, () => socket.isClosed);
   }
 }
@@ -56,7 +57,7 @@ async function probeAll(team, scenes) {
   );
   await run(readers, reads);
 
-  const isSignedIn = async ({ client }) => (await client.send("GET", "/api/v1/me")).status === 200;
+  const isSignedIn = async ({ client }) => (await client.http("GET", "/api/v1/me")).status === 200;
   const [signedIn, revoked] = [[], []];
   for (const one of readers) {
     if (!(await isSignedIn(one))) revoked.push(one);
@@ -76,7 +77,7 @@ async function probeAll(team, scenes) {
 
 /** @type {(t: import("node:test").TestContext, round: import("./losses.mjs").Round) => Promise<void>} */
 async function play(t, { witnesses, change, losses }) {
-  const team = await Team.start(t);
+  const team = await startTeam(t);
   const witness = new Scene(team, { name: "no loss", readers: witnesses, hidden: [] });
   const scenes = losses.map((loss) => new Scene(team, loss));
   const all = [...scenes, witness];
@@ -95,7 +96,10 @@ async function play(t, { witnesses, change, losses }) {
   await each((scene) => scene.slowBot?.stall());
   team.receivers.setDown(true);
   await each((scene) => scene.queue());
-  await team.fastForward(each((scene) => scene.waitForDeliveries("queued")));
+  await fastForward(
+    team,
+    each((scene) => scene.waitForDeliveries("queued")),
+  );
   assert.ok(
     !all.some(({ markers }) => markers.has({ channel: "Socket Mode" })),
     "Socket Mode was not held back",
@@ -103,7 +107,7 @@ async function play(t, { witnesses, change, losses }) {
 
   await change?.(team);
   await each((scene) => scene.loss.lose?.(scene));
-  await team.catchUp();
+  await catchUp(team);
   await each(waitForClosedSockets);
   await each((scene) => scene.continueConversation());
   await each((scene) => scene.markers.forgetPermitted());
@@ -114,7 +118,8 @@ async function play(t, { witnesses, change, losses }) {
   await team.socket.request({ t: "send", room: backlog, body: "the end" });
   await each((scene) => scene.slowBot?.readUntil("the end"));
   const retried = witness.deliveries.filter(({ channel }) => channel !== "open WebSocket");
-  await team.fastForward(
+  await fastForward(
+    team,
     witness.waitForDeliveries(
       "later",
       retried.filter(({ reader }) => reader !== "email"),

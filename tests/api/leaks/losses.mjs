@@ -2,16 +2,28 @@
 
 import assert from "node:assert/strict";
 
-import { ApiClient } from "../../support/client.mjs";
+import { PASSWORD } from "../../support/credentials.mjs";
 import { MattermostExport } from "../../support/exports/mattermost.mjs";
 import { SlackExport } from "../../support/exports/slack.mjs";
-import { PASSWORD, until } from "./client.mjs";
+import { until } from "../../support/waiting.mjs";
 import { BLOCKS, EVERYTHING, KEYWORD, MESSAGES, ROOM, SCHEDULED } from "./markers.mjs";
+import {
+  addSecondFactor,
+  claim,
+  connectIdle,
+  isAccepted,
+  newBot,
+  newToken,
+  sessionOf,
+  signIn,
+  signUp,
+} from "./readers.mjs";
 import { DAY_MS } from "./scene.mjs";
+import { addProvider, advance, queueImport } from "./setup.mjs";
 
-/** @typedef {import("./client.mjs").Json} Json */
+/** @typedef {import("../../support/client.mjs").Json} Json */
 /** @typedef {import("./scene.mjs").Scene} Scene */
-/** @typedef {import("./team.mjs").Team} Team */
+/** @typedef {import("../../support/team.mjs").Team} Team */
 /**
  * @typedef {object} Loss
  * @property {string} name
@@ -40,35 +52,37 @@ const accountIds = ({ person, clients, webhook }) => [person.id, clients.bot.id,
 
 /** @type {(scene: Scene) => Promise<unknown>} */
 const signedOut = ({ person, loss }) =>
-  until(`the sign-out (${loss.name})`, async () => !(await person.isAccepted()));
+  until(`the sign-out (${loss.name})`, async () => !(await isAccepted(person)));
 
 /** @type {(scene: Scene) => Promise<unknown>} */
 const messagesExpired = ({ team, room, author }) =>
   until("messages to expire", async () => {
-    const { events } = await team.token.api("GET", `/rooms/${room}/events`);
+    const { events } = await team.token.ok("GET", `/rooms/${room}/events`);
     return events.every((one) => one.kind !== "message" || one.author.id !== author.id || one.deleted);
   });
 
 /**
  * Revokes a session or token from another device.
- * @type {(scene: Scene, client: import("./client.mjs").Client) => Promise<void>}
+ * @type {(scene: Scene, client: import("../../support/client.mjs").Client) => Promise<void>}
  */
 async function revoke({ team, person }, client) {
-  const { sessions } = await client.api("GET", "/me/sessions");
-  await (await team.signIn(person)).api("DELETE", `/me/sessions/${sessions.find((one) => one.current).id}`);
+  const { sessions } = await client.ok("GET", "/me/sessions");
+  await (await signIn(team, person)).ok("DELETE", `/me/sessions/${sessions.find((one) => one.current).id}`);
 }
 
 /** @param {Scene} scene */
 async function signInWithSso(scene) {
   const { team } = scene;
-  scene.provider = await team.addProvider({ allowed_groups: ["staff"] });
+  scene.provider = await addProvider(team, { allowed_groups: ["staff"] });
   scene.provider.server.accounts.reader = { name: team.newName("employee"), groups: ["staff"] };
-  scene.person = await team.session((browser) => browser.visit(scene.provider, "reader"));
+  const browser = team.visitor();
+  await browser.visit(scene.provider, "reader");
+  scene.person = await sessionOf(team, browser);
 }
 
 /** @param {Scene} scene */
 async function inviteOwner(scene) {
-  const socket = await scene.origin.hostSession.connect();
+  const socket = await connectIdle(scene.origin.hostSession);
   await scene.request({ t: "invite", user: scene.team.owner.id }, socket);
   await socket.close();
 }
@@ -105,11 +119,11 @@ const imported = (build) => async (scene) => {
   scene.origin = build(scene);
   const { source, host, reader, room } = scene.origin;
   source.post(room, host, `${KEYWORD} ${markers.of("imported")}`);
-  await team.import(source);
-  scene.person = await team.claim(reader.name ?? reader.username);
-  const { rooms } = await scene.person.api("GET", "/rooms");
+  await queueImport(team, source);
+  scene.person = await claim(team, reader.name ?? reader.username);
+  const { rooms } = await scene.person.ok("GET", "/rooms");
   scene.room = rooms.find((one) => one.name.includes(room.name)).id;
-  scene.origin.hostSession = await team.claim(host.name ?? host.username);
+  scene.origin.hostSession = await claim(team, host.name ?? host.username);
   await inviteOwner(scene);
 };
 
@@ -118,13 +132,13 @@ const importAgain = (change) => async (scene) => {
   const { source, room, host } = scene.origin;
   await change(scene.origin, scene);
   source.post(room, host, `${KEYWORD} ${scene.markers.of("laterimport")}`);
-  await scene.team.import(source);
+  await queueImport(scene.team, source);
   // The import may have removed the owner too, who writes the later messages.
   await inviteOwner(scene);
-  const found = await scene.origin.hostSession.api("GET", "/rooms");
+  const found = await scene.origin.hostSession.ok("GET", "/rooms");
   const histories = found.rooms
     .filter((one) => one.joined)
-    .map(({ id }) => scene.origin.hostSession.api("GET", `/rooms/${id}/events`));
+    .map(({ id }) => scene.origin.hostSession.ok("GET", `/rooms/${id}/events`));
   assert.match(JSON.stringify(await Promise.all(histories)), new RegExp(scene.markers.of("laterimport")));
 };
 
@@ -159,7 +173,7 @@ export const ROUNDS = [
         readers: ["session", "token"],
         hidden: EVERYTHING,
         async lose(scene) {
-          await scene.person.api("POST", "/me/deactivate", { current: PASSWORD });
+          await scene.person.ok("POST", "/me/deactivate", { current: PASSWORD });
           await scene.changePerson({ active: true });
         },
       },
@@ -168,7 +182,7 @@ export const ROUNDS = [
         role: "admin",
         readers: [...PERSON, "webhook"],
         hidden: EVERYTHING,
-        lose: ({ team, person }) => team.owner.api("POST", `/people/${person.id}/erase`, {}),
+        lose: ({ team, person }) => team.owner.ok("POST", `/people/${person.id}/erase`, {}),
       },
       {
         name: "demotion of an owner who could export the room",
@@ -197,7 +211,7 @@ export const ROUNDS = [
         name: "sign-out",
         readers: ["session"],
         hidden: EVERYTHING,
-        lose: ({ person }) => person.api("POST", "/sign-out"),
+        lose: ({ person }) => person.ok("POST", "/sign-out"),
       },
       {
         name: "a revoked session",
@@ -210,10 +224,10 @@ export const ROUNDS = [
         readers: ["token", "bot"],
         hidden: EVERYTHING,
         async prepare(scene) {
-          scene.person = await scene.team.signUp();
+          scene.person = await signUp(scene.team);
           await scene.changePerson({ role: "admin" });
-          scene.clients.token = await scene.team.newToken(scene.person);
-          scene.clients.bot = await scene.team.newBot(scene.clients.token);
+          scene.clients.token = await newToken(scene.team, scene.person);
+          scene.clients.bot = await newBot(scene.team, scene.clients.token);
         },
         lose: (scene) => revoke(scene, scene.clients.token),
       },
@@ -221,14 +235,14 @@ export const ROUNDS = [
         name: "a deleted webhook",
         readers: ["webhook"],
         hidden: EVERYTHING,
-        lose: ({ team, webhook }) => team.owner.api("DELETE", `/hooks/${webhook.id}`),
+        lose: ({ team, webhook }) => team.owner.ok("DELETE", `/hooks/${webhook.id}`),
       },
       {
         name: "a password change",
         readers: ["session", "token"],
         hidden: EVERYTHING,
         lose: async ({ team, person }) =>
-          (await team.signIn(person)).api("POST", "/me/password", {
+          (await signIn(team, person)).ok("POST", "/me/password", {
             current: PASSWORD,
             password: "another horse",
           }),
@@ -238,15 +252,15 @@ export const ROUNDS = [
         readers: PERSON,
         hidden: EVERYTHING,
         lose: ({ team, person }) =>
-          team.owner.api("POST", `/people/${person.id}/password`, { password: "another horse" }),
+          team.owner.ok("POST", `/people/${person.id}/password`, { password: "another horse" }),
       },
       {
         name: "a 2FA reset",
         readers: ["session"],
         hidden: EVERYTHING,
         async lose({ team, person }) {
-          await team.addSecondFactor(person);
-          await team.owner.api("DELETE", `/people/${person.id}/second-factor`);
+          await addSecondFactor(team, person);
+          await team.owner.ok("DELETE", `/people/${person.id}/second-factor`);
         },
       },
       {
@@ -265,7 +279,7 @@ export const ROUNDS = [
         readers: ALL,
         hidden: [...MESSAGES, ...SCHEDULED, "author"],
         async lose(scene) {
-          await scene.team.owner.api("POST", `/people/${scene.author.id}/erase`, { messages: true });
+          await scene.team.owner.ok("POST", `/people/${scene.author.id}/erase`, { messages: true });
           await messagesExpired(scene);
         },
       },
@@ -321,7 +335,7 @@ export const ROUNDS = [
         hidden: ["imported"],
         prepare: imported(slack("channel")),
         lose: importAgain(async ({ source }, scene) => {
-          const { events } = await scene.person.api("GET", `/rooms/${scene.room}/events`);
+          const { events } = await scene.person.ok("GET", `/rooms/${scene.room}/events`);
           await scene.request({ t: "take_away", seq: events.find((one) => one.imported && one.body).seq });
           source.lists.groups.push(source.lists.channels.pop());
         }),
@@ -339,7 +353,7 @@ export const ROUNDS = [
         prepare: signInWithSso,
         async lose(scene) {
           scene.provider.server.disabled.add("reader");
-          await scene.team.owner.api("POST", `/providers/${scene.provider.id}/sync`, {});
+          await scene.team.owner.ok("POST", `/providers/${scene.provider.id}/sync`, {});
           await signedOut(scene);
         },
       },
@@ -357,7 +371,7 @@ export const ROUNDS = [
         prepare: signInWithSso,
         async lose({ team, provider }) {
           provider.server.accounts.reader.groups = ["alumni"];
-          assert.equal(await new ApiClient(team.cluster.url, []).visit(provider, "reader"), "not_admitted");
+          assert.equal(await team.visitor().visit(provider, "reader"), "not_admitted");
         },
       },
     ],
@@ -366,7 +380,7 @@ export const ROUNDS = [
     name: "required 2FA",
     witnesses: ["token"],
     async change(team) {
-      await team.addSecondFactor(team.owner);
+      await addSecondFactor(team, team.owner);
       await team.setPolicy({ second_factor: "all" });
       await team.setPolicy({ second_factor: "admins" });
     },
@@ -396,7 +410,7 @@ export const ROUNDS = [
     name: "time limits",
     witnesses: ["token"],
     async change(team) {
-      await team.advance(120);
+      await advance(team, 120);
       await team.setPolicy({ session_minutes: 60 });
       await team.setPolicy({ session_minutes: 0 });
     },
@@ -407,9 +421,9 @@ export const ROUNDS = [
         readers: ["token"],
         hidden: EVERYTHING,
         async prepare(scene) {
-          scene.person = await scene.team.signUp();
-          scene.clients.token = await scene.team.newToken(scene.person, {
-            until_ms: scene.team.now() + DAY_MS / 24,
+          scene.person = await signUp(scene.team);
+          scene.clients.token = await newToken(scene.team, scene.person, {
+            until_ms: scene.team.clock.now() + DAY_MS / 24,
           });
         },
       },
@@ -420,7 +434,7 @@ export const ROUNDS = [
     witnesses: ["email", "bot"],
     async change(team) {
       await team.setPolicy({ idle_minutes: 60 });
-      await team.advance(2 * 24 * 60);
+      await advance(team, 2 * 24 * 60);
     },
     losses: [
       { name: "an idle session", readers: ["session"], hidden: EVERYTHING, lose: signedOut },
@@ -434,9 +448,9 @@ export const ROUNDS = [
           const attempts = () =>
             scene.markers.sightings.filter(({ reader, kind }) => reader === "email" && kind === "queued");
           await until("the second attempt of the email", () => attempts().length > 1);
-          await scene.team.owner.api("PUT", `/rooms/${scene.room}/retention`, { days: 1 });
+          await scene.team.owner.ok("PUT", `/rooms/${scene.room}/retention`, { days: 1 });
           await messagesExpired(scene);
-          scene.clients.session = await scene.team.signIn(scene.person);
+          scene.clients.session = await signIn(scene.team, scene.person);
         },
       },
     ],
@@ -445,6 +459,6 @@ export const ROUNDS = [
 
 /** The reader sets up 2FA on another device. @param {Scene} scene */
 async function skipSecondFactor(scene) {
-  scene.person = await scene.team.signUp();
-  await scene.team.addSecondFactor(await scene.team.signIn(scene.person));
+  scene.person = await signUp(scene.team);
+  await addSecondFactor(scene.team, await signIn(scene.team, scene.person));
 }

@@ -5,11 +5,12 @@ import assert from "node:assert/strict";
 import { readZip } from "../../support/exports/archive.mjs";
 import { png } from "../../support/exports/contents.mjs";
 import { argumentsFor } from "./arguments.mjs";
+import { connectIdle } from "./readers.mjs";
 import { imageKind } from "./receivers.mjs";
 
-/** @typedef {import("./client.mjs").Client} Client */
-/** @typedef {import("./client.mjs").Json} Json */
-/** @typedef {import("./client.mjs").Reply} Reply */
+/** @typedef {import("../../support/client.mjs").Client} Client */
+/** @typedef {import("../../support/client.mjs").Json} Json */
+/** @typedef {import("../../support/client.mjs").Reply} Reply */
 /** @typedef {import("./scene.mjs").Scene} Scene */
 /** @typedef {import("./surface.mjs").Operation} Operation */
 
@@ -20,7 +21,7 @@ const LAST = ["frame remove", "frame leave", "POST /sign-out"];
 /** @type {(client: Client, operation: Operation, values: Json) => Promise<Reply>} */
 function call(client, { name, parameters, prefix, mediaType }, values) {
   const [method, target] = name.split(" ");
-  if (method === "slack") return client.send("POST", `/slack/api/${target}`, values);
+  if (method === "slack") return client.http("POST", `/slack/api/${target}`, values);
   if (method === "mcp") return client.mcp("tools/call", { name: target, arguments: values });
   const part = (place) => {
     const given = parameters.filter((one) => one.in === place && one.name in values);
@@ -29,7 +30,7 @@ function call(client, { name, parameters, prefix, mediaType }, values) {
   const path = `${prefix}${target.replace(/\{(.+?)\}/g, (_, key) => values[key])}?${new URLSearchParams(part("query"))}`;
   const body = mediaType && (mediaType === "application/json" ? part("body") : png("red", 1));
   const headers = { ...part("header"), ...(mediaType && { "content-type": mediaType }) };
-  return client.send(method, path, body, { headers });
+  return client.http(method, path, body, { headers });
 }
 
 /** The headers and the unpacked body. @type {(reply: Reply, scene: Scene) => Promise<string>} */
@@ -40,8 +41,8 @@ async function textOf({ headers, bytes }, { markers }) {
 }
 
 /** Undefined for a success. @type {(reply: Reply) => string | undefined} */
-function errorOf({ status, json, bytes }) {
-  if (status >= 400 || json?.error || json?.result?.isError) return `${status} ${bytes}`;
+function errorOf({ status, body, bytes }) {
+  if (status >= 400 || body?.error || body?.result?.isError) return `${status} ${bytes}`;
 }
 
 /**
@@ -58,10 +59,10 @@ export async function probe(scene, reader, operations) {
     for (const values of argumentsFor(operation, scene)) {
       if (operation.name === "frame start") {
         await socket?.close();
-        socket = await client.connect(scanFrame, values);
+        socket = await connectIdle(client, scanFrame, values);
         results.push(socket.isClosed && "closed");
       } else if (operation.name.startsWith("frame ")) {
-        socket ??= await client.connect(scanFrame);
+        socket ??= await connectIdle(client, scanFrame);
         const reply = await socket.ask(values);
         results.push(reply?.t === "err" && JSON.stringify(reply));
       } else {

@@ -92,7 +92,9 @@ export class Receivers {
       const head = `<title>${Buffer.from(id, "hex")}</title><meta property="og:image" content="${this.url}/previewimage">`;
       return response.setHeader("content-type", "text/html").end(head);
     }
-    const body = await buffer(request);
+    // Stopping the receivers aborts the requests in flight.
+    const body = await buffer(request).catch(() => undefined);
+    if (body === undefined) return;
     this.#listeners[id]?.(String(kind === "push" ? this.browser.decrypt(body) : body));
     response.writeHead(this.#isDown ? 503 : 200).end();
   }

@@ -2,14 +2,15 @@
 
 import assert from "node:assert/strict";
 
-import { newCid } from "../../browser/src/http.mjs";
+import { newCid, newSecret } from "../../support/credentials.mjs";
+import { until } from "../../support/waiting.mjs";
 import { slackId } from "./arguments.mjs";
-import { newSecret, until } from "./client.mjs";
 import { KEYWORD, Markers } from "./markers.mjs";
+import { connectIdle, newBot, newToken, signUp } from "./readers.mjs";
 import { SlowBot } from "./slow-bot.mjs";
 
-/** @typedef {import("./client.mjs").Json} Json */
-/** @typedef {import("./team.mjs").Account} Account */
+/** @typedef {import("../../support/client.mjs").Json} Json */
+/** @typedef {import("./readers.mjs").Account} Account */
 
 export const DAY_MS = 86_400_000;
 
@@ -17,14 +18,14 @@ export class Scene {
   markers = new Markers();
   /** The readers that can make requests: `session`, `token` and `bot`. @type {Record<string, Account>} */
   clients = {};
-  /** Their WebSockets, opened while they had access. @type {Record<string, import("./client.mjs").Socket>} */
+  /** Their WebSockets, opened while they had access. @type {Record<string, import("../../support/socket.mjs").Socket>} */
   sockets = {};
   /** Where the gateway sends messages by itself. @type {{reader: string, channel: string}[]} */
   deliveries = [];
   /** The `seq` of each message by the author. @type {number[]} */
   messages = [];
 
-  /** @type {(team: import("./team.mjs").Team, loss: import("./losses.mjs").Loss) => Scene} */
+  /** @type {(team: import("../../support/team.mjs").Team, loss: import("./losses.mjs").Loss) => Scene} */
   constructor(team, loss) {
     this.team = team;
     this.loss = loss;
@@ -34,18 +35,18 @@ export class Scene {
   async create() {
     const { team, loss, markers } = this;
     await loss.prepare?.(this);
-    this.person ??= await team.signUp();
+    this.person ??= await signUp(team);
     if (loss.role) await this.changePerson({ role: loss.role });
-    this.author = await team.signUp(markers.of("author"));
+    this.author = await signUp(team, markers.of("author"));
     // Unlike the session, a token outlives the sign-in policies.
-    this.author = await team.newToken(this.author);
-    this.authorSocket = await this.author.connect();
+    this.author = await newToken(team, this.author);
+    this.authorSocket = await connectIdle(this.author);
     this.room ??= (
       await team.socket.request({ t: "create", name: markers.of("name"), private: !loss.isPublic })
     ).room;
     if (this.has("session")) this.clients.session = this.person;
-    if (this.has("token")) this.clients.token ??= await team.newToken(this.person);
-    if (this.has("bot")) this.clients.bot ??= await team.newBot(team.owner);
+    if (this.has("token")) this.clients.token ??= await newToken(team, this.person);
+    if (this.has("bot")) this.clients.bot ??= await newBot(team, team.owner);
     for (const member of [this.author, team.poster, !loss.isOutsider && this.person, this.clients.bot])
       if (member) await this.request({ t: "invite", user: member.id });
   }
@@ -62,7 +63,7 @@ export class Scene {
 
   /** @param {Json} changes */
   changePerson(changes, id = this.person.id) {
-    return this.team.owner.api("PATCH", `/people/${id}`, changes);
+    return this.team.owner.ok("PATCH", `/people/${id}`, changes);
   }
 
   /** A text with a marker, which mentions the reader. @param {string} kind */
@@ -79,12 +80,12 @@ export class Scene {
 
   /** Uploads as the author. @type {(name: string, content: string | Buffer) => Promise<string>} */
   async upload(name, content) {
-    return (await this.author.api("PUT", `/files/${name}.txt`, Buffer.from(content))).file.id;
+    return (await this.author.ok("PUT", `/files/${name}.txt`, Buffer.from(content))).file.id;
   }
 
   async plant() {
     const { team, markers, author, person, room } = this;
-    this.newsPosition = (await author.mcp("tools/call", { name: "news" })).json.result.structuredContent.next;
+    this.newsPosition = (await author.mcp("tools/call", { name: "news" })).body.result.structuredContent.next;
     await this.request({ t: "topic", topic: markers.of("topic") });
     this.file = await this.upload(markers.of("filename"), markers.of("file"));
     const link = team.receivers.pageUrl(markers.of("preview"));
@@ -94,10 +95,10 @@ export class Scene {
     await this.request({ t: "pin", seq, on: true });
     await this.post(this.text("reply"), { reply_to: seq });
     await this.#plantBlocks();
-    const at_ms = team.now() + 30 * DAY_MS;
+    const at_ms = team.clock.now() + 30 * DAY_MS;
     this.scheduled = newCid();
     this.scheduledFile = await this.upload("plan", markers.of("scheduledfile"));
-    await author.api("POST", "/later/scheduled", {
+    await author.ok("POST", "/later/scheduled", {
       cid: this.scheduled,
       room,
       at_ms,
@@ -105,12 +106,12 @@ export class Scene {
       files: [this.scheduledFile],
     });
     if (!this.loss.isOutsider) {
-      await person.api("POST", "/later/scheduled", { room, at_ms, body: markers.of("draft"), reply_to: seq });
-      await person.api("PUT", `/later/saved/${room}/${seq}`);
-      await person.api("POST", "/later/reminders", { room, seq, at_ms });
+      await person.ok("POST", "/later/scheduled", { room, at_ms, body: markers.of("draft"), reply_to: seq });
+      await person.ok("PUT", `/later/saved/${room}/${seq}`);
+      await person.ok("POST", "/later/reminders", { room, seq, at_ms });
     }
     this.previewImage = await until("the link preview", async () => {
-      const { previews } = await author.api("GET", `/rooms/${room}/messages/${seq}/previews`);
+      const { previews } = await author.ok("GET", `/rooms/${room}/messages/${seq}/previews`);
       return previews[0]?.picture.id;
     });
   }
@@ -124,7 +125,7 @@ export class Scene {
     ];
     const posted = await team.poster.slack("chat.postMessage", { channel: slackId("C", room), blocks });
     assert.ok(posted.ok, posted.error);
-    const { events } = await this.author.api("GET", `/rooms/${room}/events`);
+    const { events } = await this.author.ok("GET", `/rooms/${room}/events`);
     const {
       seq,
       blocks: [section, { image }],
@@ -140,10 +141,10 @@ export class Scene {
       return (text) => markers.scan(reader, channel, text);
     };
     for (const [reader, client] of Object.entries(this.clients)) {
-      this.sockets[reader] = await client.connect(listen(reader, "open WebSocket"));
+      this.sockets[reader] = await connectIdle(client, listen(reader, "open WebSocket"));
       if (reader === "bot")
         this.slowBot = new SlowBot(client, (text) => markers.scan(reader, "Socket Mode", text));
-      else await client.api("PUT", "/me/push", team.receivers.subscription(listen(reader, "push")));
+      else await client.ok("PUT", "/me/push", team.receivers.subscription(listen(reader, "push")));
     }
     // Otherwise a push for an older message could still be ahead of the one that `queue` causes.
     await this.post(this.text("subscribed"));
@@ -155,14 +156,14 @@ export class Scene {
         scan(text);
         link = /\/api\/v1\/mail\/([\w.-]+)$/m.exec(text)?.[1];
       });
-      await person.api("PUT", "/me/email", { email });
-      await person.api("POST", `/mail/${await until("the confirmation email", () => link)}`);
+      await person.ok("PUT", "/me/email", { email });
+      await person.ok("POST", `/mail/${await until("the confirmation email", () => link)}`);
     }
     if (this.has("webhook")) {
       const [name, url] = [team.newName("hook"), team.receivers.webhookUrl(listen("webhook", "request"))];
       const creator = this.loss.role === "admin" ? person : team.owner;
-      await creator.api("POST", "/outgoing-hooks", { name, url, room, secret: newSecret() });
-      const { members } = await this.author.api("GET", `/rooms/${room}/members`);
+      await creator.ok("POST", "/outgoing-hooks", { name, url, room, secret: newSecret() });
+      const { members } = await this.author.ok("GET", `/rooms/${room}/members`);
       this.webhook = members.find((one) => one.name === name);
     }
   }

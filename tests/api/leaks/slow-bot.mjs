@@ -3,10 +3,11 @@
 
 import { WebSocket } from "ws";
 
-import { Socket, until } from "./client.mjs";
+import { Socket } from "../../support/socket.mjs";
+import { until } from "../../support/waiting.mjs";
 import { gatewaySource } from "./surface.mjs";
 
-/** @typedef {import("./team.mjs").Account} Account */
+/** @typedef {import("./readers.mjs").Account} Account */
 
 const WINDOW = Number(/EVENTS_IN_FLIGHT_MAX: usize = (\d+)/.exec(gatewaySource("shared/limits/slack.rs"))[1]);
 
@@ -15,7 +16,7 @@ const socketUrl = async (bot) => (await bot.slack("apps.connections.open")).url;
 
 /**
  * Gives each bot enough undelivered events to fill its window, and returns their room.
- * @type {(team: import("./team.mjs").Team, bots: Account[]) => Promise<number>}
+ * @type {(team: import("../../support/team.mjs").Team, bots: Account[]) => Promise<number>}
  */
 export async function createBacklog(team, bots) {
   const { room } = await team.socket.request({ t: "create", name: "backlog", private: true });
@@ -45,7 +46,7 @@ export class SlowBot {
     let events = 0;
     // A pong would confirm the events before it.
     const raw = new WebSocket(await socketUrl(this.account), { autoPong: false });
-    this.socket = new Socket(raw, (text) => this.#receive(text, () => ++events > 1));
+    this.socket = new Socket(raw, { onText: (text) => this.#receive(text, () => ++events > 1) });
     await until("a full Socket Mode window", () => events >= WINDOW || this.socket.isClosed);
     this.spareUrl = await socketUrl(this.account);
   }
@@ -64,7 +65,8 @@ export class SlowBot {
     const arrives = () => this.socket.find((frame) => frame.payload?.event.text === text);
     for (const nextUrl of [() => this.spareUrl, () => socketUrl(this.account)]) {
       const url = !(await arrives()) && (await nextUrl());
-      if (url) this.socket = new Socket(new WebSocket(url), (frame) => this.#receive(frame, () => true));
+      if (url)
+        this.socket = new Socket(new WebSocket(url), { onText: (frame) => this.#receive(frame, () => true) });
     }
     await arrives();
     await this.socket.close();

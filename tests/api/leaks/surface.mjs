@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 
-/** @typedef {import("./client.mjs").Json} Json */
+/** @typedef {import("../../support/client.mjs").Json} Json */
 /**
  * @typedef {{name: string, in: "path" | "query" | "header" | "body", required?: boolean, schema?: Json}} Parameter
  */
@@ -119,13 +119,13 @@ function slackMethods() {
   }));
 }
 
-/** `client` needs a token that may write. @type {(client: import("./client.mjs").Client) => Promise<Operation[]>} */
+/** `client` needs a token that may write. @type {(client: import("../../support/client.mjs").Client) => Promise<Operation[]>} */
 export async function listOperations(client) {
-  const tools = (await client.mcp("tools/list")).json.result.tools.map((tool) => ({
+  const tools = (await client.mcp("tools/list")).body.result.tools.map((tool) => ({
     name: `mcp ${tool.name}`,
     reads: tool.annotations.readOnlyHint,
     parameters: fieldsOf(tool.inputSchema),
   }));
-  const described = describedOperations(await client.api("GET", "/openapi.json"));
+  const described = describedOperations(await client.ok("GET", "/openapi.json"));
   return [...described, ...undescribedRoutes(described), ...slackMethods(), ...tools];
 }

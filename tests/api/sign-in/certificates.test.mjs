@@ -5,10 +5,10 @@ import { once } from "node:events";
 import { createServer } from "node:https";
 import { test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
 import { issueCertificate, selfSignedCertificate } from "../../support/servers/authority.mjs";
+import { diagnose, startTeam } from "./providers.mjs";
 
-const team = await ApiTeam.start();
+const team = await startTeam();
 const [selfSigned, other] = [await selfSignedCertificate(), await selfSignedCertificate()];
 const issued = await issueCertificate();
 
@@ -69,7 +69,7 @@ for (const [name, { served, pasted = served.cert, error }] of Object.entries(CAS
         },
       ],
     ]) {
-      const { steps, details } = await team.diagnose({ ...common, ...kind, certificate: pasted });
+      const { steps, details } = await diagnose(team, { ...common, ...kind, certificate: pasted });
       assert.equal(steps[step], error ? "certificate" : ifTrusted, `${step}: ${details[step]}`);
       if (error) assert.match(details[step], error);
     }

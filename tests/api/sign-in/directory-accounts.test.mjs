@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
-import { DIRECTORY_PASSWORD, Directory, needDirectory } from "../../support/servers/directory.mjs";
-import { PASSWORD } from "../../browser/src/page.mjs";
+import { PASSWORD } from "../../support/credentials.mjs";
+import { Directory, DIRECTORY_PASSWORD, needDirectory } from "../../support/servers/directory.mjs";
+import { addProvider, checkHidden, groupMembers, startTeam } from "./providers.mjs";
 
 await needDirectory();
-const team = await ApiTeam.start();
+const team = await startTeam();
 const directory = await Directory.start({ people: { ann: { cn: "Ann Lee" } } });
 after(() => directory.stop());
 
@@ -21,7 +21,7 @@ async function enter(name, password = DIRECTORY_PASSWORD) {
 
 test("signs in over ldaps and StartTLS, and finds the account by the entry's id", async (t) => {
   await directory.addPeople({ bea: { cn: "Béa Groß", userPassword: "pässword with spaces " } });
-  const provider = await team.add(t, directory);
+  const provider = await addProvider(team, t, directory);
   const { me } = await enter("bea", "pässword with spaces ");
   assert.deepEqual([me.name, me.role], ["Béa Groß", "member"]);
 
@@ -36,7 +36,7 @@ test("signs in over ldaps and StartTLS, and finds the account by the entry's id"
 });
 
 test("refuses an empty password, which the directory would accept", async (t) => {
-  await team.add(t, directory);
+  await addProvider(team, t, directory);
   for (const password of ["", " ", "\0", `${DIRECTORY_PASSWORD}\0`]) {
     assert.equal((await enter("ann", password)).result, "wrong_credentials", JSON.stringify(password));
   }
@@ -45,7 +45,7 @@ test("refuses an empty password, which the directory would accept", async (t) =>
 
 test("takes the characters of filters in a name as they are", async (t) => {
   await directory.addPeople({ "o*(x)\\": { cn: "Odd" } });
-  await team.add(t, directory);
+  await addProvider(team, t, directory);
   for (const name of [
     "*",
     "an*",
@@ -63,14 +63,14 @@ test("takes the characters of filters in a name as they are", async (t) => {
 
 test("lets no one in by a name that two entries have", async (t) => {
   await directory.addPeople({ kim1: { uid: ["kim1", "kim"] }, kim2: { uid: ["kim2", "kim"] } });
-  await team.add(t, directory);
+  await addProvider(team, t, directory);
   assert.equal((await enter("kim")).result, "wrong_credentials");
   assert.equal((await enter("kim2")).me.name, "kim2");
 });
 
 test("answers alike for an unknown name, a wrong password and an entry outside of the filter", async (t) => {
   await directory.addPeople({ temp: { employeeType: "extern" } });
-  await team.add(t, directory, { directory: { filter: "(&(uid=*)(!(employeeType=extern)))" } });
+  await addProvider(team, t, directory, { directory: { filter: "(&(uid=*)(!(employeeType=extern)))" } });
   /** @type {(name: string, password: string) => Promise<object>} */
   const answer = (name, password) => team.visitor().send("POST", "/sign-in", { name, password });
   const unknown = await answer("nobody", DIRECTORY_PASSWORD);
@@ -82,16 +82,16 @@ test("answers alike for an unknown name, a wrong password and an entry outside o
 
 test("keeps an account of the chat apart from an entry with its name", async (t) => {
   await directory.addPeople({ owner: { cn: "Owner" } });
-  await team.add(t, directory);
+  await addProvider(team, t, directory);
   const { me } = await enter("owner");
   assert.deepEqual([me.name, me.role], ["Owner 2", "member"]);
   assert.equal((await enter("owner", PASSWORD)).me.role, "owner");
 });
 
 test("uses the addresses of a directory only if they are trusted", async (t) => {
-  const cal = await (await team.signUp("Cal", "cal@example.org")).me();
+  const cal = await (await team.signUp("Cal", { email: "cal@example.org" })).me();
   await directory.addPeople({ mallory: { mail: "cal@example.org" } });
-  const provider = await team.add(t, directory, { links_by_address: true });
+  const provider = await addProvider(team, t, directory, { links_by_address: true });
   assert.equal((await enter("cal@example.org")).result, "wrong_credentials");
   assert.equal((await enter("mallory")).me.name, "mallory");
   await directory.remove("mallory");
@@ -109,7 +109,7 @@ test("admits and maps by groups, named in full or by their first value", async (
   await directory.setGroup("Staff", ["eli", "flo"]);
   await directory.setGroup("it", ["eli", "gus"]);
   const { id } = await team.owner.ok("POST", "/groups", { name: "helpdesk" });
-  await team.add(t, directory, {
+  await addProvider(team, t, directory, {
     allowed_groups: ["staff"],
     default_role: "guest",
     roles: [{ group: directory.groupDn("it"), role: "admin" }],
@@ -119,12 +119,12 @@ test("admits and maps by groups, named in full or by their first value", async (
   assert.equal((await enter("flo")).me.role, "guest");
   assert.equal((await enter("gus")).result, "not_admitted");
   assert.equal((await enter("gus", "a guessed password")).result, "wrong_credentials");
-  assert.deepEqual(await team.members(id), ["eli"]);
+  assert.deepEqual(await groupMembers(team, id), ["eli"]);
 });
 
 test("links an account by the entry's password, which then confirms its sessions", async (t) => {
   await directory.addPeople({ hana: {} });
-  const { id } = await team.add(t, directory, { creates_accounts: false });
+  const { id } = await addProvider(team, t, directory, { creates_accounts: false });
   const [hannah, ivo] = [await team.signUp("Hannah"), await team.signUp("Ivo")];
   /** @type {(client: any, password: string) => Promise<string | undefined>} */
   const link = async (client, password) =>
@@ -146,14 +146,14 @@ test("links an account by the entry's password, which then confirms its sessions
 test("takes the passwords of a directory while those of the chat are off", async (t) => {
   await team.signUp("Jon");
   t.after(() => team.setPolicy({ passwords: true }));
-  await team.add(t, directory);
+  await addProvider(team, t, directory);
   await team.setPolicy({ passwords: false });
   assert.equal((await enter("Jon", PASSWORD)).result, "passwords_off");
   assert.equal((await enter("ann")).result, "signed_in");
 });
 
 test("sends no password to a server whose certificate is not trusted", async (t) => {
-  const provider = await team.add(t, directory, { certificate: "" });
+  const provider = await addProvider(team, t, directory, { certificate: "" });
   assert.equal((await enter("ann")).result, "provider_failed");
   await provider.save({ certificate: "", directory: { url: directory.startTlsUrl } });
   assert.equal((await enter("ann")).result, "provider_failed");
@@ -164,7 +164,7 @@ for (const [state, fail, mend] of [
   ["hangs", () => directory.pause(), () => directory.resume()],
 ]) {
   test(`says that the directory ${state}, and lets the others in`, async (t) => {
-    await team.add(t, directory);
+    await addProvider(team, t, directory);
     t.after(mend);
     await fail();
     const waiting = Promise.all(["ann", "nobody", "Owner"].map((name) => enter(name)));
@@ -176,5 +176,5 @@ for (const [state, fail, mend] of [
 }
 
 test("has shown no password", async () => {
-  await team.checkHidden([directory.bindPassword, DIRECTORY_PASSWORD, "a guessed password"]);
+  await checkHidden(team, [directory.bindPassword, DIRECTORY_PASSWORD, "a guessed password"]);
 });

@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
-import { DIRECTORY_PASSWORD, Directory, needDirectory } from "../../support/servers/directory.mjs";
 import { expect } from "../../support/expect.mjs";
+import { Directory, DIRECTORY_PASSWORD, needDirectory } from "../../support/servers/directory.mjs";
+import { addProvider, checkHidden, groupMembers, startTeam } from "./providers.mjs";
 
 await needDirectory();
-const team = await ApiTeam.start({ gateways: 2 });
+const team = await startTeam({ gateways: 2 });
 const secrets = [DIRECTORY_PASSWORD];
 
 /**
@@ -23,7 +23,7 @@ async function company(t, logins, options) {
   const directory = await Directory.start({ ...options, people: { ...options?.people, ...people } });
   t.after(() => directory.stop());
   secrets.push(directory.bindPassword);
-  const provider = await team.add(t, directory);
+  const provider = await addProvider(team, t, directory);
   const clients = Object.fromEntries(logins.map((login) => [login, team.visitor()]));
   for (const login of logins)
     assert.equal(await clients[login].signIn(login, DIRECTORY_PASSWORD), "signed_in");
@@ -36,7 +36,9 @@ async function company(t, logins, options) {
     assert.equal((await team.settings()).comparison_error, undefined);
   };
   const active = async () =>
-    (await team.people()).filter((one) => one.active && logins.includes(one.name)).map((one) => one.name);
+    (await team.owner.people())
+      .filter((one) => one.active && logins.includes(one.name))
+      .map((one) => one.name);
   /** @type {(reason: RegExp, changes?: object) => Promise<void>} */
   const fails = async (reason, changes) => {
     const before = await active();
@@ -89,7 +91,7 @@ test("keeps roles, groups and addresses without a sign-in, and creates no accoun
       [(await team.person(admin)).role, (await team.person(member)).role],
       ["admin", "member"],
     );
-    assert.deepEqual(await team.members(id), [admin]);
+    assert.deepEqual(await groupMembers(team, id), [admin]);
     assert.equal(await clients.gil.address(), `under.${admin}@example.org`);
   }
   assert.equal(await team.person("stranger"), undefined);
@@ -161,5 +163,5 @@ test("changes nothing by an answer that is not plausible", async (t) => {
 });
 
 test("has shown no password", async () => {
-  await team.checkHidden([...secrets, "an outdated password"]);
+  await checkHidden(team, [...secrets, "an outdated password"]);
 });

@@ -4,14 +4,13 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
 import {
   attribute,
   BIND,
   BOUND,
   DONE,
-  ENTRY,
   element,
+  ENTRY,
   entry,
   SEARCH,
   sequence,
@@ -19,6 +18,7 @@ import {
   success,
   text,
 } from "../../support/servers/scripted-ldap.mjs";
+import { addProvider, checkHidden, diagnose, startTeam } from "./providers.mjs";
 
 /** @typedef {import("../../support/servers/scripted-ldap.mjs").Bytes} Bytes */
 /** @typedef {import("../../support/servers/scripted-ldap.mjs").Reply} Reply */
@@ -63,7 +63,7 @@ const WRONG = [
   ["lists within lists, 20,000 deep", SEARCH, (reply) => [reply(DEEP)]],
 ];
 
-const team = await ApiTeam.start();
+const team = await startTeam();
 /** The request that gets the wrong answer, after which the connection ends. */
 let fault;
 const directory = await startScriptedLdap(({ operation, reply }) =>
@@ -74,20 +74,20 @@ const directory = await startScriptedLdap(({ operation, reply }) =>
 after(directory.stop);
 
 test("signs in while this server answers correctly", async (t) => {
-  await team.add(t, directory);
+  await addProvider(team, t, directory);
   assert.equal(await team.visitor().signIn("ann", "any password"), "signed_in");
 });
 
 for (const [what, operation, answer] of WRONG) {
   test(`survives ${what}`, async (t) => {
     fault = { operation, answer };
-    await team.add(t, directory);
-    const { steps } = await team.diagnose(directory.settings());
+    await addProvider(team, t, directory);
+    const { steps } = await diagnose(team, directory.settings());
     assert.equal(steps[operation === BIND ? "service_account" : "people"], "bad_answer");
     assert.equal(await team.visitor().signIn("ann", "any password"), "provider_failed");
   });
 }
 
 test("has shown no password", async () => {
-  await team.checkHidden(["secret of the service", "any password"]);
+  await checkHidden(team, ["secret of the service", "any password"]);
 });

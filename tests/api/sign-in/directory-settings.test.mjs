@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
-import { DIRECTORY_PASSWORD, Directory, needDirectory } from "../../support/servers/directory.mjs";
+import { Directory, DIRECTORY_PASSWORD, needDirectory } from "../../support/servers/directory.mjs";
+import { addProvider, checkHidden, diagnose, startTeam } from "./providers.mjs";
 
 await needDirectory();
-const team = await ApiTeam.start();
+const team = await startTeam();
 const people = { ann: {}, kim1: { uid: ["kim1", "kim"] }, kim2: { uid: ["kim2", "kim"] } };
 const directory = await Directory.start({ people, groups: { staff: ["ann"] } });
 after(() => directory.stop());
@@ -17,7 +17,7 @@ after(() => directory.stop());
  * @type {(changes?: object, options?: {person?: string, of?: Directory}) => Promise<string>}
  */
 async function outcome(changes, { person, of = directory } = {}) {
-  const { steps } = await team.diagnose(of.settings(changes), { person });
+  const { steps } = await diagnose(team, of.settings(changes), { person });
   return Object.entries(steps).at(-1).join(": ");
 }
 
@@ -31,7 +31,7 @@ async function another(t, options) {
 test("passes right settings, counts the people, and finds one", async () => {
   for (const url of [directory.url, directory.startTlsUrl]) {
     const settings = directory.settings({ allowed_groups: ["staff"], directory: { url } });
-    const { steps, details } = await team.diagnose(settings, { person: "ann" });
+    const { steps, details } = await diagnose(team, settings, { person: "ann" });
     assert.deepEqual(steps, {
       connection: "ok",
       service_account: "ok",
@@ -69,8 +69,8 @@ test("never goes on without TLS", async (t) => {
 });
 
 test("reaches no directory outside of outgoing_networks", async () => {
-  const closed = await ApiTeam.start({ env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "" } });
-  assert.deepEqual((await closed.diagnose(directory.settings())).steps, { connection: "address_refused" });
+  const closed = await startTeam({ env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "" } });
+  assert.deepEqual((await diagnose(closed, directory.settings())).steps, { connection: "address_refused" });
 });
 
 test("tells apart why no people are found", async (t) => {
@@ -92,7 +92,7 @@ test("names the groups in which no one is", async () => {
     allowed_groups: ["staff"],
     roles: [{ group: "admins", role: "admin" }],
   });
-  const { steps, details } = await team.diagnose(settings);
+  const { steps, details } = await diagnose(team, settings);
   assert.deepEqual([steps.groups, details.groups], ["groups_missing", "admins"]);
 });
 
@@ -106,7 +106,7 @@ test("says why a person could not sign in", async () => {
 });
 
 test("refuses to save what cannot work, or would mix people up", async (t) => {
-  const { id } = await team.add(t, directory);
+  const { id } = await addProvider(team, t, directory);
   assert.equal(await team.visitor().signIn("ann", DIRECTORY_PASSWORD), "signed_in");
   for (const [changes, message] of [
     [{ secret: "" }, /^secret:/],
@@ -127,5 +127,5 @@ test("refuses to save what cannot work, or would mix people up", async (t) => {
 });
 
 test("has shown no password", async () => {
-  await team.checkHidden([directory.bindPassword, DIRECTORY_PASSWORD, "a mistyped password"]);
+  await checkHidden(team, [directory.bindPassword, DIRECTORY_PASSWORD, "a mistyped password"]);
 });

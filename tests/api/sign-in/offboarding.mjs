@@ -1,33 +1,28 @@
 // Steps that the tests of OpenID Connect offboarding share.
 
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
 
 import { expect } from "../../support/expect.mjs";
 
-/** @typedef {import("../../support/api-team.mjs").ApiTeam} ApiTeam */
-/** @typedef {import("../../support/api-team.mjs").SavedProvider} SavedProvider */
+/** @typedef {import("../../support/team.mjs").Team} Team */
+/** @typedef {import("./providers.mjs").SavedProvider} SavedProvider */
 
 export const KEPT = { session: 200, token: 200 };
 export const REVOKED = { session: 401, token: 401 };
 
 /** Long enough for a leader change and for the retry of a failed sync. @param {() => unknown} read */
-export const eventually = (read) => expect.poll(read, { timeout: 120_000 });
+export const poll = (read) => expect.poll(read, { timeout: 120_000 });
 
 /**
  * Signs a person in and creates an API token. `access` returns the HTTP status that each of the two gets.
- * @param {ApiTeam} team
+ * @param {Team} team
  * @param {SavedProvider} provider
  * @param {string} login
  */
 export async function signInWithToken(team, provider, login) {
   const client = team.visitor();
   assert.equal(await client.visit(provider, login), "signed_in");
-  const { token } = await client.ok("POST", "/me/tokens", {
-    name: "script",
-    scope: "all",
-    secret: randomUUID(),
-  });
+  const token = await client.newToken("all");
   const headers = { authorization: `Bearer ${token}` };
   const access = async () => ({
     session: (await client.send("GET", "/me")).status,
@@ -37,25 +32,25 @@ export async function signInWithToken(team, provider, login) {
   return Object.assign(client, { access });
 }
 
-/** The provider's entry in the settings. @type {(team: ApiTeam, provider: SavedProvider) => Promise<any>} */
+/** The provider's entry in the settings. @type {(team: Team, provider: SavedProvider) => Promise<any>} */
 export async function entryOf(team, { id }) {
   return (await team.settings()).providers.find((one) => one.id === id);
 }
 
-/** Runs a sync to its end. @type {(team: ApiTeam, provider: SavedProvider, body?: object) => Promise<void>} */
+/** Runs a sync to its end. @type {(team: Team, provider: SavedProvider, body?: object) => Promise<void>} */
 export async function sync(team, provider, body = {}) {
   const finished = async () => (await entryOf(team, provider)).compared_ms ?? 0;
   // Saving a provider starts a sync too.
-  await eventually(finished).toBeGreaterThan(0);
+  await poll(finished).toBeGreaterThan(0);
   const before = await finished();
   await team.owner.ok("POST", `/providers/${provider.id}/sync`, body);
-  await eventually(finished).toBeGreaterThan(before);
+  await poll(finished).toBeGreaterThan(before);
 }
 
-/** Runs a sync that must fail. @type {(team: ApiTeam, provider: SavedProvider, error: RegExp) => Promise<void>} */
+/** Runs a sync that must fail. @type {(team: Team, provider: SavedProvider, error: RegExp) => Promise<void>} */
 export async function failSync(team, provider, error) {
   const lastError = async () => (await team.settings()).comparison_error ?? "";
   assert.doesNotMatch(await lastError(), error);
   await team.owner.ok("POST", `/providers/${provider.id}/sync`, {});
-  await eventually(lastError).toMatch(error);
+  await poll(lastError).toMatch(error);
 }

@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import { after, afterEach, test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
+import { PASSWORD } from "../../support/credentials.mjs";
 import { testWith } from "../../support/not-run.mjs";
 import { OpenIdProvider } from "../../support/servers/openid-provider.mjs";
-import { PASSWORD } from "../../browser/src/page.mjs";
 import { TotpApp } from "../../support/totp.mjs";
+import { addProvider, checkHidden, groupMembers, startTeam } from "./providers.mjs";
 
-const team = await ApiTeam.start({ gateways: 2 });
+const team = await startTeam({ gateways: 2 });
 const server = await OpenIdProvider.start();
 server.allow(team.cluster.url);
 after(() => server.stop());
@@ -30,7 +30,7 @@ async function enter(provider, login, claims) {
 }
 
 test("creates an account at the first sign-in, and finds it again by the subject alone", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const first = await enter(provider, "ann", { name: "Ann Lee", ...verified("ann@example.org") });
   assert.deepEqual([first.result, first.me.name, first.me.role], ["signed_in", "Ann Lee", "member"]);
   assert.equal(await first.client.address(), "ann@example.org");
@@ -47,7 +47,7 @@ test("creates an account at the first sign-in, and finds it again by the subject
 });
 
 test("keeps an address that the person has chosen in the chat", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const { client } = await enter(provider, "ida", { name: "Ida", ...verified("ida@example.org") });
   await team.confirmAddress(client, "ida@example.net");
   await enter(provider, "ida", { name: "Ida", ...verified("ida.new@example.org") });
@@ -55,7 +55,10 @@ test("keeps an address that the person has chosen in the chat", async (t) => {
 });
 
 test("gives two people with one name, or one subject at two providers, an account each", async (t) => {
-  const [one, other] = [await team.add(t, server), await team.add(t, server, { name: "Partner" })];
+  const [one, other] = [
+    await addProvider(team, t, server),
+    await addProvider(team, t, server, { name: "Partner" }),
+  ];
   const names = [
     await enter(one, "sam1", { name: "Sam Roy" }),
     await enter(one, "sam2", { name: "Sam Roy" }),
@@ -67,8 +70,8 @@ test("gives two people with one name, or one subject at two providers, an accoun
 });
 
 test("never links an account by an address that is not verified", async (t) => {
-  const bob = await (await team.signUp("Bob", "bob@example.org")).me();
-  const provider = await team.add(t, server, { links_by_address: true });
+  const bob = await (await team.signUp("Bob", { email: "bob@example.org" })).me();
+  const provider = await addProvider(team, t, server, { links_by_address: true });
   for (const [login, email_verified] of [
     ["denied", false],
     ["silent", undefined],
@@ -88,9 +91,9 @@ test("never links an account by an address that is not verified", async (t) => {
 });
 
 test("links by address only if that is turned on, and never an owner", async (t) => {
-  await team.signUp("Cleo", "cleo@example.org");
+  await team.signUp("Cleo", { email: "cleo@example.org" });
   await team.confirmAddress(team.owner, "owner@example.org");
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   assert.equal((await enter(provider, "cleo", verified("cleo@example.org"))).result, "link_needed");
   await provider.save({ links_by_address: true, trusts_addresses: true });
   assert.equal((await enter(provider, "boss", verified("owner@example.org"))).result, "link_needed");
@@ -98,7 +101,7 @@ test("links by address only if that is turned on, and never an owner", async (t)
 });
 
 test("lets the owner of an account link it, to one person who has no other", async (t) => {
-  const provider = await team.add(t, server, { creates_accounts: false });
+  const provider = await addProvider(team, t, server, { creates_accounts: false });
   const [dan, eva] = [await team.signUp("Dan"), await team.signUp("Eva")];
   Object.assign(server.accounts, { dan: { name: "Daniel" }, other: {} });
   assert.equal((await enter(provider, "dan")).result, "not_admitted");
@@ -118,14 +121,14 @@ test("lets the owner of an account link it, to one person who has no other", asy
 });
 
 test("keeps the link that is an account's last way in", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const { client } = await enter(provider, "fay", { name: "Fay" });
   await provider.save({ creates_accounts: false, openid: { recheck_minutes: 0 } });
   assert.equal((await client.send("DELETE", `/me/providers/${provider.id}`)).status, 403);
 });
 
 test("confirms a session only by its own person, whom the provider has just asked", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const { client } = await enter(provider, "gil", { name: "Gil" });
   await enter(provider, "hal", { name: "Hal" });
   assert.equal(new URL(await client.beginVisit(provider.id, "confirm")).searchParams.get("prompt"), "login");
@@ -137,7 +140,7 @@ test("confirms a session only by its own person, whom the provider has just aske
 });
 
 test("admits only verified addresses of the allowed domains", async (t) => {
-  const provider = await team.add(t, server, { allowed_domains: ["Example.org"] });
+  const provider = await addProvider(team, t, server, { allowed_domains: ["Example.org"] });
   for (const claims of [
     verified("jo@example.net"),
     verified("jo@notexample.org"),
@@ -156,7 +159,7 @@ test("admits only verified addresses of the allowed domains", async (t) => {
 });
 
 test("admits only members of the allowed groups, at every sign-in", async (t) => {
-  const provider = await team.add(t, server, { allowed_groups: ["pilots"] });
+  const provider = await addProvider(team, t, server, { allowed_groups: ["pilots"] });
   const results = [];
   for (const groups of [["Pilots"], ["/crew/pilots"], ["copilots"], [], undefined]) {
     results.push((await enter(provider, "kai", { name: "Kai", groups })).result);
@@ -166,7 +169,7 @@ test("admits only members of the allowed groups, at every sign-in", async (t) =>
 
 test("maps groups to roles and groups, and takes a missing claim for no groups", async (t) => {
   const { id } = await team.owner.ok("POST", "/groups", { name: "cockpit" });
-  const provider = await team.add(t, server, {
+  const provider = await addProvider(team, t, server, {
     openid: { groups_claim: "/realm_access/roles" },
     roles: [
       { group: "pilots", role: "moderator" },
@@ -176,7 +179,7 @@ test("maps groups to roles and groups, and takes a missing claim for no groups",
   });
   const withGroups = async (/** @type {string[] | undefined} */ roles) => {
     const { me } = await enter(provider, "lea", { name: "Lea", realm_access: { roles } });
-    return [me.role, await team.members(id)];
+    return [me.role, await groupMembers(team, id)];
   };
   assert.deepEqual(await withGroups(["pilots", "it"]), ["admin", ["Lea"]]);
   assert.deepEqual(await withGroups(undefined), ["member", []]);
@@ -189,12 +192,12 @@ test("maps groups to roles and groups, and takes a missing claim for no groups",
 });
 
 test("does not let a deactivated account in at any provider, but admits a newcomer with its address", async (t) => {
-  const provider = await team.add(t, server, { links_by_address: true });
+  const provider = await addProvider(team, t, server, { links_by_address: true });
   const claims = { name: "Max", ...verified("max@example.org") };
   const { me } = await enter(provider, "max", claims);
   await team.owner.ok("PATCH", `/people/${me.id}`, { active: false });
   assert.equal((await enter(provider, "max")).result, "not_admitted");
-  const partner = await team.add(t, server, { name: "Partner", links_by_address: true });
+  const partner = await addProvider(team, t, server, { name: "Partner", links_by_address: true });
   assert.equal((await enter(partner, "max")).result, "not_admitted");
   assert.equal((await enter(provider, "max2", claims)).me.name, "Max 2");
 });
@@ -205,7 +208,7 @@ test("takes the claims of the token over TLS if userinfo refuses, and ends at an
   t.after(() => secure.stop());
   secure.allow(team.cluster.url);
   secure.alterAnswer.userinfo = (answer) => Object.assign(answer, { status: 403, body: {} });
-  const { id } = await team.add(t, secure);
+  const { id } = await addProvider(team, t, secure);
   const nia = team.visitor();
   const callback = await secure.authorize(await nia.beginVisit(id), "nia");
   nia.url = team.cluster.urls[1];
@@ -214,7 +217,7 @@ test("takes the claims of the token over TLS if userinfo refuses, and ends at an
 });
 
 testWith("oathtool", "asks for the account's second factor after the provider", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const { client } = await enter(provider, "oli", { name: "Oli" });
   const { state, key } = await client.ok("POST", "/me/totp-secret");
   const app = new TotpApp(key);
@@ -231,7 +234,7 @@ test("turns passwords off for all but owners, and only while a provider is enabl
   const policy = { ...(await team.settings()).policy, passwords: false };
   assert.equal((await team.owner.send("PUT", "/sign-in/policy", { policy })).status, 400);
   t.after(() => team.setPolicy({ passwords: true }));
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   await team.setPolicy({ passwords: false });
 
   const visitor = team.visitor();
@@ -247,5 +250,5 @@ test("turns passwords off for all but owners, and only while a provider is enabl
 });
 
 test("has shown no secret, code or token", async () => {
-  await team.checkHidden([server.clientSecret, ...server.issued]);
+  await checkHidden(team, [server.clientSecret, ...server.issued]);
 });

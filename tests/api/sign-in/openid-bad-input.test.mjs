@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { after, afterEach, test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
+import { PASSWORD } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
 import { newSigningKey, OpenIdProvider } from "../../support/servers/openid-provider.mjs";
-import { PASSWORD } from "../../browser/src/page.mjs";
+import { addProvider, checkHidden, startTeam } from "./providers.mjs";
 
-const team = await ApiTeam.start({ gateways: 2 });
+const team = await startTeam({ gateways: 2 });
 const server = await OpenIdProvider.start({ accounts: { ann: { name: "Ann" }, eve: { name: "Eve" } } });
 server.allow(team.cluster.url);
 after(() => server.stop());
@@ -72,12 +72,12 @@ const BAD_TOKENS = [
 for (const [what, alter, reason] of BAD_TOKENS) {
   test(`refuses an ID token ${what}`, async (t) => {
     server.alterToken = alter;
-    await checkRefused(await team.add(t, server), "invalid", reason);
+    await checkRefused(await addProvider(team, t, server), "invalid", reason);
   });
 }
 
 test("accepts an ID token with a further audience, or that has expired within the leeway", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   server.alterToken = claims({ aud: ["chat", "project"], azp: "chat" });
   assert.equal(await team.visitor().visit(provider, "ann"), "signed_in");
   server.alterToken = (token) => Object.assign(token.claims, { exp: token.claims.iat - 1 });
@@ -114,19 +114,19 @@ const BAD_ANSWERS = [
 for (const [what, alter, result, reason] of BAD_ANSWERS) {
   test(`refuses a sign-in if ${what}`, async (t) => {
     server.alterAnswer = alter;
-    await checkRefused(await team.add(t, server), result, reason);
+    await checkRefused(await addProvider(team, t, server), result, reason);
   });
 }
 
 test("reports that the person has denied", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const visitor = team.visitor();
   assert.equal(await visitor.visit(provider), "denied");
   assert.equal(await visitor.me(), undefined);
 });
 
 test("counts a code and a state once, at any gateway", async (t) => {
-  const { id } = await team.add(t, server);
+  const { id } = await addProvider(team, t, server);
   const ann = team.visitor();
   const url = await ann.beginVisit(id);
   const thief = Object.assign(ann.copy(), { url: team.cluster.urls[1] });
@@ -144,7 +144,7 @@ test("counts a code and a state once, at any gateway", async (t) => {
 });
 
 test("ends a flow only in the browser that began it", async (t) => {
-  const { id } = await team.add(t, server);
+  const { id } = await addProvider(team, t, server);
   const [eve, victim] = [team.visitor(), team.visitor()];
   const callback = await server.authorize(await eve.beginVisit(id), "eve");
   assert.equal(await victim.endVisit(callback), "expired");
@@ -157,7 +157,7 @@ test("ends a flow only in the browser that began it", async (t) => {
 });
 
 test("refuses a changed state, cookie or issuer in the redirect", async (t) => {
-  const { id } = await team.add(t, server);
+  const { id } = await addProvider(team, t, server);
   const eve = team.visitor();
   const callback = await server.authorize(await eve.beginVisit(id), "eve");
   /** @type {(name: string, value: string) => URL} */
@@ -178,7 +178,7 @@ test("refuses a changed state, cookie or issuer in the redirect", async (t) => {
 });
 
 test("ends the flows that began before the provider was turned off", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const eve = team.visitor();
   const callback = await server.authorize(await eve.beginVisit(provider.id), "eve");
   await provider.save({ enabled: false });
@@ -190,7 +190,7 @@ test("ends the flows that began before the provider was turned off", async (t) =
 });
 
 test("follows a rotation of keys, but does not fetch them for every unknown one", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   assert.equal(await team.visitor().visit(provider, "ann"), "signed_in");
   let withdrawn;
   server.alterToken = ({ key, header }) => {
@@ -212,7 +212,10 @@ test("gives up on a provider that hangs, while others sign in", async (t) => {
   const other = await OpenIdProvider.start({ accounts: { bob: { name: "Bob" } }, algorithm: "ES256" });
   t.after(() => other.stop());
   other.allow(team.cluster.url);
-  const [hanging, healthy] = [await team.add(t, server), await team.add(t, other, { name: "Partner" })];
+  const [hanging, healthy] = [
+    await addProvider(team, t, server),
+    await addProvider(team, t, other, { name: "Partner" }),
+  ];
   /** @type {(provider: object, login: string) => Promise<() => Promise<string>>} */
   const prepare = async ({ id, server }, login) => {
     const visitor = team.visitor();
@@ -236,7 +239,7 @@ test("gives up on a provider that hangs, while others sign in", async (t) => {
 });
 
 test("answers provider_failed while discovery hangs", async (t) => {
-  const { id } = await team.add(t, server);
+  const { id } = await addProvider(team, t, server);
   server.hang("discovery");
   const { status, code } = await team
     .visitor()
@@ -245,5 +248,5 @@ test("answers provider_failed while discovery hangs", async (t) => {
 });
 
 test("has shown no secret, code or token", async () => {
-  await team.checkHidden([server.clientSecret, btoa(`chat:${server.clientSecret}`), ...server.issued]);
+  await checkHidden(team, [server.clientSecret, btoa(`chat:${server.clientSecret}`), ...server.issued]);
 });

@@ -3,25 +3,25 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
-import { failSync, KEPT, signInWithToken, sync } from "./offboarding.mjs";
 import { newSigningKey, OpenIdProvider } from "../../support/servers/openid-provider.mjs";
+import { failSync, KEPT, signInWithToken, sync } from "./offboarding.mjs";
+import { addProvider, diagnose, startTeam } from "./providers.mjs";
 
-const team = await ApiTeam.start();
+const team = await startTeam();
 
 /** @type {(t: import("node:test").TestContext, options?: object, changes?: object) => Promise<any>} */
 async function add(t, options, changes) {
   const server = await OpenIdProvider.start({ accounts: { ann: {} }, algorithm: "ES256", ...options });
   t.after(() => server.stop());
   server.allow(team.cluster.url);
-  return team.add(t, server, changes);
+  return addProvider(team, t, server, changes);
 }
 
 /** @param {any} provider */
 const signIn = (provider) => team.visitor().visit(provider, "ann");
 
 test("a trusted provider's address counts even if it is marked as unverified", async (t) => {
-  const existing = await team.signUp("Existing", "ann@example.org");
+  const existing = await team.signUp("Existing", { email: "ann@example.org" });
   const accounts = { ann: { email: "ann@example.org", email_verified: false } };
   const rules = { links_by_address: true, allowed_domains: ["example.org"] };
   const provider = await add(t, { accounts }, rules);
@@ -75,7 +75,7 @@ test("sends the secret in the form if the header is rejected, and remembers that
   const ann = await signInWithToken(team, provider, "ann");
   await sync(team, provider);
   assert.deepEqual([await ann.access(), rejected], [KEPT, 1]);
-  assert.equal((await team.diagnose(provider.server.settings())).steps.client, "ok");
+  assert.equal((await diagnose(team, provider.server.settings())).steps.client, "ok");
 
   provider.server.intercept = ({ url, headers }, response) =>
     url === "/token" && !headers.authorization && response.writeHead(400).end('{"error":"invalid_client"}');

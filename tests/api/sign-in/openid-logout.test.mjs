@@ -4,13 +4,13 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, afterEach, test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
 import { testWith } from "../../support/not-run.mjs";
-import { eventually, KEPT, REVOKED, signInWithToken } from "./offboarding.mjs";
 import { newSigningKey, OpenIdProvider } from "../../support/servers/openid-provider.mjs";
 import { TotpApp } from "../../support/totp.mjs";
+import { KEPT, poll, REVOKED, signInWithToken } from "./offboarding.mjs";
+import { addProvider, startTeam } from "./providers.mjs";
 
-const team = await ApiTeam.start();
+const team = await startTeam();
 const server = await OpenIdProvider.start({ accounts: { ann: {}, bob: {}, leaver: {} } });
 const { url } = team.cluster;
 server.allow(url);
@@ -46,39 +46,39 @@ for (const [sub, recheck_minutes] of [
   ["ann", 0],
 ]) {
   test(`a logout with a sid and ${sub ? "a" : "no"} subject revokes only that session (rechecks: ${recheck_minutes} min)`, async (t) => {
-    const provider = await team.add(t, server, { openid: { recheck_minutes } });
+    const provider = await addProvider(team, t, server, { openid: { recheck_minutes } });
     const phone = await signInWithToken(team, provider, "ann");
     const laptop = await signInWithToken(team, provider, "ann");
     await server.logOut(url, provider.id, sub, server.sids.ann);
-    await eventually(() => laptop.me()).toBe(undefined);
+    await poll(() => laptop.me()).toBe(undefined);
     assert.deepEqual(await phone.access(), KEPT);
   });
 }
 
 test("one logout revokes everything if the person is disabled", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const phone = await signInWithToken(team, provider, "leaver");
   await signInWithToken(team, provider, "leaver");
   server.disabled.add("leaver");
   await server.logOut(url, provider.id, "leaver", server.sids.leaver);
-  await eventually(phone.access).toEqual(REVOKED);
+  await poll(phone.access).toEqual(REVOKED);
 });
 
 test("one logout revokes everything if the person cannot be rechecked", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   server.alterAnswer.token = ({ body }) => Object.assign(body, { refresh_token: undefined });
   const ann = await signInWithToken(team, provider, "ann");
   await server.logOut(url, provider.id, "ann", "another session");
-  await eventually(ann.access).toEqual(REVOKED);
+  await poll(ann.access).toEqual(REVOKED);
 });
 
 test("a logout without a sid revokes all of the person's access, once", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const ann = await signInWithToken(team, provider, "ann");
   const bob = await signInWithToken(team, provider, "bob");
   const token = logoutToken();
   assert.equal(await post(provider, token), 200);
-  await eventually(ann.access).toEqual(REVOKED);
+  await poll(ann.access).toEqual(REVOKED);
   const again = await signInWithToken(team, provider, "ann");
   assert.equal(await post(provider, token), 400);
   assert.equal(await post(provider, logoutToken({ sub: "unknown" })), 200);
@@ -86,7 +86,7 @@ test("a logout without a sid revokes all of the person's access, once", async (t
 });
 
 testWith("oathtool", "a logout finds a session that began with two-factor authentication", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const first = await signInWithToken(team, provider, "bob");
   const { state, key } = await first.ok("POST", "/me/totp-secret");
   const app = new TotpApp(key);
@@ -95,12 +95,12 @@ testWith("oathtool", "a logout finds a session that began with two-factor authen
   assert.equal(await second.visit(provider, "bob"), "second_factor");
   await second.ok("POST", "/sign-in/second-factor", { code: await app.next() });
   await server.logOut(url, provider.id, "bob", server.sids.bob);
-  await eventually(() => second.me()).toBe(undefined);
+  await poll(() => second.me()).toBe(undefined);
   assert.notEqual(await first.me(), undefined);
 });
 
 test("an invalid logout token signs nobody out", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const ann = await signInWithToken(team, provider, "ann");
   for (const changes of [
     ...["iss", "aud", "iat", "jti", "sub", "events"].map((name) => ({ [name]: undefined })),

@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { after, afterEach, test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
-import { entryOf, eventually, failSync, KEPT, REVOKED, signInWithToken, sync } from "./offboarding.mjs";
+import { PASSWORD } from "../../support/credentials.mjs";
 import { OpenIdProvider } from "../../support/servers/openid-provider.mjs";
-import { PASSWORD } from "../../browser/src/page.mjs";
+import { entryOf, failSync, KEPT, poll, REVOKED, signInWithToken, sync } from "./offboarding.mjs";
+import { addProvider, checkHidden, startTeam } from "./providers.mjs";
 
-const team = await ApiTeam.start({ replicas: 3 });
+const team = await startTeam({ replicas: 3 });
 const server = await OpenIdProvider.start();
 server.allow(team.cluster.url);
 after(() => server.stop());
@@ -30,11 +30,11 @@ async function addOther(t, options, changes) {
   const other = await OpenIdProvider.start({ algorithm: "ES256", ...options });
   t.after(() => other.stop());
   other.allow(team.cluster.url);
-  return team.add(t, other, changes);
+  return addProvider(team, t, other, changes);
 }
 
 test("revokes only the disabled person, also after the refresh tokens have rotated", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const [ann, bob] = [await enter(provider, "Ann"), await enter(provider, "Bob")];
   assert.equal((await entryOf(team, provider)).unchecked_accounts, 0);
   await sync(team, provider);
@@ -48,7 +48,7 @@ test("revokes only the disabled person, also after the refresh tokens have rotat
 });
 
 test("blocks the password of a linked account until the provider accepts the person again", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   server.accounts.Cleo = {};
   assert.equal(await (await team.signUp("Cleo")).visit(provider, "Cleo", "link"), "linked");
   server.disabled.add("Cleo");
@@ -60,7 +60,7 @@ test("blocks the password of a linked account until the provider accepts the per
 });
 
 test("follows a demotion and a rename, but never replaces a name with a username", async (t) => {
-  const provider = await team.add(t, server, { roles });
+  const provider = await addProvider(team, t, server, { roles });
   const dan = await enter(provider, "Dan", { groups: ["it"] });
   assert.equal((await dan.me()).role, "admin");
   for (const claims of [{ name: "Dan Roe" }, { preferred_username: "d123" }]) {
@@ -72,7 +72,7 @@ test("follows a demotion and a rename, but never replaces a name with a username
 });
 
 test("revokes a person who has left the allowed group, at a sign-in or at a sync", async (t) => {
-  const provider = await team.add(t, server, { allowed_groups: ["staff"] });
+  const provider = await addProvider(team, t, server, { allowed_groups: ["staff"] });
   const staff = { groups: ["staff"] };
   const [eva, fay] = [await enter(provider, "Eva", staff), await enter(provider, "Fay", staff)];
   Object.assign(server.accounts, { Eva: {}, Fay: {} });
@@ -85,7 +85,7 @@ test("revokes a person who has left the allowed group, at a sign-in or at a sync
 for (const rule of [{ allowed_groups: ["it"] }, { allowed_domains: ["example.org"] }]) {
   const [name] = Object.keys(rule);
   test(`changes nothing if the claims for ${name} cannot be read`, async (t) => {
-    const provider = await team.add(t, server, { roles, ...rule });
+    const provider = await addProvider(team, t, server, { roles, ...rule });
     const admin = await enter(provider, name, {
       groups: ["it"],
       email: `${name}@example.org`,
@@ -104,7 +104,7 @@ for (const [source, role] of [
   ["the ID token", "admin"],
 ]) {
   test(`a refresh without an ID token or groups gives the role ${role} if groups came from ${source}`, async (t) => {
-    const provider = await team.add(t, server, { roles });
+    const provider = await addProvider(team, t, server, { roles });
     server.alterToken = ({ claims }) => Object.assign(claims, { groups: ["it"] });
     const max = await enter(provider, "Max", source === "userinfo" ? { groups: ["it"] } : {});
     server.accounts.Max = {};
@@ -120,7 +120,7 @@ for (const [status, error] of [
   [403, "invalid_grant"],
 ]) {
   test(`takes ${status} ${error} as a rejection`, async (t) => {
-    const provider = await team.add(t, server);
+    const provider = await addProvider(team, t, server);
     const gil = await enter(provider, "Gil");
     server.alterAnswer.token = answer(status, { error });
     await sync(team, provider);
@@ -147,7 +147,7 @@ for (const [what, fault, error] of [
   ],
 ]) {
   test(`signs nobody out if the provider ${what}`, async (t) => {
-    const provider = await team.add(t, server);
+    const provider = await addProvider(team, t, server);
     const hal = await enter(provider, "Hal");
     Object.assign(server, fault);
     await failSync(team, provider, error);
@@ -158,7 +158,7 @@ for (const [what, fault, error] of [
 }
 
 test("repeats rate-limited rechecks within the same sync", async (t) => {
-  const provider = await team.add(t, server, { roles });
+  const provider = await addProvider(team, t, server, { roles });
   const admins = [
     await enter(provider, "Nia", { groups: ["it"] }),
     await enter(provider, "Oli", { groups: ["it"] }),
@@ -174,7 +174,7 @@ test("repeats rate-limited rechecks within the same sync", async (t) => {
 
 test("asks for offline access in the provider's own way, and only for rechecks", async (t) => {
   const asked = async (/** @type {object} */ openid) => {
-    const { id } = await team.add(t, server, { name: crypto.randomUUID().slice(0, 8), openid });
+    const { id } = await addProvider(team, t, server, { name: crypto.randomUUID().slice(0, 8), openid });
     const { searchParams } = new URL(await team.visitor().beginVisit(id));
     return [searchParams.get("scope").includes("offline_access"), searchParams.get("prompt")];
   };
@@ -189,13 +189,13 @@ test("asks for offline access in the provider's own way, and only for rechecks",
 
 test("signs in without offline access if the client or the person is not allowed it", async (t) => {
   const narrow = await addOther(t, { client: { scope: "openid email profile" } }, { name: "Narrow" });
-  for (const provider of [narrow, await team.add(t, server)]) {
+  for (const provider of [narrow, await addProvider(team, t, server)]) {
     const [ida, at] = [team.visitor(), provider.server];
     at.accounts.Ida = { name: "Ida" };
     at.alterAnswer.token = answer(400, { error: "not_allowed" });
     const denial = await at.authorize(await ida.beginVisit(provider.id), "Ida");
     assert.equal(denial.searchParams.get("error"), provider === narrow ? "invalid_scope" : null);
-    const { location } = await ida.send("GET", `/sign-in/callback${denial.search}`);
+    const { location } = (await ida.send("GET", `/sign-in/callback${denial.search}`)).headers;
     assert.equal(await ida.copy().endVisit(await at.authorize(location, "Ida")), "invalid", "one retry only");
 
     at.alterAnswer.token = ({ body }) => Object.assign(body, { refresh_token: "bound to the session" });
@@ -205,7 +205,7 @@ test("signs in without offline access if the client or the person is not allowed
 });
 
 test("counts an account as unchecked if its refresh token is missing, short-lived or oversized", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const responses = [
     { refresh_token: undefined },
     { refresh_expires_in: 1800 },
@@ -221,36 +221,36 @@ test("counts an account as unchecked if its refresh token is missing, short-live
 });
 
 test("keeps a token that the provider rotates while the leader is dead", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const [kai, lea] = [await enter(provider, "Kai"), await enter(provider, "Lea")];
   server.disabled.add("Kai");
   server.hang("token");
   await team.owner.ok("POST", `/providers/${provider.id}/sync`, {});
-  await eventually(() => server.hanging).toBe(2);
+  await poll(() => server.hanging).toBe(2);
   await team.cluster.kill(await team.cluster.leader());
   server.behave();
-  await eventually(kai.access).toEqual(REVOKED);
+  await poll(kai.access).toEqual(REVOKED);
   await sync(team, provider);
   await sync(team, provider);
   assert.deepEqual(await lea.access(), KEPT);
 });
 
 test("stores a token that the provider rotates while the gateway stops", async (t) => {
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   const pia = await enter(provider, "Pia");
   server.hang("token");
   await team.owner.ok("POST", `/providers/${provider.id}/sync`, {});
-  await eventually(() => server.hanging).toBe(1);
+  await poll(() => server.hanging).toBe(1);
   const gateway = async () => (await team.cluster.state()).processes.find(({ name }) => name === "gateway-1");
   const { pid, restarts } = await gateway();
   process.kill(pid, "SIGTERM");
   server.behave();
-  await eventually(async () => (await gateway()).restarts).toBeGreaterThan(restarts);
-  await eventually(() => pia.access().catch(() => undefined)).toEqual(KEPT);
+  await poll(async () => (await gateway()).restarts).toBeGreaterThan(restarts);
+  await poll(() => pia.access().catch(() => undefined)).toEqual(KEPT);
   await sync(team, provider);
   assert.deepEqual(await pia.access(), KEPT);
 });
 
 test("has shown no secret, code or token", async () => {
-  await team.checkHidden([server.clientSecret, ...server.issued]);
+  await checkHidden(team, [server.clientSecret, ...server.issued]);
 });

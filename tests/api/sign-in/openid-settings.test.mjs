@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { after, afterEach, test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
 import { reservePorts } from "../../support/cluster.mjs";
 import { OpenIdProvider } from "../../support/servers/openid-provider.mjs";
+import { addProvider, checkHidden, diagnose, startTeam } from "./providers.mjs";
 
-const team = await ApiTeam.start();
+const team = await startTeam();
 const server = await OpenIdProvider.start({ accounts: { ann: { name: "Ann" } }, tls: true });
 server.allow(team.cluster.url);
 after(() => server.stop());
@@ -24,7 +24,7 @@ const PASSED = {
 };
 
 /** @param {object} [changes] */
-const steps = async (changes) => (await team.diagnose(server.settings(changes))).steps;
+const steps = async (changes) => (await diagnose(team, server.settings(changes))).steps;
 
 test("passes right settings, and stores nothing", async () => {
   assert.deepEqual(await steps(), PASSED);
@@ -33,7 +33,7 @@ test("passes right settings, and stores nothing", async () => {
 });
 
 test("names the provider's own issuer if it differs by a slash", async () => {
-  const found = await team.diagnose(server.settings({ openid: { issuer: `${server.issuer}/` } }));
+  const found = await diagnose(team, server.settings({ openid: { issuer: `${server.issuer}/` } }));
   assert.deepEqual(found, { steps: { discovery: "issuer_differs" }, details: { discovery: server.issuer } });
 });
 
@@ -54,7 +54,7 @@ test("tells apart why a provider is not found", async () => {
 test("reports a wrong clock with its direction", async () => {
   for (const seconds of [3600, -3600]) {
     server.clockSeconds = seconds;
-    const found = await team.diagnose(server.settings());
+    const found = await diagnose(team, server.settings());
     assert.deepEqual(found.steps, { ...PASSED, clock: "clock" });
     assert.equal(Math.round(found.details.clock / 600) * 600, seconds);
   }
@@ -80,7 +80,7 @@ test("reports missing keys, a wrong client, and a refused request", async () => 
 test("names the redirect address that the provider does not allow", async (t) => {
   t.after(() => server.allow(team.cluster.url));
   server.allow(`${team.cluster.url}/elsewhere`);
-  const found = await team.diagnose(server.settings());
+  const found = await diagnose(team, server.settings());
   assert.deepEqual(found.steps, { ...PASSED, redirect: "redirect_refused" });
   assert.equal(found.details.redirect, (await team.settings()).redirect_url);
 });
@@ -124,11 +124,11 @@ test("warns about missing refresh tokens unless rechecks are off", async (t) => 
   const plain = await OpenIdProvider.start({ refreshTokens: false });
   t.after(() => plain.stop());
   plain.allow(team.cluster.url);
-  assert.deepEqual((await team.diagnose(plain.settings())).steps, {
+  assert.deepEqual((await diagnose(team, plain.settings())).steps, {
     ...PASSED,
     refresh_token: "no_refresh_token",
   });
-  const off = await team.diagnose(plain.settings({ openid: { recheck_minutes: 0 } }));
+  const off = await diagnose(team, plain.settings({ openid: { recheck_minutes: 0 } }));
   assert.equal(off.steps.refresh_token, undefined);
   server.alterAnswer.discovery = ({ body }) => Object.assign(body, { scopes_supported: undefined });
   assert.deepEqual(await steps(), { ...PASSED, refresh_token: "not_checked" });
@@ -137,11 +137,11 @@ test("warns about missing refresh tokens unless rechecks are off", async (t) => 
 test("keeps a stored secret, but never sends it to another address", async (t) => {
   const moved = await OpenIdProvider.start();
   t.after(() => moved.stop());
-  const provider = await team.add(t, server);
+  const provider = await addProvider(team, t, server);
   await provider.save({ name: "Renamed", secret: undefined });
   assert.equal(await team.visitor().visit(provider, "ann"), "signed_in");
   const { id } = provider;
-  assert.deepEqual((await team.diagnose(server.settings({ secret: undefined }), { id })).steps, PASSED);
+  assert.deepEqual((await diagnose(team, server.settings({ secret: undefined }), { id })).steps, PASSED);
 
   const without = moved.settings({ secret: undefined });
   for (const { body } of [
@@ -167,10 +167,10 @@ test("lets only owners change and test providers", async () => {
 });
 
 test("reaches no provider outside of outgoing_networks", async () => {
-  const closed = await ApiTeam.start({ env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "" } });
+  const closed = await startTeam({ env: { CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "" } });
   const asked = server.requests.length;
   for (const issuer of [server.issuer, server.issuer.replace("127.0.0.1", "localhost")]) {
-    const found = await closed.diagnose(server.settings({ openid: { issuer } }));
+    const found = await diagnose(closed, server.settings({ openid: { issuer } }));
     assert.deepEqual(found.steps, { discovery: "address_refused" });
   }
   assert.equal(server.requests.length, asked);
@@ -182,12 +182,12 @@ test("asks for public_url unless the page is at localhost", async () => {
     CHATTERBOX_GATEWAY_SMTP_URL: "",
     CHATTERBOX_GATEWAY_MAIL_FROM: "",
   };
-  const bare = await ApiTeam.start({ env });
+  const bare = await startTeam({ env });
   assert.equal((await bare.settings()).redirect_url, `${bare.cluster.url}/api/v1/sign-in/callback`);
   bare.owner.url = bare.cluster.url.replace("localhost", "127.0.0.1");
-  assert.equal((await bare.diagnose(server.settings())).steps.redirect, "no_public_url");
+  assert.equal((await diagnose(bare, server.settings())).steps.redirect, "no_public_url");
 });
 
 test("has shown no secret", async () => {
-  await team.checkHidden([server.clientSecret, "a mistyped secret"]);
+  await checkHidden(team, [server.clientSecret, "a mistyped secret"]);
 });

@@ -4,12 +4,12 @@ import assert from "node:assert/strict";
 import { createHash, generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
-import { PASSWORD } from "../../browser/src/page.mjs";
+import { PASSWORD } from "../../support/credentials.mjs";
+import { startTeam } from "./providers.mjs";
 
-/** @typedef {import("../../support/client.mjs").ApiClient} ApiClient */
+/** @typedef {import("../../support/client.mjs").Client} Client */
 
-const team = await ApiTeam.start();
+const team = await startTeam();
 const [PRESENT, VERIFIED, HAS_KEY, HAS_EXTENSIONS] = [0x01, 0x04, 0x40, 0x80];
 // CBOR maps.
 const HMAC_SECRET = "\xa1\x6bhmac-secret\xf5";
@@ -20,7 +20,7 @@ const bytes = (...parts) => Buffer.concat(parts.map((part) => Buffer.from(part, 
 /** @type {(data: string | Buffer) => Buffer} */
 const sha256 = (data) => createHash("sha256").update(data).digest();
 
-/** @type {(client: ApiClient, path: string, type: string, body?: object) => Promise<{state: string, data: Buffer}>} */
+/** @type {(client: Client, path: string, type: string, body?: object) => Promise<{state: string, data: Buffer}>} */
 async function challenge(client, path, type, body) {
   const { state, options } = await client.ok("POST", path, body && { cid: undefined, ...body });
   const data = { type, challenge: JSON.parse(options).challenge, origin: client.url, crossOrigin: false };

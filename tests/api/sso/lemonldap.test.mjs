@@ -3,24 +3,16 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
 import { LemonLdap, needLemonLdap } from "../../support/servers/lemonldap.mjs";
-import {
-  entryOf,
-  eventually,
-  failSync,
-  KEPT,
-  REVOKED,
-  signInWithToken,
-  sync,
-} from "../sign-in/offboarding.mjs";
 import { needSamba, Samba } from "../../support/servers/samba.mjs";
+import { entryOf, failSync, KEPT, poll, REVOKED, signInWithToken, sync } from "../sign-in/offboarding.mjs";
+import { addProvider, diagnose, startTeam } from "../sign-in/providers.mjs";
 
 await needSamba();
 await needLemonLdap();
 const samba = await Samba.start();
 after(() => samba.stop());
-const team = await ApiTeam.start({ replicas: 3 });
+const team = await startTeam({ replicas: 3 });
 const portal = await LemonLdap.start(samba, team.cluster.url);
 after(() => portal.stop());
 
@@ -33,12 +25,12 @@ async function hire(provider, logins) {
 }
 
 test("reads the name and the email address from signed userinfo", async (t) => {
-  const [ann] = await hire(await team.add(t, portal), ["ann"]);
+  const [ann] = await hire(await addProvider(team, t, portal), ["ann"]);
   assert.deepEqual([(await ann.me()).name, await ann.address()], ["ann", "ann@corp.test"]);
 });
 
 test("the settings test accepts a secret with +/= and does not blame the redirect URI", async () => {
-  assert.deepEqual((await team.diagnose(portal.settings())).steps, {
+  assert.deepEqual((await diagnose(team, portal.settings())).steps, {
     discovery: "ok",
     clock: "ok",
     keys: "ok",
@@ -47,20 +39,20 @@ test("the settings test accepts a secret with +/= and does not blame the redirec
     refresh_token: "ok",
     redirect: "not_checked",
   });
-  assert.equal((await team.diagnose(portal.settings({ secret: "wrong" }))).steps.client, "client_refused");
+  assert.equal((await diagnose(team, portal.settings({ secret: "wrong" }))).steps.client, "client_refused");
 });
 
 test("reports unchecked accounts unless the scopes have offline_access", async (t) => {
   const changes = { openid: { scopes: "" } };
-  assert.equal((await team.diagnose(portal.settings(changes))).steps.refresh_token, "no_refresh_token");
-  const provider = await team.add(t, portal, changes);
+  assert.equal((await diagnose(team, portal.settings(changes))).steps.refresh_token, "no_refresh_token");
+  const provider = await addProvider(team, t, portal, changes);
   await hire(provider, ["bob"]);
   assert.equal((await entryOf(team, provider)).unchecked_accounts, 1);
 });
 
 for (const [round, when] of ["at the next sync", "although the leader is killed during the sync"].entries()) {
   test(`a disabled user, an expired user and a demoted admin lose access ${when}`, async (t) => {
-    const provider = await team.add(t, portal, { roles: [{ group: "admins", role: "admin" }] });
+    const provider = await addProvider(team, t, portal, { roles: [{ group: "admins", role: "admin" }] });
     // Three of 16 is a plausible share, which needs no approval.
     const logins = Array.from({ length: 16 }, (_, index) => `user-${round}-${index}`);
     const [disabled, expired, admin, ...others] = await hire(provider, logins);
@@ -82,9 +74,9 @@ for (const [round, when] of ["at the next sync", "although the leader is killed 
       };
     }
     await team.owner.ok("POST", `/providers/${provider.id}/sync`, {});
-    await eventually(disabled.access).toEqual(REVOKED);
-    await eventually(expired.access).toEqual(REVOKED);
-    await eventually(auditStatus).toBe(403);
+    await poll(disabled.access).toEqual(REVOKED);
+    await poll(expired.access).toEqual(REVOKED);
+    await poll(auditStatus).toBe(403);
     for (const person of [admin, ...others]) assert.deepEqual(await person.access(), KEPT);
     if (round === 1) assert.notEqual(await team.cluster.leader(), leader);
   });
@@ -93,7 +85,7 @@ for (const [round, when] of ["at the next sync", "although the leader is killed 
 test("with its default filter, the portal reports deleted users but not disabled or expired ones", async (t) => {
   const lax = await LemonLdap.start(samba, team.cluster.url, { AuthLDAPFilter: "" });
   t.after(() => lax.stop());
-  const provider = await team.add(t, lax);
+  const provider = await addProvider(team, t, lax);
   const people = await hire(provider, ["cleo", "dan", "eva"]);
   await samba.remove("cleo");
   await samba.disable("dan");
@@ -103,7 +95,7 @@ test("with its default filter, the portal reports deleted users but not disabled
 });
 
 test("holds the sync while the portal rejects everyone because its LDAP server is down", async (t) => {
-  const provider = await team.add(t, portal);
+  const provider = await addProvider(team, t, portal);
   const people = await hire(provider, ["fay", "gil"]);
   t.after(() => samba.up());
   await samba.down();
@@ -116,12 +108,12 @@ test("holds the sync while the portal rejects everyone because its LDAP server i
 });
 
 test("signs nobody out while the portal is down, and catches up afterwards", async (t) => {
-  const provider = await team.add(t, portal);
+  const provider = await addProvider(team, t, portal);
   const [hal] = await hire(provider, ["hal"]);
   await portal.down();
   await failSync(team, provider, /unreachable/);
   assert.deepEqual(await hal.access(), KEPT);
   await samba.disable("hal");
   await portal.up();
-  await eventually(hal.access).toEqual(REVOKED);
+  await poll(hal.access).toEqual(REVOKED);
 });

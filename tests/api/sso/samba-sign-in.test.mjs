@@ -3,14 +3,14 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
 import { expect } from "../../support/expect.mjs";
-import { needSamba, SAMBA_ENV, SAMBA_PASSWORD, Samba } from "../../support/servers/samba.mjs";
+import { needSamba, Samba, SAMBA_ENV, SAMBA_PASSWORD } from "../../support/servers/samba.mjs";
+import { addProvider, checkHidden, diagnose, startTeam } from "../sign-in/providers.mjs";
 
 await needSamba();
 const samba = await Samba.start();
 after(() => samba.stop());
-const team = await ApiTeam.start({ env: SAMBA_ENV });
+const team = await startTeam({ env: SAMBA_ENV });
 
 /** `NAME: ROLE` of the account, or the error code. @type {(name: string, password?: string) => Promise<string>} */
 async function signIn(name, password = SAMBA_PASSWORD) {
@@ -22,7 +22,7 @@ async function signIn(name, password = SAMBA_PASSWORD) {
 
 test("accepts each form of a Windows logon name, but no other domain", async (t) => {
   await samba.addPeople({ ann: { userPrincipalName: "ann.lee@corp.test", mail: "lee@example.org" } });
-  const provider = await team.add(t, samba);
+  const provider = await addProvider(team, t, samba);
   for (const name of [
     "ann",
     "ann.lee@corp.test",
@@ -34,7 +34,7 @@ test("accepts each form of a Windows logon name, but no other domain", async (t)
   ]) {
     assert.equal(await signIn(name), "ann: member", name);
     assert.equal(await signIn(name, "a guessed password"), "wrong_credentials", name);
-    assert.equal((await team.diagnose(samba.settings(), { person: name })).details.person, samba.dn("ann"));
+    assert.equal((await diagnose(team, samba.settings(), { person: name })).details.person, samba.dn("ann"));
   }
   for (const name of ["OTHER\\ann", "ann@other.test", "*\\ann", "CORP\\an*", "CORP\\", "\\ann"]) {
     assert.equal(await signIn(name), "wrong_credentials", name);
@@ -54,7 +54,7 @@ test("accepts each form of a Windows logon name, but no other domain", async (t)
 
 test("does not guess between one user's UPN and another's email address", async (t) => {
   await samba.addPeople({ bea: {}, bob: { mail: "bea@corp.test" } });
-  await team.add(t, samba);
+  await addProvider(team, t, samba);
   assert.equal(await signIn("bea@corp.test"), "wrong_credentials");
   assert.match((await team.lastAudit("sign_in_failed")).reason, /matches more than one LDAP entry/);
   assert.equal(await signIn("CORP\\bea"), "bea: member");
@@ -76,9 +76,9 @@ test("counts nested and primary groups at sign-in, in Test and in the sync", asy
       { group: samba.groupDn("all-staff"), role: "member" },
     ],
   };
-  const provider = await team.add(t, samba, settings);
+  const provider = await addProvider(team, t, samba, settings);
   assert.deepEqual([await signIn("cal"), await signIn("dee")], ["cal: admin", "dee: member"]);
-  const { steps } = await team.diagnose(samba.settings(settings), { person: "dee" });
+  const { steps } = await diagnose(team, samba.settings(settings), { person: "dee" });
   assert.deepEqual([steps.groups, steps.person], ["ok", "ok"]);
 
   await samba.setGroup("it", ["dee"]);
@@ -93,7 +93,7 @@ test("takes the primary group from the user, who need not be in Domain Users", a
   await samba.setGroup("contractors", ["eli"]);
   await samba.tool("user", "setprimarygroup", "eli", "contractors");
   await samba.setGroup("Domain Users", []);
-  const provider = await team.add(t, samba, { allowed_groups: ["Domain Users"] });
+  const provider = await addProvider(team, t, samba, { allowed_groups: ["Domain Users"] });
   assert.equal(await signIn("eli"), "not_admitted");
   await provider.save({ allowed_groups: ["contractors"] });
   assert.equal(await signIn("eli"), "eli: member");
@@ -104,7 +104,7 @@ test("tells admins, but not the visitor, who was rejected and why", async (t) =>
   await samba.change("fay", { pwdLastSet: "0" });
   await samba.expire("gil");
   await samba.disable("hal");
-  await team.add(t, samba, { directory: { filter: "(objectClass=user)" } });
+  await addProvider(team, t, samba, { directory: { filter: "(objectClass=user)" } });
   const unknown = await team.visitor().send("POST", "/sign-in", { name: "nobody", password: SAMBA_PASSWORD });
   for (const [name, password, why] of [
     ["fay", SAMBA_PASSWORD, "the password must be changed first"],
@@ -116,13 +116,13 @@ test("tells admins, but not the visitor, who was rejected and why", async (t) =>
     const { provider, reason } = await team.lastAudit("sign_in_failed");
     assert.deepEqual([provider, reason], ["Active Directory", `${name}: ${why}`]);
   }
-  const lookup = await team.diagnose(samba.settings(), { person: "gil" });
+  const lookup = await diagnose(team, samba.settings(), { person: "gil" });
   assert.deepEqual(
     [lookup.steps.person, lookup.details.person],
     ["person_not_allowed", "the account has expired"],
   );
   const asService = samba.settings({ secret: SAMBA_PASSWORD, directory: { bind_dn: samba.dn("gil") } });
-  assert.match((await team.diagnose(asService)).details.service_account, /the account has expired/);
+  assert.match((await diagnose(team, asService)).details.service_account, /the account has expired/);
 });
 
 test("says to replace the certificate that Samba generates", async (t) => {
@@ -130,7 +130,8 @@ test("says to replace the certificate that Samba generates", async (t) => {
   await samba.down();
   await samba.up({ generatedCertificate: true });
   for (const pasted of ["ca", "cert"]) {
-    const { steps, details } = await team.diagnose(
+    const { steps, details } = await diagnose(
+      team,
       samba.settings({ certificate: await samba.generated(pasted) }),
     );
     assert.equal(steps.connection, "certificate");
@@ -139,5 +140,5 @@ test("says to replace the certificate that Samba generates", async (t) => {
 });
 
 test("no answer or log contains a password", async () => {
-  await team.checkHidden([SAMBA_PASSWORD, samba.bindPassword, "a guessed password"]);
+  await checkHidden(team, [SAMBA_PASSWORD, samba.bindPassword, "a guessed password"]);
 });

@@ -6,26 +6,26 @@ import { connect, createServer } from "node:net";
 import { pipeline } from "node:stream";
 import { after, test } from "node:test";
 
-import { ApiTeam } from "../../support/api-team.mjs";
-import { Employee } from "./employee.mjs";
+import { PASSWORD } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
 import * as ldif from "../../support/servers/ldif.mjs";
-import { PASSWORD } from "../../browser/src/page.mjs";
-import { needSamba, SAMBA_ENV, SAMBA_PASSWORD, Samba } from "../../support/servers/samba.mjs";
+import { needSamba, Samba, SAMBA_ENV, SAMBA_PASSWORD } from "../../support/servers/samba.mjs";
+import { addProvider, startTeam } from "../sign-in/providers.mjs";
+import { Employee } from "./employee.mjs";
 
 /** @typedef {import("node:test").TestContext} TestContext */
 
 await needSamba();
 const samba = await Samba.start();
 after(() => samba.stop());
-const team = await ApiTeam.start({ replicas: 3, env: SAMBA_ENV });
+const team = await startTeam({ replicas: 3, env: SAMBA_ENV });
 
 /** The provider's entry in the settings. Undefined while the cluster has no leader. */
 const status = async () => (await team.owner.send("GET", "/sign-in/settings")).body.providers?.[0];
 /** @type {(prefix: string, length: number) => string[]} */
 const numbered = (prefix, length) => Array.from({ length }, (_, index) => `${prefix}${index}`);
 /** @type {(employee: Employee) => Promise<Record<string, any>>} */
-const accountOf = async ({ id }) => (await team.people()).find((one) => one.id === id);
+const accountOf = async ({ id }) => (await team.owner.people()).find((one) => one.id === id);
 
 /** @type {(t: TestContext, login: string) => Promise<Employee>} */
 async function signIn(t, login) {
@@ -43,7 +43,7 @@ async function signIn(t, login) {
 async function company(t, logins, { groups = {}, settings, url = samba.url } = {}) {
   await samba.addPeople(Object.fromEntries(logins.map((login) => [login, { mail: `${login}@example.org` }])));
   for (const [name, members] of Object.entries(groups)) await samba.setGroup(name, members);
-  const { id } = await team.add(t, samba, { ...settings, directory: { url, compare_minutes: 60 } });
+  const { id } = await addProvider(team, t, samba, { ...settings, directory: { url, compare_minutes: 60 } });
   const finished = (since = 0) =>
     expect.poll(async () => (await status())?.compared_ms ?? 0, { timeout: 120_000 }).toBeGreaterThan(since);
   await finished();

@@ -3,14 +3,14 @@
 import assert from "node:assert/strict";
 import { before, test } from "node:test";
 
-import { findings } from "../src/axe.mjs";
+import { newCid } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
+import { findings } from "../src/axe.mjs";
 import { callLater, loseNextAnswer, scheduleForTomorrow } from "../src/later.mjs";
 import { deviceAt, idOf, post, roomWith } from "../src/lists.mjs";
 import { PASSWORD } from "../src/page.mjs";
 import { stripes } from "../src/pictures.mjs";
 import { numbered, request, sendAll } from "../src/requests.mjs";
-import { newCid } from "../src/scripted-user.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { browser, cluster, users } = await setUp({ chromium: { full: true }, users: ["ben", "ann"] });

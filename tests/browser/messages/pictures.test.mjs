@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { findings } from "../src/axe.mjs";
+import { newCid } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
+import { findings } from "../src/axe.mjs";
 import { expectColours, redTiff, stripes, upright } from "../src/pictures.mjs";
-import { newCid } from "../src/scripted-user.mjs";
 import { settle } from "../src/settle.mjs";
 import { setUp } from "../src/setup.mjs";
 

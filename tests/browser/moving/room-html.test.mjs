@@ -6,19 +6,20 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 
-import { FileServer } from "../../support/servers/file-server.mjs";
 import { slackSample } from "../../support/exports/samples.mjs";
-import { MovingTeam } from "../../support/exports/team.mjs";
+import { runImport } from "../../support/exports/steps.mjs";
 import { skipFile } from "../../support/not-run.mjs";
+import { FileServer } from "../../support/servers/file-server.mjs";
+import { Team } from "../../support/team.mjs";
 import { findChromium, launch } from "../src/page.mjs";
 
 const browser = await launch(
   findChromium() ?? (await skipFile("Chromium is not installed, and CHROMIUM is not set")),
 );
 after(() => browser.close());
-const team = await MovingTeam.start();
+const team = await Team.start();
 const { owner } = team;
-before(() => team.import(slackSample()));
+before(() => runImport(team, slackSample()));
 
 /** Returns the path of the file. @type {(room: string, ...flags: string[]) => Promise<string>} */
 async function save(room, ...flags) {

@@ -3,11 +3,11 @@
 import { rm } from "node:fs/promises";
 import { before, test } from "node:test";
 
+import { newCid } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
 import { api } from "../src/http.mjs";
 import { callLater } from "../src/later.mjs";
 import { deviceAt, idOf, post, roomWith } from "../src/lists.mjs";
-import { newCid } from "../src/scripted-user.mjs";
 import { setUp } from "../src/setup.mjs";
 
 const { browser, cluster, users } = await setUp({ cluster: { replicas: 3 }, users: ["ben", "ann"] });

@@ -2,11 +2,7 @@
 
 import assert from "node:assert/strict";
 
-/** A UUIDv7. */
-export function newCid() {
-  const ms = Date.now().toString(16).padStart(12, "0");
-  return `${ms.slice(0, 8)}-${ms.slice(8)}-7${crypto.randomUUID().slice(15)}`;
-}
+import { newCid } from "../../support/credentials.mjs";
 
 /** `path` follows `/api/v1`. A body gets a `cid`. Returns the parsed response, and fails on an error. */
 export async function api({ page }, method, path, body) {

@@ -1,13 +1,7 @@
 // Reads and changes a user's "Later" past the page, as another device would.
 
-import { randomUUID } from "node:crypto";
-
+import { newCid } from "../../support/credentials.mjs";
 import { expect } from "../../support/expect.mjs";
-
-function newCid() {
-  const ms = Date.now().toString(16).padStart(12, "0");
-  return `${ms.slice(0, 8)}-${ms.slice(8)}-7${randomUUID().slice(15)}`;
-}
 
 /** `path` follows `/api/v1/later`. Repeats the request, as clients do, until the cluster accepts it. */
 export async function callLater(person, method, path = "", body = undefined) {

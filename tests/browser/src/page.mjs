@@ -23,6 +23,7 @@ import path from "node:path";
 
 import { chromium } from "@playwright/test";
 
+import { PASSWORD } from "../../support/credentials.mjs";
 import { findProgram } from "../../support/not-run.mjs";
 
 const FLAGS = [
@@ -36,8 +37,7 @@ const FLAGS = [
 /** The folder for screenshots. */
 export const OUTPUT = path.resolve(import.meta.dirname, "../output");
 
-/** The password of all test users. */
-export const PASSWORD = "correct horse battery";
+export { PASSWORD };
 
 /** Controls that are in a menu, with the button that opens it. `id` opens it before a click. */
 export const IN_MENU = {

@@ -1,56 +1,27 @@
 // A user without a browser, who speaks the protocol of docs/protocol.md in the first room.
 
-import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
-
-import { WebSocket } from "ws";
-
+import { Client } from "../../support/client.mjs";
 import { expect } from "../../support/expect.mjs";
-import { PASSWORD } from "./page.mjs";
-
-/** A UUIDv7. */
-export function newCid() {
-  const ms = Date.now().toString(16).padStart(12, "0");
-  return `${ms.slice(0, 8)}-${ms.slice(8)}-7${randomUUID().slice(15)}`;
-}
 
 export class ScriptedUser {
-  #frames = [];
+  #client;
 
   static async signUp(cluster, name) {
-    const response = await fetch(`${cluster.url}/api/v1/sign-up`, {
-      method: "POST",
-      headers: { "content-type": "application/json" },
-      body: JSON.stringify({ cid: newCid(), name, password: PASSWORD }),
-    });
-    assert.ok(response.ok, `cannot sign up ${name}: ${await response.text()}`);
-    const [, token] = response.headers.get("set-cookie").match(/chatterbox_session=([^;]+)/);
     const user = new ScriptedUser();
-    user.url = cluster.url;
-    user.headers = { authorization: `Bearer ${token}` };
-    user.socket = new WebSocket(`${cluster.url}/ws`, "chatterbox.v1.json", { headers: user.headers });
-    user.socket.on("message", (data) => user.#frames.push(JSON.parse(data)));
-    await user.#frame(({ t }) => t === "hello");
-    user.socket.send(JSON.stringify({ t: "start", useq: 0, min_slot: 0, rooms: {} }));
-    user.room = (await user.#frame(({ t }) => t === "ready")).rooms[0].id;
+    user.#client = await new Client(cluster.url, { retries: true }).signUp(name);
+    const { socket } = await user.#client.stayConnected();
+    user.room = (await socket.find(({ t }) => t === "ready")).rooms[0].id;
     return user;
   }
 
-  /** Returns once the message is committed. Repeats the request after a temporary error. */
-  async send(body, fields = {}) {
-    const cid = newCid();
-    await expect(async () => {
-      const from = this.#frames.length;
-      this.socket.send(JSON.stringify({ t: "send", cid, room: this.room, body, ...fields }));
-      const isAnswer = (frame) => (frame.t === "ack" && frame.cid === cid) || frame.ref === cid;
-      const answer = await this.#frame(isAnswer, from);
-      assert.equal(answer.t, "ack", answer.message);
-    }).toPass({ timeout: 60_000, intervals: [250] });
+  /** Returns once the message is committed. Retries on transient errors. */
+  send(body, fields) {
+    return this.#client.socket.request({ t: "send", room: this.room, body, ...fields });
   }
 
   /** The events so far that have the values of these fields. */
   events(fields) {
-    const events = this.#frames.filter(({ t }) => t === "ev").map(({ ev }) => ev);
+    const events = this.#client.socket.frames.filter(({ t }) => t === "ev").map(({ ev }) => ev);
     return events.filter((event) => Object.entries(fields).every(([name, value]) => event[name] === value));
   }
 
@@ -62,19 +33,11 @@ export class ScriptedUser {
   }
 
   /** The body of a response. `path` follows `/api/v1`. */
-  async get(path) {
-    const response = await fetch(`${this.url}/api/v1${path}`, { headers: this.headers });
-    assert.equal(response.status, 200, `GET ${path}`);
-    return Buffer.from(await response.arrayBuffer());
+  get(path) {
+    return this.#client.bytes(path);
   }
 
   close() {
-    this.socket.terminate();
-  }
-
-  async #frame(matches, from = 0) {
-    const find = () => this.#frames.slice(from).find(matches);
-    await expect.poll(find, { message: `a frame with ${matches}` }).toBeDefined();
-    return find();
+    return this.#client.socket.close();
   }
 }

@@ -4,10 +4,11 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 
 import { expect } from "../../support/expect.mjs";
-import { api } from "./http.mjs";
 import { MailServer } from "../../support/servers/mail-server.mjs";
-import { PASSWORD, Person } from "./page.mjs";
 import { startProxy } from "../../support/servers/proxy.mjs";
+import { outgoingSettings } from "../../support/team.mjs";
+import { api } from "./http.mjs";
+import { PASSWORD, Person } from "./page.mjs";
 import { setUp } from "./setup.mjs";
 
 /** @typedef {import("node:test").TestContext} TestContext */
@@ -24,15 +25,7 @@ export async function setUpTeam({ mail = false, env = {} } = {}) {
   const proxy = await startProxy(undefined, { folder: "/team/" });
   const server = mail ? await MailServer.start() : undefined;
   server?.server.unref();
-  const settings = {
-    CHATTERBOX_GATEWAY_PUBLIC_URL: proxy.url,
-    CHATTERBOX_GATEWAY_OUTGOING_NETWORKS: "127.0.0.0/8",
-    ...(server && {
-      CHATTERBOX_GATEWAY_SMTP_URL: server.url,
-      CHATTERBOX_GATEWAY_MAIL_FROM: "chat@example.org",
-    }),
-    ...env,
-  };
+  const settings = { ...outgoingSettings(proxy.url, server), ...env };
   const team = new Team(await setUp({ cluster: { gateways: 2, env: settings } }), proxy, server);
   before(() => team.signUpOwner());
   after(() => {

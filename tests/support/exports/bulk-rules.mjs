@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { TYPES } from "./mattermost.mjs";
-import { sha256 } from "./member.mjs";
+import { sha256 } from "./readback.mjs";
 
 /** @typedef {Record<string, any>} Json */
 /** @typedef {Map<string, Buffer>} Files */

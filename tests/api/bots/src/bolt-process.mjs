@@ -7,8 +7,9 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { createInterface } from "node:readline";
 
-import { PYTHON } from "./python.mjs";
 import { eventually } from "../../../support/waiting.mjs";
+import { botEntry } from "./bots.mjs";
+import { PYTHON } from "./python.mjs";
 
 const SUITE = path.resolve(import.meta.dirname, "..");
 
@@ -38,7 +39,7 @@ export class BoltProcess {
       SLACK_BOT_TOKEN: `xoxb-${bot.token}`,
       SLACK_APP_TOKEN: `xapp-${bot.token}`,
     };
-    const before = (await team.entry(bot)).socket_opened_ms;
+    const before = (await botEntry(team, bot)).socket_opened_ms;
     const app = new BoltProcess();
     app.child = spawn(...command(path.resolve(SUITE, file)), { cwd: SUITE, env });
     app.ended = once(app.child, "close");
@@ -53,7 +54,7 @@ export class BoltProcess {
       for (const line of app.log.filter((one) => /error|exception|failed/i.test(one))) t.diagnostic(line);
     });
     await eventually(async () => {
-      assert.notEqual((await team.entry(bot)).socket_opened_ms, before, app.log.join("\n"));
+      assert.notEqual((await botEntry(team, bot)).socket_opened_ms, before, app.log.join("\n"));
     });
     return app;
   }

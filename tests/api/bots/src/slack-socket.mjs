@@ -4,8 +4,8 @@ import { once } from "node:events";
 
 import { WebSocket } from "ws";
 
-import { parseWithoutNull } from "./values.mjs";
 import { arrival } from "../../../support/waiting.mjs";
+import { parseWithoutNull } from "./values.mjs";
 
 export class SlackSocket {
   envelopes = [];

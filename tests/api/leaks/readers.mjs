@@ -1,0 +1,64 @@
+// The accounts, credentials and sockets that the leak test reads with.
+
+import { createHmac } from "node:crypto";
+
+import { newSecret, PASSWORD } from "../../support/credentials.mjs";
+
+/** @typedef {Record<string, any>} Json */
+/** @typedef {import("../../support/client.mjs").Client} Client */
+/** @typedef {import("../../support/team.mjs").Team} Team */
+/** @typedef {Client & {id: number, name: string}} Account */
+
+/**
+ * Turns a session cookie into a bearer token. Signing out deletes the cookie, but the probes must keep using the session.
+ * @type {(team: Team, browser: Client) => Promise<Account>}
+ */
+export const sessionOf = (team, browser) => team.withToken(browser.cookies.get("chatterbox_session"));
+
+/** @type {(team: Team, name?: string) => Promise<Account>} */
+export const signUp = async (team, name) => sessionOf(team, await team.signUp(name));
+
+/** @type {(team: Team, name: string) => Promise<Account>} */
+export const claim = async (team, name) => sessionOf(team, await team.claim(name));
+
+/** @type {(team: Team, account: Account) => Promise<Account>} */
+export async function signIn(team, { name }) {
+  const browser = team.visitor();
+  await browser.ok("POST", "/sign-in", { name, password: PASSWORD });
+  return sessionOf(team, browser);
+}
+
+/** @type {(team: Team, creator: Client, fields?: Json) => Promise<Account>} */
+export const newToken = async (team, creator, fields) =>
+  team.withToken(await creator.newToken("all", fields));
+
+/** @type {(team: Team, creator: Client) => Promise<Account>} */
+export const newBot = async (team, creator) => team.withToken(await creator.newBot(team.newName("bot")));
+
+/** @param {Client} client */
+export const isAccepted = async (client) => (await client.send("GET", "/team")).status === 200;
+
+/**
+ * Connects as an idle device, because active users get neither push notifications nor email.
+ * @type {(client: Client, onText?: (text: string) => void, start?: Json) => ReturnType<Client["connect"]>}
+ */
+export const connectIdle = (client, onText, start) =>
+  client.connect({ onText, start: { changes: true, ...start }, away: true });
+
+/** RFC 6238, so that `make test` does not need oathtool. @type {(key: string, nowMs: number) => string} */
+function totpCode(key, nowMs) {
+  const digits = key.match(/\w/g).map((letter) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".indexOf(letter));
+  const bits = digits.map((digit) => digit.toString(2).padStart(5, "0")).join("");
+  const secret = Buffer.from(bits.match(/.{8}/g).map((byte) => parseInt(byte, 2)));
+  const step = Math.floor(nowMs / 30_000)
+    .toString(16)
+    .padStart(16, "0");
+  const hash = createHmac("sha1", secret).update(step, "hex").digest();
+  return String((hash.readUInt32BE(hash[19] & 15) & 0x7fffffff) % 1e6).padStart(6, "0");
+}
+
+/** @param {Client} device */
+export async function addSecondFactor(team, device) {
+  const { key, state } = await device.ok("POST", "/me/totp-secret");
+  await device.ok("PUT", "/me/totp", { state, secret: newSecret(), code: totpCode(key, team.clock.now()) });
+}
