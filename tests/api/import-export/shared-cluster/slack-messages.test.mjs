@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { noise, png } from "../../support/exports/contents.mjs";
-import { readHistory, sha256 } from "../../support/exports/readback.mjs";
-import { dayFile, SlackExport, ts } from "../../support/exports/slack.mjs";
-import { importAndCheck, pick, reasonsOf, runImport } from "../../support/exports/steps.mjs";
-import { Team } from "../../support/team.mjs";
+import { noise, png } from "../../../support/exports/contents.mjs";
+import { readHistory, sha256 } from "../../../support/exports/readback.mjs";
+import { dayFile, SlackExport, ts } from "../../../support/exports/slack.mjs";
+import { importAndCheck, pick, reasonsOf, runImport } from "../../../support/exports/steps.mjs";
+import { Team } from "../../../support/team.mjs";
 
 const DAY = 86_400;
 const team = await Team.start();

@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { createHash, generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { test } from "node:test";
 
-import { PASSWORD } from "../../support/credentials.mjs";
-import { startTeam } from "./providers.mjs";
+import { PASSWORD } from "../../../support/credentials.mjs";
+import { startTeam } from "../providers.mjs";
 
-/** @typedef {import("../../support/client.mjs").Client} Client */
+/** @typedef {import("../../../support/client.mjs").Client} Client */
 
 const team = await startTeam();
 const [PRESENT, VERIFIED, HAS_KEY, HAS_EXTENSIONS] = [0x01, 0x04, 0x40, 0x80];

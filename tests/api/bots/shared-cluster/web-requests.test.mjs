@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
-import { eventually, upTo } from "../../support/waiting.mjs";
-import { section } from "./src/blocks.mjs";
+import { eventually, upTo } from "../../../support/waiting.mjs";
+import { section } from "../src/blocks.mjs";
 import {
   botEntry,
   botInRoom,
@@ -16,10 +16,10 @@ import {
   newRoom,
   personalClient,
   startTeam,
-} from "./src/bots.mjs";
-import { say } from "./src/conversation.mjs";
-import { SlackClient } from "./src/slack-client.mjs";
-import { assertHas, column } from "./src/values.mjs";
+} from "../src/bots.mjs";
+import { say } from "../src/conversation.mjs";
+import { SlackClient } from "../src/slack-client.mjs";
+import { assertHas, column } from "../src/values.mjs";
 
 const FORM = "application/x-www-form-urlencoded";
 const JSON_TYPE = "application/json";
@@ -40,7 +40,10 @@ async function call(bot, method, { verb = "POST", body, ...headers }) {
 
 /** The rows of the manual's table, which is generated from the gateway's. */
 async function methods() {
-  const table = await readFile(new URL("../../../docs/integrate/slack-methods.md", import.meta.url), "utf8");
+  const table = await readFile(
+    new URL("../../../../docs/integrate/slack-methods.md", import.meta.url),
+    "utf8",
+  );
   const rows = [...table.matchAll(/^\| `(\S+)` \| (.+?) \|/gm)].map(([, name, token]) => ({ name, token }));
   assert.ok(rows.length >= 34, `the table has ${rows.length} methods`);
   return rows;

@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { eventually } from "../../support/waiting.mjs";
-import { actions, button, option, plain, section } from "./src/blocks.mjs";
-import { configure, deactivate, newBot, newPerson, newRoom, startTeam } from "./src/bots.mjs";
-import { ephemerals, runCommand, say, sees, seesEphemeral, sendClick } from "./src/conversation.mjs";
-import { seqOf, TEAM_ID } from "./src/ids.mjs";
-import { respond } from "./src/slack-client.mjs";
-import { assertHas, column } from "./src/values.mjs";
+import { eventually } from "../../../support/waiting.mjs";
+import { actions, button, option, plain, section } from "../src/blocks.mjs";
+import { configure, deactivate, newBot, newPerson, newRoom, startTeam } from "../src/bots.mjs";
+import { ephemerals, runCommand, say, sees, seesEphemeral, sendClick } from "../src/conversation.mjs";
+import { seqOf, TEAM_ID } from "../src/ids.mjs";
+import { respond } from "../src/slack-client.mjs";
+import { assertHas, column } from "../src/values.mjs";
 
 const team = await startTeam({ gateways: 2 });
 const { owner, cluster } = team;

@@ -6,12 +6,12 @@ import path from "node:path";
 import { test } from "node:test";
 import { constants, crc32, deflateRawSync, gzipSync } from "node:zlib";
 
-import { writeFolder, writeZip } from "../../support/exports/archive.mjs";
-import { pdf } from "../../support/exports/contents.mjs";
-import { rawEntries, rawZip } from "../../support/exports/raw-zip.mjs";
-import { mattermostSample, slackSample } from "../../support/exports/samples.mjs";
-import { fingerprint, startImport } from "../../support/exports/steps.mjs";
-import { Team } from "../../support/team.mjs";
+import { writeFolder, writeZip } from "../../../support/exports/archive.mjs";
+import { pdf } from "../../../support/exports/contents.mjs";
+import { rawEntries, rawZip } from "../../../support/exports/raw-zip.mjs";
+import { mattermostSample, slackSample } from "../../../support/exports/samples.mjs";
+import { fingerprint, startImport } from "../../../support/exports/steps.mjs";
+import { Team } from "../../../support/team.mjs";
 
 const MIB = 1 << 20;
 /** The last day of the last room, so that an import which began at once would have changed much. */
@@ -19,7 +19,7 @@ const LAST_DAY = "regatta/2026-03-10.json";
 const team = await Team.start();
 const outside = await team.write("outside.txt", "not part of the export");
 
-/** @type {(...more: import("../../support/exports/raw-zip.mjs").RawEntry[]) => Promise<string>} */
+/** @type {(...more: import("../../../support/exports/raw-zip.mjs").RawEntry[]) => Promise<string>} */
 const slackWith = (...more) =>
   team.write("export.zip", rawZip([...rawEntries(slackSample().entries()), ...more]));
 
@@ -41,7 +41,7 @@ const attaching = (file) =>
     Object.assign(source.lists.direct_post.at(-1), { attachments: [{ path: file }] }),
   );
 
-/** An entry that unpacks to this many MiB of spaces. @type {(name: string, mib: number) => import("../../support/exports/raw-zip.mjs").RawEntry} */
+/** An entry that unpacks to this many MiB of spaces. @type {(name: string, mib: number) => import("../../../support/exports/raw-zip.mjs").RawEntry} */
 function bomb(name, mib) {
   const spaces = Buffer.alloc(MIB, " ");
   const block = deflateRawSync(spaces, { finishFlush: constants.Z_FULL_FLUSH });

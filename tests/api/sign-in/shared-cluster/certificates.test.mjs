@@ -5,8 +5,8 @@ import { once } from "node:events";
 import { createServer } from "node:https";
 import { test } from "node:test";
 
-import { issueCertificate, selfSignedCertificate } from "../../support/servers/authority.mjs";
-import { diagnose, startTeam } from "./providers.mjs";
+import { issueCertificate, selfSignedCertificate } from "../../../support/servers/authority.mjs";
+import { diagnose, startTeam } from "../providers.mjs";
 
 const team = await startTeam();
 const [selfSigned, other] = [await selfSignedCertificate(), await selfSignedCertificate()];

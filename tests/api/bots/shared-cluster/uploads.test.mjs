@@ -4,11 +4,11 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
-import { eventually, upTo } from "../../support/waiting.mjs";
-import { botInRoom, deactivate, newBot, newRoom, personalClient, startTeam } from "./src/bots.mjs";
-import { say } from "./src/conversation.mjs";
-import { slackId } from "./src/ids.mjs";
-import { assertHas, column } from "./src/values.mjs";
+import { eventually, upTo } from "../../../support/waiting.mjs";
+import { botInRoom, deactivate, newBot, newRoom, personalClient, startTeam } from "../src/bots.mjs";
+import { say } from "../src/conversation.mjs";
+import { slackId } from "../src/ids.mjs";
+import { assertHas, column } from "../src/values.mjs";
 
 const team = await startTeam({ gateways: 2, env: { CHATTERBOX_GATEWAY_FILE_MIB: "4" } });
 const { owner, cluster } = team;

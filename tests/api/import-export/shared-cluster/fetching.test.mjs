@@ -3,12 +3,18 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { noise, pdf, png } from "../../support/exports/contents.mjs";
-import { readHistory, sha256 } from "../../support/exports/readback.mjs";
-import { SlackExport } from "../../support/exports/slack.mjs";
-import { importAndCheck, NOTHING, reasonsOf, runImport, startImport } from "../../support/exports/steps.mjs";
-import { FileServer } from "../../support/servers/file-server.mjs";
-import { Team } from "../../support/team.mjs";
+import { noise, pdf, png } from "../../../support/exports/contents.mjs";
+import { readHistory, sha256 } from "../../../support/exports/readback.mjs";
+import { SlackExport } from "../../../support/exports/slack.mjs";
+import {
+  importAndCheck,
+  NOTHING,
+  reasonsOf,
+  runImport,
+  startImport,
+} from "../../../support/exports/steps.mjs";
+import { FileServer } from "../../../support/servers/file-server.mjs";
+import { Team } from "../../../support/team.mjs";
 
 const FETCH = ["--fetch-files", "--allow-network", "127.0.0.1/32"];
 const TOKEN = "?t=token-of-the-export";

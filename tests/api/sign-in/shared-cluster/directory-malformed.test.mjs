@@ -17,11 +17,11 @@ import {
   startScriptedLdap,
   success,
   text,
-} from "../../support/servers/scripted-ldap.mjs";
-import { addProvider, checkHidden, diagnose, startTeam } from "./providers.mjs";
+} from "../../../support/servers/scripted-ldap.mjs";
+import { addProvider, checkHidden, diagnose, startTeam } from "../providers.mjs";
 
-/** @typedef {import("../../support/servers/scripted-ldap.mjs").Bytes} Bytes */
-/** @typedef {import("../../support/servers/scripted-ldap.mjs").Reply} Reply */
+/** @typedef {import("../../../support/servers/scripted-ldap.mjs").Bytes} Bytes */
+/** @typedef {import("../../../support/servers/scripted-ldap.mjs").Reply} Reply */
 
 /** @type {(...parts: Bytes[]) => Buffer} */
 const controls = (...parts) => element(0xa0, sequence(...parts));

@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { arrival, eventually, upTo } from "../../support/waiting.mjs";
-import { button, section } from "./src/blocks.mjs";
-import { botInRoom, newBot, newPerson, newRoom, personalClient, startTeam } from "./src/bots.mjs";
-import { ephemerals, say, sees, seesEphemeral } from "./src/conversation.mjs";
-import { seqOf, slackId, slackTs, TEAM_ID } from "./src/ids.mjs";
-import { assertHas, column } from "./src/values.mjs";
+import { arrival, eventually, upTo } from "../../../support/waiting.mjs";
+import { button, section } from "../src/blocks.mjs";
+import { botInRoom, newBot, newPerson, newRoom, personalClient, startTeam } from "../src/bots.mjs";
+import { ephemerals, say, sees, seesEphemeral } from "../src/conversation.mjs";
+import { seqOf, slackId, slackTs, TEAM_ID } from "../src/ids.mjs";
+import { assertHas, column } from "../src/values.mjs";
 
 const NO_TS = "1773052800.999999";
 const NO_USER = "U00099999";
