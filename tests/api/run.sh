@@ -23,7 +23,12 @@ case $* in *bots*) python_venv target/bots-venv $(cat tests/api/bots/requirement
 
 cd tests/api
 files=$(for selected in "$@"; do
-    if [ -d "$selected" ]; then find "$selected" -name '*.test.mjs' | sort; else print "$selected"; fi
+    if [ -d "$selected" ]; then
+        # In a shared-cluster folder, all.mjs loads the test files.
+        find "$selected" -name all.mjs -o -name '*.test.mjs' ! -path '*/shared-cluster/*' | sort
+    else
+        print "$selected"
+    fi
 done)
 [ -n "$files" ] || fail "there are no tests in $*"
 # shellcheck disable=SC2086

@@ -5,13 +5,13 @@ import { test } from "node:test";
 
 import { eventually } from "../../../support/waiting.mjs";
 import { actions, button, option, plain, section } from "../src/blocks.mjs";
-import { configure, deactivate, newBot, newPerson, newRoom, startTeam } from "../src/bots.mjs";
+import { configure, deactivate, newBot, newPerson, newRoom } from "../src/bots.mjs";
 import { ephemerals, runCommand, say, sees, seesEphemeral, sendClick } from "../src/conversation.mjs";
 import { seqOf, TEAM_ID } from "../src/ids.mjs";
 import { respond } from "../src/slack-client.mjs";
 import { assertHas, column } from "../src/values.mjs";
+import { team } from "./team.mjs";
 
-const team = await startTeam({ gateways: 2 });
 const { owner, cluster } = team;
 const other = await newPerson(team);
 

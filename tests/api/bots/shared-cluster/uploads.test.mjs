@@ -5,12 +5,12 @@ import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
 import { eventually, upTo } from "../../../support/waiting.mjs";
-import { botInRoom, deactivate, newBot, newRoom, personalClient, startTeam } from "../src/bots.mjs";
+import { botInRoom, deactivate, newBot, newRoom, personalClient } from "../src/bots.mjs";
 import { say } from "../src/conversation.mjs";
 import { slackId } from "../src/ids.mjs";
 import { assertHas, column } from "../src/values.mjs";
+import { team } from "./team.mjs";
 
-const team = await startTeam({ gateways: 2, env: { CHATTERBOX_GATEWAY_FILE_MIB: "4" } });
 const { owner, cluster } = team;
 
 const bearer = (bot) => ({ authorization: `Bearer xoxb-${bot.token}` });

@@ -5,15 +5,15 @@ import { test } from "node:test";
 
 import { arrival, eventually, upTo } from "../../../support/waiting.mjs";
 import { button, section } from "../src/blocks.mjs";
-import { botInRoom, newBot, newPerson, newRoom, personalClient, startTeam } from "../src/bots.mjs";
+import { botInRoom, newBot, newPerson, newRoom, personalClient } from "../src/bots.mjs";
 import { ephemerals, say, sees, seesEphemeral } from "../src/conversation.mjs";
 import { seqOf, slackId, slackTs, TEAM_ID } from "../src/ids.mjs";
 import { assertHas, column } from "../src/values.mjs";
+import { team } from "./team.mjs";
 
 const NO_TS = "1773052800.999999";
 const NO_USER = "U00099999";
 
-const team = await startTeam({ gateways: 2, mail: true });
 const { owner, cluster, mail } = team;
 
 const stored = async (room, ts) => (await owner.messages(room)).find(({ seq }) => seq === seqOf(ts));

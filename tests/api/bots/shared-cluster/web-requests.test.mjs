@@ -15,16 +15,15 @@ import {
   newPerson,
   newRoom,
   personalClient,
-  startTeam,
 } from "../src/bots.mjs";
 import { say } from "../src/conversation.mjs";
 import { SlackClient } from "../src/slack-client.mjs";
 import { assertHas, column } from "../src/values.mjs";
+import { team } from "./team.mjs";
 
 const FORM = "application/x-www-form-urlencoded";
 const JSON_TYPE = "application/json";
 
-const team = await startTeam({ gateways: 2 });
 const { owner, cluster } = team;
 
 /** The answer to a request with exactly these headers, and the bot's token unless they have `authorization`. */

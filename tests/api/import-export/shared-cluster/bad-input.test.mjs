@@ -11,12 +11,11 @@ import { pdf } from "../../../support/exports/contents.mjs";
 import { rawEntries, rawZip } from "../../../support/exports/raw-zip.mjs";
 import { mattermostSample, slackSample } from "../../../support/exports/samples.mjs";
 import { fingerprint, startImport } from "../../../support/exports/steps.mjs";
-import { Team } from "../../../support/team.mjs";
+import { team } from "./team.mjs";
 
 const MIB = 1 << 20;
 /** The last day of the last room, so that an import which began at once would have changed much. */
 const LAST_DAY = "regatta/2026-03-10.json";
-const team = await Team.start();
 const outside = await team.write("outside.txt", "not part of the export");
 
 /** @type {(...more: import("../../../support/exports/raw-zip.mjs").RawEntry[]) => Promise<string>} */

@@ -14,12 +14,11 @@ import {
   startImport,
 } from "../../../support/exports/steps.mjs";
 import { FileServer } from "../../../support/servers/file-server.mjs";
-import { Team } from "../../../support/team.mjs";
+import { team } from "./team.mjs";
 
 const FETCH = ["--fetch-files", "--allow-network", "127.0.0.1/32"];
 const TOKEN = "?t=token-of-the-export";
 const PAPER = pdf("paper");
-const team = await Team.start();
 const { owner } = team;
 
 /**

@@ -7,10 +7,9 @@ import { noise, png } from "../../../support/exports/contents.mjs";
 import { readHistory, sha256 } from "../../../support/exports/readback.mjs";
 import { dayFile, SlackExport, ts } from "../../../support/exports/slack.mjs";
 import { importAndCheck, pick, reasonsOf, runImport } from "../../../support/exports/steps.mjs";
-import { Team } from "../../../support/team.mjs";
+import { team } from "./team.mjs";
 
 const DAY = 86_400;
-const team = await Team.start();
 const { owner } = team;
 
 /** An export with one channel. Ann and Ben are the same people in all of them. @param {string} name */

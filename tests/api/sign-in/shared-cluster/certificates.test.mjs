@@ -6,9 +6,9 @@ import { createServer } from "node:https";
 import { test } from "node:test";
 
 import { issueCertificate, selfSignedCertificate } from "../../../support/servers/authority.mjs";
-import { diagnose, startTeam } from "../providers.mjs";
+import { diagnose } from "../providers.mjs";
+import { team } from "./team.mjs";
 
-const team = await startTeam();
 const [selfSigned, other] = [await selfSignedCertificate(), await selfSignedCertificate()];
 const issued = await issueCertificate();
 

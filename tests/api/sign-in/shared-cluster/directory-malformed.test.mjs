@@ -18,7 +18,8 @@ import {
   success,
   text,
 } from "../../../support/servers/scripted-ldap.mjs";
-import { addProvider, checkHidden, diagnose, startTeam } from "../providers.mjs";
+import { addProvider, checkHidden, diagnose } from "../providers.mjs";
+import { team } from "./team.mjs";
 
 /** @typedef {import("../../../support/servers/scripted-ldap.mjs").Bytes} Bytes */
 /** @typedef {import("../../../support/servers/scripted-ldap.mjs").Reply} Reply */
@@ -63,7 +64,6 @@ const WRONG = [
   ["lists within lists, 20,000 deep", SEARCH, (reply) => [reply(DEEP)]],
 ];
 
-const team = await startTeam();
 /** The request that gets the wrong answer, after which the connection ends. */
 let fault;
 const directory = await startScriptedLdap(({ operation, reply }) =>

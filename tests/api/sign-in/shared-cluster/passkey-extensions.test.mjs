@@ -5,11 +5,10 @@ import { createHash, generateKeyPairSync, randomBytes, sign } from "node:crypto"
 import { test } from "node:test";
 
 import { PASSWORD } from "../../../support/credentials.mjs";
-import { startTeam } from "../providers.mjs";
+import { team } from "./team.mjs";
 
 /** @typedef {import("../../../support/client.mjs").Client} Client */
 
-const team = await startTeam();
 const [PRESENT, VERIFIED, HAS_KEY, HAS_EXTENSIONS] = [0x01, 0x04, 0x40, 0x80];
 // CBOR maps.
 const HMAC_SECRET = "\xa1\x6bhmac-secret\xf5";
