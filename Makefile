@@ -102,6 +102,10 @@ lint: ## Check formatting, lints and types
 setup: ## Install the tools for the linters and slower tests: FOR="lint browser" installs a subset
 	@tests/setup.sh $(FOR)
 
+.PHONY: test-api
+test-api: ## Test sign-in, import, export, bots and access without a browser: ONLY=bots selects a folder or file
+	@ONLY='$(ONLY)' tests/run.sh api
+
 .PHONY: test-browser
 test-browser: ## Test every web app feature in Chromium, and the core flows in Firefox and WebKit
 	@tests/run.sh browser

@@ -2,7 +2,7 @@
 # `make setup`: installs what the tiers of tests need beyond Rust, Node.js and a C compiler. No tier changes
 # the machine itself; only `make bench` calls this script.
 #
-#   setup.sh [TIER…]     test, lint, browser, sso, cluster, install, kubernetes, verify, dist, bench or all (the default)
+#   setup.sh [TIER…]     test, lint, api, browser, sso, cluster, install, kubernetes, verify, dist, bench or all (the default)
 #
 # Packages come from Debian, by sudo unless this user is root. Programs that Debian lacks come from
 # conda-forge into target/tools, if micromamba is installed. Synapse comes from PyPI into target/synapse-venv.
@@ -41,7 +41,17 @@ needs_test() {
     from_debian curl curl
     # The headless shell needs a third less CPU, but has no notifications.
     has_chromium || debian="$debian chromium chromium-headless-shell fonts-liberation"
-    # The counterparts of the tests of signing in: a directory, its certificates, and an authenticator app.
+    sign_in_tools
+}
+
+needs_api() {
+    from_debian curl curl
+    python_with_venv
+    sign_in_tools
+}
+
+# An LDAP server, its certificates, and an authenticator app.
+sign_in_tools() {
     from_debian slapd slapd
     from_debian ldapmodify ldap-utils
     from_debian openssl openssl
@@ -143,7 +153,7 @@ needs_verify() {
     kubernetes_clients
 }
 
-needs_all() { for each in test lint browser sso cluster install kubernetes verify; do "needs_$each"; done; }
+needs_all() { for each in test lint api browser sso cluster install kubernetes verify; do "needs_$each"; done; }
 
 as_root() {
     if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
@@ -190,7 +200,7 @@ install_synapse() (
 
 [ $# -gt 0 ] || set -- all
 for tier in "$@"; do
-    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, browser, sso, cluster, install, kubernetes, verify, dist, bench or all"
+    have "needs_$tier" || fail "there is no tier '$tier'; choose test, lint, api, browser, sso, cluster, install, kubernetes, verify, dist, bench or all"
     "needs_$tier"
 done
 # The lists are several words.

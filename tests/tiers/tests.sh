@@ -41,6 +41,14 @@ tier_quick() {
     suite "browser: walks" in_chromium walks
 }
 
+# `make test-api`: after a change to a feature of the gateway. Each folder is also part of another tier.
+tier_api() {
+    build
+    # Each path is a word.
+    # shellcheck disable=SC2046
+    api_suites $(print "${ONLY:-leaks gateway sign-in import-export bots}" | tr , ' ')
+}
+
 # `make test-browser`: after a change of the page or the gateway.
 tier_browser() {
     build
