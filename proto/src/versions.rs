@@ -100,6 +100,41 @@ pub const fn batch_version_needed(command: &Command) -> u32 {
         {
             11
         }
-        _ => BATCH_VERSION_RELEASED,
+        None
+        | Some(
+            command::Body::CreateAccount(_)
+            | command::Body::RevokeSession(_)
+            | command::Body::OpenSenderSession(_)
+            | command::Body::CloseSenderSession(_)
+            | command::Body::CreateRoom(_)
+            | command::Body::JoinRoom(_)
+            | command::Body::LeaveRoom(_)
+            | command::Body::PostMessage(_)
+            | command::Body::PostNotice(_)
+            | command::Body::EditMessage(_)
+            | command::Body::DeleteMessage(_)
+            | command::Body::AddReaction(_)
+            | command::Body::RemoveReaction(_)
+            | command::Body::PinMessage(_)
+            | command::Body::UnpinMessage(_)
+            | command::Body::MarkRead(_)
+            | command::Body::CreateSession(_)
+            | command::Body::SetPassword(_)
+            | command::Body::ChangeProfile(_)
+            | command::Body::SetActive(_)
+            | command::Body::SetRole(_)
+            | command::Body::SetSignUpMode(_)
+            | command::Body::CreateInvitation(_)
+            | command::Body::RevokeInvitation(_)
+            | command::Body::OpenDirectRoom(_)
+            | command::Body::AddMember(_)
+            | command::Body::RemoveMember(_)
+            | command::Body::RenameRoom(_)
+            | command::Body::SetTopic(_)
+            | command::Body::ArchiveRoom(_)
+            | command::Body::TakeAwayMessage(_)
+            | command::Body::SetRoomWishes(_)
+            | command::Body::ResetPassword(_),
+        ) => BATCH_VERSION_RELEASED,
     }
 }
